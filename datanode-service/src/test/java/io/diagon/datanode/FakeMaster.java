@@ -23,6 +23,7 @@ import io.diagon.protocol.cluster.WatchStateResponse;
 import io.diagon.protocol.mapping.FieldMapping;
 import io.diagon.protocol.mapping.IndexMapping;
 import io.grpc.Status;
+import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -43,8 +44,9 @@ final class FakeMaster extends MasterServiceGrpc.MasterServiceImplBase {
     private int handoffs;
     /** Carries out the next handoff, but does not answer. */
     volatile boolean losesAnswer;
-    /** Ignores reports of failed copies, and does not answer them. */
-    volatile boolean ignoresFailedCopies;
+
+    private boolean ignoresFailedCopies;
+    private final List<Runnable> ignoredReports = new ArrayList<>();
     /** How long a new state takes to reach a node. */
     volatile Duration stateDelay = Duration.ZERO;
     /** Rejects the requests of nodes that want to shut down. */
@@ -223,9 +225,36 @@ final class FakeMaster extends MasterServiceGrpc.MasterServiceImplBase {
         observer.onCompleted();
     }
 
+    /** Does not answer reports of failed copies any more. */
+    synchronized void ignoreFailedCopies() {
+        ignoresFailedCopies = true;
+    }
+
+    /** Answers the reports that it has ignored, and all others. */
+    void answerFailedCopies() {
+        List<Runnable> ignored;
+        synchronized (this) {
+            ignoresFailedCopies = false;
+            ignored = List.copyOf(ignoredReports);
+            ignoredReports.clear();
+        }
+        ignored.forEach(Runnable::run);
+    }
+
+    private synchronized boolean isIgnored(ClusterCommand report, StreamObserver<CommandResponse> observer) {
+        if (ignoresFailedCopies) {
+            ignoredReports.add(() -> {
+                if (!((ServerCallStreamObserver<CommandResponse>) observer).isCancelled()) {
+                    execute(report, observer);
+                }
+            });
+        }
+        return ignoresFailedCopies;
+    }
+
     @Override
     public void execute(ClusterCommand command, StreamObserver<CommandResponse> observer) {
-        if (ignoresFailedCopies && command.hasShardFailed()) {
+        if (command.hasShardFailed() && isIgnored(command, observer)) {
             return;
         }
         if (failsShutdownRequests && command.hasNodeShutdown()) {

@@ -32,7 +32,7 @@ class PrimaryReadTest extends ReplicatedShardFixture {
         master.awaitStarted("p");
         Copy replica = startReplica("b", "r");
         bulk(primary, index("1", "acknowledged"), index("2", "acknowledged"));
-        master.ignoresFailedCopies = true;
+        master.ignoreFailedCopies();
         replica.node().close();
     }
 
@@ -49,7 +49,7 @@ class PrimaryReadTest extends ReplicatedShardFixture {
         assertThat(ErrorCode.of(read.getFailure().getCode())).isEqualTo(ErrorCode.UNAVAILABLE_SHARDS);
         assertThat(get(primary, "2").getFound()).as("another document").isTrue();
 
-        master.ignoresFailedCopies = false;
+        master.answerFailedCopies();
         assertThat(writing.join().hasFailure()).isFalse();
         assertThat(get(primary, "1").getSource().toStringUtf8()).contains("on its way");
     }
@@ -65,13 +65,13 @@ class PrimaryReadTest extends ReplicatedShardFixture {
         assertThat(read).extracting(GetResponse.Document::getFound).containsExactly(true, false, false);
         assertThat(read).extracting(GetResponse.Document::hasFailure).containsExactly(false, true, false);
 
-        master.ignoresFailedCopies = false;
+        master.answerFailedCopies();
         assertThat(writing.join().hasFailure()).isFalse();
     }
 
     @Test
     void getsDuringWritesReturnTheDocument() {
-        master.ignoresFailedCopies = false;
+        master.answerFailedCopies();
         CompletableFuture<Void> writing = CompletableFuture.runAsync(
                 () -> {
                     for (int i = 0; i < 200; i++) {
@@ -87,7 +87,7 @@ class PrimaryReadTest extends ReplicatedShardFixture {
 
     @Test
     void largeDocumentsAreReturnedInPortions() {
-        master.ignoresFailedCopies = false;
+        master.answerFailedCopies();
         String[] ids = IntStream.range(0, 20).mapToObj(id -> "large" + id).toArray(String[]::new);
         for (String id : ids) {
             bulk(primary, index(id, " ".repeat(1 << 20)));
@@ -109,7 +109,7 @@ class PrimaryReadTest extends ReplicatedShardFixture {
         }
         assertThat(ErrorCode.of(read.getFailure().getCode())).isEqualTo(ErrorCode.UNAVAILABLE_SHARDS);
 
-        master.ignoresFailedCopies = false;
+        master.answerFailedCopies();
         assertThat(deleting.join().hasFailure()).isFalse();
         assertThat(get(primary, "1").getFound()).isFalse();
     }
@@ -126,7 +126,7 @@ class PrimaryReadTest extends ReplicatedShardFixture {
         ShardBulkResult early = tryBulk(primary, RefreshPolicy.NONE, 0, 200, create);
         assertThat(ErrorCode.of(early.getFailure().getCode())).isEqualTo(ErrorCode.UNAVAILABLE_SHARDS);
 
-        master.ignoresFailedCopies = false;
+        master.answerFailedCopies();
         assertThat(writing.join().hasFailure()).isFalse();
         ShardBulkResult late = bulk(primary, create);
         assertThat(late.getResults(0).getOutcome()).isEqualTo(WriteResult.Outcome.FAILED);

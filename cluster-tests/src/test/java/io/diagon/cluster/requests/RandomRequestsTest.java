@@ -34,7 +34,7 @@ import tools.jackson.core.JacksonException;
  */
 class RandomRequestsTest {
     private static final boolean FULL = "full".equals(System.getProperty("diagon.tests"));
-    private static final int REQUESTS = Integer.getInteger("diagon.requests", FULL ? 100_000 : 3_000);
+    private static final int REQUESTS = Integer.getInteger("diagon.requests", FULL ? 100_000 : 2_000);
     private static final int ROUNDS = FULL ? 10 : 2;
     /** The last rounds, without restarts. The first of them is a warm-up. */
     private static final int ROUNDS_FOR_MEMORY = FULL ? 3 : 0;

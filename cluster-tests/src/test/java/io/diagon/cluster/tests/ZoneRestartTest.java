@@ -7,8 +7,10 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
 /** Restarts the data nodes of two zones at the same time. Together they have both copies of every shard. */
+@EnabledIfSystemProperty(named = "diagon.tests", matches = "full", disabledReason = "long: make test-full runs it")
 class ZoneRestartTest {
     private static final List<String> NODES = List.of("data-node-0", "data-node-1");
 
