@@ -90,6 +90,7 @@ std::string make_segment() {
 
 class BenchSegment final : public SegmentReader, public Snapshot {
  public:
+  const ShardName& name() const override { return name_; }
   BenchSegment() : schema_(mapping(), std::make_shared<AnalyzerRegistry>(v1::AnalysisSettings())) {
     const char* chosen = std::getenv("DIAGON_BENCH_INDEX");
     std::string path = chosen != nullptr ? chosen : "/tmp/diagon-bench-" + std::to_string(kSectionFileVersion) + ".seg";
@@ -149,6 +150,7 @@ class BenchSegment final : public SegmentReader, public Snapshot {
   std::shared_ptr<const SectionFile> file_;
   std::unique_ptr<const InvertedField> body_;
   std::unique_ptr<const Column> number_;
+  ShardName name_;
   std::unique_ptr<BitSet> live_;
   GlobalOrdinals ordinals_{std::vector<const Column*>()};  // no keyword fields
 };

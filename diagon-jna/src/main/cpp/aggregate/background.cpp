@@ -36,11 +36,4 @@ Background::Background(const v1::Significance& spec, const ValuesSource& source,
   }
 }
 
-double significance(uint64_t count, uint64_t size, uint64_t background_count, uint64_t background_size) noexcept {
-  if (size == 0 || background_size == 0) return 0;
-  double share = static_cast<double>(count) / static_cast<double>(size);
-  double usual = static_cast<double>(std::max<uint64_t>(background_count, 1)) / static_cast<double>(background_size);
-  return share <= usual ? 0 : (share - usual) * (share / usual);
-}
-
 }  // namespace diagon

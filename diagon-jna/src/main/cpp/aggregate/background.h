@@ -22,8 +22,4 @@ class Background {
   uint64_t size_ = 0;
 };
 
-// JLH: the difference of the two shares, times their quotient. The coordinator computes it again from the sums of all
-// shards.
-double significance(uint64_t count, uint64_t size, uint64_t background_count, uint64_t background_size) noexcept;
-
 }  // namespace diagon

@@ -4,7 +4,7 @@
 #include <vector>
 
 #include "aggregate/hyperloglog.h"
-#include "aggregate/term_hash.h"
+#include "base/hash.h"
 
 namespace diagon {
 

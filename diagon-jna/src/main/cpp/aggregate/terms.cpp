@@ -12,9 +12,10 @@
 #include "aggregate/duplicate_text.h"
 #include "aggregate/hyperloglog.h"
 #include "aggregate/key_counts.h"
-#include "aggregate/term_hash.h"
+#include "aggregate/significance.h"
 #include "aggregate/values_source.h"
 #include "base/error.h"
+#include "base/hash.h"
 #include "index/ip.h"
 #include "index/number.h"
 #include "query/automata/regexp.h"
@@ -352,7 +353,8 @@ class TermsAggregator final : public Aggregator {
     partial.set_background_doc_count(background_->size());
     std::vector<std::pair<double, Candidate>> scored;
     for (const Candidate& each : all)
-      scored.emplace_back(significance(each.count, size, background_->of(each.key), background_->size()), each);
+      scored.emplace_back(
+          significance(spec_.significance(), each.count, size, background_->of(each.key), background_->size()), each);
     std::partial_sort(scored.begin(), scored.begin() + static_cast<std::ptrdiff_t>(wanted), scored.end(),
                       [&](const auto& a, const auto& b) {
                         return a.first != b.first ? a.first > b.first : keys_.compare(a.second.key, b.second.key) < 0;

@@ -46,7 +46,7 @@ class TopHitsAggregator final : public Aggregator {
     v1::FetchedHits hits;
     collector_.result(owner, 0, hits);
     for (auto& document : *hits.mutable_documents())
-      document.set_index_name(std::string(context_.snapshot.index_name()));
+      document.set_index_name(context_.snapshot.name().index);
     out.set_top_hits(hits.SerializeAsString());
   }
 

@@ -13,7 +13,7 @@ namespace {
 v1::ValueSource resolved(const v1::ValueSource& source, const QueryContext& context) {
   v1::ValueSource result = source;
   if (source.field() != "_index") return result;
-  result.mutable_missing()->set_string_value(std::string(context.snapshot.index_name()));
+  result.mutable_missing()->set_string_value(context.snapshot.name().index);
   result.set_value_type(v1::ValueFormat::STRING);
   return result;
 }

@@ -205,10 +205,11 @@ std::string text_of(const v1::Value& value) {
   return "";
 }
 
-std::string float_text(float value) {
+template <typename Real>
+static std::string text_like_java(Real value) {
   if (!std::isfinite(value)) return std::isnan(value) ? "NaN" : value > 0 ? "Infinity" : "-Infinity";
-  float size = std::fabs(value);
-  bool scientific = size != 0 && (size < 1e-3f || size >= 1e7f);
+  Real size = std::fabs(value);
+  bool scientific = size != 0 && (size < Real(1e-3) || size >= Real(1e7));
   char buffer[64];
   auto end = std::to_chars(buffer, buffer + sizeof(buffer), value,
                            scientific ? std::chars_format::scientific : std::chars_format::fixed)
@@ -221,6 +222,9 @@ std::string float_text(float value) {
   if (text.find('.') == std::string::npos) text += ".0";
   return text + exponent;
 }
+
+std::string float_text(float value) { return text_like_java(value); }
+std::string double_text(double value) { return text_like_java(value); }
 
 int64_t to_long(double value) noexcept {
   if (std::isnan(value)) return 0;

@@ -47,8 +47,9 @@ Number number_of(const v1::Value& value);
 // Returns the value as the user wrote it.
 std::string text_of(const v1::Value& value);
 
-// Returns the number as Java writes it, such as 1.0 or 1.5E-7.
+// Return the number as Java writes it, such as 1.0 or 1.5E-7.
 std::string float_text(float value);
+std::string double_text(double value);
 
 // Truncate towards zero, and clamp to the range of the type. NaN becomes 0.
 int64_t to_long(double value) noexcept;

@@ -103,12 +103,12 @@ const GlobalOrdinals& NestedSnapshot::ordinals(std::string_view field) const {
 }
 
 ShardSnapshot::ShardSnapshot(uint64_t generation, std::vector<Segment> segments, std::shared_ptr<const Schema> schema,
-                             std::string index_name)
+                             ShardName name)
     : generation_(generation),
       segments_(std::move(segments)),
       bases_(bases_of(segments_)),
       schema_(std::move(schema)),
-      index_name_(std::move(index_name)) {
+      name_(std::move(name)) {
   for (const auto& [path, definition] : schema_->nested())  // in ascending order, so outer paths come first
     nested_.try_emplace(path, path, segments_, *nested(definition.outer == nullptr ? "" : definition.outer->path));
 }

@@ -113,7 +113,7 @@ class NestedSnapshot final : public Snapshot {
   const SegmentReader& segment(size_t i) const override { return segments_[i]; }
   uint32_t base_of(size_t i) const override { return bases_[i]; }
   const Schema& schema() const override { return outer_.schema(); }
-  std::string_view index_name() const override { return outer_.index_name(); }
+  const ShardName& name() const override { return outer_.name(); }
   const GlobalOrdinals& ordinals(std::string_view field) const override;
   const Snapshot* nested(std::string_view path) const override { return outer_.nested(path); }
 
@@ -127,7 +127,7 @@ class NestedSnapshot final : public Snapshot {
 class ShardSnapshot final : public Snapshot {
  public:
   ShardSnapshot(uint64_t generation, std::vector<Segment> segments, std::shared_ptr<const Schema> schema,
-                std::string index_name = {});
+                ShardName name = {});
   ShardSnapshot(const ShardSnapshot&) = delete;
 
   uint64_t generation() const override { return generation_; }
@@ -135,7 +135,7 @@ class ShardSnapshot final : public Snapshot {
   const SegmentReader& segment(size_t i) const override { return segments_[i]; }
   uint32_t base_of(size_t i) const override { return bases_[i]; }
   const Schema& schema() const override { return *schema_; }
-  std::string_view index_name() const override { return index_name_; }
+  const ShardName& name() const override { return name_; }
   const GlobalOrdinals& ordinals(std::string_view field) const override;
   const Snapshot* nested(std::string_view path) const override;
   const std::vector<Segment>& segments() const noexcept { return segments_; }
@@ -145,7 +145,7 @@ class ShardSnapshot final : public Snapshot {
   std::vector<Segment> segments_;
   std::vector<uint32_t> bases_;
   std::shared_ptr<const Schema> schema_;
-  std::string index_name_;
+  ShardName name_;
   std::map<std::string, NestedSnapshot, std::less<>> nested_;  // by path
   GlobalOrdinalsCache ordinals_;
 };

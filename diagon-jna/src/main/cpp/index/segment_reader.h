@@ -59,6 +59,12 @@ class SegmentReader {
   virtual std::span<const uint32_t> parents() const { return {}; }
 };
 
+// Which shard the documents are in. Empty if they are not those of an index.
+struct ShardName {
+  std::string index;
+  int32_t number = 0;
+};
+
 // All segments of a shard at one point in time. Document `doc` of segment i has the number base_of(i) + doc in the
 // shard.
 class Snapshot {
@@ -70,8 +76,7 @@ class Snapshot {
   virtual const SegmentReader& segment(size_t i) const = 0;
   virtual uint32_t base_of(size_t i) const = 0;
   virtual const Schema& schema() const = 0;
-  // Empty if the documents are not those of an index.
-  virtual std::string_view index_name() const { return {}; }
+  virtual const ShardName& name() const = 0;
   // Returns the global ordinals of an ordinal field. They are built on first use.
   virtual const GlobalOrdinals& ordinals(std::string_view field) const = 0;
   // The nested documents at a path of the whole shard, segment by segment; for the path "" the documents themselves.

@@ -21,7 +21,7 @@ int64_t wall_millis() {
 
 Shard::Shard(std::string directory, const v1::ShardConfig& config)
     : directory_(std::move(directory)),
-      index_name_(config.index_name()),
+      name_{config.index_name(), config.shard_number()},
       merge_options_{config.compression_level() == 0 ? 3 : config.compression_level(),
                      {config.index_sort().begin(), config.index_sort().end()},
                      config.reorder()},
@@ -57,7 +57,7 @@ void Shard::apply_analysis(const v1::AnalysisSettings& analysis) {
 void Shard::replace_schema_locked(std::shared_ptr<const Schema> schema) {
   std::lock_guard publish(snapshot_mutex_);
   schema_ = std::move(schema);
-  snapshot_ = std::make_shared<const ShardSnapshot>(++generation_, snapshot_->segments(), schema_, index_name_);
+  snapshot_ = std::make_shared<const ShardSnapshot>(++generation_, snapshot_->segments(), schema_, name_);
 }
 
 std::shared_ptr<const ShardSnapshot> Shard::snapshot() const {
@@ -124,7 +124,7 @@ void Shard::publish_snapshot_locked() {
   unpublished_deletions_ = false;
   auto segments = copy_segments_locked();
   std::lock_guard lock(snapshot_mutex_);
-  snapshot_ = std::make_shared<const ShardSnapshot>(++generation_, std::move(segments), schema_, index_name_);
+  snapshot_ = std::make_shared<const ShardSnapshot>(++generation_, std::move(segments), schema_, name_);
 }
 
 int64_t Shard::flush() {

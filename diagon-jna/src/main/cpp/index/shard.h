@@ -79,7 +79,7 @@ class Shard {
                                               std::unique_lock<std::mutex>& lock) const;
 
   const std::string directory_;
-  const std::string index_name_;
+  const ShardName name_;
   const MergeOptions merge_options_;
   const bool throttle_merges_;
   const size_t max_buffer_bytes_;

@@ -1,3 +1,7 @@
+#include <cmath>
+
+#include "aggregate/significance.h"
+#include "base/error.h"
 #include "search/search_fixture.h"
 
 namespace diagon {
@@ -74,6 +78,27 @@ TEST_F(SamplerTest, SignificantTermsOfEachBucket) {
   EXPECT_EQ(halves.sub_aggregations(0).terms().doc_count(), 5);
   EXPECT_EQ(halves.sub_aggregations(0).terms().buckets(0).doc_count(), 4);
   EXPECT_EQ(halves.sub_aggregations(1).terms().buckets(0).doc_count(), 5);
+}
+
+TEST(SignificanceTest, HeuristicsFollowTheirDefinitions) {
+  v1::Significance spec;
+  auto score = [&](v1::Significance::Heuristic heuristic) {
+    spec.set_heuristic(heuristic);
+    return significance(spec, 8, 10, 20, 100);
+  };
+  EXPECT_NEAR(score(v1::Significance::JLH), 0.6 * 4, 1e-12);
+  EXPECT_NEAR(score(v1::Significance::PERCENTAGE), 0.4, 1e-12);
+  // With and without the term: 8 and 2 in the bucket, 12 and 78 in the rest.
+  EXPECT_NEAR(score(v1::Significance::CHI_SQUARE), 100.0 * 600 * 600 / (10 * 20 * 80 * 90), 1e-12);
+  EXPECT_NEAR(score(v1::Significance::GND), std::exp(-std::log(20.0 / 8) / std::log(100.0 / 10)), 1e-12);
+  EXPECT_NEAR(score(v1::Significance::MUTUAL_INFORMATION),
+              0.08 * 2 + 0.02 * std::log2(0.25) + 0.12 * std::log2(12 / 18.0) + 0.78 * std::log2(78 / 72.0), 1e-12);
+  EXPECT_LT(significance(spec, 1, 10, 20, 100), 0) << "rarer than in the rest";
+  spec.set_include_negatives(true);
+  EXPECT_GT(significance(spec, 1, 10, 20, 100), 0);
+  EXPECT_THROW(significance(spec, 8, 10, 7, 100), Error);
+  spec.set_separate_background(true);
+  EXPECT_NO_THROW(significance(spec, 8, 10, 7, 100));
 }
 
 }  // namespace

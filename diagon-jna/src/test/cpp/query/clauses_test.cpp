@@ -194,6 +194,19 @@ TEST_F(ClausesTest, FunctionsReplaceAndCombineScores) {
   EXPECT_NEAR(response.top_hits().scores(3), 3.0, 1e-5);
 }
 
+TEST_F(ClausesTest, RandomScoresAreThoseOfOpenSearch) {
+  v1::ShardSearchRequest request;
+  auto& random = *request.mutable_query()->mutable_function_score()->add_functions()->mutable_random_score();
+  request.mutable_query()->mutable_function_score()->mutable_query()->mutable_match_all();
+  random.set_seed(7);
+  random.set_field("number");
+  request.set_size(10);
+  auto response = fixture_.search(request);
+  ASSERT_EQ(fixture_.ids(response), std::vector<std::string>({"4", "3", "1", "2"}));
+  EXPECT_NEAR(response.top_hits().scores(0), 0.8648762, 1e-6);
+  EXPECT_NEAR(response.top_hits().scores(3), 0.3033724, 1e-6);
+}
+
 TEST_F(ClausesTest, InvalidFunctionsFailEvenIfNothingIsScored) {
   EXPECT_THROW(find([](v1::Query& query) {
                  auto& filter = *query.mutable_constant_score()->mutable_filter();

@@ -13,27 +13,13 @@
 #include "index/geo_point.h"
 #include "index/number.h"
 #include "query/clauses/clauses.h"
+#include "query/clauses/score_function.h"
 #include "query/compiler.h"
 #include "query/explain.h"
 #include "query/scorers/column_scorer.h"
 
 namespace diagon {
 namespace {
-
-// Computes a score from the doc values of a document.
-class ScoreFunction {
- public:
-  virtual ~ScoreFunction() = default;
-  // doc: a document of the segment.
-  virtual double value(size_t segment, uint32_t doc) const = 0;
-};
-
-// The column of the field in each segment; null if no document has a value.
-std::vector<const Column*> columns_of(const Snapshot& snapshot, const std::string& field) {
-  std::vector<const Column*> columns;
-  for (size_t i = 0; i < snapshot.segment_count(); ++i) columns.push_back(snapshot.segment(i).column(field));
-  return columns;
-}
 
 double number_at(const Column& column, uint64_t index) noexcept {
   return as_double(column.kind, column.value_at(index));
@@ -84,57 +70,6 @@ class FieldValueFactor final : public ScoreFunction {
   v1::FieldValueFactor spec_;
 };
 
-// Hashes the seed and the document's value with the 64-bit finalizer of MurmurHash3.
-class RandomScore final : public ScoreFunction {
- public:
-  RandomScore(const Compiler& compiler, const v1::RandomScore& spec)
-      : snapshot_(compiler.snapshot()), by_field_(!spec.field().empty()) {
-    seed_ = static_cast<uint64_t>(spec.has_seed() ? spec.seed() : compiler.context().now_millis);
-    if (by_field_ && spec.field() != "_seq_no" && spec.field() != "_id") {
-      const FieldDef* field = compiler.field(spec.field());
-      if (field == nullptr)
-        throw Error(ErrorCode::kIllegalArgument,
-                    "field [" + spec.field() + "] is not mapped and cannot be used as source of random numbers");
-      columns_ = columns_of(snapshot_, field->name);
-    }
-    by_id_ = spec.field() == "_id";
-  }
-
-  double value(size_t segment, uint32_t doc) const override {
-    uint64_t source;
-    if (by_id_)
-      source = std::hash<std::string_view>{}(snapshot_.segment(segment).id_of(doc));
-    else if (!columns_.empty()) {
-      const Column* column = columns_[segment];
-      if (column == nullptr || !column->has_value(doc))
-        source = 0;
-      else {
-        uint64_t at = column->multi_valued() ? column->offsets[doc] : doc;
-        source = column->kind == Column::Kind::kOrdinal
-                     ? std::hash<std::string_view>{}(column->term(static_cast<uint32_t>(column->value_at(at))))
-                     : static_cast<uint64_t>(column->value_at(at));
-      }
-    } else if (by_field_)
-      source = static_cast<uint64_t>(snapshot_.segment(segment).seq_no_of(doc));
-    else
-      source = snapshot_.base_of(segment) + doc;
-    uint64_t x = source * 0x9E3779B97F4A7C15u ^ seed_;
-    x ^= x >> 33;
-    x *= 0xFF51AFD7ED558CCDu;
-    x ^= x >> 33;
-    x *= 0xC4CEB9FE1A85EC53u;
-    x ^= x >> 33;
-    return static_cast<double>(x >> 40) / static_cast<double>(1 << 24);
-  }
-
- private:
-  const Snapshot& snapshot_;
-  bool by_field_;
-  bool by_id_ = false;
-  uint64_t seed_;
-  std::vector<const Column*> columns_;
-};
-
 std::unique_ptr<ScoreFunction> make_field_value_factor(const Compiler& compiler, const v1::FieldValueFactor& spec) {
   const FieldDef* field = compiler.field(spec.field());
   if (field == nullptr && !spec.has_missing())
@@ -146,10 +81,6 @@ std::unique_ptr<ScoreFunction> make_field_value_factor(const Compiler& compiler,
   }
   return std::make_unique<FieldValueFactor>(
       columns_of(compiler.snapshot(), field == nullptr ? spec.field() : field->name), spec);
-}
-
-std::unique_ptr<ScoreFunction> make_random_score(const Compiler& compiler, const v1::RandomScore& spec) {
-  return std::make_unique<RandomScore>(compiler, spec);
 }
 
 using Unit = std::pair<const char*, double>;

@@ -48,7 +48,7 @@ WeightPtr seq_no_weight(const Snapshot& snapshot, int64_t low, int64_t high) {
 bool is_computed(std::string_view field) noexcept { return field == "_index" || field == "_seq_no"; }
 
 WeightPtr index_name_weight(Compiler& compiler, const TermMatcher& matcher, float boost) {
-  std::string_view name = compiler.snapshot().index_name();
+  std::string_view name = compiler.snapshot().name().index;
   if (!name.starts_with(matcher.prefix) || !matcher.accept(name)) return match_none_weight();
   return match_all_weight(compiler.snapshot(), boost);
 }

@@ -107,7 +107,8 @@ final class TermsMerger {
             background += partial.getTerms().getBackgroundDocCount();
         }
         for (Bucket bucket : buckets) {
-            bucket.score = significance(bucket.docCount, documents, bucket.backgroundDocCount, background);
+            bucket.score = TermSignificance.of(
+                    terms.getSignificance(), bucket.docCount, documents, bucket.backgroundDocCount, background);
         }
         buckets.removeIf(bucket -> bucket.docCount < terms.getMinDocCount() || bucket.score <= 0);
         buckets.sort(Comparator.<Bucket>comparingDouble(bucket -> -bucket.score).thenComparing(Bucket::compareKey));
@@ -120,16 +121,6 @@ final class TermsMerger {
             merged.addBuckets(bucket.write(0));
         }
         return merged.build();
-    }
-
-    /** JLH: the difference between the term's share of the documents and its share of the background, times their quotient. */
-    private static double significance(long count, long documents, long backgroundCount, long background) {
-        if (documents == 0 || background == 0) {
-            return 0;
-        }
-        double share = (double) count / documents;
-        double usual = (double) Math.max(1, backgroundCount) / background;
-        return share <= usual ? 0 : (share - usual) * (share / usual);
     }
 
     private long error(TermsPartial shard) {

@@ -7,9 +7,11 @@ import io.diagon.coordinator.dsl.query.QueryParser;
 import io.diagon.error.ErrorCode;
 import io.diagon.protocol.aggregation.AdjacencyMatrix;
 import io.diagon.protocol.aggregation.Aggregation;
+import io.diagon.protocol.aggregation.Significance;
 import io.diagon.protocol.aggregation.TermsAggregation;
 import io.diagon.protocol.mapping.FieldType;
 import java.util.List;
+import java.util.Locale;
 import java.util.TreeMap;
 
 /** Parses {@code terms} and {@code significant_terms}. */
@@ -78,8 +80,9 @@ final class TermsAggregations {
                 }
                 case "background_filter" ->
                     terms.getSignificanceBuilder().setBackground(QueryParser.parse(value, context));
-                case "jlh" -> value.members();
-                case "mutual_information", "chi_square", "gnd", "percentage", "script_heuristic" ->
+                case "jlh", "mutual_information", "chi_square", "gnd", "percentage" ->
+                    heuristic(key, value, terms.getSignificanceBuilder());
+                case "script_heuristic" ->
                     throw value.error(ErrorCode.ILLEGAL_ARGUMENT, type + " aggregations do not support [" + key + "]");
                 default -> {
                     if (!readCommon(key, value, name, terms)) {
@@ -96,6 +99,20 @@ final class TermsAggregations {
         terms.setShardSize(terms.getShardSize() == 0 ? 2 * shardSize(terms) : shardSize(terms));
         terms.setShardMinDocCount(Math.max(1, terms.getShardMinDocCount()));
         aggregation.setTerms(terms);
+    }
+
+    private static void heuristic(String name, Json body, Significance.Builder significance) {
+        significance.setHeuristic(Significance.Heuristic.valueOf(name.toUpperCase(Locale.ROOT)));
+        boolean isTwoSided = name.equals("mutual_information") || name.equals("chi_square");
+        body.members().forEach((key, value) -> {
+            if (key.equals("include_negatives") && isTwoSided) {
+                significance.setIncludeNegatives(value.asBoolean());
+            } else if (key.equals("background_is_superset") && (isTwoSided || name.equals("gnd"))) {
+                significance.setSeparateBackground(!value.asBoolean());
+            } else {
+                throw value.error(ErrorCode.PARSING, "[" + name + "] unknown field [" + key + "]");
+            }
+        });
     }
 
     static void rareTerms(String name, Json body, Aggregation.Builder aggregation, QueryContext context) {

@@ -237,11 +237,19 @@ final class FunctionScoreQueries {
         RandomScore.Builder random = RandomScore.newBuilder();
         body.members().forEach((key, value) -> {
             switch (key) {
-                case "seed" -> random.setSeed(value.isString() ? value.text().hashCode() : value.asLong());
+                case "seed" -> random.setSeed(seed(value));
                 case "field" -> random.setField(value.asText());
                 default -> throw value.error(ErrorCode.PARSING, "random_score query does not support [" + key + "]");
             }
         });
         return random.build();
+    }
+
+    private static int seed(Json value) {
+        if (value.isString()) {
+            return value.text().hashCode();
+        }
+        long seed = value.asLong();
+        return (int) seed == seed ? (int) seed : Long.hashCode(seed);
     }
 }

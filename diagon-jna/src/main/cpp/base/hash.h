@@ -7,6 +7,13 @@
 
 namespace diagon {
 
+// The finalizer of MurmurHash3_x86_32.
+inline uint32_t mix_bits32(uint32_t hash) noexcept {
+  hash = (hash ^ (hash >> 16)) * 0x85EBCA6B;
+  hash = (hash ^ (hash >> 13)) * 0xC2B2AE35;
+  return hash ^ (hash >> 16);
+}
+
 // MurmurHash3_x86_32 (Austin Appleby, public domain).
 inline uint32_t murmur3_32(std::string_view bytes, uint32_t seed) noexcept {
   auto mix = [](uint32_t word) { return std::rotl(word * 0xCC9E2D51, 15) * 0x1B873593; };
@@ -19,10 +26,7 @@ inline uint32_t murmur3_32(std::string_view bytes, uint32_t seed) noexcept {
   }
   uint32_t tail = 0;
   if (at < bytes.size()) std::memcpy(&tail, bytes.data() + at, bytes.size() - at);
-  hash ^= mix(tail) ^ static_cast<uint32_t>(bytes.size());
-  hash = (hash ^ (hash >> 16)) * 0x85EBCA6B;
-  hash = (hash ^ (hash >> 13)) * 0xC2B2AE35;
-  return hash ^ (hash >> 16);
+  return mix_bits32(hash ^ mix(tail) ^ static_cast<uint32_t>(bytes.size()));
 }
 
 // A finalizer of 64-bit hashes (David Stafford, "Better Bit Mixing", variant 9).
