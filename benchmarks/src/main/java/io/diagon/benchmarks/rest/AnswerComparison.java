@@ -93,7 +93,7 @@ final class AnswerComparison {
                 }
                 continue;
             }
-            String within = ranksLike(same, hit)
+            String within = sortedLike(same.path("sort"), hit.path("sort")) && scoredLike(same, hit, "_score")
                     ? members(path + "." + i, same, hit, NOT_COMPARED_IN_HITS)
                     : "the rank of " + path + "." + i;
             if (within != null) {
@@ -107,9 +107,11 @@ final class AnswerComparison {
         return hit.path("_index") + "/" + hit.path("_id") + hit.path("_nested");
     }
 
+    /** Scores do not matter for the rank if there is a sort. */
     private static boolean ranksLike(JsonNode one, JsonNode other) {
-        return sortedLike(one.path("sort"), other.path("sort"))
-                && close(one.path("_score").asDouble(0), other.path("_score").asDouble(0), SCORE_TOLERANCE);
+        return one.has("sort")
+                ? sortedLike(one.path("sort"), other.path("sort"))
+                : !other.has("sort") && scoredLike(one, other, "_score");
     }
 
     private static boolean sortedLike(JsonNode one, JsonNode other) {
@@ -131,8 +133,8 @@ final class AnswerComparison {
     private @Nullable String options(String path, JsonNode theirs, JsonNode ours) {
         for (int i = 0; i < Math.max(theirs.size(), ours.size()); i++) {
             JsonNode option = ours.path(i);
-            boolean ranksLikeLast = scoredLike(theirs.path(theirs.size() - 1), option);
-            if (!scoredLike(theirs.path(i), option)
+            boolean ranksLikeLast = scoredLike(theirs.path(theirs.size() - 1), option, "score");
+            if (!scoredLike(theirs.path(i), option, "score")
                     || (!ranksLikeLast
                             && theirs.values().stream()
                                     .noneMatch(each -> members(path, each, option, Set.of("score")) == null))) {
@@ -142,8 +144,8 @@ final class AnswerComparison {
         return null;
     }
 
-    private static boolean scoredLike(JsonNode one, JsonNode other) {
-        return close(one.path("score").asDouble(-1), other.path("score").asDouble(-1), SCORE_TOLERANCE);
+    private static boolean scoredLike(JsonNode one, JsonNode other, String member) {
+        return close(one.path(member).asDouble(-1), other.path(member).asDouble(-1), SCORE_TOLERANCE);
     }
 
     private @Nullable String values(String path, JsonNode theirs, JsonNode ours) {

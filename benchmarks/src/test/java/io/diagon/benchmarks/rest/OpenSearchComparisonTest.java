@@ -25,7 +25,7 @@ import tools.jackson.databind.json.JsonMapper;
         disabledReason = "needs the jars of make build, and OpenSearch: mvn -f benchmarks/opensearch/pom.xml package")
 class OpenSearchComparisonTest {
     private static final int DOCUMENTS = 400;
-    private static final int SEARCHES = Integer.getInteger("diagon.searches", 2_000);
+    private static final int SEARCHES = Integer.getInteger("diagon.searches", "full".equals(System.getProperty("diagon.tests")) ? 5_000 : 1_000);
     private static final long SEED = Long.getLong("diagon.seed", 42);
     private static final JsonMapper JSON = JsonMapper.builder().build();
 
@@ -151,6 +151,18 @@ class OpenSearchComparisonTest {
             server.endpoint().send("POST", "/texts/_refresh", "");
         }
         compare("/texts/_search", "texts", SEARCHES / 2, new RandomTexts(random("/texts/_search"))::next);
+    }
+
+    @Test
+    void ofCompletions() throws IOException {
+        for (SearchServer server : servers) {
+            server.endpoint().send("PUT", "/completions", RandomCompletions.INDEX);
+            String bulk = new RandomCompletions(new Random(SEED)).bulk(DOCUMENTS);
+            assertThat(server.endpoint().send("POST", "/completions/_bulk?refresh=true", bulk))
+                    .contains("\"errors\":false");
+        }
+        String path = "/completions/_search";
+        compare(path, "completions", SEARCHES / 4, new RandomCompletions(random(path))::next);
     }
 
     @Test

@@ -499,7 +499,7 @@ final class RandomQueries extends RandomParts {
 
     private Map<String, Object> function() {
         Map<String, Object> function =
-                switch (random.nextInt(4)) {
+                switch (random.nextInt(5)) {
                     case 0 ->
                         Map.of(
                                 "field_value_factor",
@@ -523,9 +523,18 @@ final class RandomQueries extends RandomParts {
                                         "missing",
                                         1));
                     case 2 -> Map.of("weight", 2);
+                    case 3 -> Map.of("random_score", randomScore());
                     default -> decay();
                 };
         return some(3, function, p("weight", () -> 1.5), p("filter", () -> query(0)));
+    }
+
+    private Map<String, Object> randomScore() {
+        List<String> fields = List.of("_seq_no", "_id", "number", "price", "tag", "at", "address", "flag");
+        return some(
+                2,
+                Map.of("seed", one(List.of(random.nextInt(), random.nextLong(), "a word"))),
+                p("field", () -> one(fields)));
     }
 
     private Map<String, Object> decay() {

@@ -55,6 +55,10 @@ final class RandomSearches extends RandomParts {
         if (!search.containsKey("sort")) {
             search.putAll(some(6, Map.of(), p("rescore", this::rescore)));
         }
+        if (search.get("sort") instanceof List<?> sort && random.nextInt(3) == 0) {
+            search.remove("from"); // not allowed
+            search.put("search_after", List.of(after(sort.getFirst()), random.nextInt(100), "10.0.1.7"));
+        }
         if (Boolean.FALSE.equals(search.get("track_total_hits"))) {
             // Without hits, ranges in adjacency_matrix match nothing in OpenSearch (docs/compatibility.md).
             search.merge("size", 10, (size, one) -> size.equals(0) ? one : size);
@@ -107,6 +111,17 @@ final class RandomSearches extends RandomParts {
                     default -> "_score";
                 };
         return List.of(first, Map.of("number", order()), Map.of("address", order()));
+    }
+
+    private Object after(Object sort) {
+        String field = sort instanceof Map<?, ?> fields ? fields.keySet().iterator().next().toString() : "_score";
+        return switch (field) {
+            case "tag" -> one(RandomDocuments.TAGS);
+            case "at" -> one(List.of("2020-06-01", 1_590_000_000_000L));
+            case "precise" -> "2020-06-01T12:00:00.000000001Z";
+            case "_geo_distance" -> random.nextInt(10_000);
+            default -> random.nextInt(50);
+        };
     }
 
     private String order() {

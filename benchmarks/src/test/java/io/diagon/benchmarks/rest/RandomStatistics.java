@@ -35,7 +35,7 @@ final class RandomStatistics extends RandomParts {
     }
 
     private Map<String, Object> exact() {
-        return switch (random.nextInt(4)) {
+        return switch (random.nextInt(5)) {
             case 0 ->
                 Map.of("cardinality", Map.of("field", one(List.of("tag", "number", "price", "address", "name.raw"))));
             case 1 ->
@@ -52,6 +52,11 @@ final class RandomStatistics extends RandomParts {
                         Map.of("field", "price", "shard_size", 1000, "max_docs_per_value", 100),
                         "aggs",
                         Map.of("m", Map.of("max", Map.of("field", "number"))));
+            case 3 ->
+                Map.of(
+                        "variable_width_histogram",
+                        // With fewer buckets, OpenSearch puts documents into the buckets of others (docs/compatibility.md).
+                        Map.of("field", "price", "buckets", random.nextInt(11, 30)));
             default ->
                 Map.of(
                         "auto_date_histogram",

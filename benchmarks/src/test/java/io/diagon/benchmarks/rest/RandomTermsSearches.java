@@ -6,7 +6,7 @@ import java.util.Random;
 import java.util.stream.Stream;
 import tools.jackson.databind.json.JsonMapper;
 
-/** Random searches with {@code terms_set}, {@code sampler} and {@code significant_terms} over {@link RandomDocuments}. */
+/** Random searches with {@code terms_set}, {@code sampler}, {@code significant_terms} and {@code significant_text} over {@link RandomDocuments}. */
 final class RandomTermsSearches extends RandomParts {
     private static final JsonMapper JSON = JsonMapper.builder().build();
 
@@ -19,6 +19,18 @@ final class RandomTermsSearches extends RandomParts {
                 random.nextBoolean()
                         ? Map.of("size", 100, "query", termsSet())
                         : Map.of("size", 0, "aggs", Map.of("a", sampler())));
+    }
+
+    private Map<String, Object> heuristic() {
+        Map<String, Object> options = Map.of("background_is_superset", random.nextInt(4) == 0);
+        return switch (random.nextInt(4)) {
+            case 0 -> Map.of("percentage", Map.of());
+            case 1 -> Map.of("gnd", options);
+            default ->
+                Map.of(
+                        one(List.of("mutual_information", "chi_square")),
+                        some(2, options, p("include_negatives", random::nextBoolean)));
+        };
     }
 
     private Map<String, Object> termsSet() {
@@ -35,17 +47,27 @@ final class RandomTermsSearches extends RandomParts {
 
     /** Takes all documents, because OpenSearch chooses between equal ones by chance. */
     private Map<String, Object> sampler() {
+        boolean isText = random.nextInt(3) == 0;
         // With several terms, OpenSearch would order equal ones by chance. Without a filter, its background has deleted
         // and nested documents.
-        Map<String, Object> significant = Map.of(
-                "field",
-                "tag",
-                "include",
-                List.of(one(RandomDocuments.TAGS)),
-                "min_doc_count",
-                1,
-                "background_filter",
-                Map.of("range", Map.of("number", Map.of("gte", random.nextInt(-20, 50)))));
+        Map<String, Object> significant = some(
+                2,
+                Map.of(
+                        "field",
+                        isText ? "title" : "tag",
+                        "include",
+                        List.of(one(isText ? RandomDocuments.WORDS : RandomDocuments.TAGS)),
+                        "min_doc_count",
+                        1,
+                        "background_filter",
+                        Map.of("range", Map.of("number", Map.of("gte", random.nextInt(-20, 50))))),
+                p("jlh", Map::of));
+        if (!significant.containsKey("jlh")) {
+            significant.putAll(heuristic());
+        }
+        if (isText && random.nextInt(3) == 0) {
+            significant.put("filter_duplicate_text", true);
+        }
         return Map.of(
                 "sampler",
                 Map.of("shard_size", 1000),
@@ -56,6 +78,6 @@ final class RandomTermsSearches extends RandomParts {
                                 "terms",
                                 Map.of("field", "flag"),
                                 "aggs",
-                                Map.of("a", Map.of("significant_terms", significant)))));
+                                Map.of("a", Map.of(isText ? "significant_text" : "significant_terms", significant)))));
     }
 }
