@@ -16,6 +16,8 @@
 #include "index/analyze.h"
 #include "index/schema.h"
 #include "index/shard.h"
+#include "script/script.h"
+#include "script/script_call.h"
 #include "search/search.h"
 
 namespace {
@@ -267,6 +269,21 @@ int32_t diagon_statistics(diagon_searcher searcher, const uint8_t* request, int6
                           diagon_buffer* out) noexcept {
   return guarded(
       [&] { diagon::statistics(*searchers().get(searcher), view(request, request_length), response_writer(out)); });
+}
+
+void diagon_script_set_host(diagon_script_host host) noexcept { diagon::set_script_host(host); }
+
+int32_t diagon_script_read(diagon_script_call* call, const char* field, int64_t field_length, int32_t from,
+                           int32_t count, diagon_script_column* out) noexcept {
+  return guarded([&] {
+    *out = static_cast<diagon::ScriptCall*>(call)->read(std::string(field, static_cast<size_t>(field_length)),
+                                                        static_cast<uint32_t>(from), static_cast<uint32_t>(count));
+  });
+}
+
+int32_t diagon_script_return(diagon_script_call* call, const uint8_t* values, int64_t values_length) noexcept {
+  return guarded(
+      [&] { static_cast<diagon::ScriptCall*>(call)->returned = decode<ScriptValues>(values, values_length); });
 }
 
 int64_t diagon_memory_bytes(int32_t category) noexcept {

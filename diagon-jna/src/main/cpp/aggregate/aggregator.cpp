@@ -50,6 +50,7 @@ static std::unique_ptr<Aggregator> make_any_terms(const v1::Aggregation& aggrega
 }
 
 static std::unique_ptr<Aggregator> make_any(const v1::Aggregation& a, const AggregationContext& context) {
+  if (!a.script_fields().empty()) return make_with_script_fields(a, context);
   switch (a.kind_case()) {
     case v1::Aggregation::kTerms: return make_any_terms(a, context);
     case v1::Aggregation::kComposite: return make_composite(a, context);
@@ -80,6 +81,7 @@ static std::unique_ptr<Aggregator> make_any(const v1::Aggregation& a, const Aggr
     case v1::Aggregation::kNested: return make_nested(a, context);
     case v1::Aggregation::kSampler: return make_sampler(a, context);
     case v1::Aggregation::kTopHits: return make_top_hits(a, context);
+    case v1::Aggregation::kScriptedMetric: return make_scripted_metric(a.scripted_metric(), context);
     case v1::Aggregation::kJoin: return make_join(a, context);
     case v1::Aggregation::kGeoBounds: return make_geo_bounds(a.geo_bounds().source(), context);
     case v1::Aggregation::kGeoCentroid: return make_geo_centroid(a.geo_centroid(), context);

@@ -56,6 +56,9 @@ struct AggregationContext : QueryContext {
   bool joined = false;
   // There are no documents, because the shard lacks the path or type of a parent aggregation.
   bool empty = false;
+
+  // The context whose query scores the documents; null if they have no scores or need none.
+  const QueryContext* scored_hits(bool needed) const noexcept { return needed && !joined ? hits : nullptr; }
 };
 
 // One aggregation of the request. Collects separately for each bucket of the parent aggregation, which is called the
@@ -161,6 +164,9 @@ std::unique_ptr<Aggregator> make_nested(const v1::Aggregation& aggregation, cons
 std::unique_ptr<Aggregator> make_empty(const v1::Aggregation& aggregation, const AggregationContext& context);
 std::unique_ptr<Aggregator> make_sampler(const v1::Aggregation& aggregation, const AggregationContext& context);
 std::unique_ptr<Aggregator> make_top_hits(const v1::Aggregation& aggregation, const AggregationContext& context);
+std::unique_ptr<Aggregator> make_scripted_metric(const v1::Script& script, const AggregationContext& context);
+std::unique_ptr<Aggregator> make_with_script_fields(const v1::Aggregation& aggregation,
+                                                    const AggregationContext& context);
 std::unique_ptr<Aggregator> make_join(const v1::Aggregation& aggregation, const AggregationContext& context);
 std::unique_ptr<Aggregator> make_filters(const v1::Aggregation& aggregation, const AggregationContext& context);
 std::unique_ptr<Aggregator> make_adjacency_matrix(const v1::Aggregation& aggregation,

@@ -74,7 +74,7 @@ class PercentilesAggregator final : public Aggregator {
       if (codes_.size() >= kRun) take_codes();
       return;
     }
-    auto add = [&](size_t i, int64_t value) { digest_of(owner_at(owners, i)).add(source_.to_double(value)); };
+    auto add = [&](size_t i, int64_t value) { digest_of(owner_at(owners, i)).add(source_.to_finite(value)); };
     auto missing = source_.missing();
     each_value(column_, docs, add, [&](size_t i) {
       if (missing) add(i, *missing);

@@ -102,6 +102,11 @@ ValuesSource::ValuesSource(const v1::ValueSource& requested, const QueryContext&
   }
 }
 
+void ValuesSource::reject(double number) {
+  throw Error(ErrorCode::kIllegalArgument,
+              "the aggregation needs finite values, found [" + std::to_string(number) + "]");
+}
+
 const Column* ValuesSource::column(size_t segment) const {
   if (field_ == nullptr) return nullptr;
   const Column* column = context_.snapshot.segment(segment).column(field_->name);

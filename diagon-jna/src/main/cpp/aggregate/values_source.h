@@ -1,5 +1,6 @@
 #pragma once
 
+#include <cmath>
 #include <cstdint>
 #include <optional>
 #include <span>
@@ -41,8 +42,16 @@ class ValuesSource {
   const Column* column(size_t segment) const;
 
   double to_double(int64_t value) const noexcept { return as_double(kind_, value); }
+  // For aggregations that sort or interpolate values. Only scripts return values that are not finite.
+  double to_finite(int64_t value) const {
+    double number = to_double(value);
+    if (!std::isfinite(number)) reject(number);
+    return number;
+  }
 
  private:
+  [[noreturn]] static void reject(double number);
+
   const QueryContext& context_;
   const FieldDef* field_ = nullptr;
   Column::Kind kind_ = Column::Kind::kLong;

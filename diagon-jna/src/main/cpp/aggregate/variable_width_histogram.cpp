@@ -35,7 +35,7 @@ class VariableWidthHistogramAggregator final : public Aggregator {
                   "bucket.");
     }
     size_t before = matches_.capacity();
-    auto add = [&](size_t i, int64_t value) { matches_.push_back({source_.to_double(value), segment_, docs[i]}); };
+    auto add = [&](size_t i, int64_t value) { matches_.push_back({source_.to_finite(value), segment_, docs[i]}); };
     each_value(column_, docs, add, [&](size_t i) {
       if (source_.missing()) add(i, *source_.missing());
     });

@@ -27,6 +27,8 @@ enum class ErrorCode : int32_t {
   kNumberFormat = 38,
   kJsonParse = 39,
   kDiskFull = 45,
+  kScript = 53,
+  kScriptHostRequired = 54,
 };
 
 // Fails a request, or one operation of a batch. It never leaves the engine: the C ABI translates it to a code and a

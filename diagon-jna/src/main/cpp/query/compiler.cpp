@@ -66,6 +66,7 @@ WeightPtr Compiler::compile_kind(const v1::Query& query, float boost) {
     case v1::Query::kBoosting: return compile_boosting(*this, query.boosting(), boost);
     case v1::Query::kFunctionScore: return compile_function_score(*this, query.function_score(), boost);
     case v1::Query::kExpr: return constant_score_weight(compile_expr(*this, query.expr()), boost);
+    case v1::Query::kScript: return constant_score_weight(compile_script(*this, query.script()), boost);
     case v1::Query::kGeo: return compile_geo(*this, query.geo(), boost);
     case v1::Query::kPercolate: return compile_percolate(*this, query.percolate());
     case v1::Query::kGeoShape: return compile_geo_shape(*this, query.geo_shape(), boost);

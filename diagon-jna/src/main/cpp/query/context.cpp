@@ -53,14 +53,14 @@ const FieldDef* metadata_field(const std::string& name) {
 const FieldDef* QueryContext::field(const std::string& name) const {
   if (const FieldDef* found = schema().find(name)) return found;
   if (const FieldDef* found = metadata_field(name)) return found;
-  if (auto known = flat_paths.find(name); known != flat_paths.end()) return known->second.get();
+  if (auto known = request_fields.find(name); known != request_fields.end()) return known->second.get();
   auto found = schema().find_in_flat_object(name);
   if (!found && unmapped != UnmappedFields::kMatchNothing && !name.starts_with('_')) {
     if (unmapped == UnmappedFields::kFail)
       throw Error(ErrorCode::kQueryShard, "No field mapping can be found for the field with name [" + name + "]");
     found = schema().unmapped_text(name);
   }
-  return found ? (flat_paths[name] = std::make_shared<const FieldDef>(std::move(*found))).get() : nullptr;
+  return found ? (request_fields[name] = std::make_shared<const FieldDef>(std::move(*found))).get() : nullptr;
 }
 
 QueryContext QueryContext::at(const NestedDef* other) const {

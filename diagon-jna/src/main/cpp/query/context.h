@@ -75,9 +75,10 @@ struct QueryContext {
   UnmappedFields unmapped = UnmappedFields::kMatchNothing;
   bool explains = false;         // weights have descriptions
   Profiler* profiler = nullptr;  // null: the request is not profiled
+  bool checks_scripts = false;   // scripts are compiled even if no document needs them
 
-  // Paths of flat_object fields that the request has used, and unmapped fields that are text, as fields.
-  mutable std::map<std::string, std::shared_ptr<const FieldDef>> flat_paths{};
+  // Fields that only this request has: paths of flat_object fields, unmapped fields that are text, and script fields.
+  mutable std::map<std::string, std::shared_ptr<const FieldDef>> request_fields{};
   // The documents of each percolate query, so that the phases of a search share them.
   mutable std::map<std::string, std::shared_ptr<PercolatedDocuments>> percolated{};
 

@@ -7,7 +7,8 @@
 
 namespace diagon {
 
-void explain(const Weight& weight, size_t segment, uint32_t doc, v1::Explanation& out) {
+// Sets the match and the value.
+static void evaluate(const Weight& weight, size_t segment, uint32_t doc, v1::Explanation& out) {
   std::array<uint32_t, kBatch> docs;
   std::array<double, kBatch> scores;
   auto scorer = weight.scorer(segment);
@@ -16,6 +17,10 @@ void explain(const Weight& weight, size_t segment, uint32_t doc, v1::Explanation
   while (scorer != nullptr && !out.match() && from <= doc)
     out.set_match(scorer->next_batch(from, doc + 1, docs.data(), scores.data()) > 0);
   out.set_value(out.match() ? static_cast<float>(scores[0]) : 0);
+}
+
+void explain(const Weight& weight, size_t segment, uint32_t doc, v1::Explanation& out) {
+  evaluate(weight, segment, doc, out);
   weight.explain(segment, doc, out);
 }
 
@@ -35,11 +40,12 @@ uint32_t add_matches(const std::vector<std::unique_ptr<Weight>>& clauses, size_t
                      v1::Explanation& out) {
   uint32_t matches = 0;
   for (const auto& clause : clauses) {
-    explain(*clause, segment, doc, *out.add_details());
-    if (out.details(out.details_size() - 1).match())
-      ++matches;
-    else
-      out.mutable_details()->RemoveLast();
+    v1::Explanation detail;
+    evaluate(*clause, segment, doc, detail);
+    if (!detail.match()) continue;  // to explain why would run scripts that other clauses guard
+    clause->explain(segment, doc, detail);
+    *out.add_details() = std::move(detail);
+    ++matches;
   }
   return matches;
 }

@@ -51,6 +51,17 @@ void Scorer::add_scores(uint32_t from, uint32_t to, uint64_t* words, double* sum
   }
 }
 
+std::optional<float> score_of(Scorer& scorer, uint32_t doc, bool scores) {
+  double score = 0;
+  if (scorer.runs_scripts()) {  // seek would run them on later documents too
+    if (scorer.apply(Occur::kMust, &doc, scores ? &score : nullptr, 1) == 0) return std::nullopt;
+  } else {
+    if (scorer.seek(doc) != doc) return std::nullopt;
+    if (scores) score = scorer.score();
+  }
+  return static_cast<float>(score);
+}
+
 BitSet matching_docs(const Weight& weight, const SegmentReader& reader, size_t segment) {
   BitSet bits(reader.max_doc());
   auto scorer = weight.scorer(segment);

@@ -18,6 +18,9 @@ class Explanation;
 // The documents in one batch, and the size of the largest window that is evaluated at once.
 inline constexpr uint32_t kBatch = 4096;
 
+// The least cost of a scorer that runs scripts. Scorers around it add up costs, so they have at least this cost too.
+inline constexpr uint64_t kScriptCost = uint64_t{1} << 44;
+
 // How a clause takes part in a bool query, when it is applied to a batch of documents.
 enum class Occur : uint8_t {
   kMust,     // keeps the documents that match and adds their scores
@@ -43,6 +46,8 @@ class Scorer {
   virtual float score() = 0;
   // An estimate of the number of matches.
   virtual uint64_t cost() const = 0;
+  // Scripts are slow, and may fail on documents that other clauses exclude. So such a scorer should only get `apply`.
+  bool runs_scripts() const { return cost() >= kScriptCost; }
 
   // Writes the next matches in [from, limit) to docs, and their scores to scores unless that is null. Both have room
   // for kBatch. Returns the number of matches and moves `from` to where to continue; the range is done when from >=
@@ -111,6 +116,9 @@ class Weight {
  private:
   std::string description_;
 };
+
+// The score of a document; empty if it does not match. Documents ascend over all calls with the same scorer.
+std::optional<float> score_of(Scorer& scorer, uint32_t doc, bool scores = true);
 
 // The matching documents of the segment, including deleted ones.
 BitSet matching_docs(const Weight& weight, const SegmentReader& reader, size_t segment);

@@ -14,6 +14,7 @@
 #include "query/context.h"
 #include "query/profiler.h"
 #include "query/scorer.h"
+#include "script/script.h"
 #include "search/field_comparator.h"
 #include "search/highlight/field_highlighter.h"
 #include "search/inner_hits.h"
@@ -206,9 +207,10 @@ void NamedQueries::find(const QueryContext& context, const v1::Query& query, std
 void NamedQueries::add(size_t segment, uint32_t doc, v1::FetchedDocument& out) const {
   for (const auto& [name, weight] : named_) {
     auto scorer = weight->scorer(segment);
-    if (scorer == nullptr || scorer->seek(doc) != doc) continue;
+    auto score = scorer == nullptr ? std::nullopt : score_of(*scorer, doc, scores_);
+    if (!score) continue;
     out.add_matched_queries(name);
-    if (scores_) out.add_matched_query_scores(scorer->score());
+    if (scores_) out.add_matched_query_scores(*score);
   }
 }
 
@@ -234,10 +236,12 @@ struct DocumentFetcher::Parts {
         explainer(context, spec),
         percolated(context, spec) {
     if (context.nested != nullptr) nested.emplace(context);
+    for (const auto& field : spec.script_fields()) scripts.emplace_back(field, context);
     for (const v1::InnerHits& hits : spec.inner_hits()) inner_hits.push_back(InnerHitsFetcher::make(context, hits));
   }
 
   void add(uint32_t doc, v1::FetchedDocument& out);
+  void add_script_fields(size_t segment, uint32_t doc, v1::FetchedDocument& out) const;
   // Calls f(), and measures it if the request is profiled and asks for what this step does.
   template <typename F>
   void step(const char* name, bool wanted, F&& f) {
@@ -263,6 +267,7 @@ struct DocumentFetcher::Parts {
   NamedQueries named;
   ScoreExplainer explainer;
   PercolatedHits percolated;
+  std::vector<Script> scripts;  // one for each script field
   std::optional<NestedObjects> nested;
   std::vector<std::unique_ptr<InnerHitsFetcher>> inner_hits;  // null if the index lacks the path or type
   v1::ProfiledPart* profile = nullptr;
@@ -300,6 +305,7 @@ void DocumentFetcher::Parts::add(uint32_t doc, v1::FetchedDocument& out) {
   }
   stored_fields.add(stored.stored_fields.empty() ? stored.source : stored.stored_fields, out);
   step("FetchDocValuesPhase", !spec.docvalue_fields().empty(), [&] { fields.add(reader, doc, out); });
+  step("ScriptFieldsPhase", !scripts.empty(), [&] { add_script_fields(segment, doc, out); });
   step("FetchFieldsPhase", !spec.fields().empty(), [&] { source_fields.add(stored.source, out); });
   step("HighlightPhase", spec.has_highlight(), [&] { highlights.add(stored, out); });
   step("MatchedQueriesPhase", !named.empty(), [&] { named.add(segment, doc, out); });
@@ -312,6 +318,16 @@ void DocumentFetcher::Parts::add(uint32_t doc, v1::FetchedDocument& out) {
       source = filter_source(source, spec.source_filter(), nested ? context.nested->path : "");
     out.set_source(std::move(source));
   });
+}
+
+void DocumentFetcher::Parts::add_script_fields(size_t segment, uint32_t doc, v1::FetchedDocument& out) const {
+  for (size_t i = 0; i < scripts.size(); ++i) {
+    v1::ScriptValues values = scripts[i].values(segment, {&doc, 1}, nullptr);
+    if (values.texts().empty()) continue;
+    v1::FieldValues& field = *out.add_fields();
+    field.set_field(spec.script_fields(static_cast<int>(i)).name());
+    *field.mutable_objects() = std::move(*values.mutable_texts());
+  }
 }
 
 void DocumentFetcher::fetch(std::span<const uint32_t> docs, size_t max_bytes,

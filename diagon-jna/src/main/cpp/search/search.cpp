@@ -8,7 +8,9 @@
 #include <set>
 
 #include "query/compiler.h"
+#include "query/percolate/documents.h"
 #include "query/profiler.h"
+#include "script/script.h"
 #include "search/fetcher.h"
 #include "search/searcher.h"
 #include "search/suggest/completion_suggester.h"
@@ -129,13 +131,18 @@ void search(const Snapshot& snapshot, std::string_view bytes, uint32_t ordinal, 
   const auto& request = messages.parse<v1::ShardSearchRequest>(bytes);
   MemoryBudget memory(request.memory_limit_bytes());
   Deadline deadline(timeout_millis, cancelled);
-  QueryContext context{snapshot,
-                       request.now_millis(),
-                       request.has_statistics() ? &request.statistics() : nullptr,
-                       request.max_buckets(),
-                       &memory,
-                       &deadline};
+  const QueryContext of_shard{snapshot,
+                              request.now_millis(),
+                              request.has_statistics() ? &request.statistics() : nullptr,
+                              request.max_buckets(),
+                              &memory,
+                              &deadline};
+  std::unique_ptr<PercolatedDocuments> given;
+  if (!request.documents().empty()) given = std::make_unique<PercolatedDocuments>(of_shard, request.documents());
+  QueryContext context = given != nullptr ? given->context() : of_shard;
   context.query = &request.query();
+  context.checks_scripts = true;
+  if (!request.fetch().script_fields().empty()) require_script_host();  // before the search, which would run twice
   auto& response = messages.make<v1::ShardSearchResponse>();
   std::optional<Profiler> profiler;
   if (request.profile()) context.profiler = &profiler.emplace(*response.mutable_profile());

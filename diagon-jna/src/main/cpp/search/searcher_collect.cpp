@@ -2,6 +2,7 @@
 #include <array>
 #include <bit>
 
+#include "query/scorers/batch.h"
 #include "query/scorers/window_scorer.h"
 #include "search/searcher.h"
 
@@ -246,16 +247,8 @@ bool ShardSearcher::collect_batch(size_t segment, uint32_t* docs, double* scores
   }
   collected_ += count;
   if (aggregating_ != nullptr && count != 0) aggregating_->collect({docs, count});
-  if (post_filter_ != nullptr) {
-    uint32_t kept = 0;
-    for (uint32_t i = 0; i < count; ++i) {
-      if (!post_matches_.get(docs[i])) continue;
-      docs[kept] = docs[i];
-      if (scores != nullptr) scores[kept] = scores[i];
-      ++kept;
-    }
-    count = kept;
-  }
+  if (post_filter_ != nullptr)
+    count = keep_if(docs, scores, count, [&](uint32_t i) { return post_matches_.get(docs[i]); });
   if (!total_is_known_) total_ += count;
   if (count != 0 && request_.size() > 0) collect_hits({docs, count}, scores, context_.snapshot.base_of(segment));
   return !terminated_early_;
@@ -263,14 +256,7 @@ bool ShardSearcher::collect_batch(size_t segment, uint32_t* docs, double* scores
 
 uint32_t ShardSearcher::drop_deleted(const BitSet* live, uint32_t* docs, double* scores, uint32_t count) const {
   if (live == nullptr) return count;
-  uint32_t kept = 0;
-  for (uint32_t i = 0; i < count; ++i) {
-    bool alive = live->get(docs[i]);
-    docs[kept] = docs[i];
-    if (scores != nullptr) scores[kept] = scores[i];
-    kept += alive ? 1 : 0;
-  }
-  return kept;
+  return keep_if(docs, scores, count, [&](uint32_t i) { return live->get(docs[i]); });
 }
 
 void ShardSearcher::collect_hits(std::span<const uint32_t> docs, const double* scores, uint32_t base) {

@@ -17,7 +17,7 @@
 #define DIAGON_API __attribute__((visibility("default")))
 #define DIAGON_OK 0
 /* Changes whenever the signature or the meaning of a function changes. */
-#define DIAGON_ABI_VERSION 5
+#define DIAGON_ABI_VERSION 6
 
 #ifdef __cplusplus
 extern "C" {
@@ -102,6 +102,49 @@ DIAGON_API int32_t diagon_fetch(diagon_searcher searcher, const uint8_t* spec, i
 /* ShardSearchRequest -> TermStatistics */
 DIAGON_API int32_t diagon_statistics(diagon_searcher searcher, const uint8_t* request, int64_t request_length,
                                      diagon_buffer* out) DIAGON_NOEXCEPT;
+
+/*
+ * The engine runs no code of users. It passes blocks of documents to a script host, which reads their columns and
+ * writes the results. All members of these structures have 8 bytes.
+ */
+enum {
+  DIAGON_SCRIPT_OPEN,   /* compiles the script, and sets handle and needs_scores */
+  DIAGON_SCRIPT_RUN,    /* runs it for the documents */
+  DIAGON_SCRIPT_COMBINE /* scripted_metric: returns the state of the bucket buckets[0] */
+};
+#define DIAGON_SCRIPT_BLOCK 1024
+
+typedef struct diagon_script_call {
+  int64_t operation;
+  const char* script; /* a ScriptField */
+  int64_t script_length;
+  int64_t handle;
+  int64_t needs_scores;
+  int64_t count;           /* documents, at most DIAGON_SCRIPT_BLOCK */
+  const double* scores;    /* null: all are 0 */
+  const uint32_t* buckets; /* null: all are 0 */
+  double* numbers;         /* one result for each document; null: the host calls diagon_script_return */
+} diagon_script_call;
+
+/* Valid until the host returns; the values of _source only until it is read again. */
+typedef struct diagon_script_column {
+  int64_t kind;            /* a ValueFormat.Kind; 0: the field is not mapped */
+  const uint32_t* offsets; /* document i has the values [offsets[i], offsets[i + 1]); null: each has one */
+  const int64_t* values;   /* integers or the bits of doubles; for STRING and IP an address and a length each */
+} diagon_script_column;
+
+/* Returns DIAGON_OK, or anything else to fail the request with SCRIPT. */
+typedef int32_t (*diagon_script_host)(diagon_script_call* call);
+
+/* Sets the host of the calling thread. Without one, requests with scripts fail with SCRIPT_HOST_REQUIRED. */
+DIAGON_API void diagon_script_set_host(diagon_script_host host) DIAGON_NOEXCEPT;
+/* Reads a field of the documents [from, from + count) of a running call. _id, _index, _seq_no, _doc and _source are
+ * fields too. */
+DIAGON_API int32_t diagon_script_read(diagon_script_call* call, const char* field, int64_t field_length, int32_t from,
+                                      int32_t count, diagon_script_column* out) DIAGON_NOEXCEPT;
+/* values is a ScriptValues. */
+DIAGON_API int32_t diagon_script_return(diagon_script_call* call, const uint8_t* values,
+                                        int64_t values_length) DIAGON_NOEXCEPT;
 
 /* Returns how many bytes of native memory all shards and running requests use for a category: 0 buffered documents,
  * 1 merges, 2 requests, 3 global ordinals. Returns -1 for any other category. */

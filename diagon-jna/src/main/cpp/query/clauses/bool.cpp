@@ -7,8 +7,10 @@
 #include "query/clauses/clauses.h"
 #include "query/compiler.h"
 #include "query/explain.h"
+#include "query/scorers/batch.h"
 #include "query/scorers/conjunction.h"
 #include "query/scorers/disjunction.h"
+#include "query/scorers/two_phase_scorer.h"
 
 namespace diagon {
 namespace {
@@ -70,6 +72,43 @@ namespace {
 
 using Scorers = std::vector<std::unique_ptr<Scorer>>;
 
+// The clauses of a bool query that run scripts. They only get the documents that match all other clauses.
+struct ScriptClauses {
+  std::vector<RequiredClause> required;
+  std::unique_ptr<Scorer> optional;
+  Scorers prohibited;
+
+  bool empty() const noexcept { return required.empty() && optional == nullptr && prohibited.empty(); }
+
+  // Moves the clauses that run scripts out of the arguments.
+  ScriptClauses(std::vector<RequiredClause>& all_required, std::unique_ptr<Scorer>& all_optional,
+                Scorers& all_prohibited) {
+    for (RequiredClause& clause : all_required) {
+      if (clause.scorer->runs_scripts()) required.push_back(std::move(clause));
+    }
+    std::erase_if(all_required, [](const RequiredClause& clause) { return clause.scorer == nullptr; });
+    for (auto& clause : all_prohibited) {
+      if (clause->runs_scripts()) prohibited.push_back(std::move(clause));
+    }
+    std::erase(all_prohibited, nullptr);
+    if (all_optional != nullptr && all_optional->runs_scripts()) optional = std::move(all_optional);
+  }
+
+  uint32_t apply(uint32_t* docs, double* scores, uint32_t count) {
+    for (auto& clause : required) {
+      if (!clause.scoring) count = apply_filter(*clause.scorer, docs, scores, count);
+    }
+    for (auto& clause : required) {
+      if (clause.scoring) count = clause.scorer->apply(Occur::kMust, docs, scores, count);
+    }
+    for (auto& clause : prohibited) count = clause->apply(Occur::kMustNot, docs, scores, count);
+    if (scores == nullptr) return count;
+    if (optional != nullptr) optional->apply(Occur::kShould, docs, scores, count);
+    round_to_float(scores, count);
+    return count;
+  }
+};
+
 class BoolWeight final : public Weight {
  public:
   BoolWeight(const Snapshot& snapshot, BoolClauses clauses, bool scores)
@@ -101,16 +140,13 @@ class BoolWeight final : public Weight {
       }
     }
     Scorers excluded = scorers(clauses_.must_not, segment);
-    if (required.empty()) required.push_back({std::make_unique<MatchAllScorer>(max_doc), false});
-    if (required.size() == 1 && optional == nullptr && excluded.empty() && (required[0].scoring || !scores_))
-      return std::move(required[0].scorer);
-    std::unique_ptr<Scorer> prohibited;
-    if (excluded.size() == 1)
-      prohibited = std::move(excluded[0]);
-    else if (!excluded.empty())
-      prohibited = std::make_unique<DisjunctionScorer>(std::move(excluded), 1, max_doc);
-    return std::make_unique<ConjunctionScorer>(std::move(required), std::move(optional), std::move(prohibited),
-                                               max_doc);
+    ScriptClauses scripts(required, optional, excluded);
+    auto others = conjunction(std::move(required), std::move(optional), std::move(excluded), max_doc);
+    if (scripts.empty()) return others;
+    return std::make_unique<TwoPhaseScorer>(
+        snapshot_.segment(segment), std::move(others),
+        scores_ ? TwoPhaseScorer::Scores::kOnRequest : TwoPhaseScorer::Scores::kNone,
+        std::bind_front(&ScriptClauses::apply, std::make_shared<ScriptClauses>(std::move(scripts))));
   }
 
   uint64_t max_count(size_t segment) const override {
@@ -142,6 +178,20 @@ class BoolWeight final : public Weight {
   }
 
  private:
+  std::unique_ptr<Scorer> conjunction(std::vector<RequiredClause> required, std::unique_ptr<Scorer> optional,
+                                      Scorers excluded, uint32_t max_doc) const {
+    if (required.empty()) required.push_back({std::make_unique<MatchAllScorer>(max_doc), false});
+    if (required.size() == 1 && optional == nullptr && excluded.empty() && (required[0].scoring || !scores_))
+      return std::move(required[0].scorer);
+    std::unique_ptr<Scorer> prohibited;
+    if (excluded.size() == 1)
+      prohibited = std::move(excluded[0]);
+    else if (!excluded.empty())
+      prohibited = std::make_unique<DisjunctionScorer>(std::move(excluded), 1, max_doc);
+    return std::make_unique<ConjunctionScorer>(std::move(required), std::move(optional), std::move(prohibited),
+                                               max_doc);
+  }
+
   void explain_mismatch(size_t segment, uint32_t doc, v1::Explanation& out) const {
     out.set_description("Failure to meet condition(s) of required/prohibited clause(s)");
     auto add = [&](const std::vector<WeightPtr>& weights, bool wanted, const char* problem) {

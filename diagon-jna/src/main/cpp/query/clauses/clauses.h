@@ -80,6 +80,7 @@ WeightPtr compile_slice(Compiler& compiler, const v1::SliceQuery& query);
 WeightPtr compile_dis_max(Compiler& compiler, const v1::DisMaxQuery& query, float boost);
 WeightPtr compile_boosting(Compiler& compiler, const v1::BoostingQuery& query, float boost);
 WeightPtr compile_function_score(Compiler& compiler, const v1::FunctionScoreQuery& query, float boost);
+WeightPtr compile_script(Compiler& compiler, const v1::Script& script);
 WeightPtr compile_expr(Compiler& compiler, const v1::ExprQuery& query);
 WeightPtr compile_geo(Compiler& compiler, const v1::GeoQuery& query, float boost);
 WeightPtr compile_percolate(Compiler& compiler, const v1::PercolateQuery& query);

@@ -1,242 +1,17 @@
-// The functions are in one file with the query, which has over 400 lines, because nothing else uses them.
 #include <algorithm>
-#include <charconv>
 #include <cmath>
 #include <limits>
-#include <memory>
 #include <optional>
-#include <span>
-#include <utility>
-
-#include "columns/column.h"
-#include "diagon/v1/query.pb.h"
-#include "index/geo_point.h"
 #include "index/number.h"
 #include "query/clauses/clauses.h"
 #include "query/clauses/score_function.h"
-#include "query/compiler.h"
 #include "query/explain.h"
-#include "query/scorers/column_scorer.h"
+#include "query/scorers/batch.h"
+#include "query/scorers/two_phase_scorer.h"
+#include "script/script.h"
 
 namespace diagon {
 namespace {
-
-double number_at(const Column& column, uint64_t index) noexcept {
-  return as_double(column.kind, column.value_at(index));
-}
-
-using Modifier = v1::FieldValueFactor;
-
-double modify(Modifier::Modifier modifier, double value) {
-  switch (modifier) {
-    case Modifier::LOG: return std::log10(value);
-    case Modifier::LOG1P: return std::log10(value + 1);
-    case Modifier::LOG2P: return std::log10(value + 2);
-    case Modifier::LN: return std::log(value);
-    case Modifier::LN1P: return std::log1p(value);
-    case Modifier::LN2P: return std::log1p(value + 1);
-    case Modifier::SQUARE: return value * value;
-    case Modifier::SQRT: return std::sqrt(value);
-    case Modifier::RECIPROCAL: return 1.0 / value;
-    default: return value;
-  }
-}
-
-class FieldValueFactor final : public ScoreFunction {
- public:
-  FieldValueFactor(std::vector<const Column*> columns, const v1::FieldValueFactor& spec)
-      : columns_(std::move(columns)), spec_(spec) {}
-
-  double value(size_t segment, uint32_t doc) const override {
-    const Column* column = columns_[segment];
-    double value;
-    if (column != nullptr && column->has_value(doc))
-      value = number_at(*column, column->multi_valued() ? column->offsets[doc] : doc);
-    else if (spec_.has_missing())
-      value = spec_.missing();
-    else
-      throw Error(ErrorCode::kIllegalArgument, "Missing value for field [" + spec_.field() + "]");
-    double result = modify(spec_.modifier(), value * static_cast<double>(spec_.factor()));
-    if (result < 0 || std::isnan(result)) {
-      throw Error(ErrorCode::kIllegalArgument,
-                  "field value function must not produce negative scores or NaN, but got: [" + std::to_string(result) +
-                      "] for field value: [" + std::to_string(value) + "]");
-    }
-    return result;
-  }
-
- private:
-  std::vector<const Column*> columns_;
-  v1::FieldValueFactor spec_;
-};
-
-std::unique_ptr<ScoreFunction> make_field_value_factor(const Compiler& compiler, const v1::FieldValueFactor& spec) {
-  const FieldDef* field = compiler.field(spec.field());
-  if (field == nullptr && !spec.has_missing())
-    throw Error(ErrorCode::kQueryShard,
-                "Unable to find a field mapper for field [" + spec.field() + "]. No 'missing' value defined.");
-  if (field != nullptr && !field->is_numeric() && field->type != v1::DATE && field->type != v1::BOOLEAN) {
-    throw Error(ErrorCode::kQueryShard,
-                "field [" + spec.field() + "] of type [" + field->type_name() + "] has no numeric values");
-  }
-  return std::make_unique<FieldValueFactor>(
-      columns_of(compiler.snapshot(), field == nullptr ? spec.field() : field->name), spec);
-}
-
-using Unit = std::pair<const char*, double>;
-
-// Parses an amount with a unit, such as "10d".
-std::optional<double> quantity(const std::string& text, std::span<const Unit> units) {
-  double amount = 0;
-  auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), amount);
-  std::string unit(end, text.data() + text.size());
-  if (error != std::errc{}) return std::nullopt;
-  for (auto [name, factor] : units) {
-    if (unit == name) return amount * factor;
-  }
-  return std::nullopt;
-}
-
-double meters(const std::string& text) {
-  static constexpr Unit kUnits[] = {{"", 1},
-                                    {"m", 1},
-                                    {"meters", 1},
-                                    {"km", 1e3},
-                                    {"kilometers", 1e3},
-                                    {"cm", 1e-2},
-                                    {"centimeters", 1e-2},
-                                    {"mm", 1e-3},
-                                    {"millimeters", 1e-3},
-                                    {"mi", 1609.344},
-                                    {"miles", 1609.344},
-                                    {"yd", 0.9144},
-                                    {"yards", 0.9144},
-                                    {"ft", 0.3048},
-                                    {"feet", 0.3048},
-                                    {"in", 0.0254},
-                                    {"inch", 0.0254},
-                                    {"NM", 1852},
-                                    {"nmi", 1852},
-                                    {"nauticalmiles", 1852}};
-  if (auto length = quantity(text, kUnits)) return *length;
-  throw Error(ErrorCode::kParsing, "failed to parse distance [" + text + "]");
-}
-
-double milliseconds(const std::string& text) {
-  static constexpr Unit kUnits[] = {{"nanos", 1e-6}, {"micros", 1e-3}, {"ms", 1},    {"s", 1e3},
-                                    {"m", 6e4},      {"h", 3.6e6},     {"d", 8.64e7}};
-  if (auto duration = quantity(text, kUnits)) return *duration;
-  throw Error(ErrorCode::kIllegalArgument, "failed to parse setting [scale] with value [" + text +
-                                               "] as a time value: unit is missing or unrecognized");
-}
-
-class DecayFunction final : public ScoreFunction {
- public:
-  // center: the origin for points
-  DecayFunction(std::vector<const Column*> columns, const v1::Decay& spec, double origin, double scale, double offset,
-                std::optional<GeoPoint> center)
-      : columns_(std::move(columns)),
-        shape_(spec.shape()),
-        mode_(spec.multi_value_mode()),
-        origin_(origin),
-        offset_(offset),
-        center_(center) {
-    switch (shape_) {
-      case v1::Decay::EXP: factor_ = std::log(spec.decay()) / scale; break;
-      case v1::Decay::LINEAR: factor_ = scale / (1.0 - spec.decay()); break;
-      default: factor_ = std::log(spec.decay()) / (scale * scale);
-    }
-  }
-
-  double value(size_t segment, uint32_t doc) const override {
-    const Column* column = columns_[segment];
-    // A document without a value is not decayed.
-    if (column == nullptr || !column->has_value(doc)) return shape(0);
-    uint64_t begin = column->multi_valued() ? column->offsets[doc] : doc,
-             end = column->multi_valued() ? column->offsets[doc + 1] : doc + 1;
-    double min = std::numeric_limits<double>::infinity(), max = 0, sum = 0;
-    for (uint64_t i = begin; i < end; ++i) {
-      double distance = std::max(0.0, distance_of(*column, i) - offset_);
-      min = std::min(min, distance);
-      max = std::max(max, distance);
-      sum += distance;
-    }
-    switch (mode_) {
-      case v1::Decay::MAX: return shape(max);
-      case v1::Decay::AVG: return shape(sum / static_cast<double>(end - begin));
-      case v1::Decay::SUM: return shape(sum);
-      default: return shape(min);
-    }
-  }
-
- private:
-  double distance_of(const Column& column, uint64_t index) const {
-    return center_ ? distance_meters(*center_, decode_point(column.value_at(index)))
-                   : std::abs(number_at(column, index) - origin_);
-  }
-
-  double shape(double distance) const {
-    switch (shape_) {
-      case v1::Decay::EXP: return std::exp(factor_ * distance);
-      case v1::Decay::LINEAR: return std::max(0.0, (factor_ - distance) / factor_);
-      default: return std::exp(factor_ * distance * distance);
-    }
-  }
-
-  std::vector<const Column*> columns_;
-  v1::Decay::Shape shape_;
-  v1::Decay::Mode mode_;
-  double origin_;
-  double offset_;
-  std::optional<GeoPoint> center_;
-  double factor_;
-};
-
-std::unique_ptr<ScoreFunction> make_decay(const Compiler& compiler, const v1::Decay& spec) {
-  const FieldDef* field = compiler.field(spec.field());
-  if (field == nullptr) throw Error(ErrorCode::kParsing, "unknown field [" + spec.field() + "]");
-  if (!field->is_numeric() && field->type != v1::DATE && field->type != v1::GEO_POINT) {
-    throw Error(ErrorCode::kParsing, "field [" + spec.field() + "] is of type [" + field->type_name() +
-                                         "], but only numeric types are supported.");
-  }
-  if (!(spec.decay() > 0 && spec.decay() < 1))
-    throw Error(ErrorCode::kIllegalArgument, "decay must be in range (0..1).");
-  double origin = 0, scale, offset = 0;
-  std::optional<GeoPoint> center;
-  if (field->type == v1::DATE) {
-    int64_t now = compiler.context().now_millis;
-    origin = spec.has_origin()
-                 ? static_cast<double>(parse_date_math(text_of(spec.origin()), *field->format, ZoneRules(), now, false))
-                 : static_cast<double>(now);
-    scale = milliseconds(text_of(spec.scale()));
-    if (spec.has_offset()) offset = milliseconds(text_of(spec.offset()));
-  } else if (field->type == v1::GEO_POINT) {
-    center = parse_point(text_of(spec.origin()), true);
-    scale = meters(text_of(spec.scale()));
-    if (spec.has_offset()) offset = meters(text_of(spec.offset()));
-  } else {
-    if (!spec.has_origin())
-      throw Error(ErrorCode::kParsing, "both [scale] and [origin] must be set for numeric fields.");
-    origin = number_of(spec.origin()).as_double();
-    scale = number_of(spec.scale()).as_double();
-    if (spec.has_offset()) offset = number_of(spec.offset()).as_double();
-  }
-  if (!(scale > 0)) throw Error(ErrorCode::kIllegalArgument, "scale must be > 0.0.");
-  if (!(offset >= 0)) throw Error(ErrorCode::kIllegalArgument, "offset must be > 0.0");
-  return std::make_unique<DecayFunction>(columns_of(compiler.snapshot(), field->name), spec, origin, scale, offset,
-                                         center);
-}
-
-// Null if the function is only a weight.
-std::unique_ptr<ScoreFunction> make_score_function(const Compiler& compiler, const v1::ScoreFunction& function) {
-  switch (function.kind_case()) {
-    case v1::ScoreFunction::kFieldValueFactor: return make_field_value_factor(compiler, function.field_value_factor());
-    case v1::ScoreFunction::kDecay: return make_decay(compiler, function.decay());
-    case v1::ScoreFunction::kRandomScore: return make_random_score(compiler, function.random_score());
-    case v1::ScoreFunction::KIND_NOT_SET: break;
-  }
-  return nullptr;
-}
 
 std::string name_of(const v1::ScoreFunction& function) {
   switch (function.kind_case()) {
@@ -244,6 +19,7 @@ std::string name_of(const v1::ScoreFunction& function) {
       return "field_value_factor of [" + function.field_value_factor().field() + "]";
     case v1::ScoreFunction::kDecay: return "decay of [" + function.decay().field() + "]";
     case v1::ScoreFunction::kRandomScore: return "random_score";
+    case v1::ScoreFunction::kScript: return "script score function";
     default: return "constant";
   }
 }
@@ -253,12 +29,27 @@ using Spec = v1::FunctionScoreQuery;
 struct Function {
   WeightPtr filter;  // null: applies to all documents
   std::unique_ptr<ScoreFunction> score;
+  std::unique_ptr<Script> script;  // replaces score
   double weight = 1;
   std::string name;
 
-  double value(size_t segment, uint32_t doc) const {
-    return (score == nullptr ? 1.0 : score->value(segment, doc)) * weight;
+  void values(size_t segment, std::span<const uint32_t> docs, const double* query_scores, double* out) const {
+    if (script != nullptr) script->numbers(segment, docs, query_scores, out);
+    for (size_t i = 0; i < docs.size(); ++i) {
+      if (script == nullptr)
+        out[i] = score == nullptr ? 1.0 : score->value(segment, docs[i]);
+      else if (out[i] < 0)
+        throw Error(ErrorCode::kIllegalArgument,
+                    "script score function must not produce negative scores, but got: [" + double_text(out[i]) + "]");
+      out[i] *= weight;
+    }
   }
+};
+
+// The combined values of the functions that apply to a document.
+struct Factor {
+  double value = 1, weights = 0;
+  bool any = false;
 };
 
 struct Functions {
@@ -267,99 +58,142 @@ struct Functions {
   Spec::BoostMode boost_mode;
   float max_boost = std::numeric_limits<float>::max();
   std::optional<float> min_score;
-};
+  bool has_udf = false;  // a document without a result does not match
 
-class FunctionScorer final : public Scorer {
- public:
-  FunctionScorer(std::unique_ptr<Scorer> query, const Functions& functions, size_t segment)
-      : query_(std::move(query)), all_(functions), segment_(segment) {
-    for (const Function& function : all_.functions) {
-      filters_.push_back(function.filter == nullptr ? nullptr : function.filter->scorer(segment));
-      never_.push_back(function.filter != nullptr && filters_.back() == nullptr);
+  bool is_complete(const Factor& factor) const noexcept { return factor.any && score_mode == Spec::SCORE_FIRST; }
+
+  void add(const Function& function, double value, Factor& factor) const noexcept {
+    switch (factor.any ? score_mode : Spec::SCORE_FIRST) {
+      case Spec::SCORE_FIRST: factor.value = value; break;
+      case Spec::SCORE_MAX: factor.value = std::max(factor.value, value); break;
+      case Spec::SCORE_MIN: factor.value = std::min(factor.value, value); break;
+      case Spec::SCORE_MULTIPLY: factor.value *= value; break;
+      default: factor.value += value;
     }
+    factor.weights += function.weight;
+    factor.any = true;
   }
 
-  uint32_t advance(uint32_t target) override {
-    for (doc_ = query_->seek(target); doc_ != kNoMoreDocs; doc_ = query_->advance(doc_ + 1)) {
-      if (!all_.min_score) break;
-      current_ = compute();
-      if (current_ >= *all_.min_score) break;
-    }
-    return doc_;
-  }
-  float score() override { return all_.min_score ? current_ : compute(); }
-  uint64_t cost() const override { return query_->cost(); }
-
-  // The number that the functions give for a document. `doc` must not be before the current one.
-  double factor_of(uint32_t doc) {
-    doc_ = doc;
-    return std::min(factor().value_or(1.0), static_cast<double>(all_.max_boost));
+  double result(const Factor& factor) const noexcept {
+    bool averages = score_mode == Spec::SCORE_AVG && factor.weights != 0;
+    return std::min(averages ? factor.value / factor.weights : factor.value, static_cast<double>(max_boost));
   }
 
- private:
-  // The combined score of the functions; empty if none applies.
-  std::optional<double> factor() {
-    double result = 0, weights = 0;
-    bool any = false;
-    for (size_t i = 0; i < all_.functions.size(); ++i) {
-      const Function& function = all_.functions[i];
-      if (never_[i] || (filters_[i] != nullptr && filters_[i]->seek(doc_) != doc_)) continue;
-      double value = function.value(segment_, doc_);
-      weights += function.weight;
-      if (!any) {
-        result = value;
-        any = true;
-        if (all_.score_mode == Spec::SCORE_FIRST) break;
-        continue;
-      }
-      switch (all_.score_mode) {
-        case Spec::SCORE_MAX: result = std::max(result, value); break;
-        case Spec::SCORE_MIN: result = std::min(result, value); break;
-        case Spec::SCORE_MULTIPLY: result *= value; break;
-        default: result += value;
-      }
+  float score(uint32_t doc, double query_score, const Factor& factor) const {
+    double value = result(factor);
+    switch (boost_mode) {
+      case Spec::BOOST_REPLACE: break;
+      case Spec::BOOST_SUM: value += query_score; break;
+      case Spec::BOOST_AVG: value = (query_score + value) / 2; break;
+      case Spec::BOOST_MAX: value = std::max(query_score, value); break;
+      case Spec::BOOST_MIN: value = std::min(query_score, value); break;
+      default: value *= query_score;
     }
-    if (!any) return std::nullopt;
-    if (all_.score_mode == Spec::SCORE_AVG && weights != 0) result /= weights;
-    return result;
-  }
-
-  float compute() {
-    double query_score = query_->score();
-    double factor_value = factor_of(doc_);
-    double result;
-    switch (all_.boost_mode) {
-      case Spec::BOOST_REPLACE: result = factor_value; break;
-      case Spec::BOOST_SUM: result = query_score + factor_value; break;
-      case Spec::BOOST_AVG: result = (query_score + factor_value) / 2; break;
-      case Spec::BOOST_MAX: result = std::max(query_score, factor_value); break;
-      case Spec::BOOST_MIN: result = std::min(query_score, factor_value); break;
-      default: result = query_score * factor_value;
-    }
-    auto score = static_cast<float>(result);
+    auto score = static_cast<float>(value);
     if (score < 0 || std::isnan(score)) {
       throw Error(ErrorCode::kIllegalArgument, "function score query returned an invalid score: " +
-                                                   std::to_string(score) + " for doc: " + std::to_string(doc_));
+                                                   std::to_string(score) + " for doc: " + std::to_string(doc));
     }
     return score;
   }
+};
 
-  std::unique_ptr<Scorer> query_;
+// The functions that may apply to documents of a segment. Documents ascend over all calls.
+class SegmentFunctions {
+ public:
+  SegmentFunctions(const Functions& all, size_t segment) : all_(all), segment_(segment) {
+    for (const Function& function : all.functions) {
+      auto filter = function.filter == nullptr ? nullptr : function.filter->scorer(segment);
+      if (function.filter == nullptr || filter != nullptr) functions_.emplace_back(&function, std::move(filter));
+    }
+  }
+
+  bool runs_scripts() const {
+    return std::any_of(functions_.begin(), functions_.end(), [](const auto& each) {
+      return each.first->script != nullptr || (each.second != nullptr && each.second->runs_scripts());
+    });
+  }
+
+  float score(uint32_t doc, double query_score) {
+    Factor factor;
+    for (auto& [function, filter] : functions_) {
+      if (all_.is_complete(factor) || (filter != nullptr && filter->seek(doc) != doc)) continue;
+      double value;
+      function->values(segment_, {&doc, 1}, &query_score, &value);
+      all_.add(*function, value, factor);
+    }
+    return all_.score(doc, query_score, factor);
+  }
+
+  // Replaces the scores of the query, and keeps the documents that reach min_score.
+  uint32_t score_batch(uint32_t* docs, double* scores, uint32_t count) {
+    if (scores == nullptr) return count;
+    round_to_float(scores, count);
+    std::vector<Factor> factors(count);
+    std::vector<uint32_t> selected(count);
+    std::vector<double> query_scores(count), values(count);
+    for (auto& each : functions_) {
+      std::copy_n(docs, count, selected.begin());
+      uint32_t size =
+          keep_if(selected.data(), nullptr, count, [&](uint32_t i) { return !all_.is_complete(factors[i]); });
+      if (each.second != nullptr) size = each.second->apply(Occur::kMust, selected.data(), nullptr, size);
+      for_each_kept(docs, selected.data(), size, [&](uint32_t k, uint32_t i) { query_scores[k] = scores[i]; });
+      each.first->values(segment_, {selected.data(), size}, query_scores.data(), values.data());
+      for_each_kept(docs, selected.data(), size,
+                    [&](uint32_t k, uint32_t i) { all_.add(*each.first, values[k], factors[i]); });
+    }
+    return keep_if(docs, scores, count, [&](uint32_t i) {
+      if (all_.has_udf && std::isnan(factors[i].value)) return false;
+      scores[i] = all_.score(docs[i], scores[i], factors[i]);
+      return !all_.min_score || scores[i] >= *all_.min_score;
+    });
+  }
+
+ private:
   const Functions& all_;
   size_t segment_;
-  std::vector<std::unique_ptr<Scorer>> filters_;
-  std::vector<bool> never_;
+  std::vector<std::pair<const Function*, std::unique_ptr<Scorer>>> functions_;  // with their filters
+};
+
+// Scores one document at a time, and only those whose score is asked for.
+class FunctionScorer final : public Scorer {
+ public:
+  FunctionScorer(std::unique_ptr<Scorer> query, SegmentFunctions functions, std::optional<float> min_score)
+      : query_(std::move(query)), functions_(std::move(functions)), min_score_(min_score) {}
+
+  uint32_t advance(uint32_t target) override {
+    for (doc_ = query_->seek(target); doc_ != kNoMoreDocs; doc_ = query_->advance(doc_ + 1)) {
+      if (!min_score_) break;
+      current_ = functions_.score(doc_, query_->score());
+      if (current_ >= *min_score_) break;
+    }
+    return doc_;
+  }
+  float score() override { return min_score_ ? current_ : functions_.score(doc_, query_->score()); }
+  uint64_t cost() const override { return query_->cost(); }
+
+ private:
+  std::unique_ptr<Scorer> query_;
+  SegmentFunctions functions_;
+  std::optional<float> min_score_;
   float current_ = 0;
 };
 
 class FunctionScoreWeight final : public Weight {
  public:
-  FunctionScoreWeight(WeightPtr query, Functions functions)
-      : query_(std::move(query)), functions_(std::move(functions)) {}
+  FunctionScoreWeight(const Snapshot& snapshot, WeightPtr query, Functions functions)
+      : snapshot_(snapshot), query_(std::move(query)), functions_(std::move(functions)) {}
 
   std::unique_ptr<Scorer> scorer(size_t segment) const override {
     auto query = query_->scorer(segment);
-    return query == nullptr ? nullptr : std::make_unique<FunctionScorer>(std::move(query), functions_, segment);
+    if (query == nullptr) return nullptr;
+    SegmentFunctions functions(functions_, segment);
+    if (!query->runs_scripts() && !functions.runs_scripts())
+      return std::make_unique<FunctionScorer>(std::move(query), std::move(functions), functions_.min_score);
+    return std::make_unique<TwoPhaseScorer>(
+        snapshot_.segment(segment), std::move(query),
+        functions_.min_score ? TwoPhaseScorer::Scores::kAlways : TwoPhaseScorer::Scores::kOnRequest,
+        std::bind_front(&SegmentFunctions::score_batch, std::make_shared<SegmentFunctions>(std::move(functions))));
   }
   std::optional<uint64_t> count(size_t segment) const override {
     return functions_.min_score ? std::nullopt : query_->count(segment);
@@ -373,20 +207,26 @@ class FunctionScoreWeight final : public Weight {
       out.set_description("no match on the query, or the score is less than min_score");
       return;
     }
-    double factor = FunctionScorer(query_->scorer(segment), functions_, segment).factor_of(doc);
-    v1::Explanation& combined = add_detail(out, static_cast<float>(factor),
-                                           std::string("functions, score mode ") + kScoreModes[functions_.score_mode]);
+    const double query_score = out.details(0).value();
+    Factor factor;
+    v1::Explanation& combined =
+        add_detail(out, 0, std::string("functions, score mode ") + kScoreModes[functions_.score_mode]);
     for (const Function& function : functions_.functions) {
       auto filter = function.filter == nullptr ? nullptr : function.filter->scorer(segment);
-      if (function.filter != nullptr && (filter == nullptr || filter->seek(doc) != doc)) continue;
-      v1::Explanation& one = add_detail(combined, static_cast<float>(function.value(segment, doc)), function.name);
+      if (function.filter != nullptr && (filter == nullptr || !score_of(*filter, doc, false))) continue;
+      double value;
+      function.values(segment, {&doc, 1}, &query_score, &value);
+      functions_.add(function, value, factor);
+      v1::Explanation& one = add_detail(combined, static_cast<float>(value), function.name);
       if (function.filter != nullptr) add_detail(one, 1, "match filter: " + function.filter->description());
       if (function.weight != 1) add_detail(one, static_cast<float>(function.weight), "weight");
-      if (functions_.score_mode == Spec::SCORE_FIRST) break;
+      if (functions_.is_complete(factor)) break;
     }
+    combined.set_value(static_cast<float>(functions_.result(factor)));
   }
 
  private:
+  const Snapshot& snapshot_;
   WeightPtr query_;
   Functions functions_;
 };
@@ -398,7 +238,7 @@ WeightPtr compile_function_score(Compiler& compiler, const v1::FunctionScoreQuer
   v1::Query all;
   all.mutable_match_all();
   // The boost applies to the inner query only. With boost_mode replace it has no effect.
-  WeightPtr inner = compiler.compile(query.has_query() ? query.query() : all, boost, scores);
+  WeightPtr inner = compiler.compile(query.has_query() ? query.query() : all, query.script_score() ? 1 : boost, scores);
   Functions functions;
   functions.score_mode = query.score_mode();
   functions.boost_mode = query.boost_mode();
@@ -409,13 +249,16 @@ WeightPtr compile_function_score(Compiler& compiler, const v1::FunctionScoreQuer
     Function function;
     if (spec.has_filter()) function.filter = compiler.compile_filter(spec.filter());
     function.score = make_score_function(compiler, spec);
+    if (spec.has_script()) function.script = std::make_unique<Script>(spec.script(), compiler.context());
+    functions.has_udf |= spec.script().has_udf();
+    if (query.script_score()) function.weight = boost;
     if (spec.has_weight()) function.weight = static_cast<double>(spec.weight());
     if (compiler.context().explains) function.name = name_of(spec);
     functions.functions.push_back(std::move(function));
   }
   // Only now, so that invalid functions fail in every context.
   if (!scores || inner->matches_nothing()) return inner;
-  return std::make_unique<FunctionScoreWeight>(std::move(inner), std::move(functions));
+  return std::make_unique<FunctionScoreWeight>(compiler.snapshot(), std::move(inner), std::move(functions));
 }
 
 }  // namespace diagon

@@ -17,6 +17,8 @@ class ScoreFunction {
   virtual double value(size_t segment, uint32_t doc) const = 0;
 };
 
+// Null if the function is a script or only a weight.
+std::unique_ptr<ScoreFunction> make_score_function(const Compiler& compiler, const v1::ScoreFunction& function);
 std::unique_ptr<ScoreFunction> make_random_score(const Compiler& compiler, const v1::RandomScore& spec);
 
 // The column of the field in each segment; null if no document has a value.

@@ -21,6 +21,20 @@ inline uint32_t drop_non_competitive(double min_score, uint32_t* docs, double* s
   return kept;
 }
 
+// Keeps the documents of a batch for which keep(i) is true, with their scores unless these are null. Returns how many
+// remain.
+template <typename F>
+uint32_t keep_if(uint32_t* docs, double* scores, uint32_t count, F&& keep) {
+  uint32_t kept = 0;
+  for (uint32_t i = 0; i < count; ++i) {
+    bool wanted = keep(i);
+    docs[kept] = docs[i];
+    if (scores != nullptr) scores[kept] = scores[i];
+    kept += wanted ? 1 : 0;
+  }
+  return kept;
+}
+
 // kept[0, count) is a subsequence of docs. Calls f(k, i) for each pair with kept[k] == docs[i].
 template <typename F>
 void for_each_kept(const uint32_t* docs, const uint32_t* kept, uint32_t count, F&& f) {

@@ -88,7 +88,7 @@ float ConjunctionScorer::max_score(uint32_t to) {
   return static_cast<float>(sum * kRoundingMargin);
 }
 
-uint32_t ConjunctionScorer::apply_filter(Scorer& clause, uint32_t* docs, double* scores, uint32_t count) {
+uint32_t apply_filter(Scorer& clause, uint32_t* docs, double* scores, uint32_t count) {
   if (scores == nullptr) return clause.apply(Occur::kMust, docs, nullptr, count);
   std::array<uint32_t, kBatch> before;
   std::copy_n(docs, count, before.begin());

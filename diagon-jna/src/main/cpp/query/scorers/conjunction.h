@@ -51,8 +51,6 @@ class ConjunctionScorer final : public Scorer {
   uint32_t apply_others(bool filters_applied, uint32_t* docs, double* scores, uint32_t count);
   // Applies the required clauses from `first` on, and the prohibited clause.
   uint32_t apply_required(size_t first, uint32_t* docs, double* scores, uint32_t count);
-  // Applies a required clause that does not score.
-  static uint32_t apply_filter(Scorer& clause, uint32_t* docs, double* scores, uint32_t count);
 
   std::vector<RequiredClause> required_;  // ascending by cost
   std::unique_ptr<Scorer> optional_;
@@ -65,5 +63,8 @@ class ConjunctionScorer final : public Scorer {
   bool use_bit_sets_for_top_ = false;   // the same for a search for top hits
   float min_competitive_score_ = -1;
 };
+
+// Like Scorer::apply with kMust, but does not add the scores of the clause.
+uint32_t apply_filter(Scorer& clause, uint32_t* docs, double* scores, uint32_t count);
 
 }  // namespace diagon

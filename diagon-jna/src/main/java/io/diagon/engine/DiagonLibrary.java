@@ -8,7 +8,7 @@ import com.sun.jna.NativeLibrary;
  */
 final class DiagonLibrary {
     /** {@code DIAGON_ABI_VERSION} of the header that this class was written for. */
-    private static final int ABI_VERSION = 5;
+    private static final int ABI_VERSION = 6;
 
     static {
         Native.register(DiagonLibrary.class, NativeLibrary.getInstance("diagon"));
@@ -73,6 +73,12 @@ final class DiagonLibrary {
     static native int diagon_fetch(long searcher, long spec, long specLength, long docs, long docCount, long outBuffer);
 
     static native int diagon_statistics(long searcher, long request, long requestLength, long outBuffer);
+
+    static native void diagon_script_set_host(long host);
+
+    static native int diagon_script_read(long call, long field, long fieldLength, int from, int count, long outColumn);
+
+    static native int diagon_script_return(long call, long values, long valuesLength);
 
     static native long diagon_memory_bytes(int category);
 

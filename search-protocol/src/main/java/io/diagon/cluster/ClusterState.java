@@ -1,13 +1,14 @@
 package io.diagon.cluster;
 
 import com.google.protobuf.ByteString;
+import io.diagon.index.Wildcards;
 import io.diagon.protocol.cluster.ClusterStateMessage;
 import io.diagon.protocol.cluster.IndexMetadata;
 import io.diagon.protocol.cluster.IndexRouting;
 import io.diagon.protocol.cluster.IndexTemplate;
-import io.diagon.protocol.cluster.IngestPipeline;
 import io.diagon.protocol.cluster.Node;
 import io.diagon.protocol.cluster.ShardRouting;
+import io.diagon.protocol.cluster.StoredCode;
 import io.diagon.protocol.cluster.VotingConfigExclusion;
 import java.util.Collections;
 import java.util.HashMap;
@@ -20,13 +21,13 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The cluster state: nodes, indices, routing, cluster settings, templates and ingest pipelines. Immutable. States are ordered by (term, version).
+ * The cluster state: nodes, indices, routing, cluster settings, templates and the code of users. Immutable. States are ordered by (term, version).
  *
  * @param nodes by id
  * @param indices by name
  * @param routing by index uuid
  * @param templates by kind and name
- * @param ingestPipelines by id
+ * @param storedCode by kind and id
  * @param votingConfigExclusions nodes that clients have excluded from elections
  * @param secret coordinators encrypt scroll and point in time ids with it; empty if the leader has an older version
  */
@@ -42,7 +43,7 @@ public record ClusterState(
         SortedMap<String, String> persistentSettings,
         SortedMap<String, String> transientSettings,
         SortedMap<TemplateKey, IndexTemplate> templates,
-        SortedMap<String, IngestPipeline> ingestPipelines,
+        SortedMap<CodeKey, StoredCode> storedCode,
         List<VotingConfigExclusion> votingConfigExclusions,
         ByteString secret) {
 
@@ -70,7 +71,7 @@ public record ClusterState(
         persistentSettings = Collections.unmodifiableSortedMap(new TreeMap<>(persistentSettings));
         transientSettings = Collections.unmodifiableSortedMap(new TreeMap<>(transientSettings));
         templates = Collections.unmodifiableSortedMap(new TreeMap<>(templates));
-        ingestPipelines = Collections.unmodifiableSortedMap(new TreeMap<>(ingestPipelines));
+        storedCode = Collections.unmodifiableSortedMap(new TreeMap<>(storedCode));
         votingConfigExclusions = List.copyOf(votingConfigExclusions);
     }
 
@@ -87,7 +88,7 @@ public record ClusterState(
                 new TreeMap<>(message.getPersistentSettingsMap()),
                 new TreeMap<>(message.getTransientSettingsMap()),
                 keyed(message.getTemplatesList(), TemplateKey::of),
-                keyed(message.getIngestPipelinesList(), IngestPipeline::getId),
+                keyed(message.getStoredCodeList(), CodeKey::of),
                 message.getVotingConfigExclusionsList(),
                 message.getSecret());
     }
@@ -105,7 +106,7 @@ public record ClusterState(
                 .putAllPersistentSettings(persistentSettings)
                 .putAllTransientSettings(transientSettings)
                 .addAllTemplates(templates.values())
-                .addAllIngestPipelines(ingestPipelines.values())
+                .addAllStoredCode(storedCode.values())
                 .addAllVotingConfigExclusions(votingConfigExclusions)
                 .setSecret(secret)
                 .build();
@@ -177,5 +178,35 @@ public record ClusterState(
         SortedMap<K, T> map = new TreeMap<>();
         values.forEach(value -> map.put(key.apply(value), value));
         return map;
+    }
+
+    public @Nullable StoredCode code(StoredCode.Kind kind, String id) {
+        return storedCode.get(new CodeKey(kind, id));
+    }
+
+    /** In the order of the ids. */
+    public List<StoredCode> code(StoredCode.Kind kind) {
+        return storedCode.values().stream()
+                .filter(code -> code.getKind() == kind)
+                .toList();
+    }
+
+    /** @param patterns of ids; none: all */
+    public List<StoredCode> code(StoredCode.Kind kind, List<String> patterns) {
+        return code(kind).stream()
+                .filter(code -> patterns.isEmpty()
+                        || patterns.stream().anyMatch(pattern -> Wildcards.matches(pattern, code.getId())))
+                .toList();
+    }
+
+    public record CodeKey(StoredCode.Kind kind, String id) implements Comparable<CodeKey> {
+        static CodeKey of(StoredCode code) {
+            return new CodeKey(code.getKind(), code.getId());
+        }
+
+        @Override
+        public int compareTo(CodeKey other) {
+            return kind == other.kind ? id.compareTo(other.id) : kind.compareTo(other.kind);
+        }
     }
 }

@@ -1,12 +1,13 @@
 package io.diagon.cluster;
 
 import com.google.protobuf.ByteString;
+import io.diagon.cluster.ClusterState.CodeKey;
 import io.diagon.cluster.ClusterState.TemplateKey;
 import io.diagon.protocol.cluster.IndexMetadata;
 import io.diagon.protocol.cluster.IndexRouting;
 import io.diagon.protocol.cluster.IndexTemplate;
-import io.diagon.protocol.cluster.IngestPipeline;
 import io.diagon.protocol.cluster.Node;
+import io.diagon.protocol.cluster.StoredCode;
 import io.diagon.protocol.cluster.VotingConfigExclusion;
 import io.diagon.protocol.record.ClusterRecord;
 import io.diagon.protocol.record.RecordBatch;
@@ -29,7 +30,7 @@ public final class ClusterStateBuilder {
     private SortedMap<String, String> persistentSettings;
     private SortedMap<String, String> transientSettings;
     private final SortedMap<TemplateKey, IndexTemplate> templates;
-    private final SortedMap<String, IngestPipeline> ingestPipelines;
+    private final SortedMap<CodeKey, StoredCode> storedCode;
     private List<VotingConfigExclusion> votingConfigExclusions;
 
     private ClusterStateBuilder(ClusterState state) {
@@ -44,7 +45,7 @@ public final class ClusterStateBuilder {
         persistentSettings = state.persistentSettings();
         transientSettings = state.transientSettings();
         templates = new TreeMap<>(state.templates());
-        ingestPipelines = new TreeMap<>(state.ingestPipelines());
+        storedCode = new TreeMap<>(state.storedCode());
         votingConfigExclusions = state.votingConfigExclusions();
     }
 
@@ -64,7 +65,7 @@ public final class ClusterStateBuilder {
                 builder.persistentSettings,
                 builder.transientSettings,
                 builder.templates,
-                builder.ingestPipelines,
+                builder.storedCode,
                 builder.votingConfigExclusions,
                 builder.secret);
     }
@@ -91,9 +92,11 @@ public final class ClusterStateBuilder {
             case MASTER_ELECTED -> masterNodeId = record.getMasterElected();
             case TEMPLATE_PUT -> templates.put(TemplateKey.of(record.getTemplatePut()), record.getTemplatePut());
             case TEMPLATE_REMOVED -> templates.remove(TemplateKey.of(record.getTemplateRemoved()));
-            case INGEST_PIPELINE_PUT ->
-                ingestPipelines.put(record.getIngestPipelinePut().getId(), record.getIngestPipelinePut());
-            case INGEST_PIPELINE_REMOVED -> ingestPipelines.remove(record.getIngestPipelineRemoved());
+            case CODE_PUT -> storedCode.put(CodeKey.of(record.getCodePut()), record.getCodePut());
+            case CODE_REMOVED ->
+                storedCode.remove(new CodeKey(
+                        record.getCodeRemoved().getKind(),
+                        record.getCodeRemoved().getId()));
             case VOTING_CONFIG_EXCLUSIONS_PUT ->
                 votingConfigExclusions = record.getVotingConfigExclusionsPut().getExclusionsList();
             case KIND_NOT_SET -> throw new IllegalStateException("unknown record, written by a newer version");

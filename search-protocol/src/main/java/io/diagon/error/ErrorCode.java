@@ -61,6 +61,8 @@ public enum ErrorCode {
     PARSE(51, "parse_exception", 400, false),
     FAIL_PROCESSOR(52, "fail_processor_exception", 500, false),
     SCRIPT(53, "script_exception", 400, false),
+    /** The engine met a script on a thread that runs none. A data node then repeats the search on a script thread. */
+    SCRIPT_HOST_REQUIRED(54, "script_exception", 400, false),
     X_CONTENT_PARSE(50, "x_content_parse_exception", 400, false),
     /** The request has crashed data nodes before. Its status 400 keeps clients from retrying it. */
     REQUEST_BLOCKED(60, "request_blocked_exception", 400, false);

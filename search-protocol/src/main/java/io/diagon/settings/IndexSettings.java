@@ -116,7 +116,7 @@ public final class IndexSettings {
     /** Deleted documents are always kept for replicas, so only true is accepted. */
     public static final Setting<String> SOFT_DELETES =
             Setting.fixed("index.soft_deletes.enabled", "true", ValueType.choice("true"));
-    /** A search with script fields is rejected anyway. */
+
     public static final Setting<Integer> MAX_SCRIPT_FIELDS =
             Setting.dynamic("index.max_script_fields", "32", ValueType.integer(0));
 
@@ -125,6 +125,9 @@ public final class IndexSettings {
     /** The ingest pipeline of documents whose request names none. */
     public static final Setting<String> DEFAULT_PIPELINE =
             Setting.dynamic("index.default_pipeline", NO_PIPELINE, ValueType.text());
+    /** The search pipeline of searches that name none. */
+    public static final Setting<String> DEFAULT_SEARCH_PIPELINE =
+            Setting.dynamic("index.search.default_pipeline", NO_PIPELINE, ValueType.text());
     /** The ingest pipeline that runs after all others. */
     public static final Setting<String> FINAL_PIPELINE =
             Setting.dynamic("index.final_pipeline", NO_PIPELINE, ValueType.text());
@@ -201,6 +204,7 @@ public final class IndexSettings {
                     MAX_SCRIPT_FIELDS,
                     DEFAULT_PIPELINE,
                     FINAL_PIPELINE,
+                    DEFAULT_SEARCH_PIPELINE,
                     MAX_RETRIES,
                     NODE_LEFT_DELAY,
                     ALLOCATION_ENABLE,

@@ -167,7 +167,8 @@ final class HitOrder implements Comparator<HitOrder.Hit> {
                                     .setLongValue((long) ordinal << 32 | doc)
                                     .build();
                         case FIELD -> key.value(document);
-                        case KEY_NOT_SET -> throw new SearchException(ErrorCode.PARSING, "sort field without a key");
+                        case SCRIPT, KEY_NOT_SET ->
+                            throw new SearchException(ErrorCode.PARSING, "sort field without a key");
                     });
         }
         return new Hit(doc, score, values.build());

@@ -1,0 +1,84 @@
+#include <algorithm>
+#include "aggregate/aggregator.h"
+#include "script/scripted_snapshot.h"
+
+namespace diagon {
+namespace {
+
+// An aggregation over the results of scripts. It records its documents, runs the scripts for exactly these, and replays
+// them to an ordinary aggregator. This takes 12 bytes for each document, but no aggregator has to know about scripts.
+class ScriptFieldsAggregator final : public Aggregator {
+ public:
+  ScriptFieldsAggregator(const v1::Aggregation& aggregation, const AggregationContext& context)
+      : context_(context), fields_(aggregation.script_fields()), plain_(aggregation) {
+    plain_.clear_script_fields();
+    for (const auto& field : fields_) scripts_.emplace_back(field, context);
+  }
+
+  void begin_segment(size_t segment) override { passes_.push_back({segment, {}}); }
+
+  void collect(std::span<const uint32_t> docs, const uint32_t* owners) override {
+    reserve_memory(context_, sizeof(Batch) + docs.size() * 3 * sizeof(uint32_t));
+    Batch& batch = passes_.back().batches.emplace_back();
+    batch.docs.assign(docs.begin(), docs.end());
+    if (owners != nullptr) batch.owners.assign(owners, owners + docs.size());
+    aggregator_ = nullptr;  // a parent may have asked for a metric, to check its order
+  }
+
+  void result(uint32_t owner, v1::PartialAggregation& out) override { replayed().result(owner, out); }
+  double metric(uint32_t owner, std::string_view property) const override { return replayed().metric(owner, property); }
+
+ private:
+  struct Batch {
+    std::vector<uint32_t> docs, owners;
+  };
+  struct Pass {
+    size_t segment;
+    std::vector<Batch> batches;
+  };
+
+  std::vector<std::vector<uint32_t>> distinct_docs() const {
+    std::vector<std::vector<uint32_t>> by_segment(context_.snapshot.segment_count());
+    for (const Pass& pass : passes_) {
+      auto& docs = by_segment[pass.segment];
+      for (const Batch& batch : pass.batches) docs.insert(docs.end(), batch.docs.begin(), batch.docs.end());
+      if (!std::is_sorted(docs.begin(), docs.end())) std::sort(docs.begin(), docs.end());
+      docs.erase(std::unique(docs.begin(), docs.end()), docs.end());
+    }
+    return by_segment;
+  }
+
+  Aggregator& replayed() const {
+    if (aggregator_ != nullptr) return *aggregator_;
+    snapshot_.emplace(context_);
+    auto docs = distinct_docs();
+    for (int i = 0; i < fields_.size(); ++i) snapshot_->add(fields_[i], scripts_[i], docs, context_.scored_hits(true));
+    scripted_.emplace(
+        AggregationContext{snapshot_->context(), context_.buckets, context_.hits, context_.joined, context_.empty});
+    aggregator_ = make_aggregator(plain_, *scripted_);
+    for (const Pass& pass : passes_) {
+      aggregator_->begin_segment(pass.segment);
+      for (const Batch& batch : pass.batches)
+        aggregator_->collect(batch.docs, batch.owners.empty() ? nullptr : batch.owners.data());
+    }
+    return *aggregator_;
+  }
+
+  const AggregationContext& context_;
+  const google::protobuf::RepeatedPtrField<v1::ScriptField>& fields_;
+  v1::Aggregation plain_;
+  std::vector<Script> scripts_;
+  std::vector<Pass> passes_;
+  mutable std::optional<ScriptedSnapshot> snapshot_;
+  mutable std::optional<AggregationContext> scripted_;
+  mutable std::unique_ptr<Aggregator> aggregator_;
+};
+
+}  // namespace
+
+std::unique_ptr<Aggregator> make_with_script_fields(const v1::Aggregation& aggregation,
+                                                    const AggregationContext& context) {
+  return std::make_unique<ScriptFieldsAggregator>(aggregation, context);
+}
+
+}  // namespace diagon

@@ -1,0 +1,103 @@
+#include <cmath>
+#include "query/compiler.h"
+#include "script/scripted_snapshot.h"
+#include "search/field_comparator.h"
+
+namespace diagon {
+namespace {
+
+class NumberScriptComparator final : public FieldComparator {
+ public:
+  NumberScriptComparator(const v1::SortField& sort, const QueryContext& context)
+      : script_(sort.script(), context), descending_(sort.descending()), is_udf_(sort.script().has_udf()) {}
+
+  std::unique_ptr<SegmentSortKeys> segment(size_t index) const override { return std::make_unique<Keys>(*this, index); }
+  int compare(const v1::SortValue& a, const v1::SortValue& b) const override {
+    return compare_values(key(a.double_value()), key(b.double_value()), false);
+  }
+  bool needs_scores() const override { return script_.needs_scores(); }
+  v1::ValueFormat format() const override {
+    v1::ValueFormat format;
+    format.set_kind(v1::ValueFormat::DOUBLE);
+    return format;
+  }
+
+ private:
+  class Keys final : public SegmentSortKeys {
+   public:
+    Keys(const NumberScriptComparator& sort, size_t segment) : sort_(sort), segment_(segment) {}
+
+    void keys(std::span<const uint32_t> docs, const double* scores, int64_t* out) const override {
+      std::vector<double> values(docs.size());
+      sort_.script_.numbers(segment_, docs, scores, values.data());
+      for (size_t i = 0; i < docs.size(); ++i) out[i] = sort_.key(values[i]);
+    }
+    void value(int64_t key, v1::SortValue& out) const override {
+      out.set_double_value(from_sortable(sort_.descending_ ? ~key : key));
+    }
+    int64_t key_of(const v1::SortValue& value) const override { return sort_.key(value.double_value()); }
+
+   private:
+    const NumberScriptComparator& sort_;
+    size_t segment_;
+  };
+
+  // Documents without a result of a WASM function sort last.
+  int64_t key(double value) const {
+    if (std::isnan(value)) value = !is_udf_ ? NAN : descending_ ? -INFINITY : INFINITY;
+    return descending_ ? ~to_sortable(value) : to_sortable(value);
+  }
+
+  Script script_;
+  bool descending_, is_udf_;
+};
+
+// The live documents that match the query of the context, by segment. Without a query, all of them.
+std::vector<std::vector<uint32_t>> candidates(const QueryContext& context) {
+  bool has_query = context.query != nullptr && context.query->kind_case() != v1::Query::KIND_NOT_SET;
+  v1::Query all;
+  all.mutable_match_all();
+  auto weight = compile(has_query ? *context.query : all, context, false);
+  std::vector<std::vector<uint32_t>> docs(context.snapshot.segment_count());
+  for (size_t segment = 0; segment < docs.size(); ++segment) {
+    const SegmentReader& reader = context.snapshot.segment(segment);
+    BitSet matches = matching_docs(*weight, reader, segment);
+    context.memory->reserve(matches.count() * sizeof(uint32_t), "script");
+    for (uint32_t doc = matches.next_set(0); doc < matches.size(); doc = matches.next_set(doc + 1)) {
+      if (reader.live_docs() == nullptr || reader.live_docs()->get(doc)) docs[segment].push_back(doc);
+    }
+  }
+  return docs;
+}
+
+// Sort keys are the ordinals of texts, so the script runs for all matches before the first one is collected.
+class StringScriptComparator final : public FieldComparator {
+ public:
+  StringScriptComparator(const v1::SortField& sort, const QueryContext& context) : snapshot_(context) {
+    v1::ScriptField field;
+    field.set_name("_script");
+    *field.mutable_script() = sort.script();
+    field.mutable_script()->set_value_type(v1::ValueFormat::STRING);
+    Script script(field, context);
+    strings_ =
+        string_comparator(sort, snapshot_.context(), snapshot_.add(field, script, candidates(context), &context));
+  }
+
+  std::unique_ptr<SegmentSortKeys> segment(size_t index) const override { return strings_->segment(index); }
+  int compare(const v1::SortValue& a, const v1::SortValue& b) const override { return strings_->compare(a, b); }
+  v1::ValueFormat format() const override { return strings_->format(); }
+
+ private:
+  ScriptedSnapshot snapshot_;
+  std::unique_ptr<FieldComparator> strings_;
+};
+
+}  // namespace
+
+std::unique_ptr<FieldComparator> script_comparator(const v1::SortField& sort, const QueryContext& context) {
+  if (sort.script().context() == v1::Script::STRING_SORT)
+    return std::make_unique<StringScriptComparator>(sort, context);
+  return std::make_unique<NumberScriptComparator>(sort, context);
+}
+
+}  // namespace diagon

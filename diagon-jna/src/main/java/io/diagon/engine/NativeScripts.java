@@ -1,0 +1,190 @@
+package io.diagon.engine;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.InvalidProtocolBufferException;
+import com.google.protobuf.UnsafeByteOperations;
+import io.diagon.block.BlockColumn;
+import io.diagon.block.DocumentBlock;
+import io.diagon.block.ScriptHost;
+import io.diagon.error.ErrorCode;
+import io.diagon.error.SearchException;
+import io.diagon.protocol.common.ValueFormat;
+import io.diagon.protocol.script.ScriptField;
+import io.diagon.protocol.script.ScriptValues;
+import java.lang.foreign.Arena;
+import java.lang.foreign.FunctionDescriptor;
+import java.lang.foreign.Linker;
+import java.lang.foreign.MemorySegment;
+import java.lang.foreign.ValueLayout;
+import java.lang.invoke.MethodHandle;
+import java.lang.invoke.MethodHandles;
+import java.util.Objects;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** Passes the script calls of the native engine to a {@link ScriptHost}. */
+public final class NativeScripts {
+    // The members of diagon_script_call, and its operations
+    private static final int OPERATION = 0;
+    private static final int SCRIPT = 1;
+    private static final int SCRIPT_LENGTH = 2;
+    private static final int HANDLE = 3;
+    private static final int NEEDS_SCORES = 4;
+    private static final int COUNT = 5;
+    private static final int SCORES = 6;
+    private static final int BUCKETS = 7;
+    private static final int NUMBERS = 8;
+    private static final int MEMBERS = 9;
+    private static final int OPEN = 0;
+    private static final int COMBINE = 2;
+    private static final int MAX_BLOCK = 1024;
+
+    private static final ScopedValue<NativeScripts> CURRENT = ScopedValue.newInstance();
+    private static final long UPCALL = upcall();
+
+    private final ScriptHost host;
+    private final double[] results = new double[MAX_BLOCK];
+    private @Nullable Throwable failure;
+
+    private NativeScripts(ScriptHost host) {
+        this.host = host;
+    }
+
+    /** Runs a search or fetch whose scripts go to the host. Needs a platform thread. Rethrows the exception of a script that fails. */
+    public static <T> T with(ScriptHost host, Supplier<T> request) {
+        NativeScripts scripts = new NativeScripts(host);
+        DiagonLibrary.diagon_script_set_host(UPCALL);
+        try {
+            return ScopedValue.where(CURRENT, scripts).call(request::get);
+        } catch (SearchException failed) {
+            throw switch (scripts.failure) {
+                case null -> failed;
+                case SearchException known -> known;
+                default ->
+                    new SearchException(
+                            ErrorCode.INTERNAL, "unexpected failure [" + scripts.failure + "]", scripts.failure);
+            };
+        } finally {
+            DiagonLibrary.diagon_script_set_host(0);
+        }
+    }
+
+    private static long upcall() {
+        FunctionDescriptor signature = FunctionDescriptor.of(ValueLayout.JAVA_INT, ValueLayout.JAVA_LONG);
+        try {
+            MethodHandle target =
+                    MethodHandles.lookup().findStatic(NativeScripts.class, "onCall", signature.toMethodType());
+            return Linker.nativeLinker()
+                    .upcallStub(target, signature, Arena.global())
+                    .address();
+        } catch (ReflectiveOperationException e) {
+            throw new LinkageError("no upcall for scripts", e);
+        }
+    }
+
+    /** Must not throw: an exception that leaves an upcall ends the process. */
+    static int onCall(long address) {
+        NativeScripts scripts = CURRENT.get();
+        try {
+            scripts.answer(new Call(MemorySegment.ofAddress(address).reinterpret((long) MEMBERS * Long.BYTES)));
+            return 0;
+        } catch (Throwable e) {
+            scripts.failure = e;
+            return 1;
+        }
+    }
+
+    private void answer(Call call) throws InvalidProtocolBufferException {
+        int handle = (int) call.get(HANDLE);
+        if (call.get(OPERATION) == OPEN) {
+            handle = host.open(ScriptField.parseFrom(
+                    call.array(SCRIPT, call.get(SCRIPT_LENGTH)).toArray(ValueLayout.JAVA_BYTE)));
+            call.members.setAtIndex(ValueLayout.JAVA_LONG, HANDLE, handle);
+            call.members.setAtIndex(ValueLayout.JAVA_LONG, NEEDS_SCORES, host.needsScores(handle) ? 1 : 0);
+        } else if (call.get(OPERATION) == COMBINE) {
+            call.answer(ScriptValues.newBuilder()
+                    .addTexts(host.combine(handle, call.bucket(0)))
+                    .build());
+        } else if (call.get(NUMBERS) == 0) {
+            call.answer(host.values(handle, call));
+        } else {
+            host.numbers(handle, call, results);
+            MemorySegment.copy(
+                    results,
+                    0,
+                    call.array(NUMBERS, call.get(COUNT) * Double.BYTES),
+                    ValueLayout.JAVA_DOUBLE,
+                    0,
+                    call.size());
+        }
+    }
+
+    private static final class Call implements DocumentBlock {
+        private final MemorySegment members;
+        private final int size;
+        private final MemorySegment scores;
+        private final MemorySegment buckets;
+
+        Call(MemorySegment members) {
+            this.members = members;
+            this.size = (int) get(COUNT);
+            this.scores = array(SCORES, (long) size * Double.BYTES);
+            this.buckets = array(BUCKETS, Math.max(1L, size) * Integer.BYTES);
+        }
+
+        long get(int member) {
+            return members.getAtIndex(ValueLayout.JAVA_LONG, member);
+        }
+
+        MemorySegment array(int member, long bytes) {
+            return MemorySegment.ofAddress(get(member)).reinterpret(bytes);
+        }
+
+        void answer(ScriptValues values) {
+            try (NativeCall call = new NativeCall()) {
+                NativeCall.Argument bytes = call.argument(values);
+                call.check(DiagonLibrary.diagon_script_return(members.address(), bytes.address(), bytes.length()));
+            }
+        }
+
+        @Override
+        public int size() {
+            return size;
+        }
+
+        @Override
+        public double score(int document) {
+            return scores.address() == 0 ? 0 : (float) scores.getAtIndex(ValueLayout.JAVA_DOUBLE, document);
+        }
+
+        @Override
+        public int bucket(int document) {
+            return buckets.address() == 0 ? 0 : buckets.getAtIndex(ValueLayout.JAVA_INT, document);
+        }
+
+        @Override
+        public @Nullable BlockColumn column(String field) {
+            return field.equals("_source") ? null : read(field, 0, size);
+        }
+
+        @Override
+        public ByteString source(int document) {
+            return UnsafeByteOperations.unsafeWrap(
+                    Objects.requireNonNull(read("_source", document, 1)).bytes(0));
+        }
+
+        private @Nullable BlockColumn read(String field, int from, int count) {
+            try (NativeCall call = new NativeCall();
+                    Arena arena = Arena.ofConfined()) {
+                NativeCall.Argument name = call.argument(ByteString.copyFromUtf8(field));
+                MemorySegment out = arena.allocate(ValueLayout.JAVA_LONG, 3);
+                call.check(DiagonLibrary.diagon_script_read(
+                        members.address(), name.address(), name.length(), from, count, out.address()));
+                long[] column = out.toArray(ValueLayout.JAVA_LONG);
+                return column[0] == 0
+                        ? null
+                        : new BlockColumn(ValueFormat.Kind.forNumber((int) column[0]), column[1], column[2], count);
+            }
+        }
+    }
+}

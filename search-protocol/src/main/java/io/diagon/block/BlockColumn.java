@@ -1,0 +1,77 @@
+package io.diagon.block;
+
+import io.diagon.error.ErrorCode;
+import io.diagon.error.SearchException;
+import io.diagon.protocol.common.ValueFormat;
+import java.lang.foreign.MemorySegment;
+import java.lang.foreign.ValueLayout;
+import java.nio.LongBuffer;
+import org.jspecify.annotations.Nullable;
+
+/** The values of a field for a {@link DocumentBlock}: a copy of a {@code diagon_script_column}. Texts stay in the memory of the engine until they are read. */
+public final class BlockColumn {
+    private static final long MAX_WORDS = 2 << 20;
+
+    private final ValueFormat.Kind kind;
+    /** Null: each document has one value. */
+    private final int @Nullable [] offsets;
+
+    private final long[] values;
+
+    /** The longs are addresses. */
+    public BlockColumn(ValueFormat.Kind kind, long offsets, long values, int documents) {
+        this.kind = kind;
+        this.offsets = offsets == 0
+                ? null
+                : at(offsets, (documents + 1L) * Integer.BYTES).toArray(ValueLayout.JAVA_INT);
+        long words = (kind == ValueFormat.Kind.STRING || kind == ValueFormat.Kind.IP ? 2L : 1L) * first(documents);
+        if (words > MAX_WORDS) {
+            throw new SearchException(
+                    ErrorCode.SCRIPT, "a field has too many values for a script [" + first(documents) + "]");
+        }
+        this.values = at(values, words * Long.BYTES).toArray(ValueLayout.JAVA_LONG);
+    }
+
+    private static MemorySegment at(long address, long bytes) {
+        return MemorySegment.ofAddress(address).reinterpret(bytes);
+    }
+
+    public ValueFormat.Kind kind() {
+        return kind;
+    }
+
+    /** Whether each document has exactly one value. */
+    public boolean isDense() {
+        return offsets == null;
+    }
+
+    /** The index of the document's first value. */
+    public int first(int document) {
+        return offsets == null ? document : offsets[document];
+    }
+
+    public int count(int document) {
+        return first(document + 1) - first(document);
+    }
+
+    /** An integer, or the bits of a double. */
+    public long bits(int index) {
+        return values[index];
+    }
+
+    public void copyBits(LongBuffer out) {
+        out.put(values);
+    }
+
+    public double asDouble(int index) {
+        long bits = values[index];
+        if (kind == ValueFormat.Kind.DOUBLE) {
+            return Double.longBitsToDouble(bits);
+        }
+        return kind == ValueFormat.Kind.UNSIGNED_LONG && bits < 0 ? (double) bits + 0x1p64 : (double) bits;
+    }
+
+    public byte[] bytes(int index) {
+        return at(values[2 * index], values[2 * index + 1]).toArray(ValueLayout.JAVA_BYTE);
+    }
+}

@@ -1,0 +1,21 @@
+package io.diagon.block;
+
+import com.google.protobuf.ByteString;
+import io.diagon.protocol.script.ScriptField;
+import io.diagon.protocol.script.ScriptValues;
+
+/** Runs the scripts of one request on one shard. The engine calls it on the thread of the request. An exception fails the request. */
+public interface ScriptHost {
+    /** Compiles a script and returns its handle. */
+    int open(ScriptField script);
+
+    boolean needsScores(int handle);
+
+    /** Writes one number for each document. */
+    void numbers(int handle, DocumentBlock block, double[] results);
+
+    ScriptValues values(int handle, DocumentBlock block);
+
+    /** Returns the encoded state of a bucket of {@code scripted_metric}. */
+    ByteString combine(int handle, int bucket);
+}
