@@ -20,6 +20,7 @@
     <module>search-protocol</module>
     <module>diagon-jna</module>
     <module>diagon-kubernetes</module>
+    <module>diagon-scripts</module>
     <module>master-service</module>
     <module>coordinator-service</module>
     <module>datanode-service</module>
@@ -52,6 +53,10 @@
     <rest-api-spec.version>3.1.0</rest-api-spec.version>
     <opensearch-java.version>3.9.0</opensearch-java.version>
     <opensearch-libraries.version>3.8.0</opensearch-libraries.version>
+    <chicory.version>1.7.5</chicory.version>
+    <antlr.version>4.13.1</antlr.version>
+    <asm.version>9.10.1</asm.version>
+    <joda-time.version>2.12.7</joda-time.version>
     <uap-java.version>1.6.1</uap-java.version>
     <palantir-java-format.version>2.90.0</palantir-java-format.version>
 
@@ -104,6 +109,11 @@
       <dependency>
         <groupId>io.diagon</groupId>
         <artifactId>diagon-kubernetes</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.diagon</groupId>
+        <artifactId>diagon-scripts</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>
@@ -299,7 +309,8 @@
           <artifactId>maven-surefire-plugin</artifactId>
           <version>3.5.6</version>
           <configuration>
-            <argLine>${jvm.flags} -Xmx1g</argLine>
+            <!-- The classes of OpenSearch assert the exact version of Lucene -->
+            <argLine>${jvm.flags} -Xmx1g -da:org.opensearch...</argLine>
             <trimStackTrace>false</trimStackTrace>
             <redirectTestOutputToFile>true</redirectTestOutputToFile>
           </configuration>

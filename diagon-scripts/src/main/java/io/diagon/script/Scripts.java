@@ -1,0 +1,135 @@
+package io.diagon.script;
+
+import com.github.benmanes.caffeine.cache.Cache;
+import com.github.benmanes.caffeine.cache.Caffeine;
+import io.diagon.cluster.ClusterState;
+import io.diagon.error.ErrorCode;
+import io.diagon.error.SearchException;
+import io.diagon.protocol.cluster.StoredCode;
+import io.diagon.protocol.script.Script;
+import io.diagon.script.painless.PainlessCompiler;
+import io.diagon.script.sandbox.Sandbox;
+import io.diagon.script.sandbox.SandboxThread;
+import io.diagon.script.wasm.WasmFunction;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.function.Consumer;
+import java.util.function.LongFunction;
+import org.jspecify.annotations.Nullable;
+
+/** Finds and compiles the scripts and functions of a node. Thread-safe. Code is compiled and run on a {@link SandboxThread} only. */
+public final class Scripts {
+    public static final int MAX_SOURCE_LENGTH = 65_535;
+
+    /** The weight of compiled code is an estimate of its bytes in the heap and in the metaspace. */
+    private static final long CACHE_BYTES = 16 << 20;
+
+    private static final int MIN_WEIGHT = 32 << 10;
+    private static final int WEIGHT_PER_CHARACTER = 20;
+
+    private record Source(Script.Context context, String lang, String text) {}
+
+    private final LongFunction<ClusterState> state;
+    private final Cache<Source, CompiledScript> scripts = Caffeine.newBuilder()
+            .maximumWeight(CACHE_BYTES)
+            .<Source, CompiledScript>weigher(
+                    (source, script) -> MIN_WEIGHT + source.text.length() * WEIGHT_PER_CHARACTER)
+            .executor(Runnable::run)
+            .build();
+    private final Cache<StoredCode, WasmFunction> functions = Caffeine.newBuilder()
+            .maximumWeight(2 * CACHE_BYTES)
+            .<StoredCode, WasmFunction>weigher((code, function) -> MIN_WEIGHT + function.heapBytes())
+            .executor(Runnable::run)
+            .build();
+
+    /** @param state returns the cluster state, after a limited wait for the given version */
+    public Scripts(LongFunction<ClusterState> state) {
+        this.state = state;
+    }
+
+    /** Fails with RESOURCE_NOT_FOUND if the state lacks the stored script or function. */
+    public static StoredCode stored(ClusterState state, Script script) {
+        StoredCode code = script.hasUdf()
+                ? state.code(StoredCode.Kind.UDF, script.getUdf())
+                : state.code(StoredCode.Kind.SCRIPT, script.getId());
+        if (code == null) {
+            String missing = script.hasUdf() ? "function [" + script.getUdf() : "script [" + script.getId();
+            throw new SearchException(ErrorCode.RESOURCE_NOT_FOUND, "unable to find " + missing + "] in cluster state");
+        }
+        return code;
+    }
+
+    /** Makes other nodes use stored code that is at least as new as that of this state. */
+    public static Script pinned(ClusterState state, Script script) {
+        return script.hasSource()
+                ? script
+                : script.toBuilder()
+                        .setStateVersion(stored(state, script).getStateVersion())
+                        .build();
+    }
+
+    /** Replaces the id of a stored script by its source. */
+    public static Script inlined(ClusterState state, Script script) {
+        if (!script.hasId()) {
+            return script;
+        }
+        Map<String, @Nullable Object> definition =
+                JsonMaps.readObject(stored(state, script).getDefinition());
+        return script.toBuilder()
+                .setLang(String.valueOf(definition.get("lang")))
+                .setSource(String.valueOf(definition.get("source")))
+                .build();
+    }
+
+    /** Returns a new map each time, because scripts may change it. */
+    public static Map<String, @Nullable Object> params(Script script) {
+        return script.getParams().isEmpty() ? new HashMap<>() : JsonMaps.readObject(script.getParams());
+    }
+
+    public CompiledScript compile(Script script) {
+        Script inline = script.hasId() ? inlined(state.apply(script.getStateVersion()), script) : script;
+        return scripts.get(new Source(inline.getContext(), inline.getLang(), inline.getSource()), Scripts::compile);
+    }
+
+    private static CompiledScript compile(Source source) {
+        Sandbox.checkDeadline();
+        if (source.text.length() > MAX_SOURCE_LENGTH) {
+            throw new SearchException(
+                    ErrorCode.ILLEGAL_ARGUMENT,
+                    "exceeded max allowed inline script size in bytes [" + MAX_SOURCE_LENGTH + "] with size ["
+                            + source.text.length() + "]");
+        }
+        return switch (source.lang) {
+            case "painless" -> PainlessCompiler.compile(source.context, source.text);
+            case "expression" -> new ExpressionScript(source.context, source.text);
+            default ->
+                throw new SearchException(
+                        ErrorCode.ILLEGAL_ARGUMENT, "script_lang not supported [" + source.lang + "]");
+        };
+    }
+
+    public WasmFunction function(Script script) {
+        return functions.get(stored(state.apply(script.getStateVersion()), script), WasmFunction::compile);
+    }
+
+    /** Runs a script once, and returns its result as {@link PlainValues}. */
+    public @Nullable Object run(Script script, Consumer<Variables> arguments) {
+        return PlainValues.of(runRaw(script, arguments));
+    }
+
+    /** Runs a script once. Its result may have any class, but has a limited size. */
+    public @Nullable Object runRaw(Script script, Consumer<Variables> arguments) {
+        Variables variables = new Variables();
+        variables.params = params(script);
+        arguments.accept(variables);
+        Object result = compile(script).bind(variables).get();
+        PlainValues.checkSize(result);
+        return result;
+    }
+
+    /** Runs a script that changes {@code ctx}, and returns a copy of that as {@link PlainValues}. */
+    public Map<String, @Nullable Object> change(Script script, Map<String, @Nullable Object> ctx) {
+        var _ = run(script, variables -> variables.ctx = ctx);
+        return PlainValues.copy(ctx);
+    }
+}

@@ -1,0 +1,70 @@
+package io.diagon.script.painless;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import org.opensearch.painless.lookup.PainlessLookup;
+import org.opensearch.painless.lookup.PainlessLookupBuilder;
+import org.opensearch.painless.spi.Allowlist;
+import org.opensearch.painless.spi.AllowlistClass;
+import org.opensearch.painless.spi.AllowlistLoader;
+
+/** The classes and methods that scripts may use: those of OpenSearch, without a few whose time or memory the sandbox can not bound. */
+final class PainlessApi {
+    private static final Set<String> WITHOUT_MEMBERS = Set.of(
+            "java.lang.StackTraceElement",
+            "java.text.Annotation",
+            "java.text.AttributedString",
+            "java.text.Bidi",
+            "java.text.ChoiceFormat",
+            "java.text.MessageFormat",
+            "java.text.RuleBasedCollator",
+            "java.util.EventObject",
+            "java.util.Formatter",
+            "java.util.Observable");
+    private static final Set<String> REMOVED_METHODS =
+            Set.of("java.util.regex.Pattern.asPredicate", "java.util.regex.Matcher.usePattern");
+
+    /** Built when the first script is compiled. */
+    static final PainlessLookup LOOKUP = PainlessLookupBuilder.buildFromAllowlists(allowlists());
+
+    private PainlessApi() {}
+
+    private static List<Allowlist> allowlists() {
+        List<Allowlist> lists = new ArrayList<>(Allowlist.BASE_ALLOWLISTS);
+        lists.add(AllowlistLoader.loadFromResourceFiles(
+                Allowlist.class,
+                "org.opensearch.ingest.txt",
+                "org.opensearch.score.txt",
+                "org.opensearch.aggs.movfn.txt"));
+        lists.add(AllowlistLoader.loadFromResourceFiles(PainlessApi.class, "random-score.txt"));
+        return lists.stream().map(PainlessApi::restricted).toList();
+    }
+
+    /** Functions that take OpenSearch's {@code ScoreScript} read its shards, so they are left out too. */
+    private static Allowlist restricted(Allowlist list) {
+        return new Allowlist(
+                list.classLoader,
+                list.allowlistClasses.stream().map(PainlessApi::restricted).toList(),
+                list.allowlistImportedMethods,
+                list.allowlistClassBindings.stream()
+                        .filter(binding ->
+                                !binding.canonicalTypeNameParameters.contains("org.opensearch.script.ScoreScript"))
+                        .toList(),
+                List.of());
+    }
+
+    private static AllowlistClass restricted(AllowlistClass type) {
+        boolean hasMembers = !WITHOUT_MEMBERS.contains(type.javaClassName);
+        return new AllowlistClass(
+                type.origin,
+                type.javaClassName,
+                hasMembers ? type.allowlistConstructors : List.of(),
+                type.allowlistMethods.stream()
+                        .filter(method ->
+                                hasMembers && !REMOVED_METHODS.contains(type.javaClassName + '.' + method.methodName))
+                        .toList(),
+                type.allowlistFields,
+                List.copyOf(type.painlessAnnotations.values()));
+    }
+}

@@ -1,0 +1,174 @@
+package io.diagon.script.sandbox;
+
+import com.sun.management.ThreadMXBean;
+import io.diagon.error.ErrorCode;
+import io.diagon.error.SearchException;
+import java.lang.management.ManagementFactory;
+import java.time.Duration;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+
+/**
+ * The limits of the code that runs on one {@link SandboxThread}. A run is one call of a script, or of a WASM function for a block of documents.
+ *
+ * <p>{@link Metering} makes the code count its instructions. Clocks cost more than most scripts, so they are only read at checkpoints, which short runs
+ * never reach.
+ */
+public final class Sandbox {
+    /** What a run may allocate, garbage included. Also limits what the scripts of a request keep. */
+    public static final long MAX_BYTES = Math.clamp(
+            Runtime.getRuntime().maxMemory() / (8L * Runtime.getRuntime().availableProcessors()), 32 << 20, 256 << 20);
+
+    private static final long MAX_INSTRUCTIONS = 200_000_000;
+    private static final long MAX_CPU_SECONDS = 2;
+    private static final int MAX_DEPTH = 500;
+    /** Instructions and estimated bytes between two checkpoints. */
+    private static final int CHECKPOINT = 20_000;
+
+    /** Reading the CPU time is a system call, so it is done this seldom. */
+    private static final long CLOCK_NANOS = 1_000_000;
+
+    private static final int RUNS_PER_DEADLINE_CHECK = 256;
+    private static final ThreadMXBean THREADS = (ThreadMXBean) ManagementFactory.getThreadMXBean();
+
+    /** Scripts can not catch it, because it is no exception. */
+    public static final class LimitExceeded extends Error {
+        public LimitExceeded(String reason) {
+            super(reason);
+        }
+    }
+
+    private BooleanSupplier isOverdue = () -> false;
+    private int runs;
+    private long instructions;
+    private long nextCheckpoint;
+    private int depth;
+    /** At the first checkpoint of the run; -1 before. */
+    private long startBytes;
+
+    private long startCpuNanos;
+    private long nextClockNanos;
+    private long reservedBytes;
+
+    Sandbox() {}
+
+    private static Sandbox current() {
+        return ((SandboxThread) Thread.currentThread()).sandbox;
+    }
+
+    /** Runs the scripts of a request. They fail once it is overdue. */
+    public static <T> T until(BooleanSupplier isOverdue, Supplier<T> request) {
+        Sandbox sandbox = current();
+        BooleanSupplier outer = sandbox.isOverdue;
+        sandbox.isOverdue = isOverdue;
+        try {
+            return request.get();
+        } finally {
+            sandbox.isOverdue = outer;
+        }
+    }
+
+    /** The condition for {@link #until} that holds when the time has passed. */
+    public static BooleanSupplier after(Duration time) {
+        long end = System.nanoTime() + time.toNanos();
+        return () -> System.nanoTime() - end > 0;
+    }
+
+    public static void beginRun() {
+        Sandbox sandbox = current();
+        sandbox.instructions = 0;
+        sandbox.nextCheckpoint = CHECKPOINT;
+        sandbox.depth = 0;
+        sandbox.startBytes = -1;
+        sandbox.reservedBytes = 0;
+        if (++sandbox.runs % RUNS_PER_DEADLINE_CHECK == 0) {
+            checkDeadline();
+        }
+    }
+
+    public static void checkDeadline() {
+        if (current().isOverdue.getAsBoolean()) {
+            throw new SearchException(ErrorCode.SCRIPT, "the scripts of the request have run out of time");
+        }
+    }
+
+    /** Called before each backward jump. */
+    public static void count(int instructions) {
+        Sandbox sandbox = current();
+        sandbox.instructions += instructions;
+        if (sandbox.instructions > sandbox.nextCheckpoint) {
+            sandbox.checkpoint(0);
+        }
+    }
+
+    /** Called at the start of each function. */
+    public static void enter(int instructions) {
+        if (++current().depth > MAX_DEPTH) {
+            throw new LimitExceeded("functions call each other more than [" + MAX_DEPTH + "] levels deep");
+        }
+        count(instructions);
+    }
+
+    public static void leave() {
+        current().depth--;
+    }
+
+    /** Called before work that allocates about this many bytes. */
+    public static void expect(long bytes) {
+        Sandbox sandbox = current();
+        sandbox.nextCheckpoint -= bytes;
+        if (sandbox.instructions > sandbox.nextCheckpoint) {
+            sandbox.checkpoint(bytes);
+        }
+    }
+
+    /** Counts bytes that a library may allocate later, where no checkpoint sees it. */
+    public static void reserve(long bytes) {
+        expect(bytes);
+        current().reservedBytes += bytes;
+    }
+
+    /** The bytes that this thread has allocated since it started. */
+    public static long allocatedBytes() {
+        return THREADS.getCurrentThreadAllocatedBytes();
+    }
+
+    /** Fails with SCRIPT if scripts have produced more than {@link #MAX_BYTES} for a request. */
+    public static void checkKept(long bytes) {
+        if (bytes > MAX_BYTES) {
+            throw new SearchException(
+                    ErrorCode.SCRIPT, "the scripts of the request keep more than [" + MAX_BYTES + "] bytes");
+        }
+    }
+
+    private void checkpoint(long expectedBytes) {
+        if (startBytes < 0) {
+            startBytes = allocatedBytes();
+            nextClockNanos = System.nanoTime() + CLOCK_NANOS;
+            startCpuNanos = -1;
+        }
+        if (instructions > MAX_INSTRUCTIONS) {
+            throw new LimitExceeded("the script runs more than [" + MAX_INSTRUCTIONS + "] instructions");
+        }
+        if (expectedBytes > MAX_BYTES - reservedBytes - (allocatedBytes() - startBytes)) {
+            throw new LimitExceeded("the script allocates more than [" + MAX_BYTES + "] bytes");
+        }
+        nextCheckpoint = instructions + CHECKPOINT;
+        if (System.nanoTime() - nextClockNanos > 0) {
+            checkTime();
+        }
+    }
+
+    private void checkTime() {
+        long cpuNanos = THREADS.getCurrentThreadCpuTime();
+        startCpuNanos = startCpuNanos < 0 ? cpuNanos : startCpuNanos;
+        if (cpuNanos - startCpuNanos > TimeUnit.SECONDS.toNanos(MAX_CPU_SECONDS)) {
+            throw new LimitExceeded("the script computes longer than [" + MAX_CPU_SECONDS + "s]");
+        }
+        if (isOverdue.getAsBoolean()) {
+            throw new LimitExceeded("the scripts of the request have run out of time");
+        }
+        nextClockNanos = System.nanoTime() + CLOCK_NANOS;
+    }
+}

@@ -1,0 +1,132 @@
+package io.diagon.script.shard;
+
+import com.google.protobuf.ByteString;
+import io.diagon.block.DocumentBlock;
+import io.diagon.block.ScriptHost;
+import io.diagon.error.SearchException;
+import io.diagon.protocol.common.ShardId;
+import io.diagon.protocol.script.Script;
+import io.diagon.protocol.script.ScriptField;
+import io.diagon.protocol.script.ScriptValues;
+import io.diagon.script.JsonMaps;
+import io.diagon.script.Scripts;
+import io.diagon.script.sandbox.Sandbox;
+import io.diagon.script.wasm.WasmCall;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+
+/** The scripts and WASM functions of one request on one shard. Limits the memory that they keep together. */
+public final class ShardScripts implements ScriptHost {
+    private sealed interface Opened {}
+
+    private record OfScript(ScriptField field, DocumentScript script) implements Opened {}
+
+    private record OfMetric(DocumentScript map, MetricStates states) implements Opened {}
+
+    private record OfFunction(Script script, WasmCall call) implements Opened {}
+
+    private final Scripts scripts;
+    private final int salt;
+    private final List<Opened> opened = new ArrayList<>();
+    private long paramsBytes;
+    /** Measuring states is slow. It is repeated when this thread has allocated so many bytes. */
+    private long nextMeasurement = Sandbox.allocatedBytes() + Sandbox.MAX_BYTES / 2;
+
+    public ShardScripts(Scripts scripts, ShardId shard) {
+        this.scripts = scripts;
+        this.salt = shard.getIndexName().hashCode() << 10 | shard.getNumber(); // as in OpenSearch
+    }
+
+    @Override
+    public int open(ScriptField field) {
+        Script script = field.getScript();
+        paramsBytes += (long) script.getSerializedSize() * JsonMaps.HEAP_BYTES;
+        Sandbox.checkKept(paramsBytes);
+        if (script.hasUdf()) {
+            opened.add(new OfFunction(script, new WasmCall(scripts.function(script), Scripts.params(script))));
+        } else if (script.getContext() == Script.Context.AGGS_MAP) {
+            opened.add(new OfMetric(new DocumentScript(scripts, script, salt), new MetricStates(scripts, script)));
+        } else {
+            opened.add(new OfScript(field, new DocumentScript(scripts, script, salt)));
+        }
+        checkMemory();
+        return opened.size() - 1;
+    }
+
+    @Override
+    public boolean needsScores(int handle) {
+        return switch (opened.get(handle)) {
+            case OfScript one -> one.script.needsScores();
+            case OfMetric metric -> metric.map.needsScores();
+            case OfFunction _ -> false;
+        };
+    }
+
+    @Override
+    public void numbers(int handle, DocumentBlock block, double[] results) {
+        if (opened.get(handle) instanceof OfFunction function) {
+            function.call.evaluate(block, results);
+            checkMemory();
+        } else {
+            DocumentScript script = ((OfScript) opened.get(handle)).script;
+            script.forEach(block, i -> results[i] = ResultValues.number(script.run()));
+        }
+    }
+
+    @Override
+    public ScriptValues values(int handle, DocumentBlock block) {
+        return switch (opened.get(handle)) {
+            case OfScript(ScriptField field, DocumentScript script) -> {
+                ResultValues values = new ResultValues(field.getScript());
+                try {
+                    script.forEach(block, _ -> values.add(script.run()));
+                } catch (SearchException failure) {
+                    if (!field.getIgnoreFailure()) {
+                        throw failure;
+                    }
+                    Sandbox.checkDeadline();
+                }
+                yield values.build();
+            }
+            case OfMetric(DocumentScript map, MetricStates states) -> {
+                map.forEach(block, i -> {
+                    map.variables.state = states.of(block.bucket(i));
+                    var _ = map.run();
+                    checkMemory();
+                });
+                yield ScriptValues.getDefaultInstance();
+            }
+            case OfFunction(Script script, WasmCall call) -> {
+                double[] results = new double[block.size()];
+                numbers(handle, block, results);
+                ResultValues values = new ResultValues(script);
+                for (double result : results) {
+                    values.add(Objects.requireNonNullElse(call.typed(result), List.of()));
+                }
+                yield values.build();
+            }
+        };
+    }
+
+    @Override
+    public ByteString combine(int handle, int bucket) {
+        return ((OfMetric) opened.get(handle)).states.combine(bucket);
+    }
+
+    private void checkMemory() {
+        if (Sandbox.allocatedBytes() < nextMeasurement) {
+            return;
+        }
+        long bytes = paramsBytes;
+        for (Opened one : opened) {
+            bytes += switch (one) {
+                case OfScript _ -> 0;
+                case OfMetric metric -> metric.states.bytes();
+                case OfFunction function -> function.call.memoryBytes();
+            };
+        }
+        Sandbox.checkKept(bytes);
+        nextMeasurement = Sandbox.allocatedBytes() + Sandbox.MAX_BYTES / 2;
+    }
+}
