@@ -7,6 +7,7 @@ import io.diagon.cluster.MasterAddresses;
 import io.diagon.cluster.Membership;
 import io.diagon.cluster.ShardKey;
 import io.diagon.datanode.admission.IndexingPressure;
+import io.diagon.datanode.admission.ScriptPool;
 import io.diagon.datanode.admission.ShortTasks;
 import io.diagon.datanode.admission.ThreadPools;
 import io.diagon.datanode.cluster.AppliedState;
@@ -57,6 +58,7 @@ import io.diagon.memory.RequestBreaker;
 import io.diagon.protocol.cluster.HeartbeatRequest;
 import io.diagon.protocol.cluster.Node;
 import io.diagon.protocol.cluster.NodeRole;
+import io.diagon.script.Scripts;
 import io.grpc.BindableService;
 import io.grpc.ManagedChannel;
 import io.grpc.Server;
@@ -113,6 +115,7 @@ public final class DataNode implements AutoCloseable {
     private final ShardAssignmentReconciler reconciler;
     private final ReplicationGrpcService replication;
     private final QueryPhase queryPhase;
+    private final Scripts scripts;
     private final Services services;
     private final NodeShutdown shutdown;
     private final StartupReadiness readiness;
@@ -194,9 +197,11 @@ public final class DataNode implements AutoCloseable {
                 leases,
                 readers);
         ShardStatistics statistics = new ShardStatistics(cache, readers);
+        this.scripts = new Scripts(state::awaitVersion);
         this.queryPhase = new QueryPhase(
                 shards,
                 pools.search(),
+                new ScriptPool(pools.searchScript(), scripts),
                 shortTasks,
                 readers,
                 cache,
@@ -224,10 +229,18 @@ public final class DataNode implements AutoCloseable {
     }
 
     private Services services(DynamicMappingWriter writes, MetricSources sources, ShardStatistics statistics) {
-        FetchPhase fetch = new FetchPhase(shards, pools.search(), shortTasks, readers, metrics);
+        FetchPhase fetch = new FetchPhase(
+                shards, pools.search(), new ScriptPool(pools.searchScript(), scripts), shortTasks, readers, metrics);
         RequestBreaker breaker = new RequestBreaker(
                 new BreakerLimit(state::current, Runtime.getRuntime().maxMemory()));
-        PrimaryWriter writer = new PrimaryWriter(shards, groups, pools.write(), sources.pressure(), writes, metrics);
+        PrimaryWriter writer = new PrimaryWriter(
+                shards,
+                groups,
+                pools.write(),
+                new ScriptPool(pools.updateScript(), scripts),
+                sources.pressure(),
+                writes,
+                metrics);
         return new Services(
                 new ShardSearchGrpcService(queryPhase, fetch, shards, readers, breaker),
                 new ShardWriteGrpcService(

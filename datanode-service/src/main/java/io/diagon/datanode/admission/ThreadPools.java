@@ -12,9 +12,13 @@ public record ThreadPools(
         WorkerPool merge,
         WorkerPool recovery,
         WorkerPool analyze,
-        WorkerPool admin) {
+        WorkerPool admin,
+        WorkerPool searchScript,
+        WorkerPool updateScript) {
     /** Queue size of pools whose tasks are bounded by the number of shards. */
     private static final int SHARD_TASKS = 20_000;
+    /** Less than the calls that a coordinator allows for each node, so that waiting scripts leave some to other searches. */
+    private static final int SCRIPT_SEARCHES = 400;
 
     public static ThreadPools of(DataNodeSettings.Limits limits) {
         int processors = Runtime.getRuntime().availableProcessors();
@@ -26,11 +30,13 @@ public record ThreadPools(
                 new WorkerPool("merge", Math.max(1, processors / 2), SHARD_TASKS),
                 new WorkerPool("recovery", 4, SHARD_TASKS),
                 new WorkerPool("analyze", processors, 1000),
-                new WorkerPool("admin", 4, 1000));
+                new WorkerPool("admin", 4, 1000),
+                WorkerPool.sandboxed("search_script", processors, SCRIPT_SEARCHES),
+                WorkerPool.sandboxed("update_script", Math.max(1, processors / 2), 1000));
     }
 
     public List<WorkerPool> all() {
-        return List.of(search, write, get, maintenance, merge, recovery, analyze, admin);
+        return List.of(search, write, get, maintenance, merge, recovery, analyze, admin, searchScript, updateScript);
     }
 
     public void close() {

@@ -2,10 +2,12 @@ package io.diagon.datanode.admission;
 
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
+import io.diagon.script.sandbox.SandboxThread;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.LinkedTransferQueue;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
@@ -23,15 +25,23 @@ public final class WorkerPool implements AutoCloseable {
     private final LongAdder rejected = new LongAdder();
 
     public WorkerPool(String name, int threads, int queueCapacity) {
+        this(
+                name,
+                threads,
+                queueCapacity,
+                Thread.ofPlatform().name("diagon-" + name + "-", 0).daemon().factory());
+    }
+
+    /** A pool whose threads may run the code of users. */
+    public static WorkerPool sandboxed(String name, int threads, int queueCapacity) {
+        return new WorkerPool(name, threads, queueCapacity, SandboxThread.factory("diagon-" + name + "-"));
+    }
+
+    private WorkerPool(String name, int threads, int queueCapacity, ThreadFactory factory) {
         this.name = name;
         this.queueCapacity = queueCapacity;
-        this.executor = new ThreadPoolExecutor(
-                threads,
-                threads,
-                0,
-                TimeUnit.SECONDS,
-                new LinkedTransferQueue<>(),
-                Thread.ofPlatform().name("diagon-" + name + "-", 0).daemon().factory());
+        this.executor =
+                new ThreadPoolExecutor(threads, threads, 0, TimeUnit.SECONDS, new LinkedTransferQueue<>(), factory);
     }
 
     /**

@@ -6,6 +6,8 @@ import java.util.function.Predicate;
 
 /** The newest cluster state that this node knows. Threads can wait for a newer one. Thread-safe. */
 public final class AppliedState {
+    private static final Duration VERSION_WAIT = Duration.ofSeconds(5);
+
     private ClusterState current = ClusterState.UNKNOWN;
 
     public synchronized ClusterState current() {
@@ -40,5 +42,15 @@ public final class AppliedState {
             wait(remaining);
         }
         return current;
+    }
+
+    /** Returns the current state, after waiting a few seconds for this version if it is older. */
+    public ClusterState awaitVersion(long version) {
+        try {
+            return await(state -> state.version() >= version, VERSION_WAIT);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            return current();
+        }
     }
 }

@@ -2,11 +2,13 @@ package io.diagon.datanode.search;
 
 import com.google.protobuf.ByteString;
 import io.diagon.datanode.admission.ResponseMemory;
+import io.diagon.datanode.admission.ScriptPool;
 import io.diagon.datanode.admission.ShortTasks;
 import io.diagon.datanode.admission.WorkerPool;
 import io.diagon.datanode.shard.IndexShard;
 import io.diagon.datanode.shard.ShardObserver;
 import io.diagon.datanode.shard.ShardRegistry;
+import io.diagon.error.ErrorCode;
 import io.diagon.error.GrpcFailures;
 import io.diagon.error.SearchException;
 import io.diagon.protocol.node.NodeFetchRequest;
@@ -14,23 +16,33 @@ import io.diagon.protocol.node.NodeFetchRequest.ShardFetch;
 import io.diagon.protocol.node.NodeStatisticsRequest;
 import io.diagon.protocol.node.ShardResult;
 import io.diagon.protocol.node.ShardTarget;
+import io.diagon.script.sandbox.Sandbox;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 
 /** Loads the documents of the top hits from the reader that found them. Also collects the term statistics that a search may need first. */
 public final class FetchPhase {
     private final ShardRegistry shards;
     private final WorkerPool pool;
+    private final ScriptPool scripts;
     private final ShortTasks shortTasks;
     private final OpenReaders readers;
     private final ShardObserver observer;
 
     public FetchPhase(
-            ShardRegistry shards, WorkerPool pool, ShortTasks shortTasks, OpenReaders readers, ShardObserver observer) {
+            ShardRegistry shards,
+            WorkerPool pool,
+            ScriptPool scripts,
+            ShortTasks shortTasks,
+            OpenReaders readers,
+            ShardObserver observer) {
         this.shards = shards;
         this.pool = pool;
+        this.scripts = scripts;
         this.shortTasks = shortTasks;
         this.readers = readers;
         this.observer = observer;
@@ -38,12 +50,13 @@ public final class FetchPhase {
 
     /** Shards whose turn comes when the portion is full return no documents. */
     public List<CompletableFuture<ShardResult>> fetch(NodeFetchRequest request, ResponseMemory memory) {
+        BooleanSupplier isOverdue = Sandbox.after(Duration.ofMillis(request.getScriptMillis()));
         int shape = request.getFetchSpec().hashCode();
         return request.getShardsList().stream()
                 .map(fetch -> {
                     long kind = ShortTasks.kind(shape, Integer.highestOneBit(fetch.getDocsCount()));
                     boolean isShort = shortTasks.areShort(kind, request.getShardsCount());
-                    return answer(fetch.getTarget(), isShort ? Runnable::run : pool::execute, shard -> {
+                    Function<IndexShard, ByteString> work = shard -> {
                         if (memory.portionIsFull()) {
                             return ByteString.EMPTY;
                         }
@@ -51,7 +64,15 @@ public final class FetchPhase {
                         ByteString documents = fetch(shard, fetch, request.getFetchSpec(), memory);
                         shortTasks.record(kind, System.nanoTime() - start);
                         return documents;
-                    });
+                    };
+                    return answer(fetch.getTarget(), isShort ? Runnable::run : pool::execute, work)
+                            .thenCompose(result -> result.getFailure().getCode()
+                                            != ErrorCode.SCRIPT_HOST_REQUIRED.number()
+                                    ? CompletableFuture.completedFuture(result)
+                                    : answer(
+                                            fetch.getTarget(),
+                                            scripts.threads()::execute,
+                                            shard -> scripts.host(shard.id(), isOverdue, () -> work.apply(shard))));
                 })
                 .toList();
     }

@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import io.diagon.backpressure.SearchBackpressure;
 import io.diagon.cluster.ShardKey;
 import io.diagon.datanode.admission.ResponseMemory;
+import io.diagon.datanode.admission.ScriptPool;
 import io.diagon.datanode.admission.ShortTasks;
 import io.diagon.datanode.admission.WorkerPool;
 import io.diagon.datanode.shard.IndexShard;
@@ -29,10 +30,11 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Searches the shards of a request in parallel, each in one task of the search pool. Short searches run on the calling thread instead. */
+/** Searches the shards of a request in parallel, each in one task of the search pool. Short searches run on the calling thread instead, those with scripts in the {@link ScriptPool}. */
 public final class QueryPhase {
     private static final ByteString TIMED_OUT =
             ShardSearchResponse.newBuilder().setTimedOut(true).build().toByteString();
@@ -41,6 +43,7 @@ public final class QueryPhase {
 
     private final ShardRegistry shards;
     private final WorkerPool pool;
+    private final ScriptPool scripts;
     private final ShortTasks shortTasks;
     private final OpenReaders readers;
     private final RequestCache cache;
@@ -52,6 +55,7 @@ public final class QueryPhase {
     public QueryPhase(
             ShardRegistry shards,
             WorkerPool pool,
+            ScriptPool scripts,
             ShortTasks shortTasks,
             OpenReaders readers,
             RequestCache cache,
@@ -59,6 +63,7 @@ public final class QueryPhase {
             Supplier<Map<String, String>> settings) {
         this.shards = shards;
         this.pool = pool;
+        this.scripts = scripts;
         this.shortTasks = shortTasks;
         this.readers = readers;
         this.cache = cache;
@@ -81,11 +86,13 @@ public final class QueryPhase {
      */
     public void failExpired() {
         long now = System.nanoTime();
-        pool.forEachQueued(task -> {
+        Consumer<Runnable> expire = task -> {
             if (task instanceof ShardQuery query && query.shared.expired(now)) {
                 query.answer(query::timedOut);
             }
-        });
+        };
+        pool.forEachQueued(expire);
+        scripts.threads().forEachQueued(expire);
     }
 
     /**
@@ -108,12 +115,8 @@ public final class QueryPhase {
                 .map(target -> new ShardQuery(target, shared))
                 .toList();
         for (ShardQuery query : queries) {
-            try {
-                if (!query.runIfShort(queries.size())) {
-                    pool.execute(query);
-                }
-            } catch (SearchException refused) {
-                query.answer(() -> query.failed(refused));
+            if (!query.runIfShort(queries.size())) {
+                query.enqueue();
             }
         }
         CompletableFuture<Void> answered = CompletableFuture.allOf(
@@ -154,6 +157,13 @@ public final class QueryPhase {
             return limited() && now - deadlineNanos >= 0;
         }
 
+        boolean endsScripts() {
+            long now = System.nanoTime();
+            return cancellation.cancelled()
+                    || expired(now)
+                    || now - arrivalNanos > TimeUnit.MILLISECONDS.toNanos(request.getScriptMillis());
+        }
+
         /** The remaining time for the engine; 0: no limit. */
         long limitMillis(long now) {
             return limited() ? Math.max(1, TimeUnit.NANOSECONDS.toMillis(deadlineNanos - now)) : 0;
@@ -170,9 +180,19 @@ public final class QueryPhase {
         /** Set while a thread of the pool searches. */
         private volatile @Nullable RunningShardSearch search;
 
+        private volatile boolean hasScripts;
+
         ShardQuery(ShardTarget target, Shared shared) {
             this.target = target;
             this.shared = shared;
+        }
+
+        void enqueue() {
+            try {
+                (hasScripts ? scripts.threads() : pool).execute(this);
+            } catch (SearchException refused) {
+                answer(() -> failed(refused));
+            }
         }
 
         @Override
@@ -205,6 +225,10 @@ public final class QueryPhase {
                 }
                 answer(() -> found);
             } catch (Throwable e) {
+                if (ScriptPool.isRequiredBy(e)) {
+                    hasScripts = true;
+                    return false;
+                }
                 answer(() -> failed(e));
             }
             return true;
@@ -216,7 +240,13 @@ public final class QueryPhase {
                 try {
                     result.complete(answer.get());
                 } catch (Throwable e) {
-                    result.complete(failed(e));
+                    if (!hasScripts && ScriptPool.isRequiredBy(e)) {
+                        hasScripts = true;
+                        claimed.set(false);
+                        enqueue();
+                        return;
+                    }
+                    result.complete(hasScripts && shared.expired(System.nanoTime()) ? timedOut() : failed(e));
                 }
                 backpressure.onCompleted();
             }
@@ -253,15 +283,14 @@ public final class QueryPhase {
                 if (onCaller > 0) {
                     limitMillis = limitMillis == 0 ? CALLER_MILLIS : Math.min(limitMillis, CALLER_MILLIS);
                 }
-                ByteString response =
-                        lease.searcher().search(request, target.getOrdinal(), limitMillis, shared.cancellation);
+                ByteString response = searchEngine(lease, limitMillis);
                 long took = System.nanoTime() - started;
                 shortTasks.record(kind, took);
                 if (onCaller > 0 && took >= TimeUnit.MILLISECONDS.toNanos(CALLER_MILLIS)) {
                     return null; // the engine may have stopped before it had all hits
                 }
                 shared.memory.add(response.size(), "<query_results>");
-                if (shared.cached) {
+                if (shared.cached && !hasScripts) { // scripts may read the clock, and stored ones may change
                     cache.put(shard, lease.generation(), request, response);
                 } else {
                     lease.keep();
@@ -280,8 +309,18 @@ public final class QueryPhase {
             }
         }
 
+        private ByteString searchEngine(ReaderLeases.Lease lease, long limitMillis) {
+            Supplier<ByteString> call = () -> lease.searcher()
+                    .search(
+                            shared.request.getShardSearchRequest(),
+                            target.getOrdinal(),
+                            limitMillis,
+                            shared.cancellation);
+            return hasScripts ? scripts.host(target.getShard(), shared::endsScripts, call) : call.get();
+        }
+
         private @Nullable ByteString cached(IndexShard shard, ReaderLeases.Lease lease) {
-            if (!shared.cached) {
+            if (!shared.cached || hasScripts) {
                 return null;
             }
             ByteString cached = cache.get(shard, lease.generation(), shared.request.getShardSearchRequest());

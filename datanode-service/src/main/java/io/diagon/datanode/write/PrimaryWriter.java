@@ -1,6 +1,7 @@
 package io.diagon.datanode.write;
 
 import io.diagon.datanode.admission.IndexingPressure;
+import io.diagon.datanode.admission.ScriptPool;
 import io.diagon.datanode.admission.WorkerPool;
 import io.diagon.datanode.replication.PrimaryGroup;
 import io.diagon.datanode.replication.PrimaryGroups;
@@ -26,21 +27,24 @@ public final class PrimaryWriter {
     private final ShardRegistry shards;
     private final PrimaryGroups groups;
     private final WorkerPool pool;
+    private final ScriptPool scripts;
     private final IndexingPressure pressure;
     private final DynamicMappingWriter writes;
-    private final UpdateTranslator updates = new UpdateTranslator();
+
     private final ShardObserver observer;
 
     public PrimaryWriter(
             ShardRegistry shards,
             PrimaryGroups groups,
             WorkerPool pool,
+            ScriptPool scripts,
             IndexingPressure pressure,
             DynamicMappingWriter writes,
             ShardObserver observer) {
         this.shards = shards;
         this.groups = groups;
         this.pool = pool;
+        this.scripts = scripts;
         this.pressure = pressure;
         this.writes = writes;
         this.observer = observer;
@@ -58,7 +62,12 @@ public final class PrimaryWriter {
             IndexShard shard = shards.awaitStarted(bulk.getShard(), timeout);
             PrimaryGroup group = groups.of(shard, timeout);
             group.awaitCopies(bulk.getWaitForActiveShards(), timeout);
-            batch = new PrimaryBatch(shard, pool, writes, updates, bulk.getOperationsList());
+            batch = new PrimaryBatch(
+                    shard,
+                    pool,
+                    writes,
+                    new UpdateTranslator(scripts, bulk.getShard().getIndexName()),
+                    bulk.getOperationsList());
             ShardBulkResult result = write(shard.maintenance(), group, batch, refresh, timeout);
             done = true;
             return result;

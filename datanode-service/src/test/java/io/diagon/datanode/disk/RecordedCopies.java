@@ -2,6 +2,7 @@ package io.diagon.datanode.disk;
 
 import io.diagon.cluster.ClusterState;
 import io.diagon.datanode.admission.IndexingPressure;
+import io.diagon.datanode.admission.ScriptPool;
 import io.diagon.datanode.admission.WorkerPool;
 import io.diagon.datanode.cluster.FakeMasterGateway;
 import io.diagon.datanode.recovery.RecoveryProgress;
@@ -28,6 +29,7 @@ import io.diagon.protocol.node.RefreshPolicy;
 import io.diagon.protocol.node.ShardBulk;
 import io.diagon.protocol.node.ShardBulkResult;
 import io.diagon.protocol.write.WriteOperation;
+import io.diagon.script.Scripts;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -77,7 +79,13 @@ final class RecordedCopies implements AutoCloseable {
                     }
                 });
         this.writer = new PrimaryWriter(
-                here, groups, pool, new IndexingPressure(Long.MAX_VALUE, diskSpace), writes, ShardObserver.NONE);
+                here,
+                groups,
+                pool,
+                new ScriptPool(WorkerPool.sandboxed("script", 1, 10), new Scripts(_ -> ClusterState.UNKNOWN)),
+                new IndexingPressure(Long.MAX_VALUE, diskSpace),
+                writes,
+                ShardObserver.NONE);
         here.put(open(disk, PRIMARY, new RememberingEngine.Provider(faults)));
         openReplica();
         groups.reconcile();

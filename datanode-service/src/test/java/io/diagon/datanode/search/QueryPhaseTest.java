@@ -4,7 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
+import io.diagon.cluster.ClusterState;
 import io.diagon.datanode.admission.ResponseMemory;
+import io.diagon.datanode.admission.ScriptPool;
 import io.diagon.datanode.admission.ShortTasks;
 import io.diagon.datanode.admission.WorkerPool;
 import io.diagon.datanode.shard.FakeEngine;
@@ -23,6 +25,7 @@ import io.diagon.protocol.node.ShardResult;
 import io.diagon.protocol.node.ShardTarget;
 import io.diagon.protocol.search.ShardSearchRequest;
 import io.diagon.protocol.search.ShardSearchResponse;
+import io.diagon.script.Scripts;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
@@ -51,8 +54,10 @@ class QueryPhaseTest {
     private final ShortTasks shortTasks = new ShortTasks();
     private final ScheduledThreadPoolExecutor timer = new ScheduledThreadPoolExecutor(1);
     private final Map<String, String> settings = new HashMap<>();
+    private final ScriptPool scripts =
+            new ScriptPool(WorkerPool.sandboxed("script", 1, 10), new Scripts(_ -> ClusterState.UNKNOWN));
     private final QueryPhase phase = new QueryPhase(
-            shards, pool, shortTasks, readers, new RequestCache(1 << 20), ShardObserver.NONE, () -> settings);
+            shards, pool, scripts, shortTasks, readers, new RequestCache(1 << 20), ShardObserver.NONE, () -> settings);
 
     @BeforeEach
     void openShard() {
@@ -185,7 +190,7 @@ class QueryPhaseTest {
 
     @Test
     void readerWithHitsStaysOpenForTheFetchPhase() {
-        FetchPhase fetch = new FetchPhase(shards, pool, shortTasks, readers, ShardObserver.NONE);
+        FetchPhase fetch = new FetchPhase(shards, pool, scripts, shortTasks, readers, ShardObserver.NONE);
         long generation = query(request(10, 1)).getReaderGeneration();
         engine.refreshed();
         leases.closeExpired();

@@ -4,12 +4,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
+import io.diagon.cluster.ClusterState;
+import io.diagon.datanode.admission.ScriptPool;
+import io.diagon.datanode.admission.WorkerPool;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.protocol.write.GetResponse;
 import io.diagon.protocol.write.Update;
 import io.diagon.protocol.write.WriteOperation;
 import io.diagon.protocol.write.WriteResult;
+import io.diagon.script.Scripts;
 import org.junit.jupiter.api.Test;
 
 class UpdateTranslatorTest {
@@ -25,7 +29,8 @@ class UpdateTranslatorTest {
             .setSource(ByteString.copyFromUtf8("{\"a\":1}"))
             .build();
 
-    private final UpdateTranslator translator = new UpdateTranslator();
+    private final UpdateTranslator translator = new UpdateTranslator(
+            new ScriptPool(WorkerPool.sandboxed("script", 1, 10), new Scripts(_ -> ClusterState.UNKNOWN)), "index");
 
     @Test
     void updateBecomesAConditionalIndexOperation() {

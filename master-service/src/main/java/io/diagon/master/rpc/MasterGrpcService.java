@@ -15,7 +15,7 @@ import io.diagon.master.index.AliasChanges;
 import io.diagon.master.index.ClusterSettingsChange;
 import io.diagon.master.index.IndexChanges;
 import io.diagon.master.index.IndexCreation;
-import io.diagon.master.index.IngestPipelineChanges;
+import io.diagon.master.index.StoredCodeChanges;
 import io.diagon.master.index.TemplateChanges;
 import io.diagon.master.leader.LeaderDuties;
 import io.diagon.master.state.CommandQueue;
@@ -201,10 +201,8 @@ public final class MasterGrpcService extends MasterServiceGrpc.MasterServiceImpl
             case PRIMARY_HANDOFF -> state -> HandoffDecider.decide(state, command.getPrimaryHandoff(), now);
             case PUT_TEMPLATE -> state -> TemplateChanges.put(state, command.getPutTemplate());
             case DELETE_TEMPLATE -> state -> TemplateChanges.delete(state, command.getDeleteTemplate());
-            case PUT_INGEST_PIPELINE -> state -> IngestPipelineChanges.put(state, command.getPutIngestPipeline());
-            case DELETE_INGEST_PIPELINE ->
-                state -> IngestPipelineChanges.delete(
-                        state, command.getDeleteIngestPipeline().getId());
+            case PUT_CODE -> state -> StoredCodeChanges.put(state, command.getPutCode());
+            case DELETE_CODE -> state -> StoredCodeChanges.delete(state, command.getDeleteCode());
             case PUT_VOTING_CONFIG_EXCLUSIONS ->
                 state -> Membership.excludeFromVoting(state, command.getPutVotingConfigExclusions());
             case REROUTE, KIND_NOT_SET ->
