@@ -17,6 +17,10 @@
     </dependency>
     <dependency>
       <groupId>io.diagon</groupId>
+      <artifactId>diagon-scripts</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.diagon</groupId>
       <artifactId>diagon-kubernetes</artifactId>
     </dependency>
     <dependency>

@@ -81,13 +81,21 @@ public final class NodeClient {
         limits = next;
     }
 
+    /** How long the scripts of a call may take. They have to fail before the call does, or slow scripts would open the circuit breaker for all requests. */
+    public long scriptMillis() {
+        return limits.callTimeout().toMillis() * 4 / 5;
+    }
+
     public NodeCall<NodeResponse> query(Node node, NodeQueryRequest request) {
         return search(
                 node, ShardSearchServiceGrpc.getQueryMethod(), request, limits.callTimeout(), NodeClient::loadReport);
     }
 
     public NodeCall<NodeResponse> fetch(Node node, NodeFetchRequest request) {
-        return search(node, ShardSearchServiceGrpc.getFetchMethod(), request);
+        return search(
+                node,
+                ShardSearchServiceGrpc.getFetchMethod(),
+                request.toBuilder().setScriptMillis(scriptMillis()).build());
     }
 
     /** @param limit timeout of the call */

@@ -10,6 +10,7 @@ import io.diagon.coordinator.metrics.SearchMetrics;
 import io.diagon.coordinator.routing.NodeLoad;
 import io.diagon.coordinator.routing.ReplicaSelector;
 import io.diagon.coordinator.routing.ReplicaSelector.LocalHost;
+import io.diagon.coordinator.script.ScriptThreads;
 import io.diagon.coordinator.search.DocumentReader;
 import io.diagon.coordinator.search.Hedging;
 import io.diagon.coordinator.search.PointsInTime;
@@ -17,7 +18,9 @@ import io.diagon.coordinator.search.Scrolls;
 import io.diagon.coordinator.search.SearchContexts;
 import io.diagon.coordinator.search.SearchPlanner;
 import io.diagon.coordinator.search.SearchService;
+import io.diagon.coordinator.search.pipeline.SearchPipelines;
 import io.diagon.kubernetes.DynamicSettings;
+import io.diagon.script.Scripts;
 import io.diagon.settings.ClusterSettings;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.time.Duration;
@@ -82,7 +85,22 @@ class SearchConfiguration {
     }
 
     @Bean
+    ScriptThreads scriptThreads(ClusterStateWatcher watcher) {
+        return new ScriptThreads(
+                "script",
+                Runtime.getRuntime().availableProcessors(),
+                Duration.ofSeconds(30),
+                new Scripts(_ -> watcher.current()));
+    }
+
+    @Bean
+    SearchPipelines searchPipelines(ScriptThreads threads) {
+        return new SearchPipelines(threads, Map.of());
+    }
+
+    @Bean
     SearchService searchService(
+            ScriptThreads scripts,
             ClusterStateWatcher watcher,
             SearchPlanner planner,
             NodeClient client,
@@ -90,7 +108,8 @@ class SearchConfiguration {
             Hedging hedging,
             CrashingRequests crashes,
             SearchProperties properties) {
-        return new SearchService(watcher::current, planner, client, hedging, metrics, crashes, properties.timeout());
+        return new SearchService(
+                watcher::current, planner, client, hedging, metrics, crashes, scripts, properties.timeout());
     }
 
     @Bean

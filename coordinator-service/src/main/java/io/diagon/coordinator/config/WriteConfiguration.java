@@ -13,8 +13,8 @@ import io.diagon.coordinator.crash.CrashingRequests;
 import io.diagon.coordinator.index.IndexCommands;
 import io.diagon.coordinator.ingest.IngestPipelines;
 import io.diagon.coordinator.ingest.pipeline.OperationStats;
-import io.diagon.coordinator.ingest.pipeline.ScriptEngine;
 import io.diagon.coordinator.metrics.WriteMetrics;
+import io.diagon.coordinator.script.ScriptThreads;
 import io.diagon.coordinator.search.DocumentReader;
 import io.diagon.coordinator.tasks.SearchTasks;
 import io.diagon.coordinator.tasks.TaskRegistry;
@@ -86,9 +86,9 @@ class WriteConfiguration {
     }
 
     @Bean
-    IngestPipelines ingestPipelines(ClusterStateWatcher watcher, MeterRegistry meters) {
+    IngestPipelines ingestPipelines(ClusterStateWatcher watcher, ScriptThreads threads, MeterRegistry meters) {
         IngestPipelines pipelines = new IngestPipelines(
-                watcher::current, ScriptEngine.NONE, Runtime.getRuntime().availableProcessors());
+                watcher::current, threads.scripts(), Runtime.getRuntime().availableProcessors());
         FunctionCounter.builder("diagon.ingest.documents", pipelines.total(), OperationStats::count)
                 .description("documents that went through an ingest pipeline")
                 .register(meters);

@@ -8,8 +8,10 @@ import io.diagon.memory.RequestMemory;
 import io.diagon.protocol.common.Value;
 import java.math.BigInteger;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JsonGenerator;
 import tools.jackson.core.ObjectWriteContext;
 import tools.jackson.core.json.JsonFactory;
@@ -86,6 +88,31 @@ public record Json(Kind kind, Map<String, Json> members, List<Json> elements, St
 
     public boolean isScalar() {
         return !isObject() && !isArray();
+    }
+
+    /** Returns a member of an object. Fails if it is missing. */
+    public Json required(String name) {
+        Json member = members.get(name);
+        if (member == null) {
+            throw error(ErrorCode.ILLEGAL_ARGUMENT, "Required [" + name + "]");
+        }
+        return member;
+    }
+
+    /** Fails if the object has other members than these. */
+    public void allowOnly(String object, String... names) {
+        members.forEach((name, value) -> {
+            if (!List.of(names).contains(name)) {
+                throw value.error(ErrorCode.X_CONTENT_PARSE, "[" + object + "] unknown field [" + name + "]");
+            }
+        });
+    }
+
+    /** Returns a copy of this object in which a member is replaced; null: removed. */
+    public Json with(String name, @Nullable Json value) {
+        Map<String, Json> changed = new LinkedHashMap<>(members);
+        changed.compute(name, (_, _) -> value);
+        return new Json(kind, changed, elements, text, line, column);
     }
 
     /** Returns the elements of an array, or a list of this value. For parameters that accept one value or an array. */

@@ -1,7 +1,10 @@
 package io.diagon.coordinator.dsl;
 
+import io.diagon.cluster.ClusterState;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
+import io.diagon.protocol.script.Script;
+import io.diagon.script.Scripts;
 
 /** State that the parsers of one request share: the fields of the searched indices, the time, and the depth of the current query. */
 public final class QueryContext {
@@ -13,6 +16,7 @@ public final class QueryContext {
     private final boolean lenientQueryStrings;
     private final IndexedDocuments documents;
     private final InnerHitsDefinitions innerHits = new InnerHitsDefinitions();
+    private final ClusterState state;
     private int depth;
 
     public QueryContext(FieldCatalog fields, long nowMillis) {
@@ -21,18 +25,41 @@ public final class QueryContext {
 
     /** @param lenientQueryStrings whether query strings ignore values that do not fit the type of a field, unless they say otherwise */
     public QueryContext(FieldCatalog fields, long nowMillis, boolean lenientQueryStrings) {
-        this(fields, nowMillis, lenientQueryStrings, document -> {
+        this(fields, nowMillis, lenientQueryStrings, ClusterState.UNKNOWN, document -> {
             throw new SearchException(
                     ErrorCode.ILLEGAL_ARGUMENT,
                     "the query can not refer to a document here [" + document.index() + "/" + document.id() + "]");
         });
     }
 
-    public QueryContext(FieldCatalog fields, long nowMillis, boolean lenientQueryStrings, IndexedDocuments documents) {
+    /** @param state has the stored scripts; unknown if the query is stored itself, and its scripts are looked up when it runs */
+    public QueryContext(
+            FieldCatalog fields,
+            long nowMillis,
+            boolean lenientQueryStrings,
+            ClusterState state,
+            IndexedDocuments documents) {
+        this.state = state;
         this.fields = fields;
         this.nowMillis = nowMillis;
         this.lenientQueryStrings = lenientQueryStrings;
         this.documents = documents;
+    }
+
+    public ClusterState state() {
+        return state;
+    }
+
+    public Script script(Json json, Script.Context context) {
+        return pinned(ScriptParser.script(json, context));
+    }
+
+    public Script udf(Json json, Script.Context context) {
+        return pinned(ScriptParser.udf(json, context));
+    }
+
+    private Script pinned(Script script) {
+        return state.known() ? Scripts.pinned(state, script) : script;
     }
 
     public IndexedDocuments documents() {

@@ -10,15 +10,15 @@ import io.diagon.error.SearchException;
 import io.diagon.protocol.cluster.ChangeIndexStateCommand;
 import io.diagon.protocol.cluster.ClusterCommand;
 import io.diagon.protocol.cluster.CreateIndexCommand;
+import io.diagon.protocol.cluster.DeleteCodeCommand;
 import io.diagon.protocol.cluster.DeleteIndexCommand;
-import io.diagon.protocol.cluster.DeleteIngestPipelineCommand;
 import io.diagon.protocol.cluster.DeleteTemplateCommand;
 import io.diagon.protocol.cluster.IndexMetadata;
 import io.diagon.protocol.cluster.IndexTemplate;
-import io.diagon.protocol.cluster.IngestPipeline;
 import io.diagon.protocol.cluster.PutMappingCommand;
 import io.diagon.protocol.cluster.PutTemplateCommand;
 import io.diagon.protocol.cluster.ShardRouting;
+import io.diagon.protocol.cluster.StoredCode;
 import io.diagon.protocol.cluster.UpdateAliasesCommand;
 import io.diagon.protocol.cluster.UpdateIndexSettingsCommand;
 import io.diagon.protocol.mapping.IndexMapping;
@@ -28,6 +28,8 @@ import java.util.stream.Stream;
 
 /** Sends commands to the master that create, change and delete indices, templates and ingest pipelines. */
 public final class IndexCommands {
+    private static final int MAX_ID_BYTES = 512;
+
     private final ClusterStateWatcher watcher;
     private final MasterClient master;
 
@@ -158,17 +160,25 @@ public final class IndexCommands {
         master.execute(ClusterCommand.newBuilder().setDeleteTemplate(command).build(), timeout);
     }
 
-    public void putIngestPipeline(IngestPipeline pipeline, Duration timeout) {
-        master.execute(
-                ClusterCommand.newBuilder().setPutIngestPipeline(pipeline).build(), timeout);
+    public void putCode(StoredCode code, Duration timeout) {
+        int bytes = code.getIdBytes().size();
+        if (bytes > MAX_ID_BYTES) {
+            throw new SearchException(
+                    ErrorCode.ILLEGAL_ARGUMENT,
+                    "id [" + code.getId() + "] exceeds maximum length of " + MAX_ID_BYTES + " UTF-8 bytes (actual: "
+                            + bytes + " bytes)");
+        }
+        master.execute(ClusterCommand.newBuilder().setPutCode(code).build(), timeout);
     }
 
-    /** @param id or a pattern */
-    public void deleteIngestPipeline(String id, Duration timeout) {
-        DeleteIngestPipelineCommand command =
-                DeleteIngestPipelineCommand.newBuilder().setId(id).build();
+    /** @param id for pipelines also a pattern */
+    public void deleteCode(StoredCode.Kind kind, String id, Duration timeout) {
         master.execute(
-                ClusterCommand.newBuilder().setDeleteIngestPipeline(command).build(), timeout);
+                ClusterCommand.newBuilder()
+                        .setDeleteCode(
+                                DeleteCodeCommand.newBuilder().setKind(kind).setId(id))
+                        .build(),
+                timeout);
     }
 
     private static List<String> uuids(List<IndexMetadata> indices) {

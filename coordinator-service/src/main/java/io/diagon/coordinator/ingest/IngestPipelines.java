@@ -1,21 +1,21 @@
 package io.diagon.coordinator.ingest;
 
 import io.diagon.cluster.ClusterState;
-import io.diagon.coordinator.format.JsonMaps;
 import io.diagon.coordinator.ingest.document.IngestDocument;
 import io.diagon.coordinator.ingest.pipeline.OperationStats;
 import io.diagon.coordinator.ingest.pipeline.Pipeline;
 import io.diagon.coordinator.ingest.pipeline.PipelineParser;
 import io.diagon.coordinator.ingest.pipeline.ProcessorFailure;
-import io.diagon.coordinator.ingest.pipeline.ProcessorOptions;
-import io.diagon.coordinator.ingest.pipeline.ScriptEngine;
 import io.diagon.coordinator.ingest.processors.Processors;
+import io.diagon.coordinator.script.ScriptThreads;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
-import io.diagon.protocol.cluster.IngestPipeline;
+import io.diagon.protocol.cluster.StoredCode;
+import io.diagon.script.JsonMaps;
+import io.diagon.script.Scripts;
 import io.diagon.settings.ClusterSettings;
 import io.diagon.settings.IndexSettings;
-import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -25,26 +25,27 @@ import org.jspecify.annotations.Nullable;
 
 /** The ingest pipelines of the cluster state. Each is parsed when a document first needs it. Thread-safe. */
 public final class IngestPipelines implements AutoCloseable {
-    private static final int MAX_ID_BYTES = 512;
+    /** For all documents of a request. Otherwise, a few requests whose documents each take long would block the pipelines of all others. */
+    public static final Duration MAX_TIME = Duration.ofMinutes(5);
 
-    private record Parsed(IngestPipeline definition, Pipeline pipeline) {}
+    private record Parsed(StoredCode definition, Pipeline pipeline) {}
 
     private final Supplier<ClusterState> state;
     private final PipelineParser parser;
-    private final IngestThreads threads;
+    private final ScriptThreads threads;
     private final OperationStats total = new OperationStats();
     private final Map<String, Parsed> parsed = new ConcurrentHashMap<>();
 
     /** @param threads how many documents go through pipelines at the same time */
-    public IngestPipelines(Supplier<ClusterState> state, ScriptEngine scripts, int threads) {
-        this.threads = new IngestThreads(threads);
+    public IngestPipelines(Supplier<ClusterState> state, Scripts scripts, int threads) {
+        this.threads = new ScriptThreads("ingest", threads, MAX_TIME, scripts);
         this.state = state;
-        this.parser = new PipelineParser(Processors.factories(this::find, scripts), scripts);
+        this.parser = Processors.parser(this::find, scripts);
     }
 
     /** Runs a task with pipelines on the threads for them, and waits for it. */
-    public void execute(Runnable task) {
-        threads.run(task);
+    public <T> T call(Supplier<T> task) {
+        return threads.call(_ -> task.get());
     }
 
     /** The statistics of all pipelines together. */
@@ -87,7 +88,7 @@ public final class IngestPipelines implements AutoCloseable {
     /** Returns null if there is no such pipeline. */
     @SuppressWarnings("ReferenceEquality") // equal definitions are only compared once for each cluster state
     public @Nullable Pipeline find(String id) {
-        IngestPipeline definition = state.get().ingestPipelines().get(id);
+        StoredCode definition = state.get().code(StoredCode.Kind.INGEST_PIPELINE, id);
         if (definition == null) {
             parsed.remove(id);
             return null;
@@ -100,7 +101,7 @@ public final class IngestPipelines implements AutoCloseable {
     }
 
     /** Every cluster state has new objects for the same definitions. A changed pipeline keeps its statistics. */
-    private Parsed parse(IngestPipeline definition, @Nullable Parsed old) {
+    private Parsed parse(StoredCode definition, @Nullable Parsed old) {
         if (old != null && old.definition.equals(definition)) {
             return new Parsed(definition, old.pipeline);
         }
@@ -120,7 +121,8 @@ public final class IngestPipelines implements AutoCloseable {
 
     /** The pipelines that documents have used, in the order of their ids. */
     public List<Pipeline> used() {
-        return state.get().ingestPipelines().keySet().stream()
+        return state.get().code(StoredCode.Kind.INGEST_PIPELINE).stream()
+                .map(StoredCode::getId)
                 .map(parsed::get)
                 .filter(one -> one != null)
                 .map(Parsed::pipeline)
@@ -132,28 +134,15 @@ public final class IngestPipelines implements AutoCloseable {
         return parser.factories().keySet();
     }
 
-    /** For requests that are read like the options of a pipeline. */
-    public ProcessorOptions options(Map<String, @Nullable Object> values) {
-        return new ProcessorOptions(null, null, values, parser);
-    }
-
     /** Parses a pipeline that is not stored. */
     public Pipeline parse(String id, Map<String, @Nullable Object> definition) {
         return parser.parse(id, definition, new OperationStats());
     }
 
     /** @throws SearchException if the pipeline can not be stored */
-    public void check(IngestPipeline pipeline) {
-        String id = pipeline.getId();
-        int bytes = id.getBytes(StandardCharsets.UTF_8).length;
-        if (bytes > MAX_ID_BYTES) {
-            throw new SearchException(
-                    ErrorCode.ILLEGAL_ARGUMENT,
-                    "Pipeline id [" + id + "] exceeds maximum length of " + MAX_ID_BYTES + " UTF-8 bytes (actual: "
-                            + bytes + " bytes)");
-        }
-        int processors =
-                parse(id, JsonMaps.readObject(pipeline.getDefinition())).size();
+    public void check(StoredCode pipeline) {
+        int processors = call(() -> parse(pipeline.getId(), JsonMaps.readObject(pipeline.getDefinition())))
+                .size();
         int most = ClusterSettings.MAX_INGEST_PROCESSORS.in(state.get().settings());
         if (processors > most) {
             throw new SearchException(

@@ -1,6 +1,5 @@
 package io.diagon.coordinator.ingest;
 
-import io.diagon.coordinator.format.JsonMaps;
 import io.diagon.coordinator.ingest.document.IngestDocument;
 import io.diagon.coordinator.ingest.document.Metadata;
 import io.diagon.coordinator.ingest.document.Values;
@@ -11,6 +10,7 @@ import io.diagon.coordinator.ingest.pipeline.ProcessorTrace;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.memory.RequestMemory;
+import io.diagon.script.JsonMaps;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -35,7 +35,7 @@ public record Simulation(Pipeline pipeline, List<IngestDocument> documents) {
     /** @param id of a stored pipeline; null: the request has the definition */
     public static Simulation parse(
             Map<String, @Nullable Object> request, @Nullable String id, IngestPipelines pipelines) {
-        ProcessorOptions options = pipelines.options(request);
+        ProcessorOptions options = new ProcessorOptions(null, null, request);
         Pipeline pipeline = id == null ? pipelines.parse(ID, options.map("pipeline")) : pipelines.find(id);
         if (pipeline == null) {
             throw invalid("pipeline [" + id + "] does not exist");
@@ -49,7 +49,7 @@ public record Simulation(Pipeline pipeline, List<IngestDocument> documents) {
                 documents.stream()
                         .map(document -> {
                             if (document instanceof Map<?, ?> map) {
-                                return document(pipelines.options(JsonMaps.cast(map)));
+                                return document(new ProcessorOptions(null, null, JsonMaps.cast(map)));
                             }
                             throw invalid("malformed [docs] section, should include an inner object");
                         })

@@ -88,6 +88,11 @@ public final class AggregationReducer {
             case GEO_BOUNDS -> merged.setGeoBounds(GeoMetrics.mergeBounds(partials));
             case GEO_CENTROID -> merged.setGeoCentroid(GeoMetrics.mergeCentroids(partials));
             case TOP_HITS -> merged.setTopHits(TopHitsMerger.merge(aggregation, partials));
+            case SCRIPTED_METRIC ->
+                merged.getScriptedMetricBuilder()
+                        .addAllStates(partials.stream()
+                                .flatMap(partial -> partial.getScriptedMetric().getStatesList().stream())
+                                .toList());
             case CARDINALITY -> merged.setCardinality(HyperLogLog.merge(partials));
             case COMPOSITE -> merged.setTerms(CompositeMerger.merge(aggregation, partials, this));
             case AUTO_HISTOGRAM ->

@@ -1,13 +1,13 @@
 package io.diagon.coordinator.reduce;
 
 import com.google.protobuf.ByteString;
+import io.diagon.coordinator.format.RawJson;
 import io.diagon.protocol.aggregation.Aggregation;
 import io.diagon.protocol.aggregation.PartialAggregation;
 import io.diagon.protocol.aggregation.TermsAggregation;
 import io.diagon.protocol.common.ValueFormat;
 import io.diagon.protocol.search.FetchedHits;
 import io.diagon.protocol.search.InnerHits;
-import java.nio.charset.StandardCharsets;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -51,7 +51,7 @@ public final class AggregationWriter {
         ByteString meta = aggregation.getMeta();
         if (!meta.isEmpty()) {
             json.writeName("meta");
-            json.writeRawValue(meta.toString(StandardCharsets.UTF_8));
+            RawJson.write(json, meta);
         }
         switch (aggregation.getKindCase()) {
             case TERMS -> buckets.terms(aggregation, partial);
@@ -85,7 +85,8 @@ public final class AggregationWriter {
             case PERCENTILES, PERCENTILE_RANKS -> (partial.hasHdr() ? "hdr_" : "tdigest_") + typeName(aggregation);
             case PIPELINE ->
                 switch (aggregation.getPipeline().getType()) {
-                    case CUMULATIVE_SUM, SERIAL_DIFF, MOVING_FN, MOVING_AVG, AVG_BUCKET, SUM_BUCKET -> "simple_value";
+                    case CUMULATIVE_SUM, SERIAL_DIFF, MOVING_FN, MOVING_AVG, BUCKET_SCRIPT, AVG_BUCKET, SUM_BUCKET ->
+                        "simple_value";
                     case MIN_BUCKET, MAX_BUCKET -> "bucket_metric_value";
                     default -> typeName(aggregation);
                 };

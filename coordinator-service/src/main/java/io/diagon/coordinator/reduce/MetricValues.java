@@ -5,6 +5,7 @@ import io.diagon.error.SearchException;
 import io.diagon.protocol.aggregation.Aggregation;
 import io.diagon.protocol.aggregation.PartialAggregation;
 import io.diagon.protocol.aggregation.StatsPartial;
+import io.diagon.script.JsonMaps;
 import java.util.List;
 
 /** Computes single values of metric aggregations, for the order of buckets and for pipeline aggregations. */
@@ -55,6 +56,13 @@ public final class MetricValues {
             case STATS, EXTENDED_STATS -> extendedStats(aggregation, partial).property(property);
             case PERCENTILES, PERCENTILE_RANKS ->
                 Percentiles.results(aggregation, partial).applyAsDouble(number(property));
+            case SCRIPTED_METRIC -> {
+                if (property.equals("value")
+                        && JsonMaps.read(partial.getScriptedMetric().getValue()) instanceof Number number) {
+                    yield number.doubleValue();
+                }
+                throw unknown(property);
+            }
             case STRING_STATS -> new StringStats(partial.getStringStats()).value(property);
             case PIPELINE -> {
                 if (partial.hasStats()) {

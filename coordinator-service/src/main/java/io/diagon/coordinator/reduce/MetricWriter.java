@@ -1,5 +1,6 @@
 package io.diagon.coordinator.reduce;
 
+import io.diagon.coordinator.format.RawJson;
 import io.diagon.coordinator.format.ValueFormatter;
 import io.diagon.protocol.aggregation.Aggregation;
 import io.diagon.protocol.aggregation.PartialAggregation;
@@ -55,6 +56,9 @@ final class MetricWriter {
                         .write(aggregation.getStringStats().getShowDistribution(), json);
             case MATRIX_STATS -> MatrixStats.write(aggregation.getMatrixStats(), partial.getMatrixStats(), json);
             case PIPELINE -> pipeline(aggregation, partial, formatter);
+            case SCRIPTED_METRIC ->
+                RawJson.write(
+                        json.writeName("value"), partial.getScriptedMetric().getValue());
             case GEO_BOUNDS ->
                 GeoMetrics.write(
                         partial.getGeoBounds(), aggregation.getGeoBounds().getWrapLongitude(), json);

@@ -6,6 +6,7 @@ import io.diagon.coordinator.admin.StatsCollector.Recovery;
 import io.diagon.coordinator.cluster.ClusterStateWatcher;
 import io.diagon.coordinator.cluster.NodeResolver;
 import io.diagon.coordinator.dsl.Json;
+import io.diagon.coordinator.format.RawJson;
 import io.diagon.coordinator.tasks.Task;
 import io.diagon.coordinator.tasks.TaskRegistry;
 import io.diagon.error.ErrorCode;

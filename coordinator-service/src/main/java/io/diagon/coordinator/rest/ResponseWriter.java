@@ -60,7 +60,8 @@ final class ResponseWriter {
                 && parameters.containsKey("pretty")
                 && !"false".equals(parameters.get("pretty"));
         ObjectWriteContext context = pretty ? new Indented() : ObjectWriteContext.empty();
-        String paths = parameters.getOrDefault("filter_path", "");
+        String paths =
+                response.body() instanceof RestResponse.ErrorBody ? "" : parameters.getOrDefault("filter_path", "");
         try (JsonGenerator generator = format.generator(context, out)) {
             JsonGenerator target =
                     paths.isEmpty() ? generator : PathFilter.filter(generator, List.of(paths.split(",", -1)));

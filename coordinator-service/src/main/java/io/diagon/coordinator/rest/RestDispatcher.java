@@ -279,7 +279,7 @@ final class RestDispatcher {
             String source = parameters.get("source");
             return source == null ? ByteString.EMPTY : ByteString.copyFromUtf8(source);
         }
-        checkContentType(request.headers().get(HttpHeaderNames.CONTENT_TYPE), route.acceptsLines());
+        checkContentType(request.headers().get(HttpHeaderNames.CONTENT_TYPE), route.otherContentType());
         return body.content();
     }
 
@@ -303,14 +303,14 @@ final class RestDispatcher {
         }
     }
 
-    private static void checkContentType(@Nullable String header, boolean acceptsLines) {
+    private static void checkContentType(@Nullable String header, @Nullable String other) {
         if (header == null) {
             throw new NotAcceptableException("Content-Type header is missing");
         }
         int semicolon = header.indexOf(';');
         String type =
                 (semicolon < 0 ? header : header.substring(0, semicolon)).trim().toLowerCase(Locale.ROOT);
-        boolean accepted = type.equals("application/json") || (acceptsLines && type.equals("application/x-ndjson"));
+        boolean accepted = type.equals("application/json") || type.equals(other);
         if (!accepted) {
             throw new NotAcceptableException("Content-Type header [" + header + "] is not supported");
         }

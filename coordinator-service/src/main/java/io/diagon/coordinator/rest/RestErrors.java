@@ -1,5 +1,7 @@
 package io.diagon.coordinator.rest;
 
+import com.google.protobuf.ByteString;
+import io.diagon.coordinator.format.RawJson;
 import io.diagon.coordinator.rest.RestDispatcher.NotAcceptableException;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.GrpcFailures;
@@ -132,8 +134,10 @@ public final class RestErrors {
 
     private static void writeMembers(SearchException exception, Failure failure, JsonGenerator json) {
         ErrorCode code = exception.code();
-        json.writeStringProperty("type", code.type());
+        json.writeStringProperty("type", failure.getType().isEmpty() ? code.type() : failure.getType());
         json.writeStringProperty("reason", reason(exception, failure));
+        failure.getJsonDetailsMap()
+                .forEach((name, value) -> RawJson.write(json.writeName(name), ByteString.copyFromUtf8(value)));
         failure.getDetailsMap().forEach(json::writeStringProperty);
         if (exception.line() > 0 && code != ErrorCode.JSON_PARSE) {
             json.writeNumberProperty("line", exception.line());

@@ -17,6 +17,10 @@ public sealed interface RestResponse {
     /** JSON that is written directly to the connection. Everything that can fail has to be done before. */
     record JsonResponse(int status, Body body) implements RestResponse {}
 
+    /** The body of an error, to which {@code filter_path} does not apply. */
+    @FunctionalInterface
+    interface ErrorBody extends Body {}
+
     record TextResponse(int status, String text) implements RestResponse {}
 
     /** A response without a body. */
@@ -78,6 +82,6 @@ public sealed interface RestResponse {
 
     /** An error in OpenSearch's format. */
     static RestResponse error(SearchException failure) {
-        return new JsonResponse(failure.code().status(), json -> RestErrors.writeBody(failure, json));
+        return new JsonResponse(failure.code().status(), (ErrorBody) json -> RestErrors.writeBody(failure, json));
     }
 }

@@ -3,13 +3,14 @@ package io.diagon.coordinator.rest;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A route: one HTTP method of one path.
  *
  * @param path a template such as {@code /{index}/_doc/{id}}; {@code **} as last element matches any number of elements
  * @param parameters the URL parameters of this route, without {@link #COMMON_PARAMETERS}
- * @param acceptsLines whether the body may be newline-delimited JSON
+ * @param otherContentType what the body may be besides JSON; null: nothing
  * @param isNonBlocking whether the handler never blocks, so that it can run on an event loop
  * @param api the group that metrics count the route in
  */
@@ -18,7 +19,7 @@ record RestRoute(
         String path,
         RestHandler handler,
         Set<String> parameters,
-        boolean acceptsLines,
+        @Nullable String otherContentType,
         boolean isNonBlocking,
         RestApi api) {
     /** The URL parameters that every route accepts. */

@@ -13,6 +13,8 @@ public final class RestRoutes {
     /** The last element contains the rest of a longer path. */
     private static final int MAX_ELEMENTS = 32;
 
+    private static final String LINES = "application/x-ndjson";
+
     private final PathNode root = new PathNode();
 
     private static final class PathNode {
@@ -35,22 +37,27 @@ public final class RestRoutes {
      * @param parameters the names of its URL parameters, separated by commas
      */
     public void on(RestMethod method, String path, RestHandler handler, String parameters) {
-        add(new RestRoute(method, path, handler, names(parameters), false, false, RestApi.of(method, path)));
+        add(new RestRoute(method, path, handler, names(parameters), null, false, RestApi.of(method, path)));
     }
 
     /** Registers a handler that never blocks. */
     public void onNonBlocking(RestMethod method, String path, RestHandler handler, String parameters) {
-        add(new RestRoute(method, path, handler, names(parameters), false, true, RestApi.of(method, path)));
+        add(new RestRoute(method, path, handler, names(parameters), null, true, RestApi.of(method, path)));
     }
 
     /** Registers a blocking handler that also accepts newline-delimited JSON. */
     public void onLines(RestMethod method, String path, RestHandler handler, String parameters) {
-        add(new RestRoute(method, path, handler, names(parameters), true, false, RestApi.of(method, path)));
+        onContent(LINES, method, path, handler, parameters);
+    }
+
+    /** Registers a blocking handler that accepts another content type besides JSON. */
+    public void onContent(String contentType, RestMethod method, String path, RestHandler handler, String parameters) {
+        add(new RestRoute(method, path, handler, names(parameters), contentType, false, RestApi.of(method, path)));
     }
 
     /** Registers a blocking handler that accepts any URL parameter and newline-delimited JSON. */
     public void onAnything(RestMethod method, String path, RestHandler handler) {
-        add(new RestRoute(method, path, handler, Set.of(RestRoute.ANY_PARAMETER), true, false, RestApi.OTHER));
+        add(new RestRoute(method, path, handler, Set.of(RestRoute.ANY_PARAMETER), LINES, false, RestApi.OTHER));
     }
 
     private static Set<String> names(String parameters) {

@@ -1,6 +1,7 @@
 package io.diagon.coordinator.rest;
 
 import com.google.protobuf.ByteString;
+import io.diagon.coordinator.format.RawJson;
 import io.diagon.coordinator.tasks.Task;
 import io.diagon.coordinator.tasks.TaskRegistry;
 import io.diagon.coordinator.tasks.TaskResults;

@@ -10,6 +10,7 @@ import io.diagon.protocol.mapping.FieldType;
 import io.diagon.protocol.mapping.IndexMapping;
 import io.diagon.protocol.query.ExprQuery;
 import io.diagon.protocol.query.FieldAndBoost;
+import io.diagon.protocol.query.FunctionScoreQuery;
 import io.diagon.protocol.query.FuzzyQuery;
 import io.diagon.protocol.query.HasChildQuery;
 import io.diagon.protocol.query.HasParentQuery;
@@ -19,6 +20,7 @@ import io.diagon.protocol.query.NestedQuery;
 import io.diagon.protocol.query.ParentIdQuery;
 import io.diagon.protocol.query.PercolateQuery;
 import io.diagon.protocol.query.PrefixQuery;
+import io.diagon.protocol.query.Query;
 import io.diagon.protocol.query.RangeQuery;
 import io.diagon.protocol.query.RegexpQuery;
 import io.diagon.protocol.query.WildcardQuery;
@@ -70,6 +72,8 @@ public final class ExpensiveQueries {
             case HasParentQuery parent -> throw forbidden("[joining] queries");
             case ParentIdQuery parent -> throw forbidden("[joining] queries");
             case PercolateQuery percolate -> throw forbidden("[percolate] queries");
+            case Query query when query.hasScript() -> throw forbidden("[script] queries");
+            case FunctionScoreQuery score when score.getScriptScore() -> throw forbidden("[script score] queries");
             case ExprQuery expression -> throw forbidden("[expr] queries");
             default -> rejectMembers(message);
         }

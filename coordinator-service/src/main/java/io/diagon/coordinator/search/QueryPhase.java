@@ -76,6 +76,7 @@ public final class QueryPhase {
                                 group.node(),
                                 request(plan, group, requests, deadline)
                                         .setShape(shape)
+                                        .setScriptMillis(client.scriptMillis())
                                         .build())),
                 (shard, node, result) -> {
                     plan.request().cancellation().addEngineNanos(result.getTookNanos());

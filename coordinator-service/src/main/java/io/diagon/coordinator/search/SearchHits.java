@@ -44,12 +44,28 @@ public record SearchHits(List<SearchHit> hits, long total, boolean totalIsLowerB
             return new SearchHit(shardResult, position, score, sortKey, document, group);
         }
 
+        /** @param document its source is filtered already */
+        public SearchHit edited(FetchedDocument document) {
+            return with(new Edited(document));
+        }
+
+        public boolean isEdited() {
+            return decoder instanceof Edited;
+        }
+
+        private record Edited(FetchedDocument document) implements Supplier<FetchedDocument> {
+            @Override
+            public FetchedDocument get() {
+                return document;
+            }
+        }
+
         SearchHit withGroup(List<SearchResponse> responses) {
             return new SearchHit(shardResult, position, score, sortKey, decoder, responses);
         }
     }
 
-    SearchHits with(List<SearchHit> others) {
+    public SearchHits with(List<SearchHit> others) {
         return new SearchHits(others, total, totalIsLowerBound, maxScore);
     }
 }

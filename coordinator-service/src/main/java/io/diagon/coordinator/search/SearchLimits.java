@@ -56,6 +56,11 @@ public final class SearchLimits {
                 settings,
                 "The number of slices [%1$d] is too large. It must be less than [%2$d]. This limit");
         check(
+                body.getFetch().getScriptFieldsCount(),
+                IndexSettings.MAX_SCRIPT_FIELDS,
+                settings,
+                "Trying to retrieve too many script_fields. Must be less than or equal to: [%2$d] but was [%1$d]. This limit");
+        check(
                 body.getFetch().getDocvalueFieldsCount(),
                 IndexSettings.MAX_DOCVALUE_FIELDS,
                 settings,
@@ -86,14 +91,6 @@ public final class SearchLimits {
                 IndexSettings.MAX_REGEX_LENGTH,
                 settings,
                 "The length of regex [%1$d] used in the Regexp Query request has exceeded the allowed maximum of [%2$d]. This maximum");
-    }
-
-    public static void checkScriptFields(int fields, IndexMetadata index) {
-        check(
-                fields,
-                IndexSettings.MAX_SCRIPT_FIELDS,
-                index.getSettingsMap(),
-                "Trying to retrieve too many script_fields. Must be less than or equal to: [%2$d] but was [%1$d]. This limit");
     }
 
     /** @param size the number of hits that a scroll returns with each page */

@@ -33,6 +33,13 @@ public final class SearchPhaseException extends RuntimeException {
         return failures;
     }
 
+    /** The error of a request that has searched only one shard. */
+    public SearchException ofOnlyShard() {
+        return failures.isEmpty()
+                ? new SearchException(ErrorCode.SEARCH_PHASE_EXECUTION, "all shards failed", this)
+                : new SearchException(failures.getFirst().failure());
+    }
+
     /** The HTTP status: that of a shard failure, and one of 500 or more if there is any. */
     public int status() {
         if (getCause() instanceof SearchException cause) {

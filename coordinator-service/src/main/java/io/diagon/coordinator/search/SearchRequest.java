@@ -23,6 +23,7 @@ import org.jspecify.annotations.Nullable;
  * @param memory accounts for the memory of the request until the response is written
  * @param cancellation ends the search early
  * @param fanOut how the search treats many shards
+ * @param steps of its search pipeline
  */
 public record SearchRequest(
         List<Target> targets,
@@ -34,7 +35,8 @@ public record SearchRequest(
         long nanoTime,
         RequestMemory memory,
         Cancellation cancellation,
-        FanOutOptions fanOut) {
+        FanOutOptions fanOut,
+        SearchSteps steps) {
     /** A request with default options that can not be cancelled. */
     public SearchRequest(
             List<Target> targets,
@@ -55,7 +57,8 @@ public record SearchRequest(
                 nanoTime,
                 memory,
                 new Cancellation(),
-                FanOutOptions.DEFAULT);
+                FanOutOptions.DEFAULT,
+                SearchSteps.NONE);
     }
 
     /**
@@ -77,7 +80,8 @@ public record SearchRequest(
                 nanoTime,
                 memory,
                 cancellation,
-                fanOut);
+                fanOut,
+                steps);
     }
 
     public SearchRequest withMemory(RequestMemory other) {
@@ -91,7 +95,8 @@ public record SearchRequest(
                 nanoTime,
                 other,
                 cancellation,
-                fanOut);
+                fanOut,
+                steps);
     }
 
     public SearchRequest withCancellation(Cancellation other) {
@@ -105,7 +110,8 @@ public record SearchRequest(
                 nanoTime,
                 memory,
                 other,
-                fanOut);
+                fanOut,
+                steps);
     }
 
     /** @param shard the request of the shard whose hits are fetched */

@@ -24,7 +24,7 @@ public record SearchResponse(
         boolean terminatedEarly,
         int reducePhases,
         long tookMillis) {
-    SearchResponse with(SearchHits others) {
+    public SearchResponse with(SearchHits others) {
         return new SearchResponse(
                 plan,
                 others,

@@ -10,13 +10,17 @@ import io.diagon.coordinator.metrics.SearchMetrics;
 import io.diagon.coordinator.metrics.SearchMetrics.Phase;
 import io.diagon.coordinator.reduce.AggregationReducer;
 import io.diagon.coordinator.reduce.pipeline.PipelineReducer;
+import io.diagon.coordinator.script.ScriptThreads;
 import io.diagon.coordinator.search.QueryPhase.ShardQueryResult;
 import io.diagon.error.ErrorCode;
 import io.diagon.protocol.aggregation.PartialAggregation;
+import io.diagon.protocol.search.SearchBody;
 import io.diagon.protocol.search.TermStatistics;
+import io.diagon.script.Scripts;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
@@ -42,6 +46,7 @@ public final class SearchService {
     private final FetchPhase fetchPhase;
     private final SearchMetrics metrics;
     private final CrashingRequests crashes;
+    private final ScriptThreads scriptThreads;
     private volatile Duration defaultTimeout;
 
     /** @param defaultTimeout for searches without a timeout of their own */
@@ -52,6 +57,7 @@ public final class SearchService {
             Hedging hedging,
             SearchMetrics metrics,
             CrashingRequests crashes,
+            ScriptThreads scriptThreads,
             Duration defaultTimeout) {
         this.state = state;
         this.planner = planner;
@@ -61,6 +67,7 @@ public final class SearchService {
         this.fetchPhase = new FetchPhase(client);
         this.metrics = metrics;
         this.crashes = crashes;
+        this.scriptThreads = scriptThreads;
         this.defaultTimeout = defaultTimeout;
     }
 
@@ -82,7 +89,9 @@ public final class SearchService {
         SearchRequest request = plan.request();
         Deadline deadline = Deadline.of(request.nanoTime(), request.body().getTimeoutMillis(), defaultTimeout);
         TrackedRequest tracked = new TrackedRequest(crashes, () -> fingerprint(plan));
-        if (request.statistics() || PhraseCollation.isNeeded(plan)) {
+        if (request.statistics()
+                || PhraseCollation.isNeeded(plan)
+                || PipelineReducer.hasScripts(request.body().getAggregationsList())) {
             return PendingResult.of(
                     () -> PendingResult.done(finish(runPhases(plan, deadline, tracked), deadline, tracked)));
         }
@@ -196,15 +205,8 @@ public final class SearchService {
         long clock = metrics.phase(Phase.QUERY, start);
         requireResults(request, results);
         request.memory().add(heapBytes(results), "<reduce_aggs>");
-        SearchHits merged = TopHitsReducer.reduce(plan, results.shardResults());
-        AggregationReducer reducer = new AggregationReducer(planner.maxBuckets());
-        List<PartialAggregation> aggregations = new PipelineReducer(reducer)
-                .reduce(
-                        request.body().getAggregationsList(),
-                        reducer.reduce(
-                                request.body().getShard().getAggregationsList(),
-                                results.aggregations().partials(),
-                                metrics));
+        SearchHits merged = TopHitsReducer.reduce(plan, request.steps().afterQuery(results.shardResults()));
+        List<PartialAggregation> aggregations = reduceAggregations(request.body(), results);
         long reduced = metrics.phase(Phase.REDUCE, clock);
         return fetchPhase
                 .start(plan, merged.hits(), deadline.extended(MIN_FETCH_TIME), tracked)
@@ -213,6 +215,17 @@ public final class SearchService {
                     metrics.phase(Phase.FETCH, reduced);
                     return new PhaseResults(plan, results, merged, aggregations, fetched);
                 });
+    }
+
+    private List<PartialAggregation> reduceAggregations(SearchBody body, QueryPhase.Results results) {
+        AggregationReducer reducer = new AggregationReducer(planner.maxBuckets());
+        List<PartialAggregation> merged = reducer.reduce(
+                body.getShard().getAggregationsList(), results.aggregations().partials(), metrics);
+        Function<Scripts, List<PartialAggregation>> pipelines =
+                scripts -> new PipelineReducer(reducer, scripts).reduce(body.getAggregationsList(), merged);
+        return PipelineReducer.hasScripts(body.getAggregationsList())
+                ? scriptThreads.call(pipelines)
+                : pipelines.apply(scriptThreads.scripts());
     }
 
     private static long heapBytes(QueryPhase.Results results) {

@@ -1,7 +1,10 @@
 package io.diagon.coordinator.template;
 
+import io.diagon.cluster.ClusterState;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
+import io.diagon.protocol.script.Script;
+import io.diagon.script.Scripts;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -14,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Template {
     /** The longest text that a template may write. */
-    static final int MAX_LENGTH = 64 << 20;
+    static final int MAX_LENGTH = 8 << 20;
 
     private final String source;
     private final @Nullable TemplatePart root;
@@ -27,6 +30,17 @@ public final class Template {
     /** Fails with SCRIPT if the template is malformed. A text without tags is a template too. */
     public static Template parse(String source) {
         return new Template(source, source.contains("{{") ? new TemplateParser(source).parse() : null);
+    }
+
+    /** The template of a request, which may be stored. */
+    public static Template of(Script script, ClusterState state) {
+        Script inline = Scripts.inlined(state, script);
+        if (!inline.getLang().equals("mustache")) {
+            throw new SearchException(
+                    ErrorCode.ILLEGAL_ARGUMENT,
+                    "a template must have the language [mustache], found [" + inline.getLang() + "]");
+        }
+        return parse(inline.getSource());
     }
 
     static SearchException invalid(String reason) {

@@ -1,7 +1,7 @@
 package io.diagon.coordinator.template;
 
 import com.google.protobuf.ByteString;
-import io.diagon.coordinator.format.JsonMaps;
+import io.diagon.script.JsonMaps;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.util.Iterator;
@@ -75,6 +75,7 @@ sealed interface TemplatePart {
     record Sequence(List<TemplatePart> parts) implements TemplatePart {
         @Override
         public void write(TemplateScope scope, StringBuilder out) {
+            scope.count(parts.size() + 1);
             parts.forEach(part -> part.write(scope, out));
         }
     }

@@ -9,13 +9,13 @@ import org.jspecify.annotations.Nullable;
 /** Looks up the names of a template: in the value of the innermost section, then in those around it, and then in the model. */
 final class TemplateScope {
     /** Sections over lists within each other repeat very often, even if they write nothing. */
-    private static final int MAX_SECTIONS = 1_000_000;
+    private static final int MAX_PARTS = 1_000_000;
 
     private final Function<String, @Nullable Object> model;
     private final @Nullable TemplateScope outer;
     private final @Nullable Object value;
-    /** How often sections were written. All scopes of a template share it. */
-    private final AtomicInteger sections;
+    /** How many parts were written. All scopes of a template share it. */
+    private final AtomicInteger parts;
 
     TemplateScope(Function<String, @Nullable Object> model) {
         this(model, null, null, new AtomicInteger());
@@ -25,19 +25,23 @@ final class TemplateScope {
             Function<String, @Nullable Object> model,
             @Nullable TemplateScope outer,
             @Nullable Object value,
-            AtomicInteger sections) {
-        this.sections = sections;
+            AtomicInteger parts) {
+        this.parts = parts;
         this.model = model;
         this.outer = outer;
         this.value = value;
     }
 
+    /** Called before parts are written. */
+    void count(int written) {
+        if (parts.addAndGet(written) > MAX_PARTS) {
+            throw Template.invalid("the sections of a template repeat more than [" + MAX_PARTS + "] parts");
+        }
+    }
+
     /** The scope of a section for this value. */
     TemplateScope with(Object inner) {
-        if (sections.incrementAndGet() > MAX_SECTIONS) {
-            throw Template.invalid("the sections of a template repeat more than [" + MAX_SECTIONS + "] times");
-        }
-        return new TemplateScope(model, this, inner, sections);
+        return new TemplateScope(model, this, inner, parts);
     }
 
     /** @param path the elements of a name such as {@code user.names.0}; none for the value of the section itself */

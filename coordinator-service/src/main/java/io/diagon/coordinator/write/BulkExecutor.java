@@ -20,8 +20,10 @@ import io.diagon.protocol.cluster.ClusterCommand;
 import io.diagon.protocol.cluster.CreateIndexCommand;
 import io.diagon.protocol.cluster.IndexMetadata;
 import io.diagon.protocol.node.RefreshPolicy;
+import io.diagon.protocol.script.Script;
 import io.diagon.protocol.write.WriteOperation;
 import io.diagon.protocol.write.WriteResult;
+import io.diagon.script.Scripts;
 import io.diagon.settings.ActiveShardCount;
 import io.diagon.settings.AutoCreateIndex;
 import io.diagon.settings.ClusterSettings;
@@ -144,7 +146,7 @@ public final class BulkExecutor {
                 if (target instanceof SearchException failure) {
                     throw failure;
                 }
-                RoutedItem one = RoutedItem.of(i, item, (WriteTarget) target, ids);
+                RoutedItem one = RoutedItem.of(i, withPinnedScript(item), (WriteTarget) target, ids);
                 if (!one.operation().getSource().isEmpty()) {
                     one = queries.computeIfAbsent(one.index().getUuid(), uuid -> queries(target))
                             .map(one::withQueries)
@@ -158,6 +160,16 @@ public final class BulkExecutor {
             }
         }
         return routed;
+    }
+
+    private BulkItem withPinnedScript(BulkItem item) {
+        Script script = item.operation().getUpdate().getScript();
+        if (!script.hasId()) {
+            return item;
+        }
+        WriteOperation.Builder operation = item.operation().toBuilder();
+        operation.getUpdateBuilder().setScript(Scripts.pinned(watcher.current(), script));
+        return item.with(operation.build());
     }
 
     private Optional<PercolatorQueries> queries(Object target) {

@@ -2,7 +2,6 @@ package io.diagon.coordinator.write;
 
 import com.google.protobuf.ByteString;
 import io.diagon.coordinator.format.DateMathNames;
-import io.diagon.coordinator.format.JsonMaps;
 import io.diagon.coordinator.ingest.IngestPipelines;
 import io.diagon.coordinator.ingest.document.Metadata;
 import io.diagon.coordinator.write.BulkExecutor.BulkItem;
@@ -14,9 +13,9 @@ import io.diagon.memory.RequestMemory;
 import io.diagon.protocol.write.Update;
 import io.diagon.protocol.write.WriteOperation;
 import io.diagon.protocol.write.WriteResult;
+import io.diagon.script.JsonMaps;
 import java.util.Locale;
 import java.util.Map;
-import java.util.concurrent.TimeUnit;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
@@ -30,17 +29,17 @@ final class DocumentIngestion {
 
     private static final long NO_SEQ_NO = -2;
 
-    /** Otherwise, a few requests whose documents each take long would block the pipelines of all others. */
-    private static final long MAX_MINUTES = 5;
-
     private final IngestPipelines pipelines;
     private final RequestBreaker breaker;
     private final IndexPipelines indices;
+    private final RequestMemory added;
     private final long start = System.nanoTime();
 
-    DocumentIngestion(IngestPipelines pipelines, RequestBreaker breaker, IndexPipelines indices) {
+    /** @param added accounts for the bytes that pipelines add to the documents */
+    DocumentIngestion(IngestPipelines pipelines, RequestBreaker breaker, RequestMemory added, IndexPipelines indices) {
         this.pipelines = pipelines;
         this.breaker = breaker;
+        this.added = added;
         this.indices = indices;
     }
 
@@ -74,14 +73,23 @@ final class DocumentIngestion {
             return new Result(item, null);
         }
         try (RequestMemory memory = breaker.open()) {
-            if (System.nanoTime() - start > TimeUnit.MINUTES.toNanos(MAX_MINUTES)) {
+            if (System.nanoTime() - start > IngestPipelines.MAX_TIME.toNanos()) {
                 throw new SearchException(
                         ErrorCode.REJECTED_EXECUTION,
-                        "the pipelines of the request took longer than [" + MAX_MINUTES + "m]");
+                        "the pipelines of the request took longer than [" + IngestPipelines.MAX_TIME.toMinutes()
+                                + "m]");
             }
             JsonMaps.account(item.operation().getSource(), memory);
             JsonMaps.account(item.operation().getUpdate().getUpsert(), memory);
             BulkItem changed = item.operation().getType() == WriteOperation.Type.UPDATE ? update(item) : document(item);
+            if (changed != null) {
+                added.add(
+                        Math.max(
+                                0,
+                                changed.operation().getSerializedSize()
+                                        - item.operation().getSerializedSize()),
+                        "<ingest>");
+            }
             return changed == null ? new Result(item, dropped(item)) : new Result(changed, null);
         } catch (SearchException failure) {
             return new Result(

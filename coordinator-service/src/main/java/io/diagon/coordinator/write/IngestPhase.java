@@ -7,6 +7,7 @@ import io.diagon.coordinator.write.BulkExecutor.BulkItemResponse;
 import io.diagon.coordinator.write.BulkExecutor.BulkOptions;
 import io.diagon.coordinator.write.BulkExecutor.BulkResponse;
 import io.diagon.memory.RequestBreaker;
+import io.diagon.memory.RequestMemory;
 import io.diagon.protocol.write.WriteOperation;
 import java.util.ArrayList;
 import java.util.List;
@@ -43,15 +44,17 @@ final class IngestPhase {
         if (!areUsed(current) && !areNamed(items)) {
             return new BulkResponse(executor.apply(items, options), -1);
         }
-        DocumentIngestion ingestion = new DocumentIngestion(pipelines, breaker, new IndexPipelines(current));
-        if (items.stream().noneMatch(ingestion::isNeeded)) {
-            return new BulkResponse(executor.apply(items, options), -1);
+        try (RequestMemory added = breaker.open()) {
+            DocumentIngestion ingestion = new DocumentIngestion(pipelines, breaker, added, new IndexPipelines(current));
+            if (items.stream().noneMatch(ingestion::isNeeded)) {
+                return new BulkResponse(executor.apply(items, options), -1);
+            }
+            long start = System.nanoTime();
+            List<DocumentIngestion.Result> results =
+                    pipelines.call(() -> items.stream().map(ingestion::run).toList());
+            long took = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - start);
+            return new BulkResponse(write(results, options), took);
         }
-        long start = System.nanoTime();
-        List<DocumentIngestion.Result> results = new ArrayList<>(items.size());
-        pipelines.execute(() -> items.forEach(item -> results.add(ingestion.run(item))));
-        long took = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - start);
-        return new BulkResponse(write(results, options), took);
     }
 
     @SuppressWarnings("ReferenceEquality") // a state is an immutable object

@@ -2,11 +2,15 @@ package io.diagon.coordinator.write;
 
 import com.google.protobuf.ByteString;
 import io.diagon.coordinator.dsl.ClosestName;
+import io.diagon.coordinator.dsl.Json;
+import io.diagon.coordinator.dsl.ScriptParser;
 import io.diagon.coordinator.dsl.SourceFilters;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.protocol.common.SourceFilter;
+import io.diagon.protocol.script.Script;
 import io.diagon.protocol.write.Update;
+import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
@@ -17,6 +21,7 @@ import tools.jackson.core.json.JsonFactory;
 
 /** Parses the body of an update. Documents stay slices of the body. */
 public final class UpdateParser {
+    private static final int MAX_SCRIPT_BYTES = 1 << 20;
     private static final JsonFactory FACTORY = new JsonFactory();
 
     private static final Set<String> NAMES =
@@ -42,9 +47,12 @@ public final class UpdateParser {
         } catch (JacksonException malformed) {
             throw new SearchException(ErrorCode.JSON_PARSE, malformed.getOriginalMessage());
         }
-        if (update.getPartialDocument().isEmpty()) {
-            throw new SearchException(
-                    ErrorCode.ACTION_REQUEST_VALIDATION, "Validation Failed: 1: script or doc is missing;");
+        if (update.getPartialDocument().isEmpty() != update.hasScript()) {
+            throw SearchException.validation(
+                    List.of(update.hasScript() ? "can't provide both script and doc" : "script or doc is missing"));
+        }
+        if (update.hasScript() && update.getDocAsUpsert()) {
+            throw SearchException.validation(List.of("doc must be specified if doc_as_upsert is enabled"));
         }
         return update;
     }
@@ -56,13 +64,28 @@ public final class UpdateParser {
             case "doc_as_upsert" -> update.setDocAsUpsert(parser.getBooleanValue());
             case "detect_noop" -> update.setDetectNoop(parser.getBooleanValue());
             case "_source" -> setReturned(SourceFilters.parse(parser), update);
-            case "script", "scripted_upsert" ->
-                throw new SearchException(ErrorCode.ILLEGAL_ARGUMENT, "scripts are not supported [" + name + "]");
+            case "scripted_upsert" -> update.setScriptedUpsert(parser.getBooleanValue());
+            case "script" ->
+                update.setScript(ScriptParser.script(
+                        parser.currentToken() == JsonToken.VALUE_STRING
+                                ? Json.scalar(Json.Kind.STRING, parser.getString())
+                                : script(slice(parser, body)),
+                        Script.Context.UPDATE));
             default ->
                 throw new SearchException(
                         ErrorCode.PARSING,
                         "[UpdateRequest] unknown field [" + name + "]" + ClosestName.hint(name, NAMES));
         }
+    }
+
+    /** The tree is not accounted for, so its size is limited. */
+    private static Json script(ByteString json) {
+        if (json.size() > MAX_SCRIPT_BYTES) {
+            throw new SearchException(
+                    ErrorCode.ILLEGAL_ARGUMENT,
+                    "the script of an update and its [params] have more than [" + MAX_SCRIPT_BYTES + "] bytes");
+        }
+        return Json.parse(json.toByteArray());
     }
 
     private static void setReturned(@Nullable SourceFilter fields, Update.Builder update) {

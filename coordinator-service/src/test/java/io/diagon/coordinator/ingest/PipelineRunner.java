@@ -2,28 +2,21 @@ package io.diagon.coordinator.ingest;
 
 import com.google.protobuf.ByteString;
 import io.diagon.cluster.ClusterState;
-import io.diagon.coordinator.format.JsonMaps;
 import io.diagon.coordinator.ingest.document.IngestDocument;
 import io.diagon.coordinator.ingest.pipeline.Pipeline;
 import io.diagon.coordinator.ingest.pipeline.ProcessorFailure;
-import io.diagon.coordinator.ingest.pipeline.ScriptEngine;
 import io.diagon.protocol.cluster.ClusterStateMessage;
-import io.diagon.protocol.cluster.IngestPipeline;
+import io.diagon.protocol.cluster.StoredCode;
+import io.diagon.script.JsonMaps;
+import io.diagon.script.Scripts;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** Runs processors over one document, as tests write both: as JSON with single quotes. */
 final class PipelineRunner {
     private final ClusterStateMessage.Builder state = ClusterStateMessage.newBuilder();
-    private final IngestPipelines pipelines;
-
-    PipelineRunner(ScriptEngine scripts) {
-        pipelines = new IngestPipelines(() -> ClusterState.of(state.build()), scripts, 1);
-    }
-
-    PipelineRunner() {
-        this(ScriptEngine.NONE);
-    }
+    private final IngestPipelines pipelines = new IngestPipelines(
+            () -> ClusterState.of(state.build()), new Scripts(_ -> ClusterState.of(state.build())), 1);
 
     IngestPipelines pipelines() {
         return pipelines;
@@ -34,7 +27,7 @@ final class PipelineRunner {
     }
 
     PipelineRunner store(String id, String definition) {
-        state.addIngestPipelines(IngestPipeline.newBuilder()
+        state.addStoredCode(StoredCode.newBuilder()
                 .setId(id)
                 .setDefinition(ByteString.copyFromUtf8(definition.replace('\'', '"'))));
         return this;
@@ -42,6 +35,10 @@ final class PipelineRunner {
 
     /** Returns the document after the processors; {@code dropped}, or the message of the error. */
     String run(String processors, String source) {
+        return pipelines.call(() -> runHere(processors, source));
+    }
+
+    private String runHere(String processors, String source) {
         Pipeline pipeline = pipelines.parse("test", map("{'processors': [" + processors + "]}"));
         IngestDocument document = IngestDocument.of(map(source));
         try {

@@ -3,7 +3,6 @@ package io.diagon.coordinator.ingest;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.diagon.coordinator.ingest.pipeline.ScriptEngine;
 import io.diagon.error.SearchException;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -84,19 +83,14 @@ class PipelineTest {
     /** A script engine whose scripts are the names of fields. */
     @Test
     void scriptsDecideAndChange() {
-        ScriptEngine fields = script -> document -> {
-            Object value = document.get(script.text());
-            if (script.params().containsKey("removes")) {
-                document.remove(script.text());
-            }
-            return value;
-        };
-        PipelineRunner scripted = new PipelineRunner(fields);
-        String set = "{'set': {'field': 'b', 'value': 2, 'if': 'a'}}";
+        PipelineRunner scripted = new PipelineRunner();
+        String set = "{'set': {'field': 'b', 'value': 2, 'if': 'ctx.a'}}";
 
         assertThat(scripted.run(set, "{'a': true}")).isEqualTo("{'a':true,'b':2}");
         assertThat(scripted.run(set, "{'a': false}")).isEqualTo("{'a':false}");
-        assertThat(scripted.run("{'script': {'source': 'a', 'params': {'removes': 1}}}", "{'a': 1, 'c': 2}"))
+        assertThat(scripted.run(
+                        "{'script': {'source': 'ctx.remove(params.name)', 'params': {'name': 'a'}}}",
+                        "{'a': 1, 'c': 2}"))
                 .isEqualTo("{'c':2}");
     }
 }

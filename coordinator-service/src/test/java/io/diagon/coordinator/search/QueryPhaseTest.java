@@ -15,6 +15,7 @@ import io.diagon.coordinator.metrics.NodeCallMetrics;
 import io.diagon.coordinator.metrics.SearchMetrics;
 import io.diagon.coordinator.routing.NodeLoad;
 import io.diagon.coordinator.routing.ReplicaSelector;
+import io.diagon.coordinator.script.ScriptThreads;
 import io.diagon.coordinator.search.FakeSearchNode.Behaviour;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
@@ -25,6 +26,7 @@ import io.diagon.protocol.cluster.IndexRouting;
 import io.diagon.protocol.cluster.ShardRouting;
 import io.diagon.protocol.search.SearchBody;
 import io.diagon.protocol.search.ShardSearchRequest;
+import io.diagon.script.Scripts;
 import io.grpc.Status;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.time.Duration;
@@ -337,6 +339,14 @@ class QueryPhaseTest {
     }
 
     private SearchService service(Supplier<ClusterState> state) {
-        return new SearchService(state, planner, client(), new Hedging(load, metrics, 0), metrics, crashes, LONG);
+        return new SearchService(
+                state,
+                planner,
+                client(),
+                new Hedging(load, metrics, 0),
+                metrics,
+                crashes,
+                new ScriptThreads("script", 1, LONG, new Scripts(_ -> state.get())),
+                LONG);
     }
 }

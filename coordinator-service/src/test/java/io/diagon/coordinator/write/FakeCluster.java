@@ -9,7 +9,6 @@ import io.diagon.coordinator.cluster.NodeConnections;
 import io.diagon.coordinator.cluster.TestClient;
 import io.diagon.coordinator.crash.CrashingRequests;
 import io.diagon.coordinator.ingest.IngestPipelines;
-import io.diagon.coordinator.ingest.pipeline.ScriptEngine;
 import io.diagon.coordinator.metrics.WriteMetrics;
 import io.diagon.coordinator.routing.NodeLoad;
 import io.diagon.coordinator.routing.ReplicaSelector;
@@ -19,6 +18,7 @@ import io.diagon.protocol.cluster.ClusterStateMessage;
 import io.diagon.protocol.cluster.IndexMetadata;
 import io.diagon.protocol.cluster.IndexRouting;
 import io.diagon.protocol.cluster.ShardRouting;
+import io.diagon.script.Scripts;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.time.Duration;
 import java.util.List;
@@ -98,7 +98,7 @@ public final class FakeCluster implements AutoCloseable, ClusterStateWatcher.Sou
                 new WriteMetrics(new SimpleMeterRegistry()),
                 crashes,
                 RequestBreaker.unlimited(),
-                new IngestPipelines(watcher::current, ScriptEngine.NONE, 1));
+                new IngestPipelines(watcher::current, new Scripts(_ -> ClusterState.UNKNOWN), 1));
     }
 
     public DocumentReader reads() {

@@ -20,7 +20,8 @@ final class AggregationParameters {
             case "format" -> source.setFormat(value.asText());
             case "value_type", "valueType" -> source.setValueType(valueType(value));
             case "execution_hint", "collect_mode" -> value.asText();
-            case "script" -> throw value.error(ErrorCode.ILLEGAL_ARGUMENT, "aggregations do not support [script]");
+            case "script" ->
+                throw value.error(ErrorCode.ILLEGAL_ARGUMENT, "this aggregation does not support [script]");
             default -> {
                 return false;
             }

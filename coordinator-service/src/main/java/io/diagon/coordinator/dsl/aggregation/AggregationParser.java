@@ -66,6 +66,8 @@ public final class AggregationParser {
             Map.entry("moving_fn", pipeline(PipelineAggregation.Type.MOVING_FN)),
             Map.entry("moving_avg", pipeline(PipelineAggregation.Type.MOVING_AVG)),
             Map.entry("bucket_sort", pipeline(PipelineAggregation.Type.BUCKET_SORT)),
+            Map.entry("bucket_script", pipeline(PipelineAggregation.Type.BUCKET_SCRIPT)),
+            Map.entry("bucket_selector", pipeline(PipelineAggregation.Type.BUCKET_SELECTOR)),
             Map.entry("avg_bucket", pipeline(PipelineAggregation.Type.AVG_BUCKET)),
             Map.entry("min_bucket", pipeline(PipelineAggregation.Type.MIN_BUCKET)),
             Map.entry("max_bucket", pipeline(PipelineAggregation.Type.MAX_BUCKET)),
@@ -79,6 +81,7 @@ public final class AggregationParser {
             Map.entry("string_stats", MetricAggregations::stringStats),
             Map.entry("matrix_stats", MetricAggregations::matrixStats),
             Map.entry("top_hits", TopHitsAggregations::topHits),
+            Map.entry("scripted_metric", ScriptAggregations::scriptedMetric),
             Map.entry("avg", MetricAggregations::avg),
             Map.entry("min", MetricAggregations::min),
             Map.entry("max", MetricAggregations::max),
@@ -93,7 +96,7 @@ public final class AggregationParser {
 
     private static TypeParser pipeline(PipelineAggregation.Type type) {
         return (name, body, aggregation, context) ->
-                aggregation.setPipeline(PipelineAggregations.parse(type, name, body));
+                aggregation.setPipeline(PipelineAggregations.parse(type, name, body, context));
     }
 
     /** The types of aggregations. */
@@ -171,9 +174,7 @@ public final class AggregationParser {
     private static void parseType(
             String name, String type, Json value, Aggregation.Builder aggregation, QueryContext context) {
         TypeParser parser = TYPES.get(type);
-        if (type.equals("bucket_script") || type.equals("bucket_selector")) {
-            throw value.error(ErrorCode.ILLEGAL_ARGUMENT, "[" + type + "] is not supported, because scripts are not");
-        }
+
         if (parser == null) {
             throw value.error(ErrorCode.PARSING, "Unknown aggregation type [" + type + "]");
         }
@@ -183,7 +184,7 @@ public final class AggregationParser {
                     "Expected [START_OBJECT] under [" + type + "], but got a ["
                             + value.kind().token() + "] in [" + name + "]");
         }
-        parser.parse(name, value, aggregation, context);
+        parser.parse(name, ScriptAggregations.toFields(type, value, aggregation, context), aggregation, context);
     }
 
     private static void nested(String name, Json body, Aggregation.Builder aggregation, QueryContext context) {

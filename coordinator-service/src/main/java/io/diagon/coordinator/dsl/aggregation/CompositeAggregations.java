@@ -95,7 +95,8 @@ final class CompositeAggregations {
                 case "missing_bucket" -> key.setMissingBucket(value.asBoolean());
                 case "missing_order" -> {}
                 case "order" -> key.setDescending(isDescending(value));
-                case "script" -> throw value.error(ErrorCode.ILLEGAL_ARGUMENT, "aggregations do not support [script]");
+                case "script" ->
+                    throw value.error(ErrorCode.ILLEGAL_ARGUMENT, "this aggregation does not support [script]");
                 default -> {
                     if (!readTypeParameter(name, value, key, values)) {
                         throw AggregationParameters.unknownField(type.getKey(), name, value);

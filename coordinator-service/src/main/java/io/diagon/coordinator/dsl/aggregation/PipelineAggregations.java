@@ -1,10 +1,12 @@
 package io.diagon.coordinator.dsl.aggregation;
 
 import io.diagon.coordinator.dsl.Json;
+import io.diagon.coordinator.dsl.QueryContext;
 import io.diagon.coordinator.format.ValueFormatter;
 import io.diagon.error.ErrorCode;
 import io.diagon.protocol.aggregation.BucketOrder;
 import io.diagon.protocol.aggregation.PipelineAggregation;
+import io.diagon.protocol.script.Script;
 import io.diagon.settings.TimeValues;
 import java.util.List;
 import java.util.Locale;
@@ -16,15 +18,27 @@ final class PipelineAggregations {
     private static final int MOVING_AVG_WINDOW = 5;
     private static final double SIGMA = 2;
 
+    private static final Map<PipelineAggregation.Type, Script.Context> SCRIPTED = Map.of(
+            PipelineAggregation.Type.MOVING_FN,
+            Script.Context.MOVING_FUNCTION,
+            PipelineAggregation.Type.BUCKET_SCRIPT,
+            Script.Context.BUCKET_AGGREGATION,
+            PipelineAggregation.Type.BUCKET_SELECTOR,
+            Script.Context.AGGREGATION_SELECTOR);
+
     private PipelineAggregations() {}
 
-    static PipelineAggregation parse(PipelineAggregation.Type type, String name, Json body) {
+    static PipelineAggregation parse(PipelineAggregation.Type type, String name, Json body, QueryContext context) {
         PipelineAggregation.Builder pipeline =
                 PipelineAggregation.newBuilder().setType(type).setKeyed(true).setSigma(SIGMA);
         if (type == PipelineAggregation.Type.MOVING_AVG) {
             pipeline.setWindow(MOVING_AVG_WINDOW);
         } else if (type == PipelineAggregation.Type.SERIAL_DIFF) {
             pipeline.setWindow(1);
+        }
+        Script.Context scripted = SCRIPTED.get(type);
+        if (scripted != null) {
+            pipeline.setScript(context.script(body.required("script"), scripted));
         }
         body.members().forEach((key, value) -> {
             if (!readOwn(type, key, value, name, pipeline) && !readShared(type, key, value, name, pipeline)) {
@@ -36,10 +50,10 @@ final class PipelineAggregations {
             pipeline.addAllPercents(PERCENTS);
         }
         if (type == PipelineAggregation.Type.MOVING_AVG) {
-            pipeline.setFunction(MovingFunctionParser.ofModel(body));
+            pipeline.setModel(MovingAverageParser.parse(body));
         }
-        if (type == PipelineAggregation.Type.MOVING_FN && (!pipeline.hasFunction() || pipeline.getWindow() == 0)) {
-            throw body.error(ErrorCode.ILLEGAL_ARGUMENT, "Required [script, window]");
+        if (type == PipelineAggregation.Type.MOVING_FN && pipeline.getWindow() == 0) {
+            throw body.error(ErrorCode.ILLEGAL_ARGUMENT, "Required [window]");
         }
         if (type != PipelineAggregation.Type.BUCKET_SORT && !body.members().containsKey("buckets_path")) {
             throw body.error(
@@ -60,7 +74,8 @@ final class PipelineAggregations {
             case "derivative.unit" -> pipeline.setUnitMillis(unit(value));
             case "serial_diff.lag", "moving_fn.window", "moving_avg.window" -> pipeline.setWindow(positive(key, value));
             case "moving_fn.shift" -> pipeline.setShift(value.asInt());
-            case "moving_fn.script" -> pipeline.setFunction(MovingFunctionParser.ofScript(value));
+            case "moving_fn.script", "bucket_script.script", "bucket_selector.script" -> {} // read first
+            case "bucket_script.buckets_path", "bucket_selector.buckets_path" -> variables(value, pipeline);
             case "moving_avg.predict" -> pipeline.setPredict(positive(key, value));
             case "moving_avg.model", "moving_avg.settings", "moving_avg.minimize" -> {} // read last
             case "bucket_sort.sort" -> value.asList().forEach(sort -> pipeline.addOrder(order(sort)));
@@ -75,6 +90,15 @@ final class PipelineAggregations {
             }
         }
         return true;
+    }
+
+    /** One path is the parameter {@code _value}, and those of an array are {@code _value0} and so on. */
+    private static void variables(Json paths, PipelineAggregation.Builder pipeline) {
+        paths.members().forEach((name, path) -> pipeline.putVariables(name, path.asText()));
+        paths.elements().forEach(path -> pipeline.putVariables("_value" + pipeline.getVariablesCount(), path.asText()));
+        if (paths.isScalar()) {
+            pipeline.putVariables("_value", paths.asText());
+        }
     }
 
     private static boolean readShared(

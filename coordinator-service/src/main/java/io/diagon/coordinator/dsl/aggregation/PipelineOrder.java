@@ -124,9 +124,13 @@ final class PipelineOrder {
         }
 
         private static List<String> paths(PipelineAggregation pipeline) {
-            return pipeline.getType() == PipelineAggregation.Type.BUCKET_SORT
-                    ? pipeline.getOrderList().stream().map(BucketOrder::getPath).toList()
-                    : List.of(pipeline.getBucketsPath());
+            return switch (pipeline.getType()) {
+                case BUCKET_SORT ->
+                    pipeline.getOrderList().stream().map(BucketOrder::getPath).toList();
+                case BUCKET_SCRIPT, BUCKET_SELECTOR ->
+                    List.copyOf(pipeline.getVariablesMap().values());
+                default -> List.of(pipeline.getBucketsPath());
+            };
         }
 
         private static void requireAll(Aggregation first, BucketsPath path) {
@@ -151,11 +155,14 @@ final class PipelineOrder {
         String name = aggregation.getName();
         String type = PipelineAggregations.typeName(pipeline.getType());
         switch (pipeline.getType()) {
-            case BUCKET_SORT -> {
+            case BUCKET_SORT, BUCKET_SCRIPT, BUCKET_SELECTOR -> {
                 if (parent == null || !Buckets.isMultiBucket(parent)) {
-                    errors.add("bucket_sort aggregation [" + name + "] must be declared inside of another aggregation");
+                    errors.add(type + " aggregation [" + name + "] must be declared inside of another aggregation");
                 }
-                if (pipeline.getOrderCount() == 0 && pipeline.getSize() == 0 && pipeline.getFrom() == 0) {
+                if (!pipeline.hasScript()
+                        && pipeline.getOrderCount() == 0
+                        && pipeline.getSize() == 0
+                        && pipeline.getFrom() == 0) {
                     errors.add(
                             "[" + name + "] is configured to perform nothing. Please set either of [sort, size, from]"
                                     + " to use bucket_sort");

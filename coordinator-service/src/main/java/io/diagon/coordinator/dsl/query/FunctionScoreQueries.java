@@ -16,6 +16,7 @@ import io.diagon.protocol.query.FunctionScoreQuery.ScoreMode;
 import io.diagon.protocol.query.Query;
 import io.diagon.protocol.query.RandomScore;
 import io.diagon.protocol.query.ScoreFunction;
+import io.diagon.protocol.script.Script;
 import java.util.Locale;
 import java.util.Map;
 
@@ -42,7 +43,7 @@ final class FunctionScoreQueries {
                     if (QueryParameters.readBoostOrName(key, value, query)) {
                         return;
                     }
-                    if (!readFunction(key, value, single)) {
+                    if (!readFunction(key, value, single, context)) {
                         throw QueryParameters.unsupported("function_score", key, value);
                     }
                     if (list) {
@@ -79,7 +80,7 @@ final class FunctionScoreQueries {
             element.members().forEach((key, value) -> {
                 if (key.equals("filter")) {
                     function.setFilter(QueryParser.parseNested(value, context));
-                } else if (!readFunction(key, value, function)) {
+                } else if (!readFunction(key, value, function, context)) {
                     throw value.error(ErrorCode.PARSING, "no [query] registered for [" + key + "]");
                 }
             });
@@ -119,7 +120,7 @@ final class FunctionScoreQueries {
     }
 
     /** Reads a function or its weight. Returns false for any other parameter. */
-    private static boolean readFunction(String key, Json value, ScoreFunction.Builder function) {
+    private static boolean readFunction(String key, Json value, ScoreFunction.Builder function, QueryContext context) {
         switch (key) {
             case "weight" -> function.setWeight(value.asFloat());
             case "field_value_factor" ->
@@ -128,8 +129,11 @@ final class FunctionScoreQueries {
             case "exp" -> requireFirst(key, value, function).setDecay(decay(Decay.Shape.EXP, key, value));
             case "linear" -> requireFirst(key, value, function).setDecay(decay(Decay.Shape.LINEAR, key, value));
             case "random_score" -> requireFirst(key, value, function).setRandomScore(randomScore(value));
-            case "script_score" ->
-                throw value.error(ErrorCode.ILLEGAL_ARGUMENT, "[function_score] does not support [script_score]");
+            case "script_score" -> {
+                value.allowOnly(key, "script");
+                requireFirst(key, value, function)
+                        .setScript(context.script(value.required("script"), Script.Context.SCORE));
+            }
             default -> {
                 return false;
             }

@@ -17,11 +17,15 @@ import io.diagon.protocol.query.TermQuery;
 import io.diagon.protocol.query.TermsQuery;
 import io.diagon.protocol.query.TermsSetQuery;
 import io.diagon.protocol.query.WildcardQuery;
+import io.diagon.protocol.script.Script;
+import io.diagon.script.JsonMaps;
+import io.diagon.script.Scripts;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Parses the term-level queries {@code term}, {@code terms}, {@code terms_set}, {@code exists}, {@code ids}, {@code range},
@@ -95,12 +99,16 @@ final class TermLevelQueries {
                 case "terms" -> value.asList().forEach(term -> terms.addValues(term.asValue()));
                 case "minimum_should_match_field" -> terms.setMinimumShouldMatchField(value.asText());
                 case "minimum_should_match_script" ->
-                    throw value.error(ErrorCode.PARSING, "[terms_set] query does not support [" + key + "]");
+                    terms.setMinimumShouldMatchScript(context.script(value, Script.Context.TERMS_SET));
                 default -> QueryParameters.requireBoostOrName("terms_set", key, value, query);
             }
         });
         clause.required("terms");
-        if (terms.getMinimumShouldMatchField().isEmpty()) {
+        if (terms.hasMinimumShouldMatchScript()) {
+            Map<String, @Nullable Object> params = Scripts.params(terms.getMinimumShouldMatchScript());
+            params.put("num_terms", terms.getValuesCount());
+            terms.getMinimumShouldMatchScriptBuilder().setParams(JsonMaps.write(params));
+        } else if (terms.getMinimumShouldMatchField().isEmpty()) {
             throw body.error(
                     ErrorCode.ILLEGAL_ARGUMENT, "No minimum should match has been specified for the terms_set query");
         }

@@ -1,14 +1,16 @@
 package io.diagon.coordinator.dsl.search;
 
+import io.diagon.cluster.ClusterState;
 import io.diagon.coordinator.dsl.Json;
 import io.diagon.coordinator.dsl.QueryContext;
+import io.diagon.coordinator.dsl.ScriptParser;
 import io.diagon.coordinator.dsl.query.QueryParser;
-import io.diagon.coordinator.format.JsonMaps;
 import io.diagon.coordinator.template.Template;
 import io.diagon.error.ErrorCode;
 import io.diagon.protocol.query.Query;
 import io.diagon.protocol.search.Collate;
 import io.diagon.protocol.search.PhraseSuggester;
+import io.diagon.script.JsonMaps;
 import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.List;
@@ -24,7 +26,7 @@ public final class CollateParser {
     private CollateParser() {}
 
     /** A {@code collate} without a query has no effect. */
-    static void parse(Json body, PhraseSuggester.Builder suggester) {
+    static void parse(Json body, PhraseSuggester.Builder suggester, ClusterState state) {
         Collate.Builder collate = Collate.newBuilder();
         body.members().forEach((key, value) -> {
             switch (key) {
@@ -41,7 +43,7 @@ public final class CollateParser {
             Map<String, @Nullable Object> model =
                     params == null ? new HashMap<>() : JsonMaps.readObject(params.toBytes());
             model.put("suggestion", SUGGESTION);
-            String rendered = Template.parse(source(query)).render(model::get);
+            String rendered = Template.of(ScriptParser.template(query), state).render(model::get);
             suggester.setCollate(collate.addAllQuery(List.of(rendered.split(SUGGESTION, -1))));
         }
     }
@@ -51,36 +53,6 @@ public final class CollateParser {
             throw value.error(ErrorCode.PARSING, "suggester[phrase][collate] prune must be either 'true' or 'false'");
         }
         return value.asBoolean();
-    }
-
-    private static String source(Json script) {
-        if (!script.isObject()) {
-            return script.asText();
-        }
-        Json source = null;
-        for (Map.Entry<String, Json> option : script.members().entrySet()) {
-            Json value = option.getValue();
-            switch (option.getKey()) {
-                case "source", "inline" -> source = value;
-                case "params", "options" -> {} // OpenSearch ignores them here
-                case "lang" -> {
-                    if (!value.asText().equals("mustache")) {
-                        throw value.error(
-                                ErrorCode.ILLEGAL_ARGUMENT,
-                                "[collate] only supports the language [mustache], found [" + value.asText() + "]");
-                    }
-                }
-                case "id" -> throw value.error(ErrorCode.ILLEGAL_ARGUMENT, "[collate] does not support stored scripts");
-                default ->
-                    throw value.error(ErrorCode.X_CONTENT_PARSE, "[script] unknown field [" + option.getKey() + "]");
-            }
-        }
-        if (source == null) {
-            throw script.error(
-                    ErrorCode.ILLEGAL_ARGUMENT,
-                    "must specify either [source] for an inline script or [id] for a stored script");
-        }
-        return source.isObject() ? source.toBytes().toStringUtf8() : source.asText();
     }
 
     /** Returns the query for a suggested phrase. */

@@ -42,17 +42,18 @@ final class InnerHitsParser {
                         "fields",
                         "docvalue_fields",
                         "stored_fields",
+                        "script_fields",
                         "highlight",
                         "explain",
                         "track_scores",
                         "version",
                         "seq_no_primary_term" -> SearchBodyParser.readMember(key, value, search, context);
                 case "collapse" -> {} // only has an effect in the inner hits of collapse
-                case "script_fields" ->
-                    throw value.error(ErrorCode.ILLEGAL_ARGUMENT, "[inner_hits] does not support [script_fields]");
+
                 default -> throw value.error(ErrorCode.PARSING, "[inner_hits] unknown field [" + key + "]");
             }
         });
+        SearchBodyParser.omitSourceBesideScripts(options, search);
         return search;
     }
 }

@@ -5,6 +5,7 @@ import io.diagon.coordinator.dsl.FieldCatalog;
 import io.diagon.coordinator.dsl.Json;
 import io.diagon.error.ErrorCode;
 import io.diagon.protocol.mapping.FieldType;
+import io.diagon.protocol.script.Script;
 import io.diagon.protocol.search.SortField;
 import io.diagon.protocol.search.SortValue;
 import java.math.BigDecimal;
@@ -52,6 +53,12 @@ final class SearchAfterParser {
         }
         if (field == null || field.getKeyCase() == SortField.KeyCase.SCORE) {
             return parsed.setScore(value.asFloat()).build();
+        }
+        if (field.hasScript()) {
+            return withFieldType(
+                    field.getScript().getContext() == Script.Context.STRING_SORT ? FieldType.KEYWORD : FieldType.DOUBLE,
+                    value,
+                    parsed);
         }
         if (field.getKeyCase() != SortField.KeyCase.FIELD) {
             return parsed.setLongValue(value.asLong()).build();

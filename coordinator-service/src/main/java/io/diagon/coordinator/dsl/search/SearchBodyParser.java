@@ -14,6 +14,8 @@ import io.diagon.protocol.aggregation.Aggregation;
 import io.diagon.protocol.common.SourceFilter;
 import io.diagon.protocol.query.Query;
 import io.diagon.protocol.query.SliceQuery;
+import io.diagon.protocol.script.Script;
+import io.diagon.protocol.script.ScriptField;
 import io.diagon.protocol.search.FetchSpec;
 import io.diagon.protocol.search.FetchSpecOrBuilder;
 import io.diagon.protocol.search.FieldAndFormat;
@@ -33,7 +35,7 @@ public final class SearchBodyParser {
     private static final long DEFAULT_TRACK_TOTAL_HITS = 10_000;
 
     /** The query of a search that has none. */
-    static final Query DEFAULT_QUERY = Queries.matchAll();
+    public static final Query DEFAULT_QUERY = Queries.matchAll();
 
     private SearchBodyParser() {}
 
@@ -61,6 +63,7 @@ public final class SearchBodyParser {
         body.getFetchBuilder().addAllInnerHits(context.innerHits().endQuery());
         readMembers(json, "stored_fields"::equals, body, context);
         readMembers(json, key -> !queries.contains(key) && !key.equals("stored_fields"), body, context);
+        omitSourceBesideScripts(json, body);
         Json storedFields = json.members().get("stored_fields");
         if (storedFields != null
                 && !storedFields.isNull()
@@ -129,7 +132,7 @@ public final class SearchBodyParser {
         });
     }
 
-    static void readMember(String key, Json value, SearchBody.Builder body, QueryContext context) {
+    public static void readMember(String key, Json value, SearchBody.Builder body, QueryContext context) {
         ShardSearchRequest.Builder shard = body.getShardBuilder();
         switch (key) {
             case "query" -> shard.setQuery(QueryParser.parseNested(value, context));
@@ -138,7 +141,7 @@ public final class SearchBodyParser {
             case "size" -> shard.setSize(size(value));
             case "sort" -> shard.clearSort().addAllSort(SortParser.parse(value, context));
             case "search_after", "slice" -> {} // read last
-            case "indices_boost" -> {} // read by the caller, who knows the indices
+            case "indices_boost", "search_pipeline" -> {} // read by the caller, who knows the indices
             case "_source" -> parseSourceFilter(value, body);
             case "docvalue_fields" -> docValueFields(value, body, context);
             case "fields" ->
@@ -167,14 +170,40 @@ public final class SearchBodyParser {
                 body.getFetchBuilder().setProfile(value.asBoolean());
             }
             case "rescore" -> shard.clearRescores().addAllRescores(RescoreParser.parse(value, context));
-            case "suggest" -> SuggestParser.parse(value, shard);
+            case "suggest" -> SuggestParser.parse(value, shard, context);
             case "collapse" -> CollapseParser.parse(value, body, context);
-            case "script_fields", "derived", "verbose_pipeline", "search_pipeline" ->
+            case "script_fields" ->
+                value.members()
+                        .forEach((name, field) ->
+                                body.getFetchBuilder().addScriptFields(scriptField(name, field, context)));
+            case "derived", "verbose_pipeline" ->
                 throw value.error(ErrorCode.ILLEGAL_ARGUMENT, "[" + key + "] is not supported by this search");
             default ->
                 throw value.error(
                         ErrorCode.PARSING, "Unknown key for a " + value.kind().token() + " in [" + key + "].");
         }
+    }
+
+    /** As in OpenSearch, hits with script fields have a source only if the request asks for it. */
+    static void omitSourceBesideScripts(Json json, SearchBody.Builder body) {
+        if (body.getFetch().getScriptFieldsCount() > 0 && !json.members().containsKey("_source")) {
+            body.getFetchBuilder().setSource(false);
+        }
+    }
+
+    private static ScriptField scriptField(String name, Json json, QueryContext context) {
+        Json udf = json.members().get("udf");
+        ScriptField.Builder field = ScriptField.newBuilder().setName(name);
+        if (udf != null) {
+            json.allowOnly("script_fields", "udf");
+            udf.allowOnly("udf", "name", "parameters");
+            return field.setScript(context.udf(udf, Script.Context.FIELD)).build();
+        }
+        json.allowOnly("script_fields", "script", "ignore_failure");
+        Json ignore = json.members().get("ignore_failure");
+        return field.setScript(context.script(json.required("script"), Script.Context.FIELD))
+                .setIgnoreFailure(ignore != null && ignore.asBoolean())
+                .build();
     }
 
     private static Query slice(Json definition) {

@@ -8,6 +8,7 @@ import io.diagon.coordinator.dsl.query.QueryParser;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.protocol.common.GeoDistance;
+import io.diagon.protocol.script.Script;
 import io.diagon.protocol.search.NestedSort;
 import io.diagon.protocol.search.SortField;
 import java.util.ArrayList;
@@ -27,12 +28,13 @@ final class SortParser {
                 fields.add(key(element.text(), SortField.newBuilder()).build());
             } else if (element.isObject()) {
                 for (Map.Entry<String, Json> member : element.members().entrySet()) {
-                    boolean isDistance = member.getKey().equals("_geo_distance")
-                            || member.getKey().equals("_geoDistance");
                     fields.add(
-                            isDistance
-                                    ? distance(member.getValue(), context)
-                                    : field(member.getKey(), member.getValue(), context));
+                            switch (member.getKey()) {
+                                case "_geo_distance", "_geoDistance" -> distance(member.getValue(), context);
+                                case "_script" -> script(member.getValue(), context);
+                                case "_udf" -> udf(member.getValue(), context);
+                                default -> field(member.getKey(), member.getValue(), context);
+                            });
                 }
             } else {
                 throw element.error(
@@ -104,6 +106,36 @@ final class SortParser {
             throw options.error(ErrorCode.ILLEGAL_ARGUMENT, "Unsupported sort mode: MEDIAN");
         }
         return field.build();
+    }
+
+    /** A script has one value for each document, so its {@code mode} changes nothing. */
+    private static SortField script(Json options, QueryContext context) {
+        options.allowOnly("_script", "script", "type", "order", "mode");
+        Json type = options.required("type");
+        return byScript(
+                options,
+                context.script(
+                        options.required("script"),
+                        switch (type.asText().toLowerCase(Locale.ROOT)) {
+                            case "number" -> Script.Context.NUMBER_SORT;
+                            case "string" -> Script.Context.STRING_SORT;
+                            default ->
+                                throw type.error(
+                                        ErrorCode.ILLEGAL_ARGUMENT, "Unknown ScriptSortType [" + type.text() + "]");
+                        }));
+    }
+
+    private static SortField udf(Json options, QueryContext context) {
+        options.allowOnly("_udf", "name", "parameters", "order");
+        return byScript(options, context.udf(options, Script.Context.NUMBER_SORT));
+    }
+
+    private static SortField byScript(Json options, Script script) {
+        Json order = options.members().get("order");
+        return SortField.newBuilder()
+                .setScript(script)
+                .setDescending(order != null && descending(order.asText()))
+                .build();
     }
 
     /** Parses {@code _geo_distance}. The member without a known name is the field, with the points that distances are measured from. */

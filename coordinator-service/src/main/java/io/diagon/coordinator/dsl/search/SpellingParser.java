@@ -1,6 +1,7 @@
 package io.diagon.coordinator.dsl.search;
 
 import io.diagon.coordinator.dsl.Json;
+import io.diagon.coordinator.dsl.QueryContext;
 import io.diagon.error.ErrorCode;
 import io.diagon.protocol.search.PhraseSuggester;
 import io.diagon.protocol.search.TermSuggester;
@@ -91,7 +92,7 @@ final class SpellingParser {
         };
     }
 
-    static PhraseSuggester phrase(String name, String text, Json body) {
+    static PhraseSuggester phrase(String name, String text, Json body, QueryContext context) {
         PhraseSuggester.Builder suggester = PhraseSuggester.newBuilder()
                 .setName(name)
                 .setText(text)
@@ -103,7 +104,7 @@ final class SpellingParser {
                 .setForceUnigrams(true)
                 .setTokenLimit(10)
                 .addSmoothingParameters(0.4);
-        body.members().forEach((key, value) -> phraseOption(key, value, suggester));
+        body.members().forEach((key, value) -> phraseOption(key, value, suggester, context));
         requireField(suggester.getField(), body);
         if (suggester.getShardSize() == 0) {
             suggester.setShardSize(Math.max(suggester.getSize(), DEFAULT_SIZE));
@@ -114,7 +115,7 @@ final class SpellingParser {
         return suggester.build();
     }
 
-    private static void phraseOption(String key, Json value, PhraseSuggester.Builder suggester) {
+    private static void phraseOption(String key, Json value, PhraseSuggester.Builder suggester, QueryContext context) {
         switch (key) {
             case "field" -> suggester.setField(value.asText());
             case "analyzer" -> suggester.setAnalyzer(value.asText());
@@ -130,7 +131,7 @@ final class SpellingParser {
             case "direct_generator" -> value.asList().forEach(each -> suggester.addGenerators(generator(each)));
             case "highlight" -> highlight(value, suggester);
             case "smoothing" -> smoothing(value, suggester);
-            case "collate" -> CollateParser.parse(value, suggester);
+            case "collate" -> CollateParser.parse(value, suggester, context.state());
             default -> throw value.error(ErrorCode.PARSING, "suggester[phrase] doesn't support field [" + key + "]");
         }
     }

@@ -1,6 +1,7 @@
 package io.diagon.coordinator.dsl.search;
 
 import io.diagon.coordinator.dsl.Json;
+import io.diagon.coordinator.dsl.QueryContext;
 import io.diagon.error.ErrorCode;
 import io.diagon.protocol.search.CompletionSuggester;
 import io.diagon.protocol.search.ShardSearchRequest;
@@ -12,7 +13,7 @@ final class SuggestParser {
 
     private SuggestParser() {}
 
-    static void parse(Json body, ShardSearchRequest.Builder search) {
+    static void parse(Json body, ShardSearchRequest.Builder search, QueryContext context) {
         Json common = body.members().get("text");
         String text = common == null ? "" : common.asText();
         body.members().forEach((name, value) -> {
@@ -23,7 +24,7 @@ final class SuggestParser {
                 search.addTermSuggesters(SpellingParser.term(name, required(corrected, value), members.get("term")));
             } else if (members.containsKey("phrase")) {
                 search.addPhraseSuggesters(
-                        SpellingParser.phrase(name, required(corrected, value), members.get("phrase")));
+                        SpellingParser.phrase(name, required(corrected, value), members.get("phrase"), context));
             } else if (!name.equals("text")) {
                 search.addSuggesters(completion(name, value, text));
             }

@@ -1,8 +1,8 @@
 package io.diagon.coordinator.ingest.document;
 
-import io.diagon.coordinator.format.JsonMaps;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
+import io.diagon.script.JsonMaps;
 import java.util.List;
 
 /**

@@ -1,7 +1,7 @@
 package io.diagon.coordinator.ingest.document;
 
-import io.diagon.coordinator.format.JsonMaps;
 import io.diagon.error.SearchException;
+import io.diagon.script.JsonMaps;
 import java.time.ZoneOffset;
 import java.time.ZonedDateTime;
 import java.util.ArrayList;
@@ -99,6 +99,11 @@ public final class IngestDocument {
             value = step(path, element, value);
         }
         return value;
+    }
+
+    public @Nullable Object valueOrNull(String field) {
+        FieldPath path = FieldPath.parse(field);
+        return has(path) ? get(path) : null;
     }
 
     public boolean has(FieldPath path) {

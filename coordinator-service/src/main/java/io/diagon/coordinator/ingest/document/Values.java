@@ -1,6 +1,6 @@
 package io.diagon.coordinator.ingest.document;
 
-import io.diagon.coordinator.format.JsonMaps;
+import io.diagon.script.JsonMaps;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;

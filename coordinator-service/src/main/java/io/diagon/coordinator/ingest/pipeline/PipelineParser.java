@@ -1,10 +1,11 @@
 package io.diagon.coordinator.ingest.pipeline;
 
-import io.diagon.coordinator.format.JsonMaps;
 import io.diagon.coordinator.ingest.document.Values;
 import io.diagon.coordinator.ingest.pipeline.ProcessorStep.Condition;
-import io.diagon.coordinator.ingest.pipeline.ScriptEngine.Script;
 import io.diagon.error.SearchException;
+import io.diagon.protocol.script.Script;
+import io.diagon.script.JsonMaps;
+import io.diagon.script.Scripts;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -15,20 +16,15 @@ import org.jspecify.annotations.Nullable;
  *
  * @param factories by type of processor
  */
-public record PipelineParser(Map<String, Operation.Factory> factories, ScriptEngine scripts) {
+public record PipelineParser(Map<String, Operation.Factory> factories, Scripts scripts) {
     public Pipeline parse(String id, Map<String, @Nullable Object> definition, OperationStats stats) {
-        ProcessorOptions options = new ProcessorOptions(null, null, definition, this);
+        ProcessorOptions options = new ProcessorOptions(null, null, definition);
         var _ = options.optionalText("description");
         var _ = options.number("version", 0);
         List<ProcessorStep> steps = steps(options.list("processors"));
         List<@Nullable Object> handlers = options.optionalList("on_failure");
         List<ProcessorStep> onFailure = handlers == null ? List.of() : steps(handlers);
-        if (!options.unread().isEmpty()) {
-            throw options.error(
-                    null,
-                    "pipeline [" + id + "] doesn't support one or more provided configuration parameters "
-                            + options.unread());
-        }
+        options.requireAllRead("pipeline [" + id + "]");
         if (handlers != null && onFailure.isEmpty()) {
             throw options.error(null, "pipeline [" + id + "] cannot have an empty on_failure option defined");
         }
@@ -81,7 +77,7 @@ public record PipelineParser(Map<String, Operation.Factory> factories, ScriptEng
                                 null,
                                 "property isn't a map, but of type [" + Values.typeName(definition) + "]");
                 };
-        ProcessorOptions general = new ProcessorOptions(null, null, values, this);
+        ProcessorOptions general = new ProcessorOptions(null, null, values);
         String tag = general.optionalText("tag");
         String description = general.optionalText("description");
         boolean ignoresFailure = general.flag("ignore_failure", false);
@@ -98,12 +94,7 @@ public record PipelineParser(Map<String, Operation.Factory> factories, ScriptEng
         try {
             ProcessorOptions own = general.of(type, tag);
             Operation operation = factory.create(own);
-            if (!own.unread().isEmpty()) {
-                throw own.error(
-                        null,
-                        "processor [" + type + "] doesn't support one or more provided configuration parameters "
-                                + own.unread());
-            }
+            own.requireAllRead("processor [" + type + "]");
             return new ProcessorStep(
                     type,
                     tag,
@@ -130,7 +121,8 @@ public record PipelineParser(Map<String, Operation.Factory> factories, ScriptEng
                                 "script",
                                 "property isn't a map or string, but of type [" + Values.typeName(definition) + "]");
                 };
-        Script script = new ProcessorOptions(null, null, values, this).script();
-        return new Condition(script.text(), scripts.compile(script));
+        Script script = new ProcessorOptions(null, null, values).script(Script.Context.PROCESSOR_CONDITIONAL);
+        var _ = scripts.compile(script);
+        return new Condition(script, scripts);
     }
 }

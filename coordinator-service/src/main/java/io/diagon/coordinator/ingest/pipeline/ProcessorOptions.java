@@ -1,12 +1,14 @@
 package io.diagon.coordinator.ingest.pipeline;
 
-import io.diagon.coordinator.format.JsonMaps;
+import io.diagon.coordinator.dsl.Json;
+import io.diagon.coordinator.dsl.ScriptParser;
 import io.diagon.coordinator.ingest.document.Values;
-import io.diagon.coordinator.ingest.pipeline.ScriptEngine.Script;
 import io.diagon.coordinator.template.Template;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.protocol.common.Failure;
+import io.diagon.protocol.script.Script;
+import io.diagon.script.JsonMaps;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -20,30 +22,25 @@ public final class ProcessorOptions {
     private final @Nullable String type;
     private final @Nullable String tag;
     private final Map<String, @Nullable Object> values;
-    private final PipelineParser parser;
 
     /** @param type the type of the processor for error messages; null if the options are not those of one */
-    public ProcessorOptions(
-            @Nullable String type, @Nullable String tag, Map<String, @Nullable Object> values, PipelineParser parser) {
+    public ProcessorOptions(@Nullable String type, @Nullable String tag, Map<String, @Nullable Object> values) {
         this.type = type;
         this.tag = tag;
         this.values = new LinkedHashMap<>(values);
-        this.parser = parser;
     }
 
     /** The same options, as those of a processor of this type. */
-    ProcessorOptions of(String itsType, @Nullable String itsTag) {
-        return new ProcessorOptions(itsType, itsTag, values, parser);
+    public ProcessorOptions of(String itsType, @Nullable String itsTag) {
+        return new ProcessorOptions(itsType, itsTag, values);
     }
 
-    /** The names that were not read. */
-    Set<String> unread() {
-        return values.keySet();
-    }
-
-    /** For processors that contain another one. */
-    public PipelineParser parser() {
-        return parser;
+    /** @param owner such as {@code processor [set]} */
+    public void requireAllRead(String owner) {
+        if (!values.isEmpty()) {
+            throw error(
+                    null, owner + " doesn't support one or more provided configuration parameters " + values.keySet());
+        }
     }
 
     public SearchException error(@Nullable String option, String reason) {
@@ -60,7 +57,7 @@ public final class ProcessorOptions {
     /** Adds the processor to an error that does not name one. */
     static SearchException located(SearchException error, String type, @Nullable String tag) {
         Failure failure = error.toFailure();
-        return failure.getDetailsCount() > 0
+        return failure.containsDetails("processor_type") || failure.containsDetails("property_name")
                 ? error
                 : new SearchException(
                         located(failure.toBuilder(), type, tag, null).build());
@@ -169,17 +166,11 @@ public final class ProcessorOptions {
     }
 
     /** The script that the options describe: a source or the id of a stored script, and its parameters. */
-    public Script script() {
-        String id = optionalText("id");
-        String inline = optionalText("inline");
-        String source = optionalText("source");
-        String text = id != null ? id : source != null ? source : inline;
-        if (text == null) {
-            throw error(null, "must specify either [source] for an inline script or [id] for a stored script");
-        }
-        Map<String, @Nullable Object> params = optionalMap("params");
-        var _ = optionalMap("options");
-        return new Script(text, id != null, text("lang", "painless"), params == null ? Map.of() : params);
+    public Script script(Script.Context context) {
+        Map<String, @Nullable Object> script = new LinkedHashMap<>(values);
+        script.keySet().retainAll(Set.of("id", "source", "inline", "lang", "params", "options"));
+        values.keySet().removeAll(script.keySet());
+        return ScriptParser.script(Json.parse(JsonMaps.write(script).toByteArray()), context);
     }
 
     /** The name of a field that may be a template. */

@@ -1,10 +1,11 @@
 package io.diagon.coordinator.ingest.pipeline;
 
 import io.diagon.coordinator.ingest.document.IngestDocument;
-import io.diagon.coordinator.ingest.pipeline.ScriptEngine.CompiledScript;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
-import java.util.Collections;
+import io.diagon.protocol.script.Script;
+import io.diagon.script.PlainValues;
+import io.diagon.script.Scripts;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -25,9 +26,14 @@ public record ProcessorStep(
         List<ProcessorStep> onFailure,
         OperationStats stats) {
 
-    record Condition(String text, CompiledScript script) {
+    record Condition(Script script, Scripts scripts) {
+        String text() {
+            return script.hasId() ? script.getId() : script.getSource();
+        }
+
         boolean holds(IngestDocument document) {
-            return Boolean.TRUE.equals(script.run(Collections.unmodifiableMap(document.fields())));
+            return Boolean.TRUE.equals(
+                    scripts.run(script, variables -> variables.ctx = PlainValues.readOnly(document.fields())));
         }
     }
 

@@ -1,8 +1,8 @@
 package io.diagon.coordinator.ingest.pipeline;
 
-import io.diagon.coordinator.format.JsonMaps;
 import io.diagon.coordinator.ingest.document.IngestDocument;
 import io.diagon.coordinator.template.Template;
+import io.diagon.script.JsonMaps;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;

@@ -1,11 +1,11 @@
 package io.diagon.coordinator.ingest.processors;
 
-import io.diagon.coordinator.format.JsonMaps;
 import io.diagon.coordinator.ingest.document.FieldPath;
 import io.diagon.coordinator.ingest.document.IngestDocument;
 import io.diagon.coordinator.ingest.document.Metadata;
 import io.diagon.coordinator.ingest.pipeline.Operation;
 import io.diagon.coordinator.ingest.pipeline.ProcessorOptions;
+import io.diagon.script.JsonMaps;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;

@@ -8,7 +8,6 @@ import io.diagon.coordinator.ingest.pipeline.ProcessorOptions;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Predicate;
-import java.util.regex.PatternSyntaxException;
 import org.jspecify.annotations.Nullable;
 
 /** The {@code kv} processor: reads fields from a text such as {@code ip=1.2.3.4 status=404}. */
@@ -31,13 +30,13 @@ final class KeyValues implements Operation {
         field = options.field("field");
         String targetField = options.text("target_field", "");
         target = targetField.isEmpty() ? null : options.template(targetField);
-        fieldSplit = regex("field_split", options.text("field_split"), options);
+        fieldSplit = new Regex("field_split", options.text("field_split"), options);
         valueSeparator = options.text("value_split");
-        valueSplit = regex("value_split", valueSeparator, options);
+        valueSplit = new Regex("value_split", valueSeparator, options);
         keyTrim = trim("trim_key", options);
         valueTrim = trim("trim_value", options);
         prefix = options.text("prefix", "");
-        brackets = options.flag("strip_brackets", false) ? new Regex(BRACKETS) : null;
+        brackets = options.flag("strip_brackets", false) ? new Regex("strip_brackets", BRACKETS, options) : null;
         List<String> included = options.optionalTexts("include_keys");
         Set<String> excluded = Set.copyOf(options.texts("exclude_keys", List.of()));
         filter = included == null
@@ -50,15 +49,7 @@ final class KeyValues implements Operation {
         String characters = options.optionalText(option);
         return characters == null
                 ? null
-                : regex(option, "(^([" + characters + "]+))|([" + characters + "]+$)", options);
-    }
-
-    private static Regex regex(String option, String expression, ProcessorOptions options) {
-        try {
-            return new Regex(expression);
-        } catch (PatternSyntaxException invalid) {
-            throw options.error(option, "Invalid regex pattern. " + invalid.getMessage());
-        }
+                : new Regex(option, "(^([" + characters + "]+))|([" + characters + "]+$)", options);
     }
 
     @Override

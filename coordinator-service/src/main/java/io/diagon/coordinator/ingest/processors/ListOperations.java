@@ -4,6 +4,7 @@ import io.diagon.coordinator.ingest.document.FieldPath;
 import io.diagon.coordinator.ingest.document.IngestDocument;
 import io.diagon.coordinator.ingest.document.Values;
 import io.diagon.coordinator.ingest.pipeline.Operation;
+import io.diagon.coordinator.ingest.pipeline.PipelineParser;
 import io.diagon.coordinator.ingest.pipeline.ProcessorFailure;
 import io.diagon.coordinator.ingest.pipeline.ProcessorOptions;
 import io.diagon.coordinator.ingest.pipeline.ProcessorStep;
@@ -11,7 +12,6 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
-import java.util.regex.PatternSyntaxException;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -52,11 +52,7 @@ final class ListOperations {
     }
 
     private static Regex separator(ProcessorOptions options) {
-        try {
-            return new Regex(options.text("separator"));
-        } catch (PatternSyntaxException invalid) {
-            throw options.error("separator", "Invalid regex pattern. " + invalid.getMessage());
-        }
+        return new Regex("separator", options.text("separator"), options);
     }
 
     static Operation join(ProcessorOptions options) {
@@ -113,7 +109,7 @@ final class ListOperations {
         return ((Comparable<Object>) one).compareTo(other);
     }
 
-    static Operation forEach(ProcessorOptions options) {
+    static Operation forEach(ProcessorOptions options, PipelineParser parser) {
         Field field = Field.of(options);
         Map<String, @Nullable Object> processor = options.map("processor");
         if (processor.size() != 1) {
@@ -121,7 +117,7 @@ final class ListOperations {
         }
         Map.Entry<String, @Nullable Object> only =
                 processor.entrySet().iterator().next();
-        ProcessorStep step = options.parser().step(only.getKey(), only.getValue());
+        ProcessorStep step = parser.step(only.getKey(), only.getValue());
         return document -> {
             List<?> list = field.list(document, "cannot loop over its elements.");
             if (list != null) {

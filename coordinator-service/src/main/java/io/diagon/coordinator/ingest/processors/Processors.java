@@ -1,16 +1,20 @@
 package io.diagon.coordinator.ingest.processors;
 
+import io.diagon.coordinator.ingest.document.FieldPath;
 import io.diagon.coordinator.ingest.document.IngestDocument;
 import io.diagon.coordinator.ingest.pipeline.FieldName;
 import io.diagon.coordinator.ingest.pipeline.Operation;
 import io.diagon.coordinator.ingest.pipeline.Pipeline;
 import io.diagon.coordinator.ingest.pipeline.PipelineCall;
+import io.diagon.coordinator.ingest.pipeline.PipelineParser;
 import io.diagon.coordinator.ingest.pipeline.ProcessorOptions;
-import io.diagon.coordinator.ingest.pipeline.ScriptEngine;
-import io.diagon.coordinator.ingest.pipeline.ScriptEngine.CompiledScript;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
+import io.diagon.protocol.script.Script;
+import io.diagon.script.Scripts;
+import io.diagon.script.wasm.WasmCall;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -20,13 +24,13 @@ public final class Processors {
     private Processors() {}
 
     /**
-     * The factories by type, in the order of the types.
+     * The parser of pipelines with these types.
      *
      * @param pipelines finds a pipeline by its id, for processors that call it
      */
-    public static Map<String, Operation.Factory> factories(
-            Function<String, @Nullable Pipeline> pipelines, ScriptEngine scripts) {
+    public static PipelineParser parser(Function<String, @Nullable Pipeline> pipelines, Scripts scripts) {
         Map<String, Operation.Factory> factories = new TreeMap<>();
+        PipelineParser parser = new PipelineParser(factories, scripts);
         factories.put("acl_routing", RoutingOperations::byAccess);
         factories.put("append", FieldOperations::append);
         factories.put("bytes", TextOperations::bytes);
@@ -41,7 +45,7 @@ public final class Processors {
         factories.put("drop", options -> IngestDocument::drop);
         factories.put("fail", Processors::fail);
         factories.put("fingerprint", Fingerprint::new);
-        factories.put("foreach", ListOperations::forEach);
+        factories.put("foreach", options -> ListOperations.forEach(options, parser));
         factories.put("grok", Patterns::grok);
         factories.put("gsub", TextOperations::replace);
         factories.put("hierarchical_routing", RoutingOperations::byHierarchy);
@@ -61,10 +65,11 @@ public final class Processors {
         factories.put("split_to_fields", ListOperations::splitToFields);
         factories.put("temporal_routing", RoutingOperations::byTime);
         factories.put("trim", TextOperations::trim);
+        factories.put("udf", options -> udf(options, scripts));
         factories.put("uppercase", TextOperations::uppercase);
         factories.put("urldecode", TextOperations::decodeUrl);
         factories.put("user_agent", UserAgents::parse);
-        return factories;
+        return parser;
     }
 
     private static Operation fail(ProcessorOptions options) {
@@ -75,13 +80,34 @@ public final class Processors {
     }
 
     /** The script changes a copy, so that nothing has changed if it fails. */
-    private static Operation script(ProcessorOptions options, ScriptEngine scripts) {
-        CompiledScript script = scripts.compile(options.script());
+    private static Operation script(ProcessorOptions options, Scripts scripts) {
+        Script script = options.script(Script.Context.INGEST);
+        var _ = scripts.compile(script);
         return document -> {
-            Map<String, @Nullable Object> fields = document.copy().fields();
-            var _ = script.run(fields);
+            Map<String, @Nullable Object> fields =
+                    scripts.change(script, document.copy().fields());
             document.fields().clear();
             document.fields().putAll(fields);
+        };
+    }
+
+    /** Each document gets a new instance of the module, so that its result does not depend on other documents. */
+    private static Operation udf(ProcessorOptions options, Scripts scripts) {
+        Script function = Script.newBuilder().setUdf(options.text("name")).build();
+        Map<String, @Nullable Object> parameters =
+                Objects.requireNonNullElse(options.optionalMap("parameters"), Map.of());
+        FieldPath target = FieldPath.parse(options.text("target_field"));
+        boolean ignoresMissing = options.flag("ignore_missing", false);
+        var _ = scripts.function(function).signature().bind(parameters);
+        return document -> {
+            Object result = new WasmCall(scripts.function(function), parameters).evaluate(document::valueOrNull);
+            if (result != null) {
+                document.set(target, result);
+            } else if (!ignoresMissing) {
+                throw new SearchException(
+                        ErrorCode.ILLEGAL_ARGUMENT,
+                        "the document lacks a field of function [" + function.getUdf() + "]");
+            }
         };
     }
 }

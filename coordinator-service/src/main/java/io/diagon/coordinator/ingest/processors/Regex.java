@@ -1,9 +1,12 @@
 package io.diagon.coordinator.ingest.processors;
 
 import io.diagon.coordinator.ingest.document.IngestDocument;
+import io.diagon.coordinator.ingest.pipeline.ProcessorOptions;
+import io.diagon.script.sandbox.EmptyMatches;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.regex.PatternSyntaxException;
 
 /**
  * A regular expression of a user. Some expressions take exponential time, so a match is stopped after a second.
@@ -11,16 +14,23 @@ import java.util.regex.Pattern;
  * <p>RE2/J would need no limit, but has neither lookarounds nor backreferences, which pipelines for OpenSearch may use. The limit costs a virtual call per
  * character. Expressions without operators can not take long, and do not pay for it.
  */
-final class Regex {
+public final class Regex {
     private static final long MAX_NANOS = TimeUnit.SECONDS.toNanos(1);
     private static final String OPERATORS = "\\[](){}.*+?^$|";
 
     private final Pattern pattern;
     private final boolean isLiteral;
 
-    /** @throws java.util.regex.PatternSyntaxException if the expression is invalid */
-    Regex(String expression) {
-        pattern = Pattern.compile(expression);
+    /** @param option has the expression, and is named if that is invalid */
+    public Regex(String option, String expression, ProcessorOptions options) {
+        try {
+            pattern = Pattern.compile(expression);
+        } catch (PatternSyntaxException invalid) {
+            throw options.error(option, "Invalid regex pattern. " + invalid.getMessage());
+        }
+        if (EmptyMatches.areTooMany(expression)) {
+            throw options.error(option, "the regular expression matches an empty text in too many ways");
+        }
         isLiteral = expression.chars().noneMatch(c -> OPERATORS.indexOf(c) >= 0);
     }
 
@@ -33,7 +43,7 @@ final class Regex {
     }
 
     /** Like {@link String#split(String, int)}. */
-    String[] split(String text, int limit) {
+    public String[] split(String text, int limit) {
         return pattern.split(limited(text), limit);
     }
 

@@ -1,6 +1,5 @@
 package io.diagon.coordinator.ingest.processors;
 
-import io.diagon.coordinator.format.JsonMaps;
 import io.diagon.coordinator.ingest.document.FieldPath;
 import io.diagon.coordinator.ingest.document.IngestDocument;
 import io.diagon.coordinator.ingest.document.Metadata;
@@ -9,6 +8,7 @@ import io.diagon.coordinator.ingest.pipeline.Operation;
 import io.diagon.coordinator.ingest.pipeline.ProcessorOptions;
 import io.diagon.error.SearchException;
 import io.diagon.index.Wildcards;
+import io.diagon.script.JsonMaps;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;

@@ -19,7 +19,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.function.BiFunction;
 import java.util.function.Function;
-import java.util.regex.PatternSyntaxException;
 import org.apache.lucene.analysis.charfilter.HTMLStripCharFilter;
 import org.jspecify.annotations.Nullable;
 
@@ -74,12 +73,7 @@ final class TextOperations {
         FieldPath target = target(field, options);
         String pattern = options.text("pattern");
         String replacement = options.text("replacement");
-        Regex regex;
-        try {
-            regex = new Regex(pattern);
-        } catch (PatternSyntaxException invalid) {
-            throw options.error("pattern", "Invalid regex pattern. " + invalid.getMessage());
-        }
+        Regex regex = new Regex("pattern", pattern, options);
         return each(field, target, (text, document) -> regex.replaceAll(text, replacement, document));
     }
 

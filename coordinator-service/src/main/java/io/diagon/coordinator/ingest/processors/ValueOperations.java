@@ -1,12 +1,12 @@
 package io.diagon.coordinator.ingest.processors;
 
 import com.google.protobuf.ByteString;
-import io.diagon.coordinator.format.JsonMaps;
 import io.diagon.coordinator.ingest.document.FieldPath;
 import io.diagon.coordinator.ingest.pipeline.Operation;
 import io.diagon.coordinator.ingest.pipeline.ProcessorOptions;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
+import io.diagon.script.JsonMaps;
 import io.netty.util.NetUtil;
 import java.util.ArrayList;
 import java.util.List;

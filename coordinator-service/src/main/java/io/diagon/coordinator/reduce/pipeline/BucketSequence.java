@@ -11,7 +11,7 @@ import java.util.List;
 
 /** Computes the parent pipeline aggregations, such as {@code derivative}: each bucket gets a result that depends on those around it. */
 final class BucketSequence {
-    private static final PartialAggregation NO_RESULT = PartialAggregation.getDefaultInstance();
+    static final PartialAggregation NO_RESULT = PartialAggregation.getDefaultInstance();
 
     private final Buckets buckets;
     private final PipelineAggregation pipeline;
@@ -33,7 +33,7 @@ final class BucketSequence {
             case DERIVATIVE -> derivative();
             case CUMULATIVE_SUM -> cumulativeSum();
             case SERIAL_DIFF -> serialDifference();
-            case MOVING_FN -> movingFunction();
+
             case MOVING_AVG -> movingAverage();
             default -> {
                 buckets.all.forEach(bucket -> bucket.results().add(NO_RESULT));
@@ -42,7 +42,7 @@ final class BucketSequence {
         }
     }
 
-    private static PartialAggregation result(double value) {
+    static PartialAggregation result(double value) {
         return PartialAggregation.newBuilder()
                 .setPipeline(PipelineResult.newBuilder().setValue(value))
                 .build();
@@ -102,24 +102,9 @@ final class BucketSequence {
         }
     }
 
-    private void movingFunction() {
-        double[] all = valuesOrNaN();
-        MovingFunctions windows = new MovingFunctions(pipeline.getFunction(), all);
-        int index = 0; // among the buckets with a value
-        for (int i = 0; i < all.length; i++) {
-            PartialAggregation result = NO_RESULT;
-            if (!Double.isNaN(all[i])) {
-                long end = (long) index + pipeline.getShift();
-                result = result(windows.forecast(end - pipeline.getWindow(), end, 1)[0]);
-                index++;
-            }
-            buckets.all.get(i).results().add(result);
-        }
-    }
-
     private void movingAverage() {
         double[] all = valuesOrNaN();
-        MovingFunctions windows = new MovingFunctions(pipeline.getFunction(), all);
+        MovingAverages windows = new MovingAverages(pipeline.getModel(), all);
         int index = 0;
         int lastWithValue = 0;
         for (int i = 0; i < all.length; i++) {

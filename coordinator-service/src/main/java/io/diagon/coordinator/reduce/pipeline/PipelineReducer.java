@@ -1,15 +1,20 @@
 package io.diagon.coordinator.reduce.pipeline;
 
+import com.google.protobuf.ByteString;
 import io.diagon.coordinator.reduce.AggregationReducer;
 import io.diagon.coordinator.reduce.pipeline.Buckets.Bucket;
 import io.diagon.protocol.aggregation.Aggregation;
 import io.diagon.protocol.aggregation.PartialAggregation;
+import io.diagon.protocol.aggregation.ScriptedMetricPartial;
+import io.diagon.script.Scripts;
+import io.diagon.script.sandbox.Sandbox;
+import io.diagon.script.shard.MetricStates;
 import java.util.ArrayList;
 import java.util.IdentityHashMap;
 import java.util.List;
 
 /**
- * Adds the results of pipeline aggregations to the reduced results of the others, from the innermost buckets outwards. Among the aggregations with
+ * Adds the results of pipeline aggregations and of reduce scripts to the reduced results of the others, from the innermost buckets outwards. Among the aggregations with
  * the same parent, pipeline aggregations come last, in the order in which they read each other.
  */
 public final class PipelineReducer {
@@ -17,8 +22,12 @@ public final class PipelineReducer {
     /** Whether an aggregation has a pipeline aggregation at any level below it. */
     private final IdentityHashMap<Aggregation, Boolean> affected = new IdentityHashMap<>();
 
+    private final Scripts scripts;
+    private long scriptResultBytes;
+
     /** @param limits counts the buckets that predictions add */
-    public PipelineReducer(AggregationReducer limits) {
+    public PipelineReducer(AggregationReducer limits, Scripts scripts) {
+        this.scripts = scripts;
         this.limits = limits;
     }
 
@@ -26,6 +35,18 @@ public final class PipelineReducer {
         return aggregations.stream()
                 .anyMatch(
                         aggregation -> aggregation.hasPipeline() || hasPipelines(aggregation.getSubAggregationsList()));
+    }
+
+    /** Whether {@link #reduce} needs a thread for scripts. */
+    public static boolean hasScripts(List<Aggregation> aggregations) {
+        for (Aggregation aggregation : aggregations) {
+            if (aggregation.hasScriptedMetric()
+                    || aggregation.getPipeline().hasScript()
+                    || hasScripts(aggregation.getSubAggregationsList())) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /** @param reduced the results of the aggregations without the pipeline aggregations */
@@ -41,10 +62,21 @@ public final class PipelineReducer {
     }
 
     private PartialAggregation reduce(Aggregation aggregation, PartialAggregation reduced) {
+        if (aggregation.hasScriptedMetric()) {
+            ByteString value = MetricStates.reduce(
+                    scripts,
+                    aggregation.getScriptedMetric(),
+                    reduced.getScriptedMetric().getStatesList());
+            scriptResultBytes += value.size();
+            Sandbox.checkKept(scriptResultBytes);
+            return PartialAggregation.newBuilder()
+                    .setScriptedMetric(ScriptedMetricPartial.newBuilder().setValue(value))
+                    .build();
+        }
         List<Aggregation> subAggregations = aggregation.getSubAggregationsList();
         Boolean isAffected = affected.get(aggregation);
         if (isAffected == null) {
-            isAffected = hasPipelines(subAggregations);
+            isAffected = hasPipelines(subAggregations) || hasScripts(subAggregations);
             affected.put(aggregation, isAffected);
         }
         if (!isAffected) {
@@ -66,6 +98,8 @@ public final class PipelineReducer {
                     bucket.results()
                             .add(BucketMetrics.compute(pipeline.getPipeline(), subAggregations, bucket.results()));
                 }
+            } else if (pipeline.getPipeline().hasScript()) {
+                new BucketScripts(buckets, pipeline.getPipeline(), scripts).apply();
             } else {
                 new BucketSequence(buckets, pipeline.getPipeline(), limits).apply();
             }

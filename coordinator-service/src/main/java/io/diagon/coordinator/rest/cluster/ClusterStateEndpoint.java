@@ -2,10 +2,10 @@ package io.diagon.coordinator.rest.cluster;
 
 import io.diagon.cluster.ClusterState;
 import io.diagon.coordinator.cluster.ClusterStateWatcher;
+import io.diagon.coordinator.format.RawJson;
 import io.diagon.coordinator.index.MappingWriter;
 import io.diagon.coordinator.index.SettingsWriter;
 import io.diagon.coordinator.rest.IndexParameters;
-import io.diagon.coordinator.rest.RawJson;
 import io.diagon.coordinator.rest.RestEndpoint;
 import io.diagon.coordinator.rest.RestMethod;
 import io.diagon.coordinator.rest.RestRequest;
@@ -17,6 +17,7 @@ import io.diagon.protocol.cluster.IndexMetadata;
 import io.diagon.protocol.cluster.Node;
 import io.diagon.protocol.cluster.NodeRole;
 import io.diagon.protocol.cluster.ShardRouting;
+import io.diagon.protocol.cluster.StoredCode;
 import io.diagon.protocol.cluster.VotingConfigExclusion;
 import java.util.List;
 import java.util.Map;
@@ -121,12 +122,23 @@ final class ClusterStateEndpoint implements RestEndpoint {
     }
 
     private static void writePipelines(ClusterState state, JsonGenerator json) {
-        if (!state.ingestPipelines().isEmpty()) {
-            json.writeObjectPropertyStart("ingest");
+        writePipelines("ingest", state.code(StoredCode.Kind.INGEST_PIPELINE), json);
+        writePipelines("search_pipeline", state.code(StoredCode.Kind.SEARCH_PIPELINE), json);
+        List<StoredCode> scripts = state.code(StoredCode.Kind.SCRIPT);
+        if (!scripts.isEmpty()) {
+            json.writeObjectPropertyStart("stored_scripts");
+            scripts.forEach(script -> RawJson.write(json.writeName(script.getId()), script.getDefinition()));
+            json.writeEndObject();
+        }
+    }
+
+    private static void writePipelines(String name, List<StoredCode> pipelines, JsonGenerator json) {
+        if (!pipelines.isEmpty()) {
+            json.writeObjectPropertyStart(name);
             json.writeArrayPropertyStart("pipeline");
-            state.ingestPipelines().forEach((id, pipeline) -> {
+            pipelines.forEach(pipeline -> {
                 json.writeStartObject();
-                json.writeStringProperty("id", id);
+                json.writeStringProperty("id", pipeline.getId());
                 json.writeName("config");
                 RawJson.write(json, pipeline.getDefinition());
                 json.writeEndObject();

@@ -16,12 +16,10 @@ import org.springframework.stereotype.Component;
 final class UnsupportedEndpoint implements RestEndpoint {
     private static final List<String> APIS = List.of(
             "_snapshot",
-            "_scripts",
             "_data_stream",
             "_rank_eval",
             "_plugins",
             "_security",
-            "_render",
             "_shrink",
             "_split",
             "_clone",

@@ -3,7 +3,7 @@ package io.diagon.coordinator.rest.document;
 import com.google.protobuf.ByteString;
 import io.diagon.coordinator.dsl.Json;
 import io.diagon.coordinator.dsl.SourceFilters;
-import io.diagon.coordinator.rest.RawJson;
+import io.diagon.coordinator.format.RawJson;
 import io.diagon.coordinator.rest.RestRequest;
 import io.diagon.coordinator.search.SourceFiltering;
 import io.diagon.protocol.common.SourceFilter;

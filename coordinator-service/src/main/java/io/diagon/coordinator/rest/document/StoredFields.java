@@ -2,7 +2,7 @@ package io.diagon.coordinator.rest.document;
 
 import com.google.protobuf.ByteString;
 import io.diagon.coordinator.dsl.Json;
-import io.diagon.coordinator.rest.RawJson;
+import io.diagon.coordinator.format.RawJson;
 import io.diagon.protocol.mapping.FieldMapping;
 import io.diagon.protocol.mapping.IndexMapping;
 import java.util.LinkedHashMap;

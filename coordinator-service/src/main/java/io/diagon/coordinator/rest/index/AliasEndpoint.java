@@ -1,11 +1,11 @@
 package io.diagon.coordinator.rest.index;
 
 import io.diagon.coordinator.dsl.Json;
+import io.diagon.coordinator.format.RawJson;
 import io.diagon.coordinator.index.AliasActions;
 import io.diagon.coordinator.index.AliasJson;
 import io.diagon.coordinator.index.IndexCommands;
 import io.diagon.coordinator.rest.IndexParameters;
-import io.diagon.coordinator.rest.RawJson;
 import io.diagon.coordinator.rest.RestEndpoint;
 import io.diagon.coordinator.rest.RestMethod;
 import io.diagon.coordinator.rest.RestRequest;

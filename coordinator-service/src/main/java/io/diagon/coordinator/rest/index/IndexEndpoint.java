@@ -2,6 +2,7 @@ package io.diagon.coordinator.rest.index;
 
 import io.diagon.cluster.ClusterState;
 import io.diagon.coordinator.admin.ShardBroadcast;
+import io.diagon.coordinator.format.RawJson;
 import io.diagon.coordinator.index.AliasJson;
 import io.diagon.coordinator.index.ConcreteIndices;
 import io.diagon.coordinator.index.CreateIndexParser;
@@ -11,7 +12,6 @@ import io.diagon.coordinator.index.MappingWriter;
 import io.diagon.coordinator.index.SettingsParser;
 import io.diagon.coordinator.index.SettingsWriter;
 import io.diagon.coordinator.rest.IndexParameters;
-import io.diagon.coordinator.rest.RawJson;
 import io.diagon.coordinator.rest.RestEndpoint;
 import io.diagon.coordinator.rest.RestMethod;
 import io.diagon.coordinator.rest.RestRequest;

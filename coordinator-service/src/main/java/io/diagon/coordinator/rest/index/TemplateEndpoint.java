@@ -1,9 +1,9 @@
 package io.diagon.coordinator.rest.index;
 
 import io.diagon.cluster.ClusterState;
+import io.diagon.coordinator.format.RawJson;
 import io.diagon.coordinator.index.IndexCommands;
 import io.diagon.coordinator.index.TemplateJson;
-import io.diagon.coordinator.rest.RawJson;
 import io.diagon.coordinator.rest.RestEndpoint;
 import io.diagon.coordinator.rest.RestMethod;
 import io.diagon.coordinator.rest.RestRequest;

@@ -3,13 +3,14 @@ package io.diagon.coordinator.rest.search;
 import io.diagon.coordinator.admin.ShardBroadcast;
 import io.diagon.coordinator.cluster.ClusterStateWatcher;
 import io.diagon.coordinator.dsl.Json;
+import io.diagon.coordinator.dsl.ScriptParser;
 import io.diagon.coordinator.rest.RestEndpoint;
 import io.diagon.coordinator.rest.RestMethod;
 import io.diagon.coordinator.rest.RestRequest;
 import io.diagon.coordinator.rest.RestResponse;
 import io.diagon.coordinator.rest.RestRoutes;
 import io.diagon.coordinator.rest.TaskRunner;
-import io.diagon.coordinator.search.DocumentReader;
+import io.diagon.coordinator.script.ScriptThreads;
 import io.diagon.coordinator.search.PointsInTime;
 import io.diagon.coordinator.search.Scrolls;
 import io.diagon.coordinator.search.SearchContexts;
@@ -26,16 +27,17 @@ import io.diagon.memory.RequestBreaker;
 import io.diagon.memory.RequestMemory;
 import io.diagon.protocol.cluster.IndexMetadata;
 import io.diagon.protocol.node.RefreshPolicy;
+import io.diagon.protocol.script.Script;
 import io.diagon.protocol.search.FetchedDocument;
 import io.diagon.protocol.shard.ShardAdminServiceGrpc;
 import io.diagon.protocol.write.WriteOperation;
+import io.diagon.script.Scripts;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.springframework.stereotype.Component;
@@ -69,6 +71,7 @@ final class ByQueryEndpoint implements RestEndpoint {
     private final SearchRequestBuilder requests;
     private final ByQueryRun.Services services;
     private final TaskRunner tasks;
+    private final ScriptThreads scripts;
 
     ByQueryEndpoint(
             ClusterStateWatcher watcher,
@@ -80,11 +83,13 @@ final class ByQueryEndpoint implements RestEndpoint {
             RequestBreaker breaker,
             TaskRunner tasks,
             TaskRegistry registry,
-            DocumentReader reader) {
+            SearchRequestBuilder requests,
+            ScriptThreads scripts) {
+        this.scripts = scripts;
         this.tasks = tasks;
         this.watcher = watcher;
         this.broadcast = broadcast;
-        this.requests = new SearchRequestBuilder(watcher::current, reader);
+        this.requests = requests;
         this.services = new ByQueryRun.Services(scrolls, contexts, pointsInTime, writes, breaker, registry);
     }
 
@@ -100,14 +105,24 @@ final class ByQueryEndpoint implements RestEndpoint {
         if (!body.containsKey("query") && !request.has("q")) {
             throw SearchException.validation(List.of("query is missing"));
         }
-        return writeMatches(request, body, WriteOperation.Type.DELETE);
+        return writeMatches(request, body, WriteOperation.Type.DELETE, null);
     }
 
     private RestResponse update(RestRequest request) {
-        return writeMatches(request, body(request), WriteOperation.Type.INDEX);
+        Map<String, Json> body = new HashMap<>(body(request));
+        Script script = script(body.remove("script"));
+        return writeMatches(request, body, WriteOperation.Type.INDEX, script);
     }
 
-    private RestResponse writeMatches(RestRequest request, Map<String, Json> body, WriteOperation.Type type) {
+    /** A run keeps its script even if the stored one changes. */
+    private @Nullable Script script(@Nullable Json json) {
+        return json == null
+                ? null
+                : Scripts.inlined(watcher.current(), ScriptParser.script(json, Script.Context.UPDATE));
+    }
+
+    private RestResponse writeMatches(
+            RestRequest request, Map<String, Json> body, WriteOperation.Type type, @Nullable Script script) {
         return run(
                 type == WriteOperation.Type.DELETE
                         ? "indices:data/write/delete/byquery"
@@ -116,7 +131,8 @@ final class ByQueryEndpoint implements RestEndpoint {
                 search(request, request.variable("index"), body, type == WriteOperation.Type.INDEX),
                 conflicts(request, body),
                 maxDocs(request, body),
-                hit -> item(hit, type, request.parameters().get("pipeline")));
+                new ByQueryOperations(
+                        hit -> item(hit, type, request.parameters().get("pipeline")), script, false, scripts));
     }
 
     private static Map<String, Json> body(RestRequest request) {
@@ -203,7 +219,8 @@ final class ByQueryEndpoint implements RestEndpoint {
     private RestResponse reindex(RestRequest request) {
         Map<String, Json> body = request.json().members();
         body.forEach((name, value) -> {
-            if (!Set.of("source", "dest", "conflicts", "max_docs", "size").contains(name)) {
+            if (!Set.of("source", "dest", "conflicts", "max_docs", "size", "script")
+                    .contains(name)) {
                 throw value.error(ErrorCode.PARSING, "[reindex] unknown or unsupported field [" + name + "]");
             }
         });
@@ -236,7 +253,7 @@ final class ByQueryEndpoint implements RestEndpoint {
                 search,
                 conflicts(request, body),
                 maxDocs(request, body),
-                destination::item);
+                new ByQueryOperations(destination::item, script(body.get("script")), true, scripts));
     }
 
     /** @param action the name of the task, as in OpenSearch */
@@ -246,7 +263,7 @@ final class ByQueryEndpoint implements RestEndpoint {
             SearchRequest search,
             boolean ignoresConflicts,
             long maxDocs,
-            Function<SearchHit, BulkItem> operation) {
+            ByQueryOperations operations) {
         boolean refresh = request.flag("refresh", false);
         BulkOptions writes = new BulkOptions(
                 RefreshPolicy.NONE,
@@ -256,7 +273,7 @@ final class ByQueryEndpoint implements RestEndpoint {
                 services,
                 new ByQueryRun.Options(
                         maxDocs, ignoresConflicts, documentsPerSecond(request), slices(request, search), writes),
-                operation);
+                operations);
         String description = action.substring(action.lastIndexOf('/') + 1) + " from ["
                 + search.targets().stream()
                         .map(target -> target.index().getName())

@@ -27,8 +27,10 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.HashMap;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -38,7 +40,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -64,7 +66,7 @@ final class ByQueryRun {
 
     private final Services services;
     private final Options options;
-    private final Function<SearchHit, BulkItem> operation;
+    private final ByQueryOperations operations;
     private final Map<Outcome, Long> outcomes = new ConcurrentHashMap<>();
     private final List<BulkItemResponse> failures = new CopyOnWriteArrayList<>();
     private final Set<String> writtenIndices = ConcurrentHashMap.newKeySet();
@@ -90,10 +92,10 @@ final class ByQueryRun {
      */
     record Options(long maxDocs, boolean ignoresConflicts, double documentsPerSecond, int slices, BulkOptions writes) {}
 
-    ByQueryRun(Services services, Options options, Function<SearchHit, BulkItem> operation) {
+    ByQueryRun(Services services, Options options, ByQueryOperations operations) {
         this.services = services;
         this.options = options;
-        this.operation = operation;
+        this.operations = operations;
     }
 
     void run(SearchRequest search, Task task) {
@@ -201,11 +203,14 @@ final class ByQueryRun {
                 return written < limit;
             }
             long start = System.nanoTime();
-            List<BulkItemResponse> responses =
-                    services.writes().execute(hits.stream().map(operation).toList(), options.writes());
+            List<Optional<BulkItem>> items = operations.of(hits);
+            Iterator<BulkItemResponse> responses = services.writes()
+                    .execute(items.stream().flatMap(Optional::stream).toList(), options.writes())
+                    .iterator();
             for (int i = 0; i < hits.size(); i++) {
-                count(responses.get(i));
-                done.add(hits.get(i), responses.get(i));
+                BulkItemResponse response = items.get(i).isPresent() ? responses.next() : null;
+                count(response);
+                done.add(hits.get(i), response);
             }
             written += hits.size();
             batches.incrementAndGet();
@@ -241,9 +246,11 @@ final class ByQueryRun {
         }
 
         /** If the document was written to its own index, a new scroll finds it with its new sequence number. */
-        void add(SearchHit hit, BulkItemResponse response) {
+        void add(SearchHit hit, @Nullable BulkItemResponse response) {
             add(shard(hit), hit.document().getSeqNo());
-            if (!response.hasFailed() && response.index().equals(shard(hit).getIndexName())) {
+            if (response != null
+                    && !response.hasFailed()
+                    && response.index().equals(shard(hit).getIndexName())) {
                 add(shard(hit), response.result().getSeqNo());
             }
         }
@@ -266,7 +273,12 @@ final class ByQueryRun {
         return new SearchRequest(List.of(), context.getBody(), "", false, false, null, System.nanoTime(), memory);
     }
 
-    private void count(BulkItemResponse response) {
+    /** @param response null: a script has skipped the document */
+    private void count(@Nullable BulkItemResponse response) {
+        if (response == null) {
+            outcomes.merge(Outcome.NOOP, 1L, Long::sum);
+            return;
+        }
         if (!response.hasFailed()) {
             outcomes.merge(response.result().getOutcome(), 1L, Long::sum);
             writtenIndices.add(response.index());

@@ -3,14 +3,14 @@ package io.diagon.coordinator.rest.search;
 import io.diagon.coordinator.cluster.ClusterStateWatcher;
 import io.diagon.coordinator.dsl.Json;
 import io.diagon.coordinator.dsl.Queries;
-import io.diagon.coordinator.rest.RawJson;
+import io.diagon.coordinator.format.RawJson;
 import io.diagon.coordinator.rest.RestEndpoint;
 import io.diagon.coordinator.rest.RestMethod;
 import io.diagon.coordinator.rest.RestRequest;
 import io.diagon.coordinator.rest.RestResponse;
 import io.diagon.coordinator.rest.RestRoutes;
-import io.diagon.coordinator.search.DocumentReader;
 import io.diagon.coordinator.search.SearchHits.SearchHit;
+import io.diagon.coordinator.search.SearchPhaseException;
 import io.diagon.coordinator.search.SearchRequest;
 import io.diagon.coordinator.search.SearchService;
 import io.diagon.coordinator.search.SourceFiltering;
@@ -37,9 +37,9 @@ final class ExplainEndpoint implements RestEndpoint {
     private final SearchRequestBuilder requests;
     private final SearchService service;
 
-    ExplainEndpoint(ClusterStateWatcher watcher, SearchService service, DocumentReader reader) {
+    ExplainEndpoint(ClusterStateWatcher watcher, SearchService service, SearchRequestBuilder requests) {
         this.watcher = watcher;
-        this.requests = new SearchRequestBuilder(watcher::current, reader);
+        this.requests = requests;
         this.service = service;
     }
 
@@ -65,7 +65,10 @@ final class ExplainEndpoint implements RestEndpoint {
         String index = request.variable("index");
         String id = request.variable("id");
         SearchRequest parsed = requests.build(
-                new SearchParameters(index, request.parameters()), body, System.nanoTime(), request.memory());
+                SearchParameters.withoutPipeline(index, request.parameters()),
+                body,
+                System.nanoTime(),
+                request.memory());
         WriteTarget target = WriteTarget.ofSingleIndex(watcher.current(), index);
         String routing = request.parameter("routing", target.routing());
         target.shard(id, routing); // fails if the index requires a routing
@@ -87,7 +90,7 @@ final class ExplainEndpoint implements RestEndpoint {
                 null,
                 parsed.nanoTime(),
                 request.memory());
-        List<SearchHit> hits = service.search(found).hits().hits();
+        List<SearchHit> hits = search(found);
         boolean returnsDocument =
                 request.has("_source") || request.has("_source_includes") || request.has("_source_excludes");
         return RestResponse.object(hits.isEmpty() ? 404 : 200, json -> {
@@ -105,6 +108,14 @@ final class ExplainEndpoint implements RestEndpoint {
                 writeDocument(document, search, json);
             }
         });
+    }
+
+    private List<SearchHit> search(SearchRequest request) {
+        try {
+            return service.search(request).hits().hits();
+        } catch (SearchPhaseException failed) {
+            throw failed.ofOnlyShard();
+        }
     }
 
     private static void writeDocument(FetchedDocument document, SearchBody.Builder search, JsonGenerator json) {

@@ -10,7 +10,6 @@ import io.diagon.coordinator.rest.RestMethod;
 import io.diagon.coordinator.rest.RestRequest;
 import io.diagon.coordinator.rest.RestResponse;
 import io.diagon.coordinator.rest.RestRoutes;
-import io.diagon.coordinator.search.DocumentReader;
 import io.diagon.coordinator.search.SearchRequest;
 import io.diagon.coordinator.search.SearchService;
 import io.diagon.error.ErrorCode;
@@ -42,10 +41,10 @@ final class FieldCapsEndpoint implements RestEndpoint {
     private final SearchService search;
     private final SearchRequestBuilder requests;
 
-    FieldCapsEndpoint(ClusterStateWatcher watcher, SearchService search, DocumentReader reader) {
+    FieldCapsEndpoint(ClusterStateWatcher watcher, SearchService search, SearchRequestBuilder requests) {
         this.watcher = watcher;
         this.search = search;
-        this.requests = new SearchRequestBuilder(watcher::current, reader);
+        this.requests = requests;
     }
 
     /** A field in one index. */
@@ -124,7 +123,7 @@ final class FieldCapsEndpoint implements RestEndpoint {
     private boolean hasMatch(IndexMetadata index, Json filter, RestRequest request) {
         Json body = new Json(Json.Kind.OBJECT, Map.of("query", filter), List.of(), "", filter.line(), filter.column());
         SearchRequest one = requests.build(
-                new SearchParameters(index.getName(), Map.of()), body, System.nanoTime(), request.memory());
+                SearchParameters.withoutPipeline(index.getName(), Map.of()), body, System.nanoTime(), request.memory());
         SearchBody.Builder counted = one.body().toBuilder();
         counted.getShardBuilder().setSize(0).setTrackTotalHitsUpTo(1);
         return search.search(one.withBody(counted.build())).hits().total() > 0;

@@ -1,8 +1,9 @@
 package io.diagon.coordinator.rest.search;
 
 import com.google.protobuf.ByteString;
+import io.diagon.coordinator.format.FieldValueWriter;
+import io.diagon.coordinator.format.RawJson;
 import io.diagon.coordinator.format.ValueFormatter;
-import io.diagon.coordinator.rest.RawJson;
 import io.diagon.coordinator.search.SearchHits.SearchHit;
 import io.diagon.coordinator.search.SearchResponse;
 import io.diagon.coordinator.search.SourceFiltering;
@@ -12,7 +13,6 @@ import io.diagon.protocol.common.ValueFormat;
 import io.diagon.protocol.search.FetchSpec;
 import io.diagon.protocol.search.FetchedDocument;
 import io.diagon.protocol.search.FetchedHits;
-import io.diagon.protocol.search.FieldValues;
 import io.diagon.protocol.search.HighlightedField;
 import io.diagon.protocol.search.InnerHits;
 import io.diagon.protocol.search.NestedIdentity;
@@ -24,10 +24,7 @@ import io.diagon.protocol.search.TopHits;
 import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.IdentityHashMap;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JsonGenerator;
 
@@ -143,7 +140,7 @@ final class HitWriter {
         if (document.getIgnoredFieldsCount() > 0 && !fetch.getWithoutIds()) {
             writeStrings("_ignored", document.getIgnoredFieldsList());
         }
-        writeSource(document);
+        writeSource(document, hit != null && hit.isEdited());
         fieldValues.write(document.getFieldsList());
         writeHighlights(document);
         if (sortKey != null) {
@@ -217,7 +214,7 @@ final class HitWriter {
             json.writeStringProperty("_routing", document.getRouting());
         }
         json.writeNumberProperty("_score", suggestion.option().getScore());
-        writeSource(document);
+        writeSource(document, false);
         if (suggestion.option().getContextsCount() > 0) {
             json.writeObjectPropertyStart("contexts");
             suggestion
@@ -239,11 +236,11 @@ final class HitWriter {
         }
     }
 
-    private void writeSource(FetchedDocument document) {
+    private void writeSource(FetchedDocument document, boolean isFiltered) {
         if (fetch.getSource() && !document.getSource().isEmpty()) {
             ByteString source = document.getSource();
             json.writeName("_source");
-            RawJson.write(json, filtering == null ? source : filtering.apply(source));
+            RawJson.write(json, filtering == null || isFiltered ? source : filtering.apply(source));
         }
     }
 
@@ -262,80 +259,6 @@ final class HitWriter {
         json.writeArrayPropertyStart(name);
         values.forEach(json::writeString);
         json.writeEndArray();
-    }
-
-    /** Writes the values of fields, docvalue_fields and stored_fields. */
-    private static final class FieldValueWriter {
-        private final JsonGenerator json;
-
-        FieldValueWriter(JsonGenerator json) {
-            this.json = json;
-        }
-
-        void write(List<FieldValues> fields) {
-            if (fields.isEmpty()) {
-                return;
-            }
-            // A request can ask for a field several times, in different formats.
-            Map<String, List<FieldValues>> byName = fields.stream()
-                    .collect(Collectors.groupingBy(FieldValues::getField, LinkedHashMap::new, Collectors.toList()));
-            json.writeObjectPropertyStart("fields");
-            byName.forEach((name, requested) -> {
-                json.writeArrayPropertyStart(name);
-                for (FieldValues field : requested) {
-                    ValueFormatter text = new ValueFormatter(field.getFormat());
-                    boolean areDocValues = field.getValuesList().stream().allMatch(SortValue::hasLongValue);
-                    if (text.kind() == ValueFormat.Kind.GEO_POINT && areDocValues) {
-                        writePoints(field, text);
-                    } else {
-                        for (SortValue value : field.getValuesList()) {
-                            write(value, text, !field.getFormat().getPattern().isEmpty());
-                        }
-                    }
-                    field.getObjectsList().forEach(object -> RawJson.write(json, object));
-                }
-                json.writeEndArray();
-            });
-            json.writeEndObject();
-        }
-
-        /** As in OpenSearch, the points of a document are in the order of their texts. */
-        private void writePoints(FieldValues field, ValueFormatter text) {
-            field.getValuesList().stream()
-                    .map(value -> text.text(value.getLongValue()))
-                    .sorted()
-                    .forEach(json::writeString);
-        }
-
-        private void write(SortValue value, ValueFormatter text, boolean pattern) {
-            switch (value.getKindCase()) {
-                case LONG_VALUE -> {
-                    switch (text.kind()) {
-                        case BOOLEAN -> json.writeBoolean(value.getLongValue() != 0);
-                        case DATE, DATE_NANOS -> json.writeString(text.text(value.getLongValue()));
-                        default -> {
-                            if (pattern) {
-                                json.writeString(text.text(value.getLongValue()));
-                            } else {
-                                json.writeNumber(value.getLongValue());
-                            }
-                        }
-                    }
-                }
-                case DOUBLE_VALUE -> {
-                    if (pattern) {
-                        json.writeString(text.text(value.getDoubleValue()));
-                    } else {
-                        json.writeNumber(value.getDoubleValue());
-                    }
-                }
-                case STRING_VALUE ->
-                    json.writeString(text.text(value.getStringValue().toByteArray()));
-                case UNSIGNED_LONG_VALUE -> json.writeNumber(Long.toUnsignedString(value.getUnsignedLongValue()));
-                case SCORE -> json.writeNumber(value.getScore());
-                case NULL_VALUE, KIND_NOT_SET -> json.writeNull();
-            }
-        }
     }
 
     /** Writes {@code sort}: the sort values of a hit, in the format that {@code search_after} accepts. */

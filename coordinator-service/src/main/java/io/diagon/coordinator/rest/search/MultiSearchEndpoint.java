@@ -26,7 +26,7 @@ import java.util.concurrent.Semaphore;
 import org.springframework.stereotype.Component;
 import tools.jackson.core.JsonGenerator;
 
-/** {@code _msearch}: several searches in one request. */
+/** {@code _msearch} and {@code _msearch/template}: several searches in one request. */
 @Component
 class MultiSearchEndpoint implements RestEndpoint {
     private static final int MAX_SEARCHES = 10_000;
@@ -34,9 +34,11 @@ class MultiSearchEndpoint implements RestEndpoint {
 
     private final SearchEndpoint searches;
     private final TaskRegistry tasks;
+    private final SearchTemplates templates;
     private final ExecutorService executor = Executors.newVirtualThreadPerTaskExecutor();
 
-    MultiSearchEndpoint(SearchEndpoint searches, TaskRegistry tasks) {
+    MultiSearchEndpoint(SearchEndpoint searches, TaskRegistry tasks, SearchTemplates templates) {
+        this.templates = templates;
         this.tasks = tasks;
         this.searches = searches;
     }
@@ -55,16 +57,18 @@ class MultiSearchEndpoint implements RestEndpoint {
         String parameters = "max_concurrent_searches,max_concurrent_shard_requests,typed_keys,rest_total_hits_as_int"
                 + ",search_type,pre_filter_shard_size,ccs_minimize_roundtrips";
         for (RestMethod method : new RestMethod[] {RestMethod.GET, RestMethod.POST}) {
-            routes.onLines(method, "/_msearch", this::search, parameters);
-            routes.onLines(method, "/{index}/_msearch", this::search, parameters);
+            for (String path : List.of("/_msearch", "/{index}/_msearch")) {
+                routes.onLines(method, path, request -> search(request, false), parameters);
+                routes.onLines(method, path + "/template", request -> search(request, true), parameters);
+            }
         }
     }
 
-    private RestResponse search(RestRequest request) {
+    private RestResponse search(RestRequest request, boolean areTemplates) {
         long start = System.nanoTime();
         request.memory().add(HeapArrays.bytes(request.body().size()), "<request_body>");
         List<MultiSearchParser.Search> lines = MultiSearchParser.parse(
-                request.body().toByteArray(), request.parameter("index", ""), request.parameters());
+                request.body().toByteArray(), request.parameter("index", ""), request.parameters(), areTemplates);
         if (lines.isEmpty()) {
             throw new SearchException(ErrorCode.ACTION_REQUEST_VALIDATION, "Validation Failed: 1: no requests added;");
         }
@@ -148,9 +152,14 @@ class MultiSearchEndpoint implements RestEndpoint {
     /** Releases the memory of the parsed body as soon as the request is built. */
     private SearchRequest build(MultiSearchParser.Search line, Task task, RequestMemory memory) {
         try (RequestMemory tree = memory.part()) {
+            Json body = Json.parse(line.body(), tree);
             return searches.asTask(
                     searches.requests()
-                            .build(line.parameters(), Json.parse(line.body(), tree), System.nanoTime(), memory),
+                            .build(
+                                    line.parameters(),
+                                    line.isTemplate() ? templates.render(body, tree) : body,
+                                    System.nanoTime(),
+                                    memory),
                     () -> line.body().toStringUtf8(),
                     task);
         }

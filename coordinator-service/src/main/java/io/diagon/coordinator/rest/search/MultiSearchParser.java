@@ -15,7 +15,7 @@ import java.util.stream.Collectors;
 
 /** Parses the body of {@code _msearch}: a header line and a body line for each search. */
 final class MultiSearchParser {
-    record Search(SearchParameters parameters, ByteString body) {}
+    record Search(SearchParameters parameters, ByteString body, boolean isTemplate) {}
 
     private MultiSearchParser() {}
 
@@ -23,7 +23,7 @@ final class MultiSearchParser {
      * @param indices the default if a header has no index
      * @param shared the URL parameters; a header can override them
      */
-    static List<Search> parse(byte[] lines, String indices, Map<String, String> shared) {
+    static List<Search> parse(byte[] lines, String indices, Map<String, String> shared, boolean areTemplates) {
         if (lines.length > 0 && lines[lines.length - 1] != '\n') {
             throw new SearchException(
                     ErrorCode.ILLEGAL_ARGUMENT, "The msearch request must be terminated by a newline [\\n]");
@@ -43,7 +43,7 @@ final class MultiSearchParser {
             int bodyEnd = end(lines, position);
             ByteString body = UnsafeByteOperations.unsafeWrap(lines, position, bodyEnd - position);
             position = bodyEnd + 1;
-            searches.add(new Search(parameters(header, indices, shared), body));
+            searches.add(new Search(parameters(header, indices, shared), body, areTemplates));
         }
         return searches;
     }

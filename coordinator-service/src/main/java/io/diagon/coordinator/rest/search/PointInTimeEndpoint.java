@@ -1,6 +1,5 @@
 package io.diagon.coordinator.rest.search;
 
-import io.diagon.coordinator.cluster.ClusterStateWatcher;
 import io.diagon.coordinator.dsl.Json;
 import io.diagon.coordinator.rest.IndexParameters;
 import io.diagon.coordinator.rest.RestEndpoint;
@@ -8,7 +7,6 @@ import io.diagon.coordinator.rest.RestMethod;
 import io.diagon.coordinator.rest.RestRequest;
 import io.diagon.coordinator.rest.RestResponse;
 import io.diagon.coordinator.rest.RestRoutes;
-import io.diagon.coordinator.search.DocumentReader;
 import io.diagon.coordinator.search.PointsInTime;
 import io.diagon.coordinator.search.SearchContexts;
 import io.diagon.coordinator.search.SearchContexts.Kind;
@@ -32,10 +30,9 @@ class PointInTimeEndpoint implements RestEndpoint {
     private final PointsInTime pointsInTime;
     private final SearchContexts contexts;
 
-    PointInTimeEndpoint(
-            ClusterStateWatcher watcher, PointsInTime pointsInTime, SearchContexts contexts, DocumentReader reader) {
+    PointInTimeEndpoint(PointsInTime pointsInTime, SearchContexts contexts, SearchRequestBuilder requests) {
         this.contexts = contexts;
-        this.requests = new SearchRequestBuilder(watcher::current, reader);
+        this.requests = requests;
         this.pointsInTime = pointsInTime;
     }
 
@@ -60,8 +57,8 @@ class PointInTimeEndpoint implements RestEndpoint {
         }
         Map<String, String> values = new HashMap<>(request.parameters());
         values.put("allow_partial_search_results", request.parameter("allow_partial_pit_creation", "true"));
-        SearchRequest search =
-                requests.build(new SearchParameters(request.variable("index"), values), null, start, request.memory());
+        SearchRequest search = requests.build(
+                SearchParameters.withoutPipeline(request.variable("index"), values), null, start, request.memory());
         try {
             PointsInTime.Opened opened =
                     pointsInTime.open(search, TimeValues.millis(keepAlive, "keep_alive"), contexts.newSalt());

@@ -1,6 +1,5 @@
 package io.diagon.coordinator.rest.search;
 
-import io.diagon.coordinator.cluster.ClusterStateWatcher;
 import io.diagon.coordinator.cluster.PendingResult;
 import io.diagon.coordinator.dsl.Json;
 import io.diagon.coordinator.rest.RestEndpoint;
@@ -8,7 +7,6 @@ import io.diagon.coordinator.rest.RestMethod;
 import io.diagon.coordinator.rest.RestRequest;
 import io.diagon.coordinator.rest.RestResponse;
 import io.diagon.coordinator.rest.RestRoutes;
-import io.diagon.coordinator.search.DocumentReader;
 import io.diagon.coordinator.search.GroupSearches;
 import io.diagon.coordinator.search.PointsInTime;
 import io.diagon.coordinator.search.Scrolls;
@@ -19,6 +17,7 @@ import io.diagon.coordinator.search.SearchPhaseException;
 import io.diagon.coordinator.search.SearchRequest;
 import io.diagon.coordinator.search.SearchResponse;
 import io.diagon.coordinator.search.SearchService;
+import io.diagon.coordinator.search.SearchSteps;
 import io.diagon.coordinator.tasks.SearchTasks;
 import io.diagon.coordinator.tasks.Task;
 import io.diagon.error.ErrorCode;
@@ -30,7 +29,7 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.springframework.stereotype.Component;
 
-/** {@code _search} and {@code _count}. */
+/** {@code _search}, {@code _search/template} and {@code _count}. */
 @Component
 class SearchEndpoint implements RestEndpoint {
     private static final String COUNT_PARAMETERS = "q,df,default_operator,analyzer,analyze_wildcard,lenient,routing"
@@ -42,18 +41,20 @@ class SearchEndpoint implements RestEndpoint {
     private final Scrolls scrolls;
     private final SearchContexts contexts;
     private final SearchTasks tasks;
+    private final SearchTemplates templates;
 
     SearchEndpoint(
-            ClusterStateWatcher watcher,
+            SearchRequestBuilder requests,
             SearchService service,
             PointsInTime pointsInTime,
             Scrolls scrolls,
             SearchContexts contexts,
             SearchTasks tasks,
-            DocumentReader reader) {
+            SearchTemplates templates) {
         this.contexts = contexts;
         this.tasks = tasks;
-        this.requests = new SearchRequestBuilder(watcher::current, reader);
+        this.requests = requests;
+        this.templates = templates;
         this.service = service;
         this.pointsInTime = pointsInTime;
         this.scrolls = scrolls;
@@ -64,16 +65,26 @@ class SearchEndpoint implements RestEndpoint {
         for (RestMethod method : new RestMethod[] {RestMethod.GET, RestMethod.POST}) {
             routes.onNonBlocking(method, "/_search", this::search, SearchParameters.NAMES);
             routes.onNonBlocking(method, "/{index}/_search", this::search, SearchParameters.NAMES);
+            routes.on(method, "/_search/template", this::searchTemplate, SearchParameters.NAMES);
+            routes.on(method, "/{index}/_search/template", this::searchTemplate, SearchParameters.NAMES);
             routes.onNonBlocking(method, "/_count", this::count, COUNT_PARAMETERS);
             routes.onNonBlocking(method, "/{index}/_count", this::count, COUNT_PARAMETERS);
         }
     }
 
     private RestResponse search(RestRequest request) {
+        return search(request, body(request));
+    }
+
+    private RestResponse searchTemplate(RestRequest request) {
+        return search(request, templates.render(request.json(), request.memory()));
+    }
+
+    private RestResponse search(RestRequest request, @Nullable Json body) {
         long start = System.nanoTime();
         SearchParameters parameters = new SearchParameters(request.parameter("index", ""), request.parameters());
         SearchRequest search = asTask(
-                requests.build(parameters, body(request), start, request.memory()),
+                requests.build(parameters, body, start, request.memory()),
                 () -> request.body().toStringUtf8(),
                 null);
         parameters.requireExactTotal(search.body());
@@ -83,7 +94,7 @@ class SearchEndpoint implements RestEndpoint {
             SearchRequest scrolled = requireScrollable(search);
             return pendingResponse(PendingResult.of(() -> {
                 Scrolls.Page page = scrolls.start(scrolled, keepAlive);
-                return render(page.response(), parameters, page.scrollId());
+                return render(scrolled.steps().afterFetch(page.response()), parameters, page.scrollId());
             }));
         }
         return pendingResponse(start(search)
@@ -130,10 +141,11 @@ class SearchEndpoint implements RestEndpoint {
 
     /** Starts a search, on a point in time if the request names one. Also used by {@code _msearch}. */
     PendingResult<PendingResult<SearchResponse>> start(SearchRequest search) {
-        return search.body().getGroupSearchesCount() == 0
+        return search.body().getGroupSearchesCount() == 0 && search.steps().equals(SearchSteps.NONE)
                 ? startOne(search)
-                : PendingResult.of(() -> PendingResult.done(
-                        GroupSearches.addTo(startOne(search).finish().finish(), this::startOne)));
+                : PendingResult.of(() -> PendingResult.done(search.steps()
+                        .afterFetch(
+                                GroupSearches.addTo(startOne(search).finish().finish(), this::startOne))));
     }
 
     private PendingResult<PendingResult<SearchResponse>> startOne(SearchRequest search) {

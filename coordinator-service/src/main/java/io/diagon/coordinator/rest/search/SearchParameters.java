@@ -7,6 +7,8 @@ import io.diagon.coordinator.search.FanOutOptions;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.protocol.search.SearchBody;
+import io.diagon.settings.IndexSettings;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -17,7 +19,7 @@ final class SearchParameters {
             + ",search_type,scroll,routing,preference,allow_partial_search_results,request_cache,rest_total_hits_as_int"
             + ",typed_keys,ignore_unavailable,ignore_throttled,allow_no_indices,expand_wildcards,batched_reduce_size"
             + ",max_concurrent_shard_requests,pre_filter_shard_size,ccs_minimize_roundtrips,stats"
-            + ",cancel_after_time_interval,phase_took";
+            + ",cancel_after_time_interval,phase_took,search_pipeline";
 
     private final String indices;
     private final Map<String, String> values;
@@ -46,6 +48,18 @@ final class SearchParameters {
                     malformed);
         }
         throw new SearchException(ErrorCode.ILLEGAL_ARGUMENT, name + " must be >= " + minimum);
+    }
+
+    @Nullable
+    String pipeline() {
+        return values.get("search_pipeline");
+    }
+
+    /** For APIs that are no searches, and therefore ignore the default pipeline of an index. */
+    static SearchParameters withoutPipeline(String indices, Map<String, String> values) {
+        Map<String, String> all = new HashMap<>(values);
+        all.put("search_pipeline", IndexSettings.NO_PIPELINE);
+        return new SearchParameters(indices, all);
     }
 
     FanOutOptions fanOut() {

@@ -3,6 +3,7 @@ package io.diagon.coordinator.rest.search;
 import com.google.protobuf.ByteString;
 import io.diagon.cluster.ClusterState;
 import io.diagon.coordinator.cluster.Cancellation;
+import io.diagon.coordinator.cluster.ClusterStateWatcher;
 import io.diagon.coordinator.dsl.FieldCatalog;
 import io.diagon.coordinator.dsl.IndexedDocuments;
 import io.diagon.coordinator.dsl.Json;
@@ -14,8 +15,9 @@ import io.diagon.coordinator.routing.IndexResolver;
 import io.diagon.coordinator.routing.ResolvedIndex;
 import io.diagon.coordinator.search.DocumentReader;
 import io.diagon.coordinator.search.ExpensiveQueries;
-import io.diagon.coordinator.search.SearchLimits;
 import io.diagon.coordinator.search.SearchRequest;
+import io.diagon.coordinator.search.SearchSteps;
+import io.diagon.coordinator.search.pipeline.SearchPipelines;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.memory.RequestMemory;
@@ -33,15 +35,19 @@ import java.util.List;
 import java.util.Set;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import org.springframework.stereotype.Component;
 
 /** Builds search requests from parameters and bodies. */
+@Component
 final class SearchRequestBuilder {
     private final Supplier<ClusterState> state;
     private final DocumentReader reader;
+    private final SearchPipelines pipelines;
 
     /** @param reader reads the documents that queries name */
-    SearchRequestBuilder(Supplier<ClusterState> state, DocumentReader reader) {
-        this.state = state;
+    SearchRequestBuilder(ClusterStateWatcher watcher, DocumentReader reader, SearchPipelines pipelines) {
+        this.state = watcher::current;
+        this.pipelines = pipelines;
         this.reader = reader;
     }
 
@@ -80,17 +86,13 @@ final class SearchRequestBuilder {
                 return indices.stream().map(index -> index.index().getName()).toList();
             }
         };
-        QueryContext context = new QueryContext(fields, nowMillis, lenientQueryStrings, documents);
+        QueryContext context = new QueryContext(fields, nowMillis, lenientQueryStrings, now, documents);
         SearchBody.Builder search = SearchBodyParser.defaults(nowMillis);
         if (parameters.requiresExactTotal()) {
             SearchBodyParser.trackTotalHits(-1, search);
         }
         if (body != null) {
-            Json scripts = body.members().get("script_fields");
-            if (scripts != null) {
-                indices.forEach(index ->
-                        SearchLimits.checkScriptFields(scripts.members().size(), index.index()));
-            }
+
             SearchBodyParser.parse(body, search, context);
             Json boosts = body.members().get("indices_boost");
             if (boosts != null) {
@@ -98,6 +100,16 @@ final class SearchRequestBuilder {
             }
         }
         parameters.apply(search, context);
+        SearchSteps steps = SearchSteps.NONE;
+        ByteString pipeline = SearchPipelines.find(
+                now,
+                parameters.pipeline(),
+                body == null ? null : body.members().get("search_pipeline"),
+                parameters.namesIndices() ? indices : List.of());
+        if (pipeline != null) {
+            BlockingRequiredException.checkThread();
+            steps = pipelines.start(pipeline, search, context);
+        }
         SearchBodyParser.validate(search);
         List<SearchRequest.Target> targets = targets(indices, parameters.routing(), context);
         if (!ClusterSettings.ALLOW_EXPENSIVE_QUERIES.in(now.settings())) {
@@ -115,7 +127,8 @@ final class SearchRequestBuilder {
                 nanoTime,
                 memory,
                 new Cancellation(),
-                parameters.fanOut());
+                parameters.fanOut(),
+                steps);
     }
 
     private @Nullable ByteString readDocument(IndexedDocuments.Reference wanted, RequestMemory memory) {

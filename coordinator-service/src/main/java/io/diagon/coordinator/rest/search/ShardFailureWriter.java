@@ -55,7 +55,7 @@ final class ShardFailureWriter {
 
     /** The response to a search that failed. */
     static RestResponse response(SearchPhaseException exception) {
-        return RestResponse.json(exception.status(), json -> {
+        return RestResponse.json(exception.status(), (RestResponse.ErrorBody) json -> {
             json.writeStartObject();
             writeMembers(exception, json);
             json.writeEndObject();

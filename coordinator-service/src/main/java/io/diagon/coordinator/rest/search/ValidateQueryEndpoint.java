@@ -1,7 +1,6 @@
 package io.diagon.coordinator.rest.search;
 
 import com.google.protobuf.TextFormat;
-import io.diagon.coordinator.cluster.ClusterStateWatcher;
 import io.diagon.coordinator.dsl.Json;
 import io.diagon.coordinator.rest.IndexParameters;
 import io.diagon.coordinator.rest.RestEndpoint;
@@ -9,7 +8,6 @@ import io.diagon.coordinator.rest.RestMethod;
 import io.diagon.coordinator.rest.RestRequest;
 import io.diagon.coordinator.rest.RestResponse;
 import io.diagon.coordinator.rest.RestRoutes;
-import io.diagon.coordinator.search.DocumentReader;
 import io.diagon.coordinator.search.SearchPhaseException;
 import io.diagon.coordinator.search.SearchRequest;
 import io.diagon.coordinator.search.SearchResponse;
@@ -34,8 +32,8 @@ final class ValidateQueryEndpoint implements RestEndpoint {
     private final SearchRequestBuilder requests;
     private final SearchService service;
 
-    ValidateQueryEndpoint(ClusterStateWatcher watcher, SearchService service, DocumentReader reader) {
-        this.requests = new SearchRequestBuilder(watcher::current, reader);
+    ValidateQueryEndpoint(SearchService service, SearchRequestBuilder requests) {
+        this.requests = requests;
         this.service = service;
     }
 
@@ -80,7 +78,7 @@ final class ValidateQueryEndpoint implements RestEndpoint {
         Map<String, String> parameters = new HashMap<>(request.parameters());
         parameters.remove("explain");
         SearchRequest search = requests.build(
-                new SearchParameters(request.parameter("index", ""), parameters),
+                SearchParameters.withoutPipeline(request.parameter("index", ""), parameters),
                 body,
                 System.nanoTime(),
                 request.memory());

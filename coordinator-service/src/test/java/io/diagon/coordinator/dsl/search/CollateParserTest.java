@@ -3,6 +3,7 @@ package io.diagon.coordinator.dsl.search;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.diagon.cluster.ClusterState;
 import io.diagon.coordinator.dsl.FieldCatalog;
 import io.diagon.coordinator.dsl.Json;
 import io.diagon.coordinator.dsl.QueryContext;
@@ -59,7 +60,7 @@ class CollateParserTest {
 
     private static PhraseSuggester parse(String collate) {
         PhraseSuggester.Builder suggester = PhraseSuggester.newBuilder();
-        CollateParser.parse(Json.parse(collate.getBytes(StandardCharsets.UTF_8)), suggester);
+        CollateParser.parse(Json.parse(collate.getBytes(StandardCharsets.UTF_8)), suggester, ClusterState.UNKNOWN);
         return suggester.build();
     }
 }

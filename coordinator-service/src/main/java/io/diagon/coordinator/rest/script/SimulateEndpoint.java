@@ -1,6 +1,5 @@
-package io.diagon.coordinator.rest.ingest;
+package io.diagon.coordinator.rest.script;
 
-import io.diagon.coordinator.format.JsonMaps;
 import io.diagon.coordinator.ingest.IngestPipelines;
 import io.diagon.coordinator.ingest.Simulation;
 import io.diagon.coordinator.ingest.document.IngestDocument;
@@ -13,7 +12,7 @@ import io.diagon.coordinator.rest.RestRequest;
 import io.diagon.coordinator.rest.RestResponse;
 import io.diagon.coordinator.rest.RestRoutes;
 import io.diagon.error.SearchException;
-import java.util.ArrayList;
+import io.diagon.script.JsonMaps;
 import java.util.List;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
@@ -40,10 +39,11 @@ final class SimulateEndpoint implements RestEndpoint {
     private RestResponse simulate(RestRequest request) {
         boolean isVerbose = request.flag("verbose", false);
         JsonMaps.account(request.body(), request.memory());
-        Simulation simulation = Simulation.parse(
-                JsonMaps.readObject(request.body()), request.parameters().get("id"), pipelines);
-        List<Simulation.Result> results = new ArrayList<>();
-        pipelines.execute(() -> results.addAll(simulation.run(isVerbose, request.memory())));
+        List<Simulation.Result> results = pipelines.call(() -> Simulation.parse(
+                        JsonMaps.readObject(request.body()),
+                        request.parameters().get("id"),
+                        pipelines)
+                .run(isVerbose, request.memory()));
         return RestResponse.object(json -> {
             json.writeArrayPropertyStart("docs");
             results.forEach(result -> {

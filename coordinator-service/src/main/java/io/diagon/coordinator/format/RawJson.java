@@ -1,12 +1,12 @@
-package io.diagon.coordinator.rest;
+package io.diagon.coordinator.format;
 
 import com.google.protobuf.ByteString;
-import io.diagon.coordinator.format.DocumentJson;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.util.function.Consumer;
 import tools.jackson.core.JsonGenerator;
 import tools.jackson.core.JsonParser;
 import tools.jackson.core.ObjectReadContext;
@@ -36,10 +36,10 @@ public final class RawJson implements SerializableString {
     }
 
     /** Writes a value into memory. */
-    public static byte[] bytes(RestResponse.Body body) {
+    public static byte[] bytes(Consumer<JsonGenerator> body) {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         try (JsonGenerator json = DocumentJson.FACTORY.createGenerator(ObjectWriteContext.empty(), out)) {
-            body.write(json);
+            body.accept(json);
         }
         return out.toByteArray();
     }

@@ -1,0 +1,62 @@
+package io.diagon.coordinator.dsl.query;
+
+import io.diagon.coordinator.dsl.Json;
+import io.diagon.coordinator.dsl.Queries;
+import io.diagon.coordinator.dsl.QueryContext;
+import io.diagon.coordinator.dsl.QueryParameters;
+import io.diagon.protocol.query.FunctionScoreQuery;
+import io.diagon.protocol.query.Query;
+import io.diagon.protocol.query.ScoreFunction;
+import io.diagon.protocol.script.Script;
+
+/** Parses the queries that run the code of users. Those with scores become a {@code function_score} with one function. */
+final class ScriptQueries {
+    private ScriptQueries() {}
+
+    static Query script(Json body, QueryContext context) {
+        Query.Builder query =
+                Query.newBuilder().setScript(context.script(body.required("script"), Script.Context.FILTER));
+        body.with("script", null)
+                .members()
+                .forEach((key, value) -> QueryParameters.requireBoostOrName("script", key, value, query));
+        return query.build();
+    }
+
+    static Query scriptScore(Json body, QueryContext context) {
+        Query.Builder query = Query.newBuilder();
+        FunctionScoreQuery.Builder score = scoredBy(
+                context.script(body.required("script"), Script.Context.SCORE),
+                QueryParser.parseNested(body.required("query"), context));
+        body.members().forEach((key, value) -> {
+            switch (key) {
+                case "script", "query" -> {}
+                case "min_score" -> score.setMinScore(value.asFloat());
+                default -> QueryParameters.requireBoostOrName("script_score", key, value, query);
+            }
+        });
+        return query.setFunctionScore(score).build();
+    }
+
+    static Query udf(Json body, QueryContext context) {
+        Query.Builder query = Query.newBuilder();
+        boolean scores =
+                body.members().containsKey("score") && body.required("score").asBoolean();
+        body.allowOnly("udf", "name", "parameters", "score", "boost", "_name");
+        body.members().forEach((key, value) -> QueryParameters.readBoostOrName(key, value, query));
+        Script function = context.udf(body, scores ? Script.Context.SCORE : Script.Context.FILTER);
+        // With a minimum score, documents without a result do not match even where scores are not needed.
+        return (scores
+                        ? query.setFunctionScore(
+                                scoredBy(function, Queries.matchAll()).setMinScore(0))
+                        : query.setScript(function))
+                .build();
+    }
+
+    private static FunctionScoreQuery.Builder scoredBy(Script script, Query query) {
+        return FunctionScoreQuery.newBuilder()
+                .setScriptScore(true)
+                .setQuery(query)
+                .setBoostMode(FunctionScoreQuery.BoostMode.BOOST_REPLACE)
+                .addFunctions(ScoreFunction.newBuilder().setScript(script));
+    }
+}

@@ -1,0 +1,144 @@
+package io.diagon.coordinator.rest.script;
+
+import com.google.protobuf.ByteString;
+import io.diagon.coordinator.dsl.Json;
+import io.diagon.coordinator.dsl.ScriptParser;
+import io.diagon.coordinator.index.IndexCommands;
+import io.diagon.coordinator.ingest.document.IngestDocument;
+import io.diagon.coordinator.rest.RestEndpoint;
+import io.diagon.coordinator.rest.RestMethod;
+import io.diagon.coordinator.rest.RestRequest;
+import io.diagon.coordinator.rest.RestResponse;
+import io.diagon.coordinator.rest.RestRoutes;
+import io.diagon.coordinator.rest.TimeoutParameters;
+import io.diagon.coordinator.script.ScriptThreads;
+import io.diagon.error.ErrorCode;
+import io.diagon.error.SearchException;
+import io.diagon.protocol.cluster.StoredCode;
+import io.diagon.protocol.script.Script;
+import io.diagon.script.JsonMaps;
+import io.diagon.script.Scripts;
+import io.diagon.script.wasm.WasmCall;
+import io.diagon.script.wasm.WasmFunction;
+import java.util.Base64;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+import org.springframework.stereotype.Component;
+import tools.jackson.core.JsonGenerator;
+
+/** {@code _udf}: stores, lists and tries WASM functions. */
+@Component
+final class UdfEndpoint implements RestEndpoint {
+    private static final List<String> DEFINITION = List.of("function", "returns", "parameters", "description");
+
+    private final IndexCommands commands;
+    private final ScriptThreads threads;
+
+    UdfEndpoint(IndexCommands commands, ScriptThreads threads) {
+        this.commands = commands;
+        this.threads = threads;
+    }
+
+    @Override
+    public void register(RestRoutes routes) {
+        routes.onContent(
+                "application/wasm",
+                RestMethod.PUT,
+                "/_udf/{name}",
+                this::put,
+                TimeoutParameters.NAMES + "," + String.join(",", DEFINITION));
+        routes.on(RestMethod.GET, "/_udf", this::get, "include_wasm");
+        routes.on(RestMethod.GET, "/_udf/{name}", this::get, "include_wasm");
+        routes.on(RestMethod.DELETE, "/_udf/{name}", this::delete, TimeoutParameters.NAMES);
+        routes.on(RestMethod.POST, "/_udf/{name}/_test", this::test, "");
+    }
+
+    private RestResponse put(RestRequest request) {
+        StoredCode code = parse(request);
+        WasmFunction function = threads.call(_ -> {
+            WasmFunction compiled = WasmFunction.compile(code);
+            var _ = compiled.instantiate();
+            return compiled;
+        });
+        commands.putCode(code, TimeoutParameters.master(request));
+        StoredCode stored = Scripts.stored(
+                commands.state(), Script.newBuilder().setUdf(code.getId()).build());
+        return RestResponse.object(json -> {
+            json.writeBooleanProperty("acknowledged", true);
+            write(stored, json);
+            json.writeNumberProperty("memory_pages", function.pages());
+            JsonMaps.write(function.exports(), json.writeName("exports"));
+        });
+    }
+
+    /** The body is JSON with the module in Base64, or the module itself, which begins with a zero byte. URL parameters may give the definition. */
+    private static StoredCode parse(RestRequest request) {
+        Map<String, @Nullable Object> definition = new LinkedHashMap<>();
+        ByteString module = request.body();
+        if (module.isEmpty() || module.byteAt(0) != 0) {
+            Json body = request.json();
+            try {
+                module = ByteString.copyFrom(
+                        Base64.getDecoder().decode(body.required("wasm").asText()));
+            } catch (IllegalArgumentException malformed) {
+                throw new SearchException(ErrorCode.ILLEGAL_ARGUMENT, "[wasm] is not Base64", malformed);
+            }
+            definition.putAll(JsonMaps.readObject(body.with("wasm", null).toBytes()));
+        }
+        for (String name : DEFINITION) {
+            request.find(name)
+                    .ifPresent(text -> definition.put(
+                            name, name.equals("parameters") ? JsonMaps.read(ByteString.copyFromUtf8(text)) : text));
+        }
+        return StoredCode.newBuilder()
+                .setKind(StoredCode.Kind.UDF)
+                .setId(request.variable("name"))
+                .setDefinition(JsonMaps.write(definition))
+                .setModule(module)
+                .build();
+    }
+
+    private RestResponse get(RestRequest request) {
+        List<StoredCode> selected = commands.state().code(StoredCode.Kind.UDF, request.list("name"));
+        boolean withModules = request.flag("include_wasm", false);
+        return RestResponse.object(
+                selected.isEmpty() && request.has("name") ? 404 : 200,
+                json -> selected.forEach(function -> {
+                    json.writeObjectPropertyStart(function.getId());
+                    write(function, json);
+                    if (withModules) {
+                        json.writeStringProperty(
+                                "wasm",
+                                Base64.getEncoder()
+                                        .encodeToString(function.getModule().toByteArray()));
+                    }
+                    json.writeEndObject();
+                }));
+    }
+
+    private static void write(StoredCode function, JsonGenerator json) {
+        json.writeNumberProperty("version", function.getVersion());
+        JsonMaps.readObject(function.getDefinition())
+                .forEach((name, value) -> JsonMaps.write(value, json.writeName(name)));
+        json.writeNumberProperty("size_in_bytes", function.getModule().size());
+    }
+
+    private RestResponse delete(RestRequest request) {
+        commands.deleteCode(StoredCode.Kind.UDF, request.variable("name"), TimeoutParameters.master(request));
+        return RestResponse.acknowledged(true);
+    }
+
+    private RestResponse test(RestRequest request) {
+        Json body = request.json();
+        body.allowOnly("_test", "document", "parameters");
+        IngestDocument document =
+                IngestDocument.of(JsonMaps.readObject(body.required("document").toBytes()));
+        Script script = ScriptParser.udf(
+                body.with("name", Json.scalar(Json.Kind.STRING, request.variable("name"))), Script.Context.FIELD);
+        ByteString result = threads.call(scripts -> JsonMaps.write(
+                new WasmCall(scripts.function(script), Scripts.params(script)).evaluate(document::valueOrNull)));
+        return RestResponse.object(json -> JsonMaps.write(JsonMaps.read(result), json.writeName("result")));
+    }
+}
