@@ -2,7 +2,7 @@ MAVEN ?= mvn --batch-mode --no-transfer-progress
 CLANG_FORMAT ?= clang-format-16
 CPP := $(shell find diagon-jna/src -name '*.cpp' -o -name '*.h' 2>/dev/null)
 
-.PHONY: run build test test-full bench bench-cluster bench-quality bench-rest images instructions sanitize fuzz format check clean
+.PHONY: run build test test-full bench bench-cluster bench-quality bench-rest bench-scripts images instructions sanitize fuzz format check clean
 
 run:
 	@scripts/run
@@ -28,7 +28,7 @@ test:
 endif
 
 test-full:
-	scripts/prerequisites valgrind
+	scripts/prerequisites valgrind clang-16 lld-16 rustc libstd-rust-dev-wasm32 lld-14
 	$(OPENSEARCH)
 	PATH="$$(scripts/prometheus):$$PATH" $(MAVEN) verify -Ddiagon.tests=full
 
@@ -67,6 +67,11 @@ bench-cluster: build
 bench-rest: build
 	$(OPENSEARCH)
 	$(BENCHMARK) io.diagon.benchmarks.rest.RestBenchmark $(BENCH)
+
+# WASM functions, Painless and ingest pipelines over 1,000,000 documents
+bench-scripts: build
+	$(OPENSEARCH)
+	$(BENCHMARK) io.diagon.benchmarks.rest.ScriptBenchmark
 
 # BENCH: a directory with test collections
 bench-quality: build

@@ -25,7 +25,9 @@ import tools.jackson.databind.json.JsonMapper;
         disabledReason = "needs the jars of make build, and OpenSearch: mvn -f benchmarks/opensearch/pom.xml package")
 class OpenSearchComparisonTest {
     private static final int DOCUMENTS = 400;
-    private static final int SEARCHES = Integer.getInteger("diagon.searches", "full".equals(System.getProperty("diagon.tests")) ? 5_000 : 1_000);
+    private static final int SEARCHES =
+            Integer.getInteger("diagon.searches", "full".equals(System.getProperty("diagon.tests")) ? 5_000 : 1_000);
+    private static final int STORED_QUERIES = 500;
     private static final long SEED = Long.getLong("diagon.seed", 42);
     private static final JsonMapper JSON = JsonMapper.builder().build();
 
@@ -188,13 +190,13 @@ class OpenSearchComparisonTest {
                     {"settings": {"number_of_shards": 1, "number_of_replicas": 0, "refresh_interval": -1}, "mappings": %s}""".formatted(scored(server, RandomPercolations.MAPPING)));
         }
         List<String> differences = new ArrayList<>();
-        for (int id = 0; id < SEARCHES / 2; id++) {
+        for (int id = 0; id < STORED_QUERIES; id++) {
             String path = "/percolator/_doc/" + id;
             String body = percolations.query();
             HttpResponse<String> theirs = servers.openSearch().endpoint().exchange("PUT", path, body);
             HttpResponse<String> ours = servers.diagon().endpoint().exchange("PUT", path, body);
             if (theirs.statusCode() != ours.statusCode()) {
-                differences.add("%s%n  OpenSearch %s%n  Diagon     %s".formatted(body, theirs.body(), ours.body()));
+                differences.add(described("status", body, theirs, ours));
                 for (SearchServer server : servers) {
                     server.endpoint().exchange("DELETE", path, "");
                 }
@@ -220,12 +222,52 @@ class OpenSearchComparisonTest {
             HttpResponse<String> ours = servers.diagon().endpoint().exchange("POST", path, body);
             String difference = IngestAnswers.difference(theirs, ours);
             if (difference != null) {
-                differences.add("%s: %s%n  OpenSearch %s%n  Diagon     %s"
-                        .formatted(difference, body, theirs.body(), ours.body()));
+                differences.add(described(difference, body, theirs, ours));
             }
         }
         Files.write(Path.of("benchmarks/target/ingest.differences"), differences);
         assertThat(differences).as("of %d answers", SEARCHES).isEmpty();
+    }
+
+    @Test
+    void ofSearchesWithScripts() throws IOException {
+        for (int shards : List.of(1, 3)) {
+            String path = "/random" + shards + "/_search";
+            compare(path, "scripts" + shards, SEARCHES / 5, new RandomScriptSearches(random(path))::next);
+        }
+    }
+
+    @Test
+    void ofOtherRequestsWithScripts() throws IOException {
+        for (SearchServer server : servers) {
+            create(server, "/updated", 2, "{\"dynamic\": false}");
+            create(server, "/copied", 1, "{\"dynamic\": false}");
+        }
+        RandomScriptRequests requests = new RandomScriptRequests(random("/updated"));
+        List<String> differences = new ArrayList<>();
+        int answered = 0;
+        for (int i = 0; i < SEARCHES / 3; i++) {
+            for (RandomScriptRequests.Request request : requests.next()) {
+                HttpResponse<String> theirs =
+                        servers.openSearch().endpoint().exchange("POST", request.path(), request.body());
+                HttpResponse<String> ours =
+                        servers.diagon().endpoint().exchange("POST", request.path(), request.body());
+                boolean isAnswered = theirs.statusCode() < 300;
+                answered += isAnswered ? 1 : 0;
+                if (theirs.statusCode() != ours.statusCode()
+                        || (isAnswered && !JSON.readTree(theirs.body()).equals(JSON.readTree(ours.body())))) {
+                    differences.add(described(request.path(), request.body(), theirs, ours));
+                }
+            }
+        }
+        Files.write(Path.of("benchmarks/target/scripted.differences"), differences);
+        assertThat(differences).isEmpty();
+        assertThat(answered).as("requests that had an answer").isGreaterThan(SEARCHES / 4);
+    }
+
+    private static String described(
+            String difference, String body, HttpResponse<String> theirs, HttpResponse<String> ours) {
+        return "%s: %s%n  OpenSearch %s%n  Diagon     %s".formatted(difference, body, theirs.body(), ours.body());
     }
 
     private static void create(SearchServer server, String index, int shards, String mapping) {
@@ -261,8 +303,7 @@ class OpenSearchComparisonTest {
             String difference = difference(theirs, ours, comparison);
             answered += theirs.statusCode() == 200 ? 1 : 0;
             if (difference != null) {
-                differences.add("%s: %s%n  OpenSearch %s%n  Diagon     %s"
-                        .formatted(difference, body, theirs.body(), ours.body()));
+                differences.add(described(difference, body, theirs, ours));
             }
         }
         Files.write(Path.of("benchmarks/target/" + name + ".differences"), differences);
@@ -284,7 +325,8 @@ class OpenSearchComparisonTest {
             return null;
         }
         JsonNode answer = JSON.readTree(theirs.body());
-        if (ours.statusCode() == 400 && hasOnlyFailuresAndSkippedShards(answer)) {
+        boolean lacksAggregations = !answer.has("aggregations") && ours.body().contains("\"aggregations\"");
+        if ((ours.statusCode() == 400 || lacksAggregations) && hasOnlyFailuresAndSkippedShards(answer)) {
             return null;
         }
         if (theirs.statusCode() != ours.statusCode()) {
@@ -293,7 +335,7 @@ class OpenSearchComparisonTest {
         return theirs.statusCode() != 200 ? null : comparison.difference(answer, JSON.readTree(ours.body()));
     }
 
-    /** OpenSearch skips shards on which the query matches nothing, and counts them as successful. So the search succeeds if all others fail. */
+    /** OpenSearch skips shards on which the query matches nothing, and counts them as successful. So the search succeeds if all others fail, without its aggregations. */
     private static boolean hasOnlyFailuresAndSkippedShards(JsonNode answer) {
         return answer.at("/_shards/failed").asInt(0) > 0
                 && answer.at("/hits/total/value").asInt(0) == 0

@@ -48,8 +48,8 @@ final class RandomCompletions extends RandomParts {
 
     String next() {
         String field = one(List.of("whole", "exact", "within"));
-        Map<String, Object> completion =
-                some(2, Map.of("field", field), p("size", () -> random.nextInt(1, 20)), p("skip_duplicates", () -> true));
+        Map<String, Object> completion = some(
+                2, Map.of("field", field), p("size", () -> random.nextInt(1, 20)), p("skip_duplicates", () -> true));
         if (field.equals("within")) {
             completion.put("contexts", one(List.of(kinds(), places())));
         }
@@ -67,8 +67,8 @@ final class RandomCompletions extends RandomParts {
                             p("unicode_aware", random::nextBoolean)));
         }
         String text = isRegex ? one(List.of("[a-f].*", "(the|qu)i?", "b.+n")) : prefix();
-        return JSON.writeValueAsString(Map.of(
-                "suggest", Map.of("s", Map.of(isRegex ? "regex" : "prefix", text, "completion", completion))));
+        return JSON.writeValueAsString(
+                Map.of("suggest", Map.of("s", Map.of(isRegex ? "regex" : "prefix", text, "completion", completion))));
     }
 
     private Map<String, Object> kinds() {
@@ -85,7 +85,7 @@ final class RandomCompletions extends RandomParts {
     private Map<String, Object> places() {
         Map<String, Object> near = some(
                 2,
-                Map.of("context", place()),
+                Map.of("context", point()),
                 p("precision", () -> random.nextInt(1, 5)),
                 p("boost", () -> random.nextInt(1, 5)),
                 p("neighbours", () -> List.of(1, 2)));
@@ -93,9 +93,11 @@ final class RandomCompletions extends RandomParts {
     }
 
     private Object place() {
-        return random.nextBoolean()
-                ? one(CELLS)
-                : Map.of("lat", 50 + random.nextInt(20) / 10.0, "lon", 13 + random.nextInt(20) / 10.0);
+        return random.nextBoolean() ? one(CELLS) : point();
+    }
+
+    private Object point() {
+        return Map.of("lat", 50 + random.nextInt(20) / 10.0, "lon", 13 + random.nextInt(20) / 10.0);
     }
 
     private List<String> some(List<String> values) {

@@ -25,11 +25,14 @@ final class RandomPercolations extends RandomParts {
         Map<String, Object> query = queries.query(random.nextInt(3));
         String tag = one(RandomDocuments.TAGS);
         String text = JSON.writeValueAsString(query);
-        // OpenSearch's percolator misses matches of some queries, and does not know the features of rank_features
+        // OpenSearch's percolator misses matches of some queries, and does not know the features of rank_features. Its
+        // random scores differ
         // (docs/compatibility.md).
         boolean differs = (text.contains("simple_query_string") && text.contains("minimum_should_match"))
                 || text.contains("phrase_prefix")
                 || text.contains("rank_feature")
+                || (text.contains("_index") && text.contains("\"missing\""))
+                || text.contains("random_score")
                 || (text.contains("more_like_this") && text.contains("\"routing\""));
         return JSON.writeValueAsString(Map.of("query", differs ? Map.of("match_all", Map.of()) : query, "tag", tag));
     }

@@ -48,7 +48,7 @@ final class RandomSearches extends RandomParts {
             search.keySet().removeAll(List.of("fields", "_source"));
         }
         String query = search.get("query").toString();
-        if (Stream.of("function_score", "cross_fields", "more_like_this", "intervals")
+        if (Stream.of("function_score", "cross_fields", "combined_fields", "more_like_this", "intervals")
                 .anyMatch(query::contains)) {
             search.remove("highlight"); // OpenSearch may leave out its words (docs/compatibility.md)
         }
@@ -114,7 +114,9 @@ final class RandomSearches extends RandomParts {
     }
 
     private Object after(Object sort) {
-        String field = sort instanceof Map<?, ?> fields ? fields.keySet().iterator().next().toString() : "_score";
+        String field = sort instanceof Map<?, ?> fields
+                ? fields.keySet().iterator().next().toString()
+                : "_score";
         return switch (field) {
             case "tag" -> one(RandomDocuments.TAGS);
             case "at" -> one(List.of("2020-06-01", 1_590_000_000_000L));

@@ -22,8 +22,11 @@ final class RandomStatistics extends RandomParts {
         Map<String, Object> query = isApproximate
                 ? Map.of("range", Map.of("number", Map.of("gte", random.nextInt(-20, 40))))
                 : queries.query(random.nextInt(2));
-        return JSON.writeValueAsString(
-                Map.of("size", 0, "query", query, "aggs", Map.of("a", isApproximate ? approximate() : exact())));
+        Map<String, Object> aggregation = isApproximate ? approximate() : exact();
+        if (aggregation.containsKey("auto_date_histogram") && query.toString().contains("{at=")) {
+            return next(); // OpenSearch takes the interval from the range of the query (docs/compatibility.md)
+        }
+        return JSON.writeValueAsString(Map.of("size", 0, "query", query, "aggs", Map.of("a", aggregation)));
     }
 
     private Map<String, Object> approximate() {
@@ -55,7 +58,8 @@ final class RandomStatistics extends RandomParts {
             case 3 ->
                 Map.of(
                         "variable_width_histogram",
-                        // With fewer buckets, OpenSearch puts documents into the buckets of others (docs/compatibility.md).
+                        // With fewer buckets, OpenSearch puts documents into the buckets of others
+                        // (docs/compatibility.md).
                         Map.of("field", "price", "buckets", random.nextInt(11, 30)));
             default ->
                 Map.of(
