@@ -10,11 +10,6 @@
   <artifactId>datanode-service</artifactId>
   <name>Diagon Search: data node</name>
 
-  <properties>
-    <!-- The tests wait more than they compute. -->
-    <forkCount>2</forkCount>
-  </properties>
-
   <dependencies>
     <dependency>
       <groupId>io.diagon</groupId>

@@ -54,14 +54,15 @@ class PipelineTest {
         {'processors': [{'set': {'field': 'a', 'value': 1, 'x': 1}}]}   | processor [set] doesn't support one or more provided configuration parameters [x]
         {'processors': [{'set': {'field': 'a', 'value': 1, 'on_failure': []}}]} | [on_failure] processors list cannot be empty
         {'processors': [{'set': {'field': '{{a', 'value': 1}}]}         | Improperly closed variable @[query-template:1]
-        {'processors': [{'set': {'field': 'a', 'value': 1, 'if': 'x'}}]} | scripts are not supported [x]
-        {'processors': [{'script': {'source': 'x'}}]}                   | scripts are not supported [x]
-        {'processors': [{'script': 'x'}]}                               | scripts are not supported [x]
+        {'processors': [{'set': {'field': 'a', 'value': 1, 'if': 'x'}}]} | compile error
+        {'processors': [{'script': {'source': 'x'}}]}                   | compile error
+        {'processors': [{'script': 'x'}]}                               | compile error
         {'processors': [{'grok': {'field': 'a', 'patterns': ['%{X}']}}]} | [patterns] Invalid regex pattern found in: [%{X}]. Unable to find pattern [X] in Grok's pattern dictionary
         {'processors': [{'convert': {'field': 'a', 'type': 'x'}}]}      | [type] type [x] not supported, cannot convert field.
         """)
     void invalidDefinitionsAreRejected(String definition, String message) {
-        assertThatThrownBy(() -> runner.pipelines().parse("p", PipelineRunner.map(definition)))
+        assertThatThrownBy(() ->
+                        runner.pipelines().call(() -> runner.pipelines().parse("p", PipelineRunner.map(definition))))
                 .isInstanceOf(SearchException.class)
                 .hasMessage(message);
     }
@@ -70,7 +71,8 @@ class PipelineTest {
     void theErrorsOfAllProcessorsAreReported() {
         String definition = "{'processors': [{'set': {'tag': 't'}}, {'trim': {}}]}";
 
-        assertThatThrownBy(() -> runner.pipelines().parse("p", PipelineRunner.map(definition)))
+        assertThatThrownBy(() ->
+                        runner.pipelines().call(() -> runner.pipelines().parse("p", PipelineRunner.map(definition))))
                 .isInstanceOfSatisfying(SearchException.class, error -> {
                     assertThat(error.toFailure().getDetailsMap())
                             .containsEntry("processor_type", "set")

@@ -38,7 +38,7 @@ class TemplateTest {
         Map<String, Object> model = Map.of("l", List.of(1, 2, 3, 4, 5, 6, 7, 8, 9, 10));
         Template template = Template.parse("{{#l}}".repeat(10) + "{{/l}}".repeat(10));
 
-        assertThatThrownBy(() -> template.render(model::get)).hasMessageContaining("repeat more than [1000000] times");
+        assertThatThrownBy(() -> template.render(model::get)).hasMessageContaining("repeat more than [1000000] parts");
     }
 
     @Test

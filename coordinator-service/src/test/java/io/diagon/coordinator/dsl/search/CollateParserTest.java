@@ -47,8 +47,8 @@ class CollateParserTest {
             quoteCharacter = '`',
             value = {
                 "{'query': '{{suggestion}'} | Improperly closed",
-                "{'query': {'id': 'x'}} | does not support stored scripts",
-                "{'query': {'source': '', 'lang': 'painless'}} | only supports the language [mustache], found [painless]",
+                "{'query': {'id': 'x'}} | unable to find script [x]",
+                "{'query': {'source': '', 'lang': 'painless'}} | must have the language [mustache], found [painless]",
                 "{'query': {'match': {}}} | [script] unknown field [match]",
                 "{'query': {}} | must specify either [source]",
                 "{'prune': 'yes'} | prune must be either 'true' or 'false'",
