@@ -86,7 +86,7 @@ class PipelineAggregationTest extends SharedClusterTest {
         assertRejected(
                 "{'h': {'histogram': {'field': 'n', 'interval': 1}, 'aggs': {'x': {'moving_fn': {'buckets_path':"
                         + " '_count', 'window': 2, 'script': 'values[0]'}}}}}",
-                "supports only calls of the published functions");
+                "runtime error");
     }
 
     @Test
@@ -147,7 +147,7 @@ class PipelineAggregationTest extends SharedClusterTest {
                 "No aggregation [none] found for path [t>none]");
         assertRejected(
                 "{'t': {'terms': {'field': 'k'}, 'aggs': {'x': {'bucket_selector': {'buckets_path': {}}}}}}",
-                "[bucket_selector] is not supported");
+                "Required [script]");
     }
 
     @Test

@@ -45,7 +45,10 @@ class SearchOptionsTest extends SharedClusterTest {
     void numbersAndSizesAreLimited() {
         assertRejected("/open/_search?scroll=1m&size=10001", "", "Batch size is too large");
         assertRejected("/open/_search", "{\"size\": 2147483648}", "input_coercion_exception");
-        assertRejected("/open/_search", "{\"script_fields\": {\"a\": {}, \"b\": {}}}", "equal to: [1] but was [2]");
+        assertRejected(
+                "/open/_search",
+                "{\"script_fields\": {\"a\": {\"script\": \"1\"}, \"b\": {\"script\": \"2\"}}}",
+                "equal to: [1] but was [2]");
     }
 
     @Test

@@ -29,6 +29,10 @@ final class RandomScriptSearches extends RandomParts {
         if (!search.containsKey("sort") && random.nextInt(8) == 0) {
             search.put("rescore", Map.of("window_size", 500, "query", Map.of("rescore_query", query(1))));
         }
+        // OpenSearch explains each clause alone, so a script fails there without the clause that guards it.
+        if (search.toString().contains(HAS_PRICE.toString())) {
+            search.remove("explain");
+        }
         return JSON.writeValueAsString(search);
     }
 
