@@ -42,6 +42,8 @@ class CompositeAggregator final : public Aggregator {
       throw Error(ErrorCode::kIllegalArgument, "a composite aggregation cannot be in an aggregation with many buckets");
     const uint64_t* least = after_.key.empty() ? nullptr : after_.key.data();
     if (!keys_.may_have_between(docs.front(), docs.back(), least, greatest())) return;
+    docs = keys_.competitive(docs, greatest());
+    if (docs.empty()) return;
     size_t last = SIZE_MAX;
     keys_.each_key(docs, greatest(), [&](size_t i, const uint64_t* key) {
       if (!competes(key)) return;

@@ -55,6 +55,23 @@ bool CompositeKeys::may_have_between(uint32_t first, uint32_t last, const uint64
   return (least == nullptr || high >= least[0]) && (greatest == nullptr || low <= greatest[0]);
 }
 
+std::span<const uint32_t> CompositeKeys::competitive(std::span<const uint32_t> docs, const uint64_t* greatest) {
+  const Part& lead = parts_.front();
+  if (greatest == nullptr || lead.word != 0) return docs;
+  lead.source->read(docs);
+  competitive_.clear();
+  auto competes = [&](uint64_t code) {
+    uint64_t first_word = 0;
+    lead.put(code, &first_word);
+    return first_word <= greatest[0];
+  };
+  for (size_t i = 0; i < docs.size(); ++i) {
+    const auto codes = lead.source->codes(i);
+    if (codes.empty() || std::any_of(codes.begin(), codes.end(), competes)) competitive_.push_back(docs[i]);
+  }
+  return competitive_;
+}
+
 CompositeKeys::After CompositeKeys::after(const google::protobuf::RepeatedPtrField<v1::Value>& values) const {
   After after{std::vector<uint64_t>(words_, 0), false};
   bool fill = false;  // the remaining fields have their highest code

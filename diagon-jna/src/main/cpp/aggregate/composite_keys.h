@@ -39,6 +39,9 @@ class CompositeKeys {
   }
   // Whether documents from `first` to `last` may have keys between two others. Null: no limit.
   bool may_have_between(uint32_t first, uint32_t last, const uint64_t* least, const uint64_t* greatest) const;
+  // Returns the documents whose first source allows a key up to `greatest`, so that the other sources read only these.
+  // The result is valid until the next call.
+  std::span<const uint32_t> competitive(std::span<const uint32_t> docs, const uint64_t* greatest);
 
   // The greatest key that is not after the values of a request.
   struct After {
@@ -98,6 +101,7 @@ class CompositeKeys {
   std::vector<Part> parts_;
   size_t words_ = 1;
   std::vector<uint64_t> key_;  // of the current document: the key up to each part
+  std::vector<uint32_t> competitive_;
   uint64_t combined_ = 0;
 };
 

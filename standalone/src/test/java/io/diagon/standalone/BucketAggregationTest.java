@@ -70,6 +70,29 @@ class BucketAggregationTest extends SharedClusterTest {
                 {"after_key":{"t":"c"},"buckets":[{"key":{"t":"c"},"doc_count":1}]}""");
     }
 
+    /** A small page skips documents as soon as it has seen many keys. A page with room for all keys never does. */
+    @Test
+    void compositeSkipsNoDocumentOfItsPage() throws Exception {
+        StringBuilder bulk = new StringBuilder();
+        for (int id = 0; id < 5_000; id++) {
+            String values = id % 997 == 0 ? "" : id * 37 % 1_500 + (id % 5 == 0 ? ", " + id % 1_499 : "");
+            bulk.append("{\"index\": {}}\n{\"a\": [%s], \"b\": %d}\n".formatted(values, id % 7));
+        }
+        send("POST", "/keys/_bulk?refresh=true", bulk.toString());
+        for (String options : List.of(
+                "\"order\": \"asc\"",
+                "\"order\": \"desc\"",
+                "\"missing_bucket\": true",
+                "\"missing_bucket\": true, \"missing_order\": \"last\"")) {
+            String search = """
+                {"aggs": {"c": {"composite": {"size": %d, "sources": [{"a": {"terms": {"field": "a", %s}}}, {"b": {"terms": {"field": "b"}}}]}}}}""";
+            String path = "/keys/_search?filter_path=aggregations.c.buckets";
+            String page = send("POST", path, search.formatted(30, options));
+            assertThat(send("POST", path, search.formatted(10_000, options)))
+                    .startsWith(page.substring(0, page.lastIndexOf(']')));
+        }
+    }
+
     @Test
     void compositeRoundsNumbersDatesAndPoints() throws Exception {
         assertAnswer("""
