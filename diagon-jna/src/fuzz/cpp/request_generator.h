@@ -117,8 +117,8 @@ class RequestGenerator {
     highlight.set_no_match_size(pick(20));
     highlight.set_require_field_match(one_in(2));
     highlight.set_order_by_score(one_in(2));
-    highlight.set_pre_tag("<em>");
-    highlight.set_post_tag("</em>");
+    highlight.add_pre_tags("<em>");
+    highlight.add_post_tags("</em>");
     if (one_in(4)) *highlight.mutable_highlight_query() = query(1);
     return spec;
   }

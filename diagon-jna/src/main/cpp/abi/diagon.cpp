@@ -19,6 +19,7 @@
 #include "script/script.h"
 #include "script/script_call.h"
 #include "search/search.h"
+#include "security/restricted_snapshot.h"
 
 namespace {
 
@@ -195,7 +196,11 @@ int32_t diagon_shard_write(diagon_shard shard, const uint8_t* batch, int64_t bat
 
 int32_t diagon_shard_get(diagon_shard shard, const uint8_t* request, int64_t request_length,
                          diagon_buffer* out) noexcept {
-  return guarded([&] { write_response(shards().get(shard)->get(decode<GetRequest>(request, request_length)), out); });
+  return guarded([&] {
+    const auto open = shards().get(shard);
+    const auto get = decode<GetRequest>(request, request_length);
+    write_response(get.restriction().empty() ? open->get(get) : diagon::get_restricted(*open, get), out);
+  });
 }
 
 int32_t diagon_shard_refresh(diagon_shard shard, int32_t* changed) noexcept {

@@ -1,8 +1,10 @@
 #pragma once
 
 #include <atomic>
+#include <list>
 #include <map>
 #include <memory>
+#include <mutex>
 #include <optional>
 #include <span>
 #include <string>
@@ -140,6 +142,13 @@ class ShardSnapshot final : public Snapshot {
   const Snapshot* nested(std::string_view path) const override;
   const std::vector<Segment>& segments() const noexcept { return segments_; }
 
+  // The views of users with a read restriction, the most recently used first. See security/restricted_snapshot.h.
+  struct Views {
+    std::mutex mutex;
+    std::list<std::pair<std::string, std::shared_ptr<const Snapshot>>> by_restriction;
+  };
+  Views& views() const noexcept { return views_; }
+
  private:
   uint64_t generation_;
   std::vector<Segment> segments_;
@@ -148,6 +157,7 @@ class ShardSnapshot final : public Snapshot {
   ShardName name_;
   std::map<std::string, NestedSnapshot, std::less<>> nested_;  // by path
   GlobalOrdinalsCache ordinals_;
+  mutable Views views_;
 };
 
 }  // namespace diagon

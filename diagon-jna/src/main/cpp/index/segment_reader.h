@@ -41,6 +41,8 @@ class SegmentReader {
 
   virtual uint32_t max_doc() const = 0;
   virtual uint32_t live_doc_count() const = 0;
+  // The documents that term statistics count: also deleted ones, but none that the user may not see.
+  virtual uint32_t counted_docs() const { return max_doc(); }
   // Null if no document is deleted.
   virtual const BitSet* live_docs() const = 0;
 

@@ -118,4 +118,7 @@ class Shard {
   std::shared_ptr<const ShardSnapshot> snapshot_;
 };
 
+// Writes a document into the response of a get, or the failure of its version check.
+void answer_get(const v1::GetRequest::Document& wanted, const StoredDocument& found, v1::GetResponse::Document& answer);
+
 }  // namespace diagon

@@ -217,6 +217,25 @@ std::optional<StoredDocument> Shard::find_document(const v1::GetRequest::Documen
   return std::nullopt;
 }
 
+void answer_get(const v1::GetRequest::Document& wanted, const StoredDocument& found,
+                v1::GetResponse::Document& answer) {
+  answer.set_seq_no(found.seq_no);
+  answer.set_primary_term(found.primary_term);
+  if (wanted.has_version() && wanted.version() != found.version) {
+    answer.mutable_failure()->set_code(static_cast<int32_t>(ErrorCode::kVersionConflict));
+    answer.mutable_failure()->set_reason(quoted(wanted.id(), "current version [" + std::to_string(found.version) +
+                                                                 "] is different than the one provided [" +
+                                                                 std::to_string(wanted.version()) + "]"));
+    return;
+  }
+  answer.set_found(true);
+  answer.set_routing(found.routing);
+  answer.set_version(found.version);
+  if (!wanted.source()) return;
+  answer.set_source(found.source);
+  answer.set_stored_fields(found.stored_fields);
+}
+
 v1::GetResponse Shard::get(const v1::GetRequest& request) {
   if (request.refresh()) refresh();
   bool realtime = !request.has_realtime() || request.realtime();
@@ -238,21 +257,7 @@ v1::GetResponse Shard::get(const v1::GetRequest& request) {
       }
       continue;
     }
-    answer->set_seq_no(found->seq_no);
-    answer->set_primary_term(found->primary_term);
-    if (wanted.has_version() && wanted.version() != found->version) {
-      answer->mutable_failure()->set_code(static_cast<int32_t>(ErrorCode::kVersionConflict));
-      answer->mutable_failure()->set_reason(quoted(wanted.id(), "current version [" + std::to_string(found->version) +
-                                                                    "] is different than the one provided [" +
-                                                                    std::to_string(wanted.version()) + "]"));
-      continue;
-    }
-    answer->set_found(true);
-    answer->set_routing(found->routing);
-    answer->set_version(found->version);
-    if (!wanted.source()) continue;
-    answer->set_source(found->source);
-    answer->set_stored_fields(found->stored_fields);
+    answer_get(wanted, *found, *answer);
   }
   return response;
 }

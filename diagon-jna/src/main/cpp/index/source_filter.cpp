@@ -11,20 +11,6 @@ namespace {
 
 using simdjson::dom::element;
 
-void append_name(std::string_view name, std::string& out) {
-  out += '"';
-  for (char c : name) {
-    if (static_cast<unsigned char>(c) < 0x20) {
-      constexpr char kHex[] = "0123456789abcdef";
-      out += {'\\', 'u', '0', '0', kHex[c >> 4], kHex[c & 15]};
-      continue;
-    }
-    if (c == '"' || c == '\\') out += '\\';
-    out += c;
-  }
-  out += "\":";
-}
-
 class Filter {
  public:
   Filter(const v1::SourceFilter& filter, bool keeps_places) : filter_(filter), keeps_places_(keeps_places) {}
@@ -54,7 +40,7 @@ class Filter {
       std::string kept;
       if (!add(value, full, included || matches(filter_.includes(), full), kept)) continue;
       if (out.size() > begin) out += ',';
-      append_name(name, out);
+      append_member_name(name, out);
       out += kept;
     }
     out += '}';
@@ -97,6 +83,20 @@ class Filter {
 };
 
 }  // namespace
+
+void append_member_name(std::string_view name, std::string& out) {
+  out += '"';
+  for (char c : name) {
+    if (static_cast<unsigned char>(c) < 0x20) {
+      constexpr char kHex[] = "0123456789abcdef";
+      out += {'\\', 'u', '0', '0', kHex[c >> 4], kHex[c & 15]};
+      continue;
+    }
+    if (c == '"' || c == '\\') out += '\\';
+    out += c;
+  }
+  out += "\":";
+}
 
 std::string filter_source(std::string_view source, const v1::SourceFilter& filter, const std::string& path,
                           bool keeps_places) {

@@ -12,4 +12,7 @@ namespace diagon {
 std::string filter_source(std::string_view source, const v1::SourceFilter& filter, const std::string& path = "",
                           bool keeps_places = false);
 
+// Appends the name as a JSON string, and a colon.
+void append_member_name(std::string_view name, std::string& out);
+
 }  // namespace diagon

@@ -217,7 +217,7 @@ class Field final : public InvertedField {
     doc_count = stats[0].doc_count;
     sum_total_term_freq = stats[0].sum_total_term_freq;
     sum_doc_freq = stats[0].sum_doc_freq;
-    term_count = sections_.terms.count = stats[0].term_count;
+    sections_.terms.count = stats[0].term_count;
     has_freqs = sections_.has_freqs = stats[0].has_freqs != 0;
     has_positions = sections_.has_positions = stats[0].has_positions != 0;
     has_features = stats[0].has_features != 0;
@@ -230,6 +230,7 @@ class Field final : public InvertedField {
   }
   std::unique_ptr<TermCursor> terms() const override { return std::make_unique<Terms>(sections_); }
   PostingsList list(const TermPostings& term) const override { return sections_.list(term); }
+  uint64_t count_terms() const override { return sections_.terms.count; }
   void verify() const override {
     TermIterator walk(sections_.terms);
     std::string previous;

@@ -4,11 +4,13 @@
 #include <array>
 #include <cstdint>
 #include <memory>
+#include <mutex>
 #include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
 
+#include "base/memory.h"
 #include "postings/list.h"
 
 namespace diagon {
@@ -22,6 +24,9 @@ struct TermPostings {
   uint32_t doc_freq = 0;
   uint64_t total_term_freq = 0;
   uint32_t list = 0;  // offset of the list
+  // What the list has besides, in documents that the user may not see.
+  uint32_t hidden_docs = 0;
+  uint64_t hidden_freq = 0;
 };
 
 // Iterates over the postings of one term in ascending order of documents. Decodes one block of at most kPostingsBlock
@@ -144,7 +149,6 @@ class InvertedField {
   uint32_t doc_count = 0;            // documents with at least one term
   uint64_t sum_total_term_freq = 0;  // tokens
   uint64_t sum_doc_freq = 0;
-  uint64_t term_count = 0;
   bool has_freqs = false;
   bool has_positions = false;
   bool has_features = false;  // the frequencies are values of features
@@ -153,12 +157,25 @@ class InvertedField {
 
   virtual std::optional<TermPostings> find(std::string_view term) const = 0;
   virtual std::unique_ptr<TermCursor> terms() const = 0;
+  virtual uint64_t count_terms() const = 0;
   virtual PostingsList list(const TermPostings& term) const = 0;
   // Reads all terms and lists except positions. Throws kCorruptIndex if they are inconsistent.
   virtual void verify() const = 0;
   std::unique_ptr<PostingsCursor> postings(const TermPostings& term) const {
     return std::make_unique<PostingsCursor>(list(term));
   }
+
+  struct DocLength {
+    uint32_t tokens = 0, terms = 0;
+  };
+  // The exact length of the field in each document. The first call reads all postings; the result is kept as long as
+  // the field.
+  const std::vector<DocLength>& lengths(uint32_t max_doc) const;
+
+ private:
+  mutable std::once_flag has_lengths_;
+  mutable std::vector<DocLength> lengths_;
+  mutable TrackedMemory lengths_memory_{MemoryCategory::kOrdinals};
 };
 
 // Opens what InvertedWriter wrote. Returns null if the file does not have the field. The file must outlive the result.

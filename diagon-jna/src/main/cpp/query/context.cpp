@@ -99,7 +99,9 @@ void load_fielddata(const QueryContext& context, const FieldDef& field) {
     const SegmentReader& segment = context.snapshot.segment(i);
     const InvertedField* inverted = segment.inverted(field.name);
     if (inverted == nullptr || segment.column(field.name) != nullptr) continue;
-    uint64_t bytes = inverted->sum_doc_freq * kBytesPerPosting;
+    // The column also has the documents that the user may not see.
+    uint64_t bytes =
+        inverted->sum_doc_freq * kBytesPerPosting * segment.max_doc() / std::max(segment.counted_docs(), 1u);
     context.memory->reserve(bytes, "fielddata");
     segment.load_fielddata(field.name);
     context.memory->release(bytes);

@@ -135,6 +135,7 @@ class ScriptedSnapshot::Reader final : public SegmentReader {
 
   uint32_t max_doc() const override { return plain_.max_doc(); }
   uint32_t live_doc_count() const override { return plain_.live_doc_count(); }
+  uint32_t counted_docs() const override { return plain_.counted_docs(); }
   const BitSet* live_docs() const override { return plain_.live_docs(); }
   const InvertedField* inverted(std::string_view field) const override { return plain_.inverted(field); }
   void load_fielddata(const std::string& field) const override { plain_.load_fielddata(field); }

@@ -137,7 +137,7 @@ std::unique_ptr<FieldComparator> make_field_comparator(const v1::SortField& sort
     case v1::SortField::KEY_NOT_SET: throw Error(ErrorCode::kParsing, "sort field without a key");
   }
   if (sort.has_distance()) return distance_comparator(sort, context);
-  if (sort.field() == "_id") return id_comparator(sort, context);
+  if (sort.field() == "_id" || sort.field() == "_index") return metadata_comparator(sort, context);
   const FieldDef* field = context.schema().find(sort.field());
   FieldDef unmapped;
   if (field == nullptr) {

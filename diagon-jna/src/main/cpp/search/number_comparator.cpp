@@ -255,7 +255,9 @@ class NumberComparator final : public FieldComparator {
     }
     if (sort.missing_case() != v1::SortField::kMissingValue) return;
     const v1::Value& value = sort.missing_value();
-    if (field_.is_date())
+    if (field_.is_date() && value.has_long_value())  // in the unit of the field, whatever its format
+      order_.missing = value.long_value();
+    else if (field_.is_date())
       order_.missing = date_value(field_, text_of(value), *field_.format, ZoneRules(), context.now_millis, false);
     else if (field_.type == v1::BOOLEAN)
       order_.missing = text_of(value) == "true" ? 1 : 0;

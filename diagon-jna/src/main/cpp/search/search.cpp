@@ -15,6 +15,7 @@
 #include "search/searcher.h"
 #include "search/suggest/completion_suggester.h"
 #include "search/suggest/spelling.h"
+#include "security/restricted_snapshot.h"
 
 namespace diagon {
 namespace {
@@ -43,7 +44,7 @@ v1::TermStatistics collect_statistics(const QueryContext& context, const v1::Sha
   for (const auto& rescore : request.rescores()) compiler.compile(rescore.query(), 1);
   v1::TermStatistics result;
   for (size_t i = 0; i < context.snapshot.segment_count(); ++i)
-    result.set_max_doc(result.max_doc() + context.snapshot.segment(i).max_doc());
+    result.set_max_doc(result.max_doc() + context.snapshot.segment(i).counted_docs());
   for (const auto& [name, texts] : terms.found) {
     v1::TermStatistics::Field& field = *result.add_fields();
     field.set_name(name);
@@ -131,7 +132,8 @@ void search(const Snapshot& snapshot, std::string_view bytes, uint32_t ordinal, 
   const auto& request = messages.parse<v1::ShardSearchRequest>(bytes);
   MemoryBudget memory(request.memory_limit_bytes());
   Deadline deadline(timeout_millis, cancelled);
-  const QueryContext of_shard{snapshot,
+  const auto view = restrict_snapshot(snapshot, request.restriction());
+  const QueryContext of_shard{*view,
                               request.now_millis(),
                               request.has_statistics() ? &request.statistics() : nullptr,
                               request.max_buckets(),
@@ -152,7 +154,6 @@ void search(const Snapshot& snapshot, std::string_view bytes, uint32_t ordinal, 
       profiler->run([&] { searcher.run(response); });
     else
       searcher.run(response);
-    return 0;
   });
   context.profiler = nullptr;
   bool in_time = !response.timed_out();
@@ -165,7 +166,6 @@ void search(const Snapshot& snapshot, std::string_view bytes, uint32_t ordinal, 
   reporting_query_errors([&] {
     for (const auto& query : request.collate_queries())
       response.add_collate_matches(has_match(context, query, in_time));
-    return 0;
   });
   response.set_timed_out(!in_time);
   if (request.has_fetch()) {
@@ -173,7 +173,7 @@ void search(const Snapshot& snapshot, std::string_view bytes, uint32_t ordinal, 
     std::span<const uint32_t> docs(hits.data(), static_cast<size_t>(hits.size()));
     if (request.fetch_to() > 0) docs = docs.first(std::min<size_t>(request.fetch_to(), docs.size()));
     docs = docs.subspan(std::min<size_t>(request.fetch_from(), docs.size()));
-    fetch_documents(context, request.fetch(), docs, *response.mutable_fetched());
+    reporting_query_errors([&] { fetch_documents(context, request.fetch(), docs, *response.mutable_fetched()); });
     if (static_cast<size_t>(response.fetched().documents_size()) < docs.size()) response.clear_fetched();
   }
   answer(response);
@@ -184,13 +184,11 @@ void fetch(const Snapshot& snapshot, std::string_view bytes, const uint32_t* doc
   const auto& spec = messages.parse<v1::FetchSpec>(bytes);
   MemoryBudget memory;
   Deadline deadline;
-  QueryContext context{snapshot, spec.now_millis(), spec.has_statistics() ? &spec.statistics() : nullptr,
-                       0,        &memory,           &deadline};
+  const auto view = restrict_snapshot(snapshot, spec.restriction());
+  QueryContext context{*view, spec.now_millis(), spec.has_statistics() ? &spec.statistics() : nullptr,
+                       0,     &memory,           &deadline};
   auto& response = messages.make<v1::ShardFetchResponse>();
-  reporting_query_errors([&] {
-    fetch_documents(context, spec, {docs, count}, response);
-    return 0;
-  });
+  reporting_query_errors([&] { fetch_documents(context, spec, {docs, count}, response); });
   answer(response);
 }
 
@@ -199,7 +197,8 @@ void statistics(const Snapshot& snapshot, std::string_view bytes, const Answer& 
   const auto& request = messages.parse<v1::ShardSearchRequest>(bytes);
   MemoryBudget memory(request.memory_limit_bytes());
   Deadline deadline;
-  QueryContext context{snapshot, request.now_millis(), nullptr, 0, &memory, &deadline};
+  const auto view = restrict_snapshot(snapshot, request.restriction());
+  QueryContext context{*view, request.now_millis(), nullptr, 0, &memory, &deadline};
   answer(reporting_query_errors([&] { return collect_statistics(context, request); }));
 }
 

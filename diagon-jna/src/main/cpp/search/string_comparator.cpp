@@ -182,11 +182,31 @@ class IdKeys final : public SegmentSortKeys {
   std::vector<uint32_t> ranks_;
 };
 
-class IdComparator final : public FieldComparator {
+// All documents of a shard have the same _index, with the key 1.
+class IndexKeys final : public SegmentSortKeys {
  public:
-  IdComparator(const v1::SortField& sort, const QueryContext& context) : context_(context), order_(order_of(sort)) {}
+  IndexKeys(const std::string& name, const StringOrder& order) : name_(name), order_(order) {}
+
+  void keys(std::span<const uint32_t> docs, const double*, int64_t* out) const override {
+    std::fill_n(out, docs.size(), order_.key(1));
+  }
+  void value(int64_t, v1::SortValue& out) const override { out.set_string_value(name_); }
+  int64_t key_of(const v1::SortValue& value) const override {
+    return order_.key(1 + std::clamp(value.string_value().compare(name_), -1, 1));
+  }
+
+ private:
+  const std::string& name_;
+  const StringOrder& order_;
+};
+
+class MetadataComparator final : public FieldComparator {
+ public:
+  MetadataComparator(const v1::SortField& sort, const QueryContext& context)
+      : context_(context), order_(order_of(sort)), is_index_(sort.field() == "_index") {}
 
   std::unique_ptr<SegmentSortKeys> segment(size_t index) const override {
+    if (is_index_) return std::make_unique<IndexKeys>(context_.snapshot.name().index, order_);
     const SegmentReader& reader = context_.snapshot.segment(index);
     if (context_.memory != nullptr) context_.memory->reserve(uint64_t{reader.max_doc()} * 100, "sort by _id");
     return std::make_unique<IdKeys>(reader, order_);
@@ -201,6 +221,7 @@ class IdComparator final : public FieldComparator {
  private:
   const QueryContext& context_;
   StringOrder order_;
+  bool is_index_;
 };
 
 }  // namespace
@@ -210,8 +231,8 @@ std::unique_ptr<FieldComparator> string_comparator(const v1::SortField& sort, co
   return std::make_unique<StringComparator>(sort, context, field);
 }
 
-std::unique_ptr<FieldComparator> id_comparator(const v1::SortField& sort, const QueryContext& context) {
-  return std::make_unique<IdComparator>(sort, context);
+std::unique_ptr<FieldComparator> metadata_comparator(const v1::SortField& sort, const QueryContext& context) {
+  return std::make_unique<MetadataComparator>(sort, context);
 }
 
 }  // namespace diagon

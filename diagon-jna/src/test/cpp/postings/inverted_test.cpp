@@ -143,7 +143,7 @@ TEST_F(InvertedTest, TermsAreFoundByNameAndBySeeking) {
   writer.finish("g");
   auto file = SectionFile::of_bytes(out.finish(), "test");
   auto field = open_inverted(*file, "g", kDocs);
-  ASSERT_EQ(field->term_count, terms.size());
+  ASSERT_EQ(field->count_terms(), terms.size());
   auto walk = field->terms(), sought = field->terms();
   for (const auto& [term, doc] : terms) {
     ASSERT_TRUE(walk->next());

@@ -118,15 +118,20 @@ WeightPtr column_range_weight(Compiler& compiler, const FieldDef& field, int64_t
 // The first `limit` terms of the field in this shard that start with the prefix and are accepted, in ascending order.
 std::vector<std::string> expand_terms(const Compiler& compiler, const FieldDef& field, std::string_view prefix,
                                       const std::function<bool(std::string_view)>& accept, size_t limit);
-// Documents with a term that starts with the prefix and is accepted. Every match scores the boost.
+// Documents with a term that starts with the prefix and is accepted. By default, every match scores the boost.
 WeightPtr multi_term_weight(Compiler& compiler, const FieldDef& field, std::string prefix,
-                            std::function<bool(std::string_view)> accept, float boost);
-// Documents with a term within `edits` edits of the given one. Only the max_expansions most similar terms are used.
+                            std::function<bool(std::string_view)> accept, float boost,
+                            const v1::Rewrite& rewrite = v1::Rewrite::default_instance());
+// Selects and scores terms as the rewrite says. The terms are in ascending order, each with its similarity.
+WeightPtr rewritten_weight(Compiler& compiler, const FieldDef& field, std::vector<std::pair<std::string, float>> terms,
+                           const v1::Rewrite& rewrite, float boost);
+// Documents with a term within `edits` edits of the given one.
 struct FuzzyOptions {
   uint32_t edits = 0;
   uint32_t prefix_length = 0;
   uint32_t max_expansions = 50;
   bool transpositions = true;
+  const v1::Rewrite* rewrite = nullptr;  // null: the max_expansions most similar terms, with blended frequencies
 };
 WeightPtr fuzzy_weight(Compiler& compiler, const FieldDef& field, const std::string& term, const FuzzyOptions& options,
                        float boost);

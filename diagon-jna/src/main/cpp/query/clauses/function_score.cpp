@@ -158,11 +158,13 @@ class SegmentFunctions {
 // Scores one document at a time, and only those whose score is asked for.
 class FunctionScorer final : public Scorer {
  public:
-  FunctionScorer(std::unique_ptr<Scorer> query, SegmentFunctions functions, std::optional<float> min_score)
-      : query_(std::move(query)), functions_(std::move(functions)), min_score_(min_score) {}
+  FunctionScorer(const BitSet* live, std::unique_ptr<Scorer> query, SegmentFunctions functions,
+                 std::optional<float> min_score)
+      : live_(live), query_(std::move(query)), functions_(std::move(functions)), min_score_(min_score) {}
 
   uint32_t advance(uint32_t target) override {
     for (doc_ = query_->seek(target); doc_ != kNoMoreDocs; doc_ = query_->advance(doc_ + 1)) {
+      if (live_ != nullptr && !live_->get(doc_)) continue;
       if (!min_score_) break;
       current_ = functions_.score(doc_, query_->score());
       if (current_ >= *min_score_) break;
@@ -173,6 +175,7 @@ class FunctionScorer final : public Scorer {
   uint64_t cost() const override { return query_->cost(); }
 
  private:
+  const BitSet* live_;  // the error of a function would show the value of a deleted or hidden document
   std::unique_ptr<Scorer> query_;
   SegmentFunctions functions_;
   std::optional<float> min_score_;
@@ -189,7 +192,8 @@ class FunctionScoreWeight final : public Weight {
     if (query == nullptr) return nullptr;
     SegmentFunctions functions(functions_, segment);
     if (!query->runs_scripts() && !functions.runs_scripts())
-      return std::make_unique<FunctionScorer>(std::move(query), std::move(functions), functions_.min_score);
+      return std::make_unique<FunctionScorer>(snapshot_.segment(segment).live_docs(), std::move(query),
+                                              std::move(functions), functions_.min_score);
     return std::make_unique<TwoPhaseScorer>(
         snapshot_.segment(segment), std::move(query),
         functions_.min_score ? TwoPhaseScorer::Scores::kAlways : TwoPhaseScorer::Scores::kOnRequest,

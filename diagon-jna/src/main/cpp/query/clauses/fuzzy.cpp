@@ -39,18 +39,12 @@ WeightPtr fuzzy_weight(Compiler& compiler, const FieldDef& field, const std::str
           found.emplace(candidate, std::max(similarity, 0.0f));
         });
   }
-  std::vector<std::pair<std::string, float>> best(found.begin(), found.end());
-  std::stable_sort(best.begin(), best.end(), [](const auto& a, const auto& b) { return a.second > b.second; });
-  size_t limit = std::min<size_t>(options.max_expansions == 0 ? 50 : options.max_expansions, kMaxClauses);
-  if (best.size() > limit) best.resize(limit);
-  // All terms are scored with the highest document frequency, so that a rare misspelling does not score more than the
-  // word itself.
-  uint64_t doc_freq = 0;
-  for (const auto& candidate : best) doc_freq = std::max(doc_freq, compiler.doc_freq(field, candidate.first));
-  std::vector<WeightPtr> terms;
-  for (const auto& [candidate, similarity] : best)
-    terms.push_back(term_weight(compiler, field, candidate, boost * similarity, doc_freq));
-  return disjunction_weight(compiler, std::move(terms));
+  // Blended frequencies keep a rare misspelling from scoring more than the word itself.
+  v1::Rewrite blended;
+  blended.set_method(v1::Rewrite::TOP_TERMS_BLENDED_FREQS);
+  blended.set_size(options.max_expansions == 0 ? 50 : options.max_expansions);
+  return rewritten_weight(compiler, field, {found.begin(), found.end()},
+                          options.rewrite != nullptr ? *options.rewrite : blended, boost);
 }
 
 WeightPtr compile_fuzzy(Compiler& compiler, const v1::FuzzyQuery& query, float boost) {
@@ -68,6 +62,7 @@ WeightPtr compile_fuzzy(Compiler& compiler, const v1::FuzzyQuery& query, float b
   options.prefix_length = query.prefix_length() + static_cast<uint32_t>(count_code_points(field->path));
   options.max_expansions = query.max_expansions();
   options.transpositions = !query.has_transpositions() || query.transpositions();
+  if (query.has_rewrite()) options.rewrite = &query.rewrite();
   return fuzzy_weight(compiler, *field, term, options, boost);
 }
 

@@ -59,6 +59,7 @@ WeightPtr position_weight(Compiler& compiler, const FieldDef& field, const std::
       options.prefix_length = query.prefix_length();
       options.max_expansions = query.max_expansions();
       options.transpositions = !query.has_fuzzy_transpositions() || query.fuzzy_transpositions();
+      if (query.has_fuzzy_rewrite()) options.rewrite = &query.fuzzy_rewrite();
       alternatives.push_back(fuzzy_weight(compiler, field, term, options, boost));
     }
     if (alternatives.size() == 1) return std::move(alternatives[0]);
@@ -93,7 +94,7 @@ WeightPtr join_by_frequency(Compiler& compiler, std::vector<WeightPtr> clauses, 
   uint64_t documents = 0;  // with the nested ones, as in OpenSearch
   auto count = [&](const Snapshot* snapshot) {
     for (size_t i = 0; snapshot != nullptr && i < snapshot->segment_count(); ++i)
-      documents += snapshot->segment(i).max_doc();
+      documents += snapshot->segment(i).counted_docs();
   };
   const QueryContext& context = compiler.context();
   count(context.snapshot.nested(""));

@@ -224,14 +224,46 @@ WeightPtr column_terms_weight(Compiler& compiler, const FieldDef& field, const s
 
 }  // namespace
 
+WeightPtr rewritten_weight(Compiler& compiler, const FieldDef& field, std::vector<std::pair<std::string, float>> terms,
+                           const v1::Rewrite& rewrite, float boost) {
+  if (rewrite.method() == v1::Rewrite::CONSTANT_SCORE) {
+    std::vector<std::string> texts;
+    for (auto& term : terms) texts.push_back(std::move(term.first));
+    return term_in_set_weight(compiler, field, std::move(texts), boost);
+  }
+  if (rewrite.method() != v1::Rewrite::SCORING_BOOLEAN) {
+    std::stable_sort(terms.begin(), terms.end(), [](const auto& a, const auto& b) { return a.second > b.second; });
+    terms.resize(std::min<size_t>({terms.size(), rewrite.size(), kMaxClauses}));
+  } else if (terms.size() > kMaxClauses) {
+    throw Error(ErrorCode::kTooManyClauses, "maxClauseCount is set to " + std::to_string(kMaxClauses));
+  }
+  uint64_t blended = 0;
+  if (rewrite.method() == v1::Rewrite::TOP_TERMS_BLENDED_FREQS) {
+    for (const auto& term : terms) blended = std::max(blended, compiler.doc_freq(field, term.first));
+  }
+  std::vector<WeightPtr> clauses;
+  for (const auto& [term, similarity] : terms) {
+    clauses.push_back(rewrite.method() == v1::Rewrite::TOP_TERMS_BOOST
+                          ? term_in_set_weight(compiler, field, {term}, boost * similarity)
+                          : term_weight(compiler, field, term, boost * similarity, blended));
+  }
+  return disjunction_weight(compiler, std::move(clauses));
+}
+
 WeightPtr multi_term_weight(Compiler& compiler, const FieldDef& field, std::string prefix,
-                            std::function<bool(std::string_view)> accept, float boost) {
+                            std::function<bool(std::string_view)> accept, float boost, const v1::Rewrite& rewrite) {
   if (!field.has_terms()) return column_terms_weight(compiler, field, prefix, accept, boost);
   if (!field.path.empty()) {  // the pattern is for the values, and terms begin with the path
     prefix = field.path + prefix;
     accept = [skipped = field.path.size(), accept = std::move(accept)](std::string_view term) {
       return accept(term.substr(skipped));
     };
+  }
+  if (rewrite.method() != v1::Rewrite::CONSTANT_SCORE) {
+    std::vector<std::pair<std::string, float>> terms;
+    for (std::string& term : expand_terms(compiler, field, prefix, accept, kMaxClauses + 1))
+      terms.emplace_back(std::move(term), 1.0f);
+    return rewritten_weight(compiler, field, std::move(terms), rewrite, boost);
   }
   if (compiler.visitor() != nullptr)
     compiler.visitor()->visit_expansion(field, expand_terms(compiler, field, prefix, accept, kMaxClauses + 1));
@@ -246,7 +278,7 @@ WeightPtr compile_prefix(Compiler& compiler, const v1::PrefixQuery& query, float
   if (field == nullptr) return match_none_weight();
   require_text(*field, "prefix");
   TermMatcher matcher = prefix_matcher(normalized(*field, query.value()), query.case_insensitive());
-  return multi_term_weight(compiler, *field, matcher.prefix, matcher.accept, boost);
+  return multi_term_weight(compiler, *field, matcher.prefix, matcher.accept, boost, query.rewrite());
 }
 
 WeightPtr compile_wildcard(Compiler& compiler, const v1::WildcardQuery& query, float boost) {
@@ -257,7 +289,7 @@ WeightPtr compile_wildcard(Compiler& compiler, const v1::WildcardQuery& query, f
   require_text(*field, "wildcard");
   TermMatcher matcher =
       wildcard_matcher(normalized_pattern(*field, query.value(), query.normalize()), query.case_insensitive());
-  return multi_term_weight(compiler, *field, matcher.prefix, matcher.accept, boost);
+  return multi_term_weight(compiler, *field, matcher.prefix, matcher.accept, boost, query.rewrite());
 }
 
 WeightPtr compile_regexp(Compiler& compiler, const v1::RegexpQuery& query, float boost) {
@@ -271,7 +303,7 @@ WeightPtr compile_regexp(Compiler& compiler, const v1::RegexpQuery& query, float
   options.memory = compiler.context().memory;
   auto regexp = as_part_of_query([&] { return std::make_shared<Regexp>(normalized(*field, query.value()), options); });
   auto accept = [regexp](std::string_view term) { return as_part_of_query([&] { return regexp->matches(term); }); };
-  return multi_term_weight(compiler, *field, regexp->prefix(), accept, boost);
+  return multi_term_weight(compiler, *field, regexp->prefix(), accept, boost, query.rewrite());
 }
 
 }  // namespace diagon

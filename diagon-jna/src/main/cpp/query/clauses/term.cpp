@@ -43,11 +43,12 @@ class TermWeight final : public Weight {
   std::unique_ptr<Scorer> scorer(size_t segment) const override {
     const Found& found = found_[segment];
     if (!found.postings) return nullptr;
-    return std::make_unique<TermScorer>(found.field->postings(*found.postings), found.postings->doc_freq,
-                                        found.field->norms, *similarity_, weight_);
+    return std::make_unique<TermScorer>(found.field->postings(*found.postings), found.field->norms, *similarity_,
+                                        weight_);
   }
   std::optional<uint64_t> count(size_t segment) const override {
-    return found_[segment].postings ? found_[segment].postings->doc_freq : 0;
+    const auto& postings = found_[segment].postings;
+    return postings ? postings->doc_freq + postings->hidden_docs : 0;
   }
   bool can_prune() const override { return true; }
   void explain(size_t segment, uint32_t doc, v1::Explanation& out) const override {

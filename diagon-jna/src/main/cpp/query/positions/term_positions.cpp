@@ -10,7 +10,8 @@ TermPositions::TermPositions(const InvertedField& field, std::vector<TermPosting
   constexpr size_t kMostFinders = 16;
   std::stable_sort(terms.begin(), terms.end(), [](const auto& a, const auto& b) { return a.doc_freq > b.doc_freq; });
   uint64_t bytes = std::min(terms.size(), kMostFinders) * sizeof(Term);
-  for (size_t i = kMostFinders; i < terms.size(); ++i) bytes += terms[i].total_term_freq * sizeof(rest_[0]);
+  for (size_t i = kMostFinders; i < terms.size(); ++i)
+    bytes += (terms[i].total_term_freq + terms[i].hidden_freq) * sizeof(rest_[0]);
   memory.reserve(bytes, "positions");
   bytes_ = bytes;
   for (size_t i = 0; i < terms.size(); ++i) {

@@ -17,11 +17,10 @@ namespace diagon {
 class TermScorer final : public Scorer {
  public:
   // norms: null if the field has none. weight: boost * idf.
-  TermScorer(std::unique_ptr<PostingsCursor> cursor, uint32_t doc_freq, const uint8_t* norms, const Bm25& similarity,
-             float weight)
+  TermScorer(std::unique_ptr<PostingsCursor> cursor, const uint8_t* norms, const Bm25& similarity, float weight)
       : cursor_(std::move(cursor)),
         list_(cursor_->list()),
-        doc_freq_(doc_freq),
+        doc_freq_(cursor_->list().doc_freq),
         norms_(norms),
         norm_inverse_(similarity.norm_inverse.data()),
         feature_(similarity.feature ? &*similarity.feature : nullptr),

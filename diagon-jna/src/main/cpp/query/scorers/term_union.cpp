@@ -55,8 +55,7 @@ std::unique_ptr<Scorer> TermUnion::scorer() const {
   if (postings_ == 0) return nullptr;
   if (most_frequent_.size() == 1) {
     static const Bm25 unused(1, 1);
-    return std::make_unique<TermScorer>(field_.postings(most_frequent_[0]), most_frequent_[0].doc_freq, nullptr, unused,
-                                        0.0f);
+    return std::make_unique<TermScorer>(field_.postings(most_frequent_[0]), nullptr, unused, 0.0f);
   }
   std::vector<PostingsWindowReader> lists;
   lists.reserve(most_frequent_.size());

@@ -16,7 +16,13 @@ namespace {
 
 // A matching term or phrase. Offsets are in UTF-16 units of all values, with one character between two values. A phrase
 // with gaps has several ranges.
-using Phrase = std::vector<Range>;
+struct Phrase {
+  std::vector<Range> parts;
+  uint32_t number;  // see HighlightTerms::numbers
+
+  uint32_t start() const { return parts.front().start; }
+  uint32_t end() const { return parts.back().end; }
+};
 
 struct Fragment {
   Range range;
@@ -41,23 +47,25 @@ void add_phrases(std::string_view text, uint32_t offset, const HighlightSource& 
   for (size_t i = 0; i < tokens.size() && out.size() < limit; ++i) {
     const TermMatches* place = place_of(i);
     if (place == nullptr || tokens[i].start < written) continue;
+    auto numbered = source.terms.numbers.find(tokens[i].text);
+    Phrase phrase{{}, numbered == source.terms.numbers.end() ? 0 : numbered->second};
     uint32_t last = positions[i];
     bool matches = place->anywhere || !place->expansions.empty();
     for (const PositionSpan& span : place->spans) {
       if (span.first != positions[i]) continue;
+      if (span.last >= last) phrase.number = span.number;
       last = std::max(last, span.last);
       matches = true;
     }
     if (!matches) continue;
-    Phrase phrase;
     uint32_t before = UINT32_MAX;
     for (size_t at = i; at < tokens.size() && positions[at] <= last; ++at) {
       if (place_of(at) == nullptr || (at > i && positions[at] == before)) continue;
       uint32_t start = offset + lengths.at(tokens[at].start), end = offset + lengths.at(tokens[at].end);
-      if (!phrase.empty() && positions[at] == before + 1)
-        phrase.back().end = end;
+      if (!phrase.parts.empty() && positions[at] == before + 1)
+        phrase.parts.back().end = end;
       else
-        phrase.push_back({start, end});
+        phrase.parts.push_back({start, end});
       before = positions[at];
       written = std::max(written, tokens[at].end);
     }
@@ -76,17 +84,17 @@ std::vector<Fragment> fragments_of(const std::vector<Phrase>& phrases, const Hig
   std::vector<Fragment> fragments;
   uint32_t free = 0;  // where the last fragment ends
   for (size_t i = 0; i < phrases.size();) {
-    const uint32_t start = phrases[i].front().start;
+    const uint32_t start = phrases[i].start();
     if (start < free) {
       ++i;
       continue;
     }
-    uint32_t end = phrases[i].back().end;
+    uint32_t end = phrases[i].end();
     uint32_t limit = std::max(end, std::max(start - std::min(start, margin), free) + size);
     Fragment fragment;
-    for (; i < phrases.size() && phrases[i].back().end <= limit; ++i) {
-      end = phrases[i].back().end;
-      if (phrases[i].size() == 1 || end - start <= size) fragment.phrases.push_back(phrases[i]);
+    for (; i < phrases.size() && phrases[i].end() <= limit; ++i) {
+      end = phrases[i].end();
+      if (phrases[i].parts.size() == 1 || end - start <= size) fragment.phrases.push_back(phrases[i]);
     }
     if (fragment.phrases.empty()) continue;
     uint32_t length = end - start, before = length < size ? (size - length) / 2 : 0;
@@ -105,7 +113,7 @@ std::vector<Fragment> split_at_values(std::vector<Fragment> fragments, const std
       if (value.end <= fragment.range.start || value.start >= fragment.range.end) continue;
       Fragment part{{std::max(fragment.range.start, value.start), std::min(fragment.range.end, value.end + 1)}, {}};
       for (const Phrase& phrase : fragment.phrases) {
-        if (phrase.front().start >= value.start && phrase.front().start < value.end) part.phrases.push_back(phrase);
+        if (phrase.start() >= value.start && phrase.start() < value.end) part.phrases.push_back(phrase);
       }
       if (!part.phrases.empty()) parts.push_back(std::move(part));
     }
@@ -174,10 +182,9 @@ std::vector<std::string> highlight_fvh(const std::vector<std::string>& values,
   }
   if (values.empty()) return {};
   if (sources.size() > 1) {
-    std::sort(phrases.begin(), phrases.end(),
-              [](const Phrase& a, const Phrase& b) { return a.front().start < b.front().start; });
+    std::sort(phrases.begin(), phrases.end(), [](const Phrase& a, const Phrase& b) { return a.start() < b.start(); });
     phrases.erase(std::unique(phrases.begin(), phrases.end(),
-                              [](const Phrase& a, const Phrase& b) { return b.front().start < a.back().end; }),
+                              [](const Phrase& a, const Phrase& b) { return b.start() < a.end(); }),
                   phrases.end());
   }
   std::vector<Fragment> fragments;
@@ -213,12 +220,12 @@ std::vector<std::string> highlight_fvh(const std::vector<std::string>& values,
       result += encode(std::string_view(text).substr(byte, lengths.byte_at(to) - byte), options.html_encoder);
     };
     for (const Phrase& phrase : fragment.phrases) {
-      for (const Range& part : phrase) {
+      for (const Range& part : phrase.parts) {
         if (part.start < written) continue;
         append(written, part.start);
-        result += options.pre_tag;
+        result += options.pre_tags[phrase.number % options.pre_tags.size()];
         append(part.start, part.end);
-        result += options.post_tag;
+        result += options.post_tags[phrase.number % options.post_tags.size()];
         written = part.end;
       }
     }

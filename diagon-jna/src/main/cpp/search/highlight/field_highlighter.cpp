@@ -91,13 +91,16 @@ class HighlightTermCollector final : public QueryVisitor {
   HighlightTermCollector(const FieldDef* only, HighlightTerms& out) : only_(only), out_(out) {}
 
   void visit_term(const FieldDef& field, const std::string& term) override {
+    add_number(field, term);
     if (accepts(field)) out_.terms.insert(term);
   }
   void visit_phrase(const FieldDef& field, const std::vector<std::vector<std::string>>& terms,
                     const std::vector<uint32_t>& positions, uint32_t slop) override {
-    if (accepts(field)) out_.phrases.push_back({terms, positions, slop});
+    const uint32_t number = numbers_.try_emplace({&field, terms}, numbers_.size()).first->second;
+    if (accepts(field)) out_.phrases.push_back({terms, positions, slop, number});
   }
   void visit_expansion(const FieldDef& field, const std::vector<std::string>& terms) override {
+    for (const std::string& term : terms) add_number(field, term);
     if (accepts(field)) out_.expansions.push_back(terms);
   }
   void visit_spans(const FieldDef& field, const std::vector<std::string>& terms,
@@ -107,9 +110,14 @@ class HighlightTermCollector final : public QueryVisitor {
 
  private:
   bool accepts(const FieldDef& field) const { return only_ == nullptr || only_ == &field; }
+  void add_number(const FieldDef& field, const std::string& term) {
+    const uint32_t number = numbers_.try_emplace({&field, {{term}}}, numbers_.size()).first->second;
+    if (accepts(field)) out_.numbers[term] = number;
+  }
 
   const FieldDef* only_;
   HighlightTerms& out_;
+  std::map<std::pair<const FieldDef*, std::vector<std::vector<std::string>>>, uint32_t> numbers_;
 };
 
 decltype(&highlight_unified) highlighter(const std::string& type) {
@@ -148,8 +156,8 @@ HighlightOptions options_of(const v1::Highlight::Field& field, bool html_encoder
   options.phrase_limit = field.phrase_limit();
   options.fragment_margin = field.fragment_offset();
   options.simple_fragments = field.fragmenter() == "simple";
-  options.pre_tag = field.pre_tag();
-  options.post_tag = field.post_tag();
+  if (!field.pre_tags().empty()) options.pre_tags.assign(field.pre_tags().begin(), field.pre_tags().end());
+  if (!field.post_tags().empty()) options.post_tags.assign(field.post_tags().begin(), field.post_tags().end());
   return options;
 }
 

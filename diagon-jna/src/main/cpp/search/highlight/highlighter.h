@@ -18,6 +18,7 @@ struct HighlightPhrase {
   std::vector<std::vector<std::string>> terms;
   std::vector<uint32_t> positions;  // positions in the query text, ascending
   uint32_t slop = 0;
+  uint32_t number = 0;  // see HighlightTerms::numbers
 };
 
 // A span query. Its terms match inside its spans.
@@ -34,6 +35,8 @@ struct HighlightTerms {
   std::vector<HighlightPhrase> phrases;
   std::vector<HighlightSpans> spans = {};
   std::vector<std::vector<std::string>> expansions = {};  // the terms of each prefix, wildcard and regular expression
+  // The place of each term among the terms and phrases of the whole query. It selects the tag of fvh.
+  std::map<std::string, uint32_t, std::less<>> numbers = {};
 
   bool empty() const noexcept { return terms.empty() && phrases.empty() && spans.empty() && expansions.empty(); }
 };
@@ -60,8 +63,7 @@ struct HighlightOptions {
   uint32_t fragment_margin = 0;   // fvh: at least this many characters before the first match of a fragment
   uint32_t phrase_limit = 0;      // fvh: more matches are ignored
   bool simple_fragments = false;  // plain: fragments may end inside a phrase match
-  std::string pre_tag = "<em>";
-  std::string post_tag = "</em>";
+  std::vector<std::string> pre_tags = {"<em>"}, post_tags = {"</em>"};  // not empty
 };
 
 // Each function returns the highlighted fragments of a field's values. A text matches where one of the sources does;

@@ -80,7 +80,7 @@ class FragmentBuilder {
     if (start > written_) out += encode(text_.substr(written_, start - written_), options_.html_encoder);
     if (group_.match_end > start) {
       std::string word = encode(text_.substr(start, group_.match_end - start), options_.html_encoder);
-      out += group_.matches ? options_.pre_tag + word + options_.post_tag : word;
+      out += group_.matches ? options_.pre_tags[0] + word + options_.post_tags[0] : word;
       written_ = group_.match_end;
     }
     group_ = {};

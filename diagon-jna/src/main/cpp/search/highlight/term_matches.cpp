@@ -36,22 +36,19 @@ std::vector<PositionSpan> exact_spans(const HighlightPhrase& phrase, const std::
 // The shortest spans that contain every term in any order and are at most slop positions longer than the phrase.
 std::vector<PositionSpan> sloppy_spans(const HighlightPhrase& phrase,
                                        const std::vector<std::vector<uint32_t>>& places) {
-  std::vector<std::pair<uint32_t, size_t>> events;
-  for (size_t i = 0; i < places.size(); ++i) {
-    for (uint32_t position : places[i]) events.emplace_back(position, i);
-  }
-  std::sort(events.begin(), events.end());
-  std::vector<size_t> inside(places.size());
-  size_t covered = 0, begin = 0;
-  uint32_t width = phrase.positions.back() - phrase.positions[0];
+  const uint32_t width = phrase.positions.back() - phrase.positions[0];
+  std::vector<size_t> next(places.size());
   std::vector<PositionSpan> spans;
-  for (const auto& [position, term] : events) {
-    covered += inside[term]++ == 0;
-    while (covered == places.size()) {
-      auto [first, leaving] = events[begin++];
-      if (position - first <= width + phrase.slop) spans.push_back({first, position});
-      covered -= --inside[leaving] == 0;
+  uint32_t last = 0;
+  for (const auto& positions : places) last = std::max(last, positions[0]);
+  // The first term moves on. Of several at one position, Lucene moves the one that has moved last.
+  for (size_t first = 0; next[first] < places[first].size(); ++next[first]) {
+    last = std::max(last, places[first][next[first]]);
+    for (size_t i = 0; i < places.size(); ++i) {
+      if (places[i][next[i]] < places[first][next[first]]) first = i;
     }
+    const uint32_t start = places[first][next[first]];
+    if (last - start <= width + phrase.slop) spans.push_back({start, last});
   }
   return spans;
 }
@@ -116,6 +113,7 @@ std::unordered_map<std::string, TermMatches> term_matches(const TokenStream& tok
     if (found.empty() || std::any_of(found.begin(), found.end(), [](const auto& list) { return list.empty(); }))
       continue;
     auto spans = phrase.slop == 0 ? exact_spans(phrase, found) : sloppy_spans(phrase, found);
+    for (PositionSpan& span : spans) span.number = phrase.number;
     for (const auto& alternatives : phrase.terms) {
       for (const std::string& term : alternatives) {
         auto& own = places[term].spans;

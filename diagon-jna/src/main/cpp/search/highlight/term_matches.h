@@ -14,6 +14,7 @@ namespace diagon {
 struct PositionSpan {
   uint32_t first;
   uint32_t last;
+  uint32_t number = 0;  // of the phrase
 };
 
 // Where a query term counts as a match in a text: anywhere, or only inside phrase matches.

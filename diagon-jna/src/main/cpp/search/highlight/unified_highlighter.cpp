@@ -153,9 +153,9 @@ std::string format(const Passage& passage, const Value& value, const HighlightOp
     end = std::min(end, passage.range.end);
     if (start < written || end < start) continue;
     append(written, start);
-    out += options.pre_tag;
+    out += options.pre_tags[0];
     append(start, end);
-    out += options.post_tag;
+    out += options.post_tags[0];
     written = end;
   }
   append(written, std::max(written, passage.range.end));

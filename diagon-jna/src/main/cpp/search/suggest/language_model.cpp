@@ -21,11 +21,11 @@ LanguageModel::LanguageModel(const Snapshot& snapshot, const FieldDef& field, co
   parameters_.resize(3);
   double documents = 0, distinct = 0;
   for (size_t i = 0; i < snapshot.segment_count(); ++i) {
-    documents += snapshot.segment(i).max_doc();
+    documents += snapshot.segment(i).counted_docs();
     const InvertedField* inverted = snapshot.segment(i).inverted(field.name);
     if (inverted == nullptr) continue;
     tokens_ += static_cast<double>(inverted->sum_total_term_freq);
-    distinct += static_cast<double>(inverted->term_count);
+    distinct += static_cast<double>(inverted->count_terms());
   }
   // Segments share terms, so their sum is unknown. Lucene uses the number of documents then.
   terms_ = snapshot.segment_count() == 1 ? distinct : documents;

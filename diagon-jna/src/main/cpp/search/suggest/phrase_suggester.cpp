@@ -161,7 +161,8 @@ class CandidateGenerator {
   float threshold(uint64_t frequency) const {
     if (frequency == 0) return 0;
     double documents = 0;
-    for (size_t i = 0; i < context_.snapshot.segment_count(); ++i) documents += context_.snapshot.segment(i).max_doc();
+    for (size_t i = 0; i < context_.snapshot.segment_count(); ++i)
+      documents += context_.snapshot.segment(i).counted_docs();
     float lowest = options_.min_doc_freq();
     double plateau = lowest >= 1 ? std::trunc(lowest) : std::trunc(documents * lowest),
            count = static_cast<double>(frequency);

@@ -19,8 +19,8 @@ class FieldHighlighterTest : public testing::Test {
     field->set_fragment_size(100);
     field->set_number_of_fragments(5);
     field->set_require_field_match(true);
-    field->set_pre_tag("<em>");
-    field->set_post_tag("</em>");
+    field->add_pre_tags("<em>");
+    field->add_post_tags("</em>");
   }
 
   v1::Highlight::Field& field() { return *spec_.mutable_highlight()->mutable_fields(0); }

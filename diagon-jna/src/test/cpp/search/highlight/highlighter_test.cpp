@@ -63,13 +63,15 @@ TEST(PlainHighlighterTest, HighlightsPhraseTermsOnlyInsideMatches) {
   HighlightTerms sloppy{{}, {{{{"new"}, {"york"}}, {0, 1}, 2}}};
   EXPECT_EQ(marked({"york in the new world of new old york"}, sloppy),
             Texts{"<em>york</em> in the <em>new</em> world of <em>new</em> old <em>york</em>"});
+  HighlightTerms prefix{{}, {{{{"dogs"}, {"dog", "dogs"}}, {0, 1}, 2}}};
+  EXPECT_EQ(marked({"dog dogs dog"}, prefix), Texts{"<em>dog</em> <em>dogs</em> <em>dog</em>"});
 }
 
 TEST(PlainHighlighterTest, EncodesHtmlAndUsesTheGivenTags) {
   HighlightOptions options;
   options.html_encoder = true;
-  options.pre_tag = "[";
-  options.post_tag = "]";
+  options.pre_tags = {"["};
+  options.post_tags = {"]"};
   EXPECT_EQ(marked({"<b>fox</b> & 'co'"}, {{"fox"}, {}}, options),
             Texts{"&lt;b&gt;[fox]&lt;&#x2F;b&gt; &amp; &#x27;co&#x27;"});
 }

@@ -112,6 +112,27 @@ public record ClusterState(
                 .build();
     }
 
+    /** The same state with only these indices. */
+    public ClusterState withIndices(List<IndexMetadata> kept) {
+        Map<String, IndexRouting> keptRouting = new HashMap<>(routing);
+        keptRouting.keySet().retainAll(keyed(kept, IndexMetadata::getUuid).keySet());
+        return new ClusterState(
+                clusterName,
+                clusterUuid,
+                term,
+                version,
+                masterNodeId,
+                nodes,
+                keyed(kept, IndexMetadata::getName),
+                keptRouting,
+                persistentSettings,
+                transientSettings,
+                templates,
+                storedCode,
+                votingConfigExclusions,
+                secret);
+    }
+
     /** Templates of different kinds can have the same name. */
     public record TemplateKey(IndexTemplate.Kind kind, String name) implements Comparable<TemplateKey> {
         static TemplateKey of(IndexTemplate template) {

@@ -99,6 +99,7 @@ public final class ClusterStateBuilder {
                         record.getCodeRemoved().getId()));
             case VOTING_CONFIG_EXCLUSIONS_PUT ->
                 votingConfigExclusions = record.getVotingConfigExclusionsPut().getExclusionsList();
+            case SECURITY_CHANGED -> {} // only the version changes, which wakes the coordinators
             case KIND_NOT_SET -> throw new IllegalStateException("unknown record, written by a newer version");
         }
     }

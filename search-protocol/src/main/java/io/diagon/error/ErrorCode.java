@@ -63,6 +63,9 @@ public enum ErrorCode {
     SCRIPT(53, "script_exception", 400, false),
     /** The engine met a script on a thread that runs none. A data node then repeats the search on a script thread. */
     SCRIPT_HOST_REQUIRED(54, "script_exception", 400, false),
+    UNAUTHENTICATED(55, "security_exception", 401, false),
+    FORBIDDEN(56, "security_exception", 403, false),
+    TOO_MANY_LOGINS(57, "security_exception", 429, false),
     X_CONTENT_PARSE(50, "x_content_parse_exception", 400, false),
     /** The request has crashed data nodes before. Its status 400 keeps clients from retrying it. */
     REQUEST_BLOCKED(60, "request_blocked_exception", 400, false);

@@ -3,6 +3,7 @@ package io.diagon.standalone;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.util.List;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
@@ -129,5 +130,18 @@ class NestedTest extends SharedClusterTest {
                 "/n/_search",
                 "{\"aggs\": {\"n\": {\"reverse_nested\": {}}}}",
                 "Reverse nested aggregation [n] can only be used inside a [nested] aggregation");
+    }
+
+    @Test
+    void aMissingPathIsAnErrorOfTheRequestAlsoInTheFetchPhase() throws Exception {
+        index("flat", List.of("{\"text\": \"a\"}"));
+        String query = "{\"nested\": {\"path\": \"absent\", \"query\": {\"match_all\": {}}}}";
+        assertThatThrownBy(() -> send("POST", "/flat/_explain/0", "{\"query\": " + query + "}"))
+                .hasMessageContaining("\"status\":400");
+        assertThatThrownBy(() -> send(
+                        "POST",
+                        "/flat/_search",
+                        "{\"highlight\": {\"fields\": {\"text\": {\"highlight_query\": " + query + "}}}}"))
+                .hasMessageContaining("\"status\":400");
     }
 }

@@ -7,6 +7,8 @@ import io.diagon.protocol.query.Fuzziness;
 import io.diagon.protocol.query.MultiMatchQuery;
 import io.diagon.protocol.query.Operator;
 import io.diagon.protocol.query.Query;
+import io.diagon.protocol.query.Rewrite;
+import java.util.List;
 import java.util.Locale;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -16,6 +18,8 @@ public final class QueryParameters {
     public static final Fuzziness FUZZINESS_AUTO =
             Fuzziness.newBuilder().setAuto(true).setLow(3).setHigh(6).build();
     private static final Pattern AUTO_BOUNDS = Pattern.compile("AUTO:(\\d{1,6}),(\\d{1,6})");
+
+    private static final Pattern TOP_TERMS = Pattern.compile("(top_terms(?:_boost|_blended_freqs)?)_(\\d{1,9})");
 
     private QueryParameters() {}
 
@@ -155,5 +159,19 @@ public final class QueryParameters {
             throw value.error(ErrorCode.ILLEGAL_ARGUMENT, parameter + " must be a positive number, found " + number);
         }
         return number;
+    }
+
+    public static Rewrite rewrite(Json value) {
+        Rewrite.Builder rewrite = Rewrite.newBuilder();
+        Matcher top = TOP_TERMS.matcher(value.asText());
+        if (top.matches()) {
+            rewrite.setMethod(Rewrite.Method.valueOf(top.group(1).toUpperCase(Locale.ROOT)))
+                    .setSize(Integer.parseInt(top.group(2)));
+        } else if (value.asText().equals("scoring_boolean")) {
+            rewrite.setMethod(Rewrite.Method.SCORING_BOOLEAN);
+        } else if (!List.of("constant_score", "constant_score_boolean").contains(value.asText())) {
+            throw value.error(ErrorCode.ILLEGAL_ARGUMENT, "Failed to parse rewrite_method [" + value.asText() + "]");
+        }
+        return rewrite.build();
     }
 }

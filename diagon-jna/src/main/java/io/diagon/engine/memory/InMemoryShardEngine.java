@@ -87,6 +87,7 @@ public final class InMemoryShardEngine implements ShardEngine {
 
     @Override
     public synchronized GetResponse get(GetRequest request) {
+        UnsupportedFeatures.check(request);
         if (request.getRefresh()) {
             refresh();
         }

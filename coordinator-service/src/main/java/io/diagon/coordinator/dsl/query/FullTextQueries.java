@@ -61,7 +61,7 @@ final class FullTextQueries {
             case "zero_terms_query" -> match.setZeroTermsAll(zeroTermsAll(value));
             case "lenient" -> match.setLenient(value.asBoolean());
             case "auto_generate_synonyms_phrase_query" -> match.setSynonymsMatchAllWords(!value.asBoolean());
-            case "fuzzy_rewrite" -> value.asText();
+            case "fuzzy_rewrite" -> match.setFuzzyRewrite(QueryParameters.rewrite(value));
             default -> {
                 return false;
             }

@@ -176,7 +176,9 @@ final class MoreLikeThisQueries {
                 try {
                     source = context.documents().read(new IndexedDocuments.Reference(name, id, routing, "", version));
                 } catch (SearchException failure) {
-                    if (failure.code().status() >= 429 || failure.code() == ErrorCode.ROUTING_MISSING) {
+                    if (failure.code().status() >= 429
+                            || failure.code() == ErrorCode.ROUTING_MISSING
+                            || failure.code() == ErrorCode.FORBIDDEN) {
                         throw failure;
                     }
                     continue;

@@ -8,7 +8,6 @@ import io.diagon.protocol.query.Query;
 import io.diagon.protocol.query.SpanQuery;
 import io.diagon.protocol.query.TermQuery;
 import java.util.Map;
-import org.jspecify.annotations.Nullable;
 
 /** Parses the span queries. The clauses of one are span queries themselves, without a boost. */
 final class SpanQueries {
@@ -151,21 +150,7 @@ final class SpanQueries {
                 && !multiTerm.hasRange()) {
             throw match.error(ErrorCode.PARSING, "[span_multi] [match] must be of type multi term query");
         }
-        Json rewrite = rewrite(match);
-        if (rewrite != null && rewrite.text().startsWith("top_terms")) {
-            throw rewrite.error(ErrorCode.PARSING, "[span_multi] does not support [rewrite: " + rewrite.text() + "]");
-        }
         return query.setSpan(of(SpanQuery.Type.MULTI).addClauses(multiTerm)).build();
-    }
-
-    /** Returns the parameter {@code rewrite} of a query on one field. */
-    private static @Nullable Json rewrite(Json query) {
-        return query.members().values().stream()
-                .flatMap(type -> type.members().values().stream())
-                .map(field -> field.members().get("rewrite"))
-                .filter(found -> found != null)
-                .findFirst()
-                .orElse(null);
     }
 
     static Query fieldMasking(Json body, QueryContext context) {

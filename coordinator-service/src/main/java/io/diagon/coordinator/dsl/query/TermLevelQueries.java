@@ -210,7 +210,8 @@ final class TermLevelQueries {
         PrefixQuery.Builder prefix = PrefixQuery.newBuilder().setField(clause.field());
         clause.parameters().forEach((key, value) -> {
             switch (key) {
-                case "value", "prefix", "rewrite" -> {}
+                case "value", "prefix" -> {}
+                case "rewrite" -> prefix.setRewrite(QueryParameters.rewrite(value));
                 case "case_insensitive" -> prefix.setCaseInsensitive(value.asBoolean());
                 default -> QueryParameters.requireBoostOrName("prefix", key, value, query);
             }
@@ -224,7 +225,8 @@ final class TermLevelQueries {
         WildcardQuery.Builder wildcard = WildcardQuery.newBuilder().setField(clause.field());
         clause.parameters().forEach((key, value) -> {
             switch (key) {
-                case "value", "wildcard", "rewrite" -> {}
+                case "value", "wildcard" -> {}
+                case "rewrite" -> wildcard.setRewrite(QueryParameters.rewrite(value));
                 case "case_insensitive" -> wildcard.setCaseInsensitive(value.asBoolean());
                 default -> QueryParameters.requireBoostOrName("wildcard", key, value, query);
             }
@@ -238,7 +240,8 @@ final class TermLevelQueries {
         RegexpQuery.Builder regexp = RegexpQuery.newBuilder().setField(clause.field());
         clause.parameters().forEach((key, value) -> {
             switch (key) {
-                case "value", "rewrite" -> {}
+                case "value" -> {}
+                case "rewrite" -> regexp.setRewrite(QueryParameters.rewrite(value));
                 case "flags" -> regexp.setFlags(value.asText());
                 case "flags_value" -> regexp.setFlags(regexpFlags(value.asInt()));
                 case "max_determinized_states" -> regexp.setMaxDeterminizedStates(value.asInt());
@@ -266,7 +269,8 @@ final class TermLevelQueries {
                 FuzzyQuery.newBuilder().setField(clause.field()).setFuzziness(QueryParameters.FUZZINESS_AUTO);
         clause.parameters().forEach((key, value) -> {
             switch (key) {
-                case "value", "term", "rewrite" -> {}
+                case "value", "term" -> {}
+                case "rewrite" -> fuzzy.setRewrite(QueryParameters.rewrite(value));
                 case "fuzziness" -> fuzzy.setFuzziness(QueryParameters.fuzziness(value));
                 case "prefix_length" -> fuzzy.setPrefixLength(value.asInt());
                 case "max_expansions" -> fuzzy.setMaxExpansions(value.asInt());

@@ -11,14 +11,11 @@ import io.diagon.protocol.query.DisMaxQuery;
 import io.diagon.protocol.query.ExistsQuery;
 import io.diagon.protocol.query.FieldAndBoost;
 import io.diagon.protocol.query.Fuzziness;
-import io.diagon.protocol.query.FuzzyQuery;
 import io.diagon.protocol.query.MatchPhraseQuery;
 import io.diagon.protocol.query.MatchQuery;
 import io.diagon.protocol.query.MultiMatchQuery;
 import io.diagon.protocol.query.Query;
 import io.diagon.protocol.query.RangeQuery;
-import io.diagon.protocol.query.RegexpQuery;
-import io.diagon.protocol.query.WildcardQuery;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -58,6 +55,7 @@ final class FieldQueries {
                 .setQuery(text(text))
                 .setOperator(options.operator())
                 .setAnalyzer(options.analyzer())
+                .setSynonymsMatchAllWords(options.synonymsMatchAllWords())
                 .setLenient(options.lenient());
         List<FieldAndBoost> fields = fields(field);
         if (!searchesSeveralFields(field)) {
@@ -73,13 +71,11 @@ final class FieldQueries {
         return forEachField(
                 field,
                 true,
-                (name, query) -> query.setFuzzy(FuzzyQuery.newBuilder()
+                (name, query) -> query.setFuzzy(options.newFuzzy()
                         .setField(name)
                         .setValue(text(text))
                         .setNormalize(true)
-                        .setFuzziness(fuzziness)
-                        .setPrefixLength(options.fuzzyPrefixLength())
-                        .setMaxExpansions(options.fuzzyMaxExpansions())));
+                        .setFuzziness(fuzziness)));
     }
 
     private static Value text(String text) {
@@ -87,7 +83,8 @@ final class FieldQueries {
     }
 
     Query phrase(@Nullable String field, String text, int slop) {
-        List<FieldAndBoost> fields = fields(field);
+        List<FieldAndBoost> fields =
+                options.quoteFieldSuffix().isEmpty() ? fields(field) : withQuoteSuffix(fields(field));
         Value value = text(text);
         if (!searchesSeveralFields(field)) {
             MatchPhraseQuery phrase = MatchPhraseQuery.newBuilder()
@@ -104,6 +101,20 @@ final class FieldQueries {
                 .setAnalyzer(options.quoteAnalyzer())
                 .setLenient(options.lenient());
         return multiMatch(fields, MultiMatchQuery.Type.PHRASE, match, slop, options.phraseTieBreaker());
+    }
+
+    /** Replaces each field by the one with {@code quote_field_suffix}, if that exists. */
+    private List<FieldAndBoost> withQuoteSuffix(List<FieldAndBoost> fields) {
+        List<FieldAndBoost> replaced = new ArrayList<>();
+        for (FieldAndBoost each : fields) {
+            for (String name : catalog.expand(each.getField())) {
+                String quoted = name + options.quoteFieldSuffix();
+                replaced.add(each.toBuilder()
+                        .setField(catalog.type(quoted) == null ? name : quoted)
+                        .build());
+            }
+        }
+        return replaced.isEmpty() ? fields : replaced;
     }
 
     private Query multiMatch(
@@ -130,10 +141,8 @@ final class FieldQueries {
         return forEachField(
                 field,
                 true,
-                (name, query) -> query.setWildcard(WildcardQuery.newBuilder()
-                        .setField(name)
-                        .setValue(pattern)
-                        .setNormalize(true)));
+                (name, query) -> query.setWildcard(
+                        options.newWildcard().setField(name).setValue(pattern).setNormalize(true)));
     }
 
     /** Like OpenSearch, lowercases the pattern for text, though the pattern of a {@code regexp} query is left as it is. */
@@ -141,7 +150,7 @@ final class FieldQueries {
         return forEachField(
                 field,
                 true,
-                (name, query) -> query.setRegexp(RegexpQuery.newBuilder()
+                (name, query) -> query.setRegexp(options.newRegexp()
                         .setField(name)
                         .setValue(catalog.type(name) == FieldType.TEXT ? pattern.toLowerCase(Locale.ROOT) : pattern)));
     }

@@ -7,8 +7,11 @@ import io.diagon.error.ErrorCode;
 import io.diagon.protocol.common.TimeZone;
 import io.diagon.protocol.query.FieldAndBoost;
 import io.diagon.protocol.query.Fuzziness;
+import io.diagon.protocol.query.FuzzyQuery;
 import io.diagon.protocol.query.MultiMatchQuery;
 import io.diagon.protocol.query.Operator;
+import io.diagon.protocol.query.RegexpQuery;
+import io.diagon.protocol.query.WildcardQuery;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -27,8 +30,12 @@ final class QueryStringOptions {
     private boolean splitOnWhitespace;
     private TimeZone timeZone = TimeZone.getDefaultInstance();
     private Fuzziness fuzziness = QueryParameters.FUZZINESS_AUTO;
-    private int fuzzyPrefixLength;
-    private int fuzzyMaxExpansions = 50;
+    private final FuzzyQuery.Builder fuzzy = FuzzyQuery.newBuilder();
+    private final WildcardQuery.Builder wildcard = WildcardQuery.newBuilder();
+    private final RegexpQuery.Builder regexp = RegexpQuery.newBuilder();
+    private boolean synonymsMatchAllWords;
+    private String quoteFieldSuffix = "";
+    private boolean escapes;
     private int phraseSlop;
     private boolean allowLeadingWildcard = true;
 
@@ -50,9 +57,12 @@ final class QueryStringOptions {
             case "default_operator" -> operator = QueryParameters.operator(value);
             case "analyzer" -> analyzer = value.asText();
             case "lenient" -> lenient = value.asBoolean();
-            case "fuzzy_prefix_length" -> fuzzyPrefixLength = QueryParameters.nonNegative(value, key);
-            case "fuzzy_max_expansions" -> fuzzyMaxExpansions = QueryParameters.positive(value, key);
-            case "analyze_wildcard", "fuzzy_transpositions", "auto_generate_synonyms_phrase_query" -> value.asBoolean();
+            case "fuzzy_prefix_length" -> fuzzy.setPrefixLength(QueryParameters.nonNegative(value, key));
+            case "fuzzy_max_expansions" -> fuzzy.setMaxExpansions(QueryParameters.positive(value, key));
+            case "fuzzy_transpositions" -> fuzzy.setTranspositions(value.asBoolean());
+            case "auto_generate_synonyms_phrase_query" -> synonymsMatchAllWords = !value.asBoolean();
+            case "quote_field_suffix" -> quoteFieldSuffix = value.asText();
+            case "analyze_wildcard" -> value.asBoolean();
             default -> {
                 return false;
             }
@@ -71,8 +81,13 @@ final class QueryStringOptions {
             case "fuzziness" -> fuzziness = QueryParameters.fuzziness(value);
             case "phrase_slop" -> phraseSlop = QueryParameters.nonNegative(value, key);
             case "allow_leading_wildcard" -> allowLeadingWildcard = value.asBoolean();
-            case "escape", "enable_position_increments" -> value.asBoolean();
-            case "rewrite", "fuzzy_rewrite", "quote_field_suffix", "max_determinized_states" -> value.asText();
+            case "escape" -> escapes = value.asBoolean();
+            case "enable_position_increments" -> value.asBoolean();
+            case "rewrite" ->
+                regexp.setRewrite(
+                        wildcard.setRewrite(QueryParameters.rewrite(value)).getRewrite());
+            case "fuzzy_rewrite" -> fuzzy.setRewrite(QueryParameters.rewrite(value));
+            case "max_determinized_states" -> regexp.setMaxDeterminizedStates(QueryParameters.positive(value, key));
             default -> {
                 return false;
             }
@@ -144,12 +159,30 @@ final class QueryStringOptions {
         return fuzziness;
     }
 
-    int fuzzyPrefixLength() {
-        return fuzzyPrefixLength;
+    /** Returns a new query with the options of fuzzy clauses. The next two methods do the same for their clauses. */
+    FuzzyQuery.Builder newFuzzy() {
+        return fuzzy.clone();
     }
 
-    int fuzzyMaxExpansions() {
-        return fuzzyMaxExpansions;
+    WildcardQuery.Builder newWildcard() {
+        return wildcard.clone();
+    }
+
+    RegexpQuery.Builder newRegexp() {
+        return regexp.clone();
+    }
+
+    boolean synonymsMatchAllWords() {
+        return synonymsMatchAllWords;
+    }
+
+    String quoteFieldSuffix() {
+        return quoteFieldSuffix;
+    }
+
+    /** Whether the operators in the query are plain text. */
+    boolean escapes() {
+        return escapes;
     }
 
     int phraseSlop() {

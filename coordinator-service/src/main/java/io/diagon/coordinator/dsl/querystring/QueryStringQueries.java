@@ -79,6 +79,9 @@ public final class QueryStringQueries {
         if (query.isBlank()) {
             return Queries.matchNone();
         }
+        if (options.escapes()) {
+            query = query.replaceAll("[-+!():^\\[\\]\"{}~*?|&/\\\\]", "\\\\$0");
+        }
         return new LuceneQueryParser(query, options, new FieldQueries(options, context.fields())).parse();
     }
 
@@ -89,7 +92,7 @@ public final class QueryStringQueries {
         EnumSet<SimpleQueryParser.Feature> features = EnumSet.allOf(SimpleQueryParser.Feature.class);
         body.members().forEach((key, value) -> {
             switch (key) {
-                case "query", "minimum_should_match", "quote_field_suffix" -> {}
+                case "query", "minimum_should_match" -> {}
                 case "flags" -> features.retainAll(features(value));
                 default -> {
                     if (!options.readSharedParameter(key, value)

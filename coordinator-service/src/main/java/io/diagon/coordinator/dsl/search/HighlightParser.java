@@ -9,6 +9,7 @@ import io.diagon.protocol.search.Highlight;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.stream.IntStream;
 
 /** Parses {@code highlight}. The options of a field override those of the whole request. */
 final class HighlightParser {
@@ -28,9 +29,7 @@ final class HighlightParser {
                 .setBoundaryChars(".,!? \t\n")
                 .setBoundaryMaxScan(20)
                 .setPhraseLimit(256)
-                .setFragmentOffset(6)
-                .setPreTag("<em>")
-                .setPostTag("</em>");
+                .setFragmentOffset(6);
         body.members().forEach((key, value) -> {
             switch (key) {
                 case "fields" -> {}
@@ -56,8 +55,8 @@ final class HighlightParser {
 
     private static void option(String key, Json value, Highlight.Field.Builder field, QueryContext context) {
         switch (key) {
-            case "pre_tags" -> field.setPreTag(first(value));
-            case "post_tags" -> field.setPostTag(first(value));
+            case "pre_tags" -> field.clearPreTags().addAllPreTags(tags(value));
+            case "post_tags" -> field.clearPostTags().addAllPostTags(tags(value));
             case "fragment_size" -> field.setFragmentSize(QueryParameters.nonNegative(value, key));
             case "number_of_fragments" -> field.setNumberOfFragments(QueryParameters.nonNegative(value, key));
             case "no_match_size" -> field.setNoMatchSize(QueryParameters.nonNegative(value, key));
@@ -82,18 +81,20 @@ final class HighlightParser {
         }
     }
 
-    private static String first(Json value) {
+    private static List<String> tags(Json value) {
         List<Json> tags = value.asList();
         if (tags.isEmpty()) {
             throw value.error(ErrorCode.ILLEGAL_ARGUMENT, "highlight tags must not be empty");
         }
-        return tags.get(0).asText();
+        return tags.stream().map(Json::asText).toList();
     }
 
     private static void tagsSchema(Json value, Highlight.Field.Builder field) {
+        field.clearPreTags().clearPostTags();
         switch (value.asText()) {
-            case "default" -> field.setPreTag("<em>").setPostTag("</em>");
-            case "styled" -> field.setPreTag("<em class=\"hlt1\">").setPostTag("</em>");
+            case "default" -> {}
+            case "styled" ->
+                IntStream.rangeClosed(1, 10).forEach(style -> field.addPreTags("<em class=\"hlt" + style + "\">"));
             default -> throw value.error(ErrorCode.ILLEGAL_ARGUMENT, "Unknown tag schema [" + value.asText() + "]");
         }
     }
