@@ -21,6 +21,7 @@
     <module>diagon-jna</module>
     <module>diagon-kubernetes</module>
     <module>diagon-scripts</module>
+    <module>diagon-tls</module>
     <module>master-service</module>
     <module>coordinator-service</module>
     <module>datanode-service</module>
@@ -51,6 +52,7 @@
     <archunit.version>1.5.0</archunit.version>
     <lucene.version>10.5.1</lucene.version>
     <rest-api-spec.version>3.1.0</rest-api-spec.version>
+    <elasticsearch-rest-client.version>9.5.6</elasticsearch-rest-client.version>
     <opensearch-java.version>3.9.0</opensearch-java.version>
     <opensearch-libraries.version>3.8.0</opensearch-libraries.version>
     <chicory.version>1.7.5</chicory.version>
@@ -115,6 +117,21 @@
         <groupId>io.diagon</groupId>
         <artifactId>diagon-scripts</artifactId>
         <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.diagon</groupId>
+        <artifactId>diagon-tls</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>com.nimbusds</groupId>
+        <artifactId>nimbus-jose-jwt</artifactId>
+        <version>10.10</version>
+      </dependency>
+      <dependency>
+        <groupId>org.eclipse.parsson</groupId>
+        <artifactId>parsson</artifactId>
+        <version>1.1.7</version>
       </dependency>
       <dependency>
         <groupId>io.diagon</groupId>

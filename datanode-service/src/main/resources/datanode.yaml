@@ -1,6 +1,11 @@
 server:
+  address: ${diagon.network.host:127.0.0.1}
   port: 9401
   shutdown: graceful
+  tomcat: # this port has no logins, and each unfinished request takes about 100 KB of the heap
+    max-connections: 256
+    connection-timeout: 10s
+    keep-alive-timeout: 60s
 # Behind a proxy or a port mapping, set the address by which other nodes reach this one: --diagon.node.host=data-0.example and
 # --diagon.grpc.advertised-port=19400. The node still listens on --diagon.grpc.port (9400).
 spring:
@@ -12,6 +17,7 @@ spring:
     keep-alive: true
   grpc:
     server:
+      address: ${diagon.network.host:127.0.0.1}
       port: ${diagon.grpc.port:9400}
       observation:
         enabled: false # it would add an interceptor to each call

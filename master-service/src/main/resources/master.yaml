@@ -1,6 +1,11 @@
 server:
+  address: ${diagon.network.host:127.0.0.1}
   port: 9300
   shutdown: graceful
+  tomcat: # this port has no logins, and each unfinished request takes about 100 KB of the heap
+    max-connections: 256
+    connection-timeout: 10s
+    keep-alive-timeout: 60s
 spring:
   application:
     name: diagon-master
@@ -10,6 +15,7 @@ spring:
     keep-alive: true
   grpc:
     server:
+      address: ${diagon.network.host:127.0.0.1}
       port: ${diagon.grpc.port:9301}
       observation:
         enabled: false # would add an interceptor to each call

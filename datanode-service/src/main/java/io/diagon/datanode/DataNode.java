@@ -75,6 +75,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -134,13 +135,13 @@ public final class DataNode implements AutoCloseable {
     /**
      * Locks the data directory. Everything else begins with {@link #start}.
      *
-     * @param channels opens channels to masters and other data nodes by {@code host:port}
+     * @param channels opens channels to masters and other data nodes by role and {@code host:port}
      * @param shutdownReason tells why the node shuts down; called when the shutdown begins, and again for some seconds while it throws
      */
     public DataNode(
             DataNodeSettings settings,
             EngineProvider plain,
-            Function<String, ManagedChannel> channels,
+            BiFunction<NodeRole, String, ManagedChannel> channels,
             MeterRegistry meters,
             Supplier<ShutdownReason> shutdownReason)
             throws IOException {
@@ -157,11 +158,12 @@ public final class DataNode implements AutoCloseable {
         this.timer = new ScheduledThreadPoolExecutor(
                 2, Thread.ofPlatform().name("diagon-timer-", 0).daemon().factory());
         MasterAddresses masters = MasterAddresses.of(settings.masters());
-        this.heartbeats = new LeaderClient(masters::current, channels);
+        Function<String, ManagedChannel> toMaster = address -> channels.apply(NodeRole.MASTER, address);
+        this.heartbeats = new LeaderClient(masters::current, toMaster);
         this.membership = new Membership(heartbeats, this::node, this::report, HEARTBEAT_INTERVAL);
         this.stateWatcher = new ClusterStateWatcher(
-                new LeaderClient(masters::current, channels), membership, state, this::applyState);
-        this.commands = new LeaderClient(masters::current, channels);
+                new LeaderClient(masters::current, toMaster), membership, state, this::applyState);
+        this.commands = new LeaderClient(masters::current, toMaster);
         this.readers = new OpenReaders(leases, settings.limits().openReaders(), System::nanoTime);
         this.cache = new RequestCache(settings.limits().requestCacheBytes());
         this.maintenance = new MaintenanceScheduler(shards, pools.maintenance()::execute, pools.merge()::execute);
@@ -178,7 +180,8 @@ public final class DataNode implements AutoCloseable {
                 pools.recovery()::execute,
                 new ShardAssignmentReconciler.Opening(engines, master, metrics),
                 shard -> readers.size(shard) > 0);
-        this.connections = new GrpcReplicaConnections(channels, virtualThreads);
+        this.connections =
+                new GrpcReplicaConnections(address -> channels.apply(NodeRole.DATA, address), virtualThreads);
         this.groups = new PrimaryGroups(identity.id(), state::current, shards, connections, master);
         this.replication = new ReplicationGrpcService(
                 closed -> new ReplicaSession(shards, writes, pools.write(), diskSpace, closed), virtualThreads);

@@ -129,7 +129,7 @@ abstract class ReplicatedShardFixture {
         DataNode node = new DataNode(
                 settings,
                 new NativeEngines(),
-                address -> InProcessChannelBuilder.forName(address).build(),
+                (_, address) -> InProcessChannelBuilder.forName(address).build(),
                 new SimpleMeterRegistry(),
                 reason);
         opened.add(node);

@@ -123,7 +123,8 @@ class NodeShutdownTest {
         return new DataNode(
                 settings,
                 new NativeEngines(),
-                address -> NettyChannelBuilder.forTarget(address).usePlaintext().build(),
+                (_, address) ->
+                        NettyChannelBuilder.forTarget(address).usePlaintext().build(),
                 new SimpleMeterRegistry(),
                 () -> ShutdownReason.REMOVAL);
     }

@@ -10,6 +10,8 @@ import io.diagon.datanode.shard.NativeEngines;
 import io.diagon.datanode.shutdown.ShutdownReason;
 import io.diagon.kubernetes.DynamicSettings;
 import io.diagon.metrics.ServiceCollector;
+import io.diagon.protocol.cluster.NodeRole;
+import io.diagon.tls.CertificateRoles;
 import io.grpc.ManagedChannel;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
@@ -70,7 +72,7 @@ class DataNodeConfiguration {
         DataNode node = new DataNode(
                 properties.toSettings(httpPort, properties.attributes(found)),
                 engines,
-                target -> open(channels, target),
+                (role, target) -> open(channels, role, target),
                 meters,
                 statefulSet == null ? () -> ShutdownReason.RESTART : statefulSet::shutdownReason);
         var _ = late.thenAccept(known -> node.attributes(properties.attributes(known)));
@@ -78,9 +80,9 @@ class DataNodeConfiguration {
     }
 
     /** Synchronized, because Spring's factory keeps its channels in a plain list. */
-    private static ManagedChannel open(GrpcChannelFactory channels, String target) {
+    private static ManagedChannel open(GrpcChannelFactory channels, NodeRole role, String target) {
         synchronized (channels) {
-            return channels.createChannel(target);
+            return channels.createChannel(target, CertificateRoles.channelTo(role));
         }
     }
 

@@ -3,6 +3,8 @@ package io.diagon.datanode.rest;
 import io.diagon.datanode.DataNode;
 import io.diagon.datanode.shutdown.ShutdownReason;
 import io.diagon.datanode.shutdown.ShutdownResult;
+import jakarta.servlet.http.HttpServletRequest;
+import java.net.InetAddress;
 import org.jspecify.annotations.Nullable;
 import org.springframework.http.HttpStatus;
 import org.springframework.http.ProblemDetail;
@@ -12,7 +14,7 @@ import org.springframework.web.bind.annotation.RequestHeader;
 import org.springframework.web.bind.annotation.RestController;
 
 /**
- * Takes the node out of the cluster before its process is stopped. The method is GET, because Kubernetes hooks can only send GET. The header is
+ * Takes the node out of the cluster before its process is stopped. Only a process on the same host, or in the same pod, may ask. The header is
  * required, so that opening the address or following a link does not stop a node.
  */
 @RestController
@@ -30,7 +32,15 @@ final class ShutdownController {
 
     /** Responds when the node has left the cluster. The node then serves requests until its process is stopped, and does not join again. */
     @GetMapping("/shutdown")
-    ResponseEntity<?> leaveCluster(@RequestHeader(name = HEADER, required = false) @Nullable String value) {
+    ResponseEntity<?> leaveCluster(
+            @RequestHeader(name = HEADER, required = false) @Nullable String value, HttpServletRequest request) {
+        // The address that the client has connected to. Unlike the address of the client, no header can change it.
+        if (!InetAddress.ofLiteral(request.getLocalAddr()).isLoopbackAddress()) {
+            return ResponseEntity.of(ProblemDetail.forStatusAndDetail(
+                            HttpStatus.FORBIDDEN,
+                            "the node leaves the cluster only when it is asked on the loopback interface"))
+                    .build();
+        }
         if (!HEADER_VALUE.equals(value)) {
             return ResponseEntity.of(ProblemDetail.forStatusAndDetail(
                             HttpStatus.BAD_REQUEST,

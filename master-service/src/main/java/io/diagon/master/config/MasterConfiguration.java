@@ -19,16 +19,21 @@ import io.diagon.protocol.shard.NodeStats;
 import io.diagon.protocol.shard.NodeStatsRequest;
 import io.diagon.protocol.shard.ShardAdminServiceGrpc;
 import io.diagon.settings.ClusterSettings;
+import io.diagon.tls.CertificateRoles;
+import io.diagon.tls.Certificates;
 import io.grpc.BindableService;
 import io.grpc.ServerBuilder;
 import io.grpc.stub.StreamObserver;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.security.GeneralSecurityException;
 import java.time.Duration;
 import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.Executors;
+import org.apache.ratis.grpc.GrpcTlsConfig;
+import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.annotation.Value;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
 import org.springframework.boot.health.contributor.Health;
@@ -62,10 +67,25 @@ public class MasterConfiguration {
     }
 
     @Bean(destroyMethod = "close")
-    RaftNode raftNode(MasterProperties properties, RaftPeers peers) throws IOException {
+    RaftNode raftNode(
+            MasterProperties properties,
+            RaftPeers peers,
+            @Value("${diagon.network.host:127.0.0.1}") String host,
+            @Nullable Certificates certificates)
+            throws IOException, GeneralSecurityException {
+        GrpcTlsConfig tls = certificates == null
+                ? null
+                : new GrpcTlsConfig(
+                        certificates.keys(),
+                        certificates.trust(
+                                (peer, _) -> CertificateRoles.of(peer).contains(NodeRole.MASTER)),
+                        true);
         Files.createDirectories(properties.raft().directory());
         RaftNode node = new RaftNode(
-                peers, properties.raft().directory().toFile(), properties.raft().electionTimeout());
+                peers,
+                new RaftNode.Network(host, tls),
+                properties.raft().directory().toFile(),
+                properties.raft().electionTimeout());
         node.start();
         return node;
     }
@@ -156,7 +176,8 @@ public class MasterConfiguration {
     DefinitionChecks definitionChecks(GrpcChannelFactory channels) {
         return new DefinitionChecks(node -> {
             synchronized (channels) { // Spring's factory is not thread-safe
-                return channels.createChannel(node.getHost() + ':' + node.getGrpcPort());
+                return channels.createChannel(
+                        node.getHost() + ':' + node.getGrpcPort(), CertificateRoles.channelTo(NodeRole.DATA));
             }
         });
     }

@@ -4,9 +4,11 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.util.JsonFormat;
 import io.diagon.cluster.ClusterState;
 import io.diagon.master.state.ClusterStateMachine;
+import io.diagon.tls.NetworkSettings;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnBooleanProperty;
 import org.springframework.http.HttpStatus;
 import org.springframework.http.MediaType;
 import org.springframework.http.ResponseEntity;
@@ -19,8 +21,11 @@ import org.springframework.web.bind.annotation.RestController;
  * {@code GET /cluster/state} returns the whole cluster state; every master answers it. With {@code after=term.version} and {@code wait=30s} it
  * is a long poll: it answers when there is a newer state, or with 304 after the wait time. The body is a {@code ClusterStateMessage}, as
  * protobuf or as JSON.
+ *
+ * <p>This port has no TLS. With security, it has only probes and metrics, and coordinators get the state by gRPC.
  */
 @RestController
+@ConditionalOnBooleanProperty(name = NetworkSettings.SECURITY, havingValue = false, matchIfMissing = true)
 public final class ClusterStateController {
     private static final String PROTOBUF = "application/x-protobuf";
     private static final long MAX_WAIT_MILLIS = 60_000;

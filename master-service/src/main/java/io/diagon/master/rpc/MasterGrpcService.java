@@ -23,6 +23,7 @@ import io.diagon.master.state.Decision;
 import io.diagon.master.state.Decision.Decider;
 import io.diagon.master.state.RaftNode;
 import io.diagon.master.state.RaftPeers;
+import io.diagon.master.state.SecurityChanges;
 import io.diagon.protocol.cluster.ClusterCommand;
 import io.diagon.protocol.cluster.CommandResponse;
 import io.diagon.protocol.cluster.ExplainAllocationRequest;
@@ -39,6 +40,7 @@ import io.diagon.protocol.cluster.WatchStateRequest;
 import io.diagon.protocol.cluster.WatchStateResponse;
 import io.diagon.protocol.record.ClusterRecord;
 import io.diagon.protocol.record.RecordBatch;
+import io.diagon.protocol.security.SecurityState;
 import io.grpc.stub.StreamObserver;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -143,6 +145,12 @@ public final class MasterGrpcService extends MasterServiceGrpc.MasterServiceImpl
             if (newer || (otherCluster && state.known())) {
                 response.setState(state.toMessage());
                 publishedStates.increment();
+                SecurityState security = raft.stateMachine().security();
+                if (request.hasSecurityVersion()
+                        && (otherCluster || request.getSecurityVersion() != security.getVersion())) {
+                    requireSecurity();
+                    response.setSecurity(security);
+                }
             }
             return response.build();
         });
@@ -201,6 +209,10 @@ public final class MasterGrpcService extends MasterServiceGrpc.MasterServiceImpl
             case PRIMARY_HANDOFF -> state -> HandoffDecider.decide(state, command.getPrimaryHandoff(), now);
             case PUT_TEMPLATE -> state -> TemplateChanges.put(state, command.getPutTemplate());
             case DELETE_TEMPLATE -> state -> TemplateChanges.delete(state, command.getDeleteTemplate());
+            case CHANGE_SECURITY -> {
+                requireSecurity();
+                yield _ -> SecurityChanges.decide(raft.stateMachine().security(), command.getChangeSecurity());
+            }
             case PUT_CODE -> state -> StoredCodeChanges.put(state, command.getPutCode());
             case DELETE_CODE -> state -> StoredCodeChanges.delete(state, command.getDeleteCode());
             case PUT_VOTING_CONFIG_EXCLUSIONS ->
@@ -259,6 +271,13 @@ public final class MasterGrpcService extends MasterServiceGrpc.MasterServiceImpl
             requireLeader();
             return allocator.explain(raft.stateMachine().current(), registry.reports(), request, clock.getAsLong());
         });
+    }
+
+    /** A master that runs without security for a while keeps its users, and must not hand them to anybody who asks. */
+    private void requireSecurity() {
+        if (!raft.isSecure()) {
+            throw new SearchException(ErrorCode.FORBIDDEN, "security is not enabled on this master");
+        }
     }
 
     private void requireLeader() {

@@ -4,7 +4,10 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import io.diagon.cluster.ClusterState;
 import io.diagon.cluster.ClusterStateBuilder;
 import io.diagon.protocol.cluster.ClusterStateMessage;
+import io.diagon.protocol.record.ClusterRecord;
 import io.diagon.protocol.record.RecordBatch;
+import io.diagon.protocol.security.SecurityState;
+import io.diagon.protocol.security.StoredSecurityState;
 import java.io.File;
 import java.io.FileOutputStream;
 import java.io.IOException;
@@ -36,14 +39,20 @@ import org.apache.ratis.util.LifeCycle;
 import org.apache.ratis.util.MD5FileUtil;
 import org.jspecify.annotations.Nullable;
 
-/** Builds the cluster state from the Raft log. A snapshot is a {@link ClusterStateMessage} in one file. Thread-safe. */
+/** Builds the cluster state and the security state from the Raft log. A snapshot is a {@link ClusterStateMessage} and a {@link StoredSecurityState} in one file. Thread-safe. */
 public final class ClusterStateMachine extends BaseStateMachine {
     private final SimpleStateMachineStorage storage = new SimpleStateMachineStorage();
     private final ReentrantLock lock = new ReentrantLock();
     private final Condition changed = lock.newCondition();
     private volatile ClusterState current = ClusterState.UNKNOWN;
+    private volatile SecurityState security = SecurityState.getDefaultInstance();
     private final LongAdder leadersSeen = new LongAdder();
     private volatile boolean stopping;
+
+    /** At least as new as a cluster state that was read before. */
+    public SecurityState security() {
+        return security;
+    }
 
     /** The state after the last applied entry. */
     public ClusterState current() {
@@ -145,17 +154,21 @@ public final class ClusterStateMachine extends BaseStateMachine {
         if (digest != null) {
             MD5FileUtil.verifySavedMD5(file, digest);
         }
-        publish(ClusterState.of(ClusterStateMessage.parseFrom(Files.readAllBytes(file.toPath()))));
+        byte[] bytes = Files.readAllBytes(file.toPath());
+        security = StoredSecurityState.parseFrom(bytes).getState();
+        publish(ClusterState.of(ClusterStateMessage.parseFrom(bytes)));
         setLastAppliedTermIndex(snapshot.getTermIndex());
     }
 
     @Override
     public long takeSnapshot() throws IOException {
         TermIndex last;
+        SecurityState users;
         ClusterState state;
         lock.lock();
         try {
             last = getLastAppliedTermIndex();
+            users = security;
             state = current;
         } finally {
             lock.unlock();
@@ -166,6 +179,7 @@ public final class ClusterStateMachine extends BaseStateMachine {
         Path part = file.toPath().resolveSibling(file.getName() + ".part");
         try (FileOutputStream out = new FileOutputStream(part.toFile())) {
             state.toMessage().writeTo(out);
+            StoredSecurityState.newBuilder().setState(users).build().writeTo(out);
             out.getFD().sync();
         }
         Files.move(part, file.toPath(), StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
@@ -188,6 +202,11 @@ public final class ClusterStateMachine extends BaseStateMachine {
             lock.lock();
             try {
                 updateLastAppliedTermIndex(entry.getTerm(), entry.getIndex());
+                for (ClusterRecord record : batch.getRecordsList()) {
+                    if (record.hasSecurityChanged()) {
+                        security = SecurityChanges.apply(security, record.getSecurityChanged());
+                    }
+                }
                 publish(ClusterStateBuilder.apply(current, batch, entry.getTerm()));
             } finally {
                 lock.unlock();

@@ -15,8 +15,10 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicLong;
+import org.apache.ratis.conf.Parameters;
 import org.apache.ratis.conf.RaftProperties;
 import org.apache.ratis.grpc.GrpcConfigKeys;
+import org.apache.ratis.grpc.GrpcTlsConfig;
 import org.apache.ratis.proto.RaftProtos.ServerRpcProto;
 import org.apache.ratis.protocol.ClientId;
 import org.apache.ratis.protocol.Message;
@@ -34,6 +36,7 @@ import org.apache.ratis.server.storage.RaftStorage;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.apache.ratis.util.SizeInBytes;
 import org.apache.ratis.util.TimeDuration;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -50,7 +53,14 @@ public final class RaftNode implements AutoCloseable {
     private static final int SNAPSHOT_EVERY = 1000;
     private static final Duration TRANSFER_TIMEOUT = Duration.ofSeconds(3);
 
+    /**
+     * @param host the address to listen on
+     * @param tls null: plain text
+     */
+    public record Network(String host, @Nullable GrpcTlsConfig tls) {}
+
     private final RaftPeers peers;
+    private final boolean isSecure;
     private final ClusterStateMachine stateMachine;
     private final RaftServer server;
     private final ClientId clientId = ClientId.randomId();
@@ -59,11 +69,12 @@ public final class RaftNode implements AutoCloseable {
     private boolean transferring;
 
     /** @param electionTimeout minimum time without a leader before an election; the maximum is twice as long */
-    public RaftNode(RaftPeers peers, File directory, Duration electionTimeout) throws IOException {
-        this(peers, directory, electionTimeout, SNAPSHOT_EVERY);
+    public RaftNode(RaftPeers peers, Network network, File directory, Duration electionTimeout) throws IOException {
+        this(peers, network, directory, electionTimeout, SNAPSHOT_EVERY);
     }
 
-    RaftNode(RaftPeers peers, File directory, Duration electionTimeout, int snapshotEvery) throws IOException {
+    RaftNode(RaftPeers peers, Network network, File directory, Duration electionTimeout, int snapshotEvery)
+            throws IOException {
         this.peers = peers;
         this.stateMachine = new ClusterStateMachine();
         List<RaftPeer> group = peers.peers().stream()
@@ -72,10 +83,18 @@ public final class RaftNode implements AutoCloseable {
                         .setAddress(peer.raftAddress())
                         .build())
                 .toList();
+        this.isSecure = network.tls != null;
+        RaftProperties properties = properties(peers.selfPeer(), directory, electionTimeout, snapshotEvery);
+        GrpcConfigKeys.Server.setHost(properties, network.host);
+        Parameters parameters = new Parameters();
+        if (network.tls != null) {
+            GrpcConfigKeys.TLS.setConf(parameters, network.tls);
+        }
         this.server = RaftServer.newBuilder()
                 .setServerId(RaftPeerId.valueOf(peers.self()))
                 .setGroup(RaftGroup.valueOf(GROUP, group))
-                .setProperties(properties(peers.selfPeer(), directory, electionTimeout, snapshotEvery))
+                .setProperties(properties)
+                .setParameters(parameters)
                 .setStateMachine(stateMachine)
                 .setOption(RaftStorage.StartupOption.RECOVER)
                 .build();
@@ -120,6 +139,10 @@ public final class RaftNode implements AutoCloseable {
 
     public void start() throws IOException {
         server.start();
+    }
+
+    public boolean isSecure() {
+        return isSecure;
     }
 
     public ClusterStateMachine stateMachine() {

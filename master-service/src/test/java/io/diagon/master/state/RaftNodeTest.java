@@ -8,6 +8,8 @@ import io.diagon.error.SearchException;
 import io.diagon.master.discovery.Membership;
 import io.diagon.protocol.cluster.Node;
 import io.diagon.protocol.record.RecordBatch;
+import io.diagon.protocol.security.SecurityChange;
+import io.diagon.protocol.security.SecurityResource;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -64,6 +66,18 @@ class RaftNodeTest {
         List<String> peers = peers(1);
         RaftNode node = start("m0", peers, 10);
         RaftNode leader = leader(List.of(node));
+        SecurityResource user = SecurityResource.newBuilder()
+                .setKind("users")
+                .setName("ann")
+                .setDefinition("{}")
+                .build();
+        try (CommandQueue queue = new CommandQueue(leader, new SimpleMeterRegistry())) {
+            queue.execute(
+                    _ -> SecurityChanges.decide(
+                            leader.stateMachine().security(),
+                            SecurityChange.newBuilder().addResources(user).build()),
+                    LONG);
+        }
         for (int i = 0; i < 25; i++) {
             join(leader, "n" + i);
         }
@@ -75,6 +89,9 @@ class RaftNodeTest {
 
         leader(List.of(again));
         assertThat(again.stateMachine().current().nodes()).hasSize(25);
+        assertThat(again.stateMachine().security().getResourcesList()).containsExactly(user);
+        assertThat(again.stateMachine().current().toMessage().toByteString().toStringUtf8())
+                .doesNotContain("ann");
     }
 
     @Test
@@ -221,7 +238,11 @@ class RaftNodeTest {
     private RaftNode start(String id, List<String> peers, int snapshotEvery, Duration electionTimeout)
             throws IOException {
         RaftNode node = new RaftNode(
-                RaftPeers.parse(id, peers), directory.resolve(id).toFile(), electionTimeout, snapshotEvery);
+                RaftPeers.parse(id, peers),
+                new RaftNode.Network("127.0.0.1", null),
+                directory.resolve(id).toFile(),
+                electionTimeout,
+                snapshotEvery);
         running.add(node);
         node.start();
         return node;
