@@ -24,6 +24,27 @@
       <artifactId>diagon-kubernetes</artifactId>
     </dependency>
     <dependency>
+      <groupId>io.diagon</groupId>
+      <artifactId>diagon-tls</artifactId>
+    </dependency>
+    <!-- Security: password hashes, JSON Web Tokens, JSON Patch and caches of logins -->
+    <dependency>
+      <groupId>org.springframework.security</groupId>
+      <artifactId>spring-security-crypto</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>com.nimbusds</groupId>
+      <artifactId>nimbus-jose-jwt</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>org.eclipse.parsson</groupId>
+      <artifactId>parsson</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>com.github.ben-manes.caffeine</groupId>
+      <artifactId>caffeine</artifactId>
+    </dependency>
+    <dependency>
       <groupId>org.springframework.boot</groupId>
       <artifactId>spring-boot-starter-webflux</artifactId>
     </dependency>

@@ -1,9 +1,13 @@
 server:
+  address: ${diagon.network.host:127.0.0.1}
   port: 9200
   shutdown: graceful
   max-http-request-header-size: 64KB
   netty:
     max-initial-line-length: 64KB # URLs can contain scroll ids
+diagon:
+  security:
+    metrics-port: 9201 # with security, probes and metrics leave the port of the REST API
 spring:
   application:
     name: diagon-coordinator
@@ -39,7 +43,7 @@ management:
   endpoints:
     web:
       exposure:
-        include: health,info,prometheus
+        include: health,info,prometheus,opensearch
   endpoint:
     health:
       probes:
@@ -55,5 +59,6 @@ logging:
     root: info
     org.springframework: warn
     org.apache: warn
+    "[reactor.netty.http.server.HttpServerOperations]": error # would log the headers of every malformed request
     org.springframework.cloud.kubernetes: error # the caller logs a failed read, once
     # For logs with one JSON object per line: --logging.structured.format.console=ecs

@@ -2,12 +2,20 @@ package io.diagon.coordinator;
 
 import io.diagon.cluster.DnsCache;
 import org.springframework.boot.SpringApplication;
-import org.springframework.boot.autoconfigure.SpringBootApplication;
+import org.springframework.boot.SpringBootConfiguration;
+import org.springframework.boot.actuate.autoconfigure.web.ManagementContextConfiguration;
+import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
+import org.springframework.context.annotation.ComponentScan;
 import org.springframework.context.annotation.FullyQualifiedAnnotationBeanNameGenerator;
 
 /** The coordinator: serves the REST API, sends requests to the data nodes and merges their responses. */
-// Full bean names, because some endpoints have the same class name as those of the actuator.
-@SpringBootApplication(nameGenerator = FullyQualifiedAnnotationBeanNameGenerator.class)
+@SpringBootConfiguration
+@EnableAutoConfiguration
+// Full bean names, because some endpoints have the same class name as those of the actuator. The port of the metrics
+// has a context of its own.
+@ComponentScan(
+        nameGenerator = FullyQualifiedAnnotationBeanNameGenerator.class,
+        excludeFilters = @ComponentScan.Filter(ManagementContextConfiguration.class))
 public class CoordinatorApplication {
     public static void main(String[] args) {
         DnsCache.limitTtl();

@@ -64,6 +64,11 @@ public final class StandaloneApplication implements AutoCloseable {
         return (isValid ? Path.of(dataHome) : Path.of(userHome, ".local", "share")).resolve("diagon-search");
     }
 
+    /** The coordinator starts last. */
+    ConfigurableApplicationContext coordinator() {
+        return roles.getFirst();
+    }
+
     @Override
     public void close() {
         roles.forEach(ConfigurableApplicationContext::close);
@@ -89,6 +94,8 @@ public final class StandaloneApplication implements AutoCloseable {
                     .properties(
                             "spring.config.name=" + configuration,
                             "management.metrics.use-global-registry=false",
+                            // The port of the coordinator's metrics has to use Netty, but Tomcat is here too.
+                            "spring.autoconfigure.exclude=org.springframework.boot.tomcat.autoconfigure.actuate.web.server.TomcatReactiveManagementContextAutoConfiguration",
                             "diagon.shutdown.grace=0s",
                             "diagon.path.data="
                                     + defaultDirectory(System.getenv("XDG_DATA_HOME"), System.getProperty("user.home")),

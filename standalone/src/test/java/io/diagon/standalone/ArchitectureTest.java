@@ -35,7 +35,9 @@ class ArchitectureTest {
                 .and()
                 .haveSimpleNameNotEndingWith("Application")
                 .should()
-                .dependOnClassesThat(resideInAPackage("org.springframework..").and(not(type(DefaultValue.class))))
+                .dependOnClassesThat(resideInAPackage("org.springframework..")
+                        .and(not(type(DefaultValue.class)))
+                        .and(not(resideInAPackage("org.springframework.security.crypto.."))))
                 .check(SERVICES);
     }
 

@@ -19,7 +19,7 @@ record StandaloneCluster(List<Integer> ports, Path directory) {
 
     /** Chooses free ports. */
     static StandaloneCluster in(Path directory) throws IOException {
-        return new StandaloneCluster(freePorts(6), directory);
+        return new StandaloneCluster(freePorts(7), directory);
     }
 
     String[] arguments() {

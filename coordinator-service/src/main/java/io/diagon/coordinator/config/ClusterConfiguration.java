@@ -5,7 +5,9 @@ import io.diagon.coordinator.cluster.MasterClient;
 import io.diagon.coordinator.cluster.MasterHttpSource;
 import io.diagon.coordinator.cluster.NodeConnections;
 import io.diagon.coordinator.cluster.Registration;
+import io.diagon.coordinator.security.resources.SecuritySource;
 import io.diagon.kubernetes.DynamicSettings;
+import io.diagon.tls.NetworkSettings;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.TimeGauge;
@@ -15,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnBooleanProperty;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
@@ -37,6 +40,7 @@ class ClusterConfiguration {
 
     @Bean
     @ConditionalOnMissingBean
+    @ConditionalOnBooleanProperty(name = NetworkSettings.SECURITY, havingValue = false, matchIfMissing = true)
     ClusterStateWatcher.Source clusterStateSource(DiscoveryProperties properties) {
         return new MasterHttpSource(
                 properties.masterHttp(), properties.discovery().connectTimeout());
@@ -134,10 +138,11 @@ class ClusterConfiguration {
         };
     }
 
-    /** The coordinator is ready when it knows a cluster state. It stays ready while no master responds, because it can still serve searches. */
+    /** The coordinator is ready when it knows a cluster state and the users. It stays ready while no master responds, because it can still serve searches. */
     @Bean
-    HealthIndicator clusterStateHealthIndicator(ClusterStateWatcher watcher) {
+    HealthIndicator clusterStateHealthIndicator(ClusterStateWatcher watcher, @Nullable SecuritySource security) {
         return () -> watcher.current().known()
+                        && (security == null || security.current().version() > 0)
                 ? Health.up()
                         .withDetail("version", watcher.current().version())
                         .withDetail("master_connected", watcher.isConnected())
@@ -148,10 +153,12 @@ class ClusterConfiguration {
     /**
      * How the coordinator gets the cluster state.
      *
+     * @param masters gRPC addresses of the masters
      * @param masterHttp base URLs of the masters' HTTP endpoints
      */
     @ConfigurationProperties("diagon")
     public record DiscoveryProperties(
+            @DefaultValue("127.0.0.1:9301") List<String> masters,
             @DefaultValue("http://127.0.0.1:9300") List<URI> masterHttp,
             @DefaultValue Node node,
             @DefaultValue Discovery discovery) {

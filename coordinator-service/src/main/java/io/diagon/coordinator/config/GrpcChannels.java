@@ -2,6 +2,8 @@ package io.diagon.coordinator.config;
 
 import io.diagon.coordinator.cluster.EventLoops;
 import io.diagon.protocol.cluster.Node;
+import io.diagon.protocol.cluster.NodeRole;
+import io.diagon.tls.CertificateRoles;
 import io.grpc.ManagedChannel;
 import io.grpc.ManagedChannelBuilder;
 import io.grpc.netty.NettyChannelBuilder;
@@ -48,15 +50,16 @@ final class GrpcChannels {
 
     /** Opens a channel to a master. */
     ManagedChannel open(String address) {
-        return open(address, ChannelBuilderOptions.defaults());
+        return open(address, CertificateRoles.channelTo(NodeRole.MASTER));
     }
 
     ManagedChannel open(Node node, EventLoop loop) {
-        return open(node.getHost() + ':' + node.getGrpcPort(), optionsFor(loop));
+        NodeRole role = node.getRolesList().contains(NodeRole.MASTER) ? NodeRole.MASTER : NodeRole.DATA;
+        return open(node.getHost() + ':' + node.getGrpcPort(), optionsFor(role, loop));
     }
 
     /** Decodes responses directly on the event loop, which is safe because the callbacks only complete futures. */
-    private <B extends ManagedChannelBuilder<B>> ChannelBuilderOptions optionsFor(EventLoop loop) {
+    private <B extends ManagedChannelBuilder<B>> ChannelBuilderOptions optionsFor(NodeRole role, EventLoop loop) {
         GrpcChannelBuilderCustomizer<B> settings = (target, builder) -> {
             if (builder instanceof NettyChannelBuilder network) {
                 network.eventLoopGroup(loop)
@@ -69,7 +72,7 @@ final class GrpcChannels {
                 builder.executor(loop);
             }
         };
-        return ChannelBuilderOptions.defaults().withCustomizer(settings);
+        return CertificateRoles.channelTo(role).withCustomizer(settings);
     }
 
     /** Synchronized, because Spring's factory stores channels in a list that is not thread-safe. */

@@ -19,6 +19,7 @@ import io.diagon.coordinator.search.SearchContexts;
 import io.diagon.coordinator.search.SearchPlanner;
 import io.diagon.coordinator.search.SearchService;
 import io.diagon.coordinator.search.pipeline.SearchPipelines;
+import io.diagon.coordinator.security.resources.SecuritySource;
 import io.diagon.kubernetes.DynamicSettings;
 import io.diagon.script.Scripts;
 import io.diagon.settings.ClusterSettings;
@@ -27,6 +28,7 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.function.IntSupplier;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
@@ -135,8 +137,11 @@ class SearchConfiguration {
     }
 
     @Bean
-    SearchContexts searchContexts(ClusterStateWatcher watcher) {
-        return new SearchContexts(watcher::current);
+    SearchContexts searchContexts(ClusterStateWatcher watcher, @Nullable SecuritySource security) {
+        // Data nodes know the secret in the cluster state, and everybody did before security was enabled.
+        return new SearchContexts(() -> security == null
+                ? watcher.current().secret()
+                : security.current().sign("search contexts"));
     }
 
     @Bean

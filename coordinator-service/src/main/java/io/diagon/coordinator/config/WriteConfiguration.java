@@ -23,8 +23,6 @@ import io.diagon.coordinator.write.BulkExecutor;
 import io.diagon.memory.RequestBreaker;
 import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.MeterRegistry;
-import java.util.List;
-import org.springframework.beans.factory.annotation.Value;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 
@@ -33,10 +31,8 @@ import org.springframework.context.annotation.Configuration;
 class WriteConfiguration {
     @Bean
     MasterClient masterClient(
-            @Value("${diagon.masters:127.0.0.1:9301}") List<String> masters,
-            GrpcChannels channels,
-            ClusterStateWatcher watcher) {
-        return new MasterClient(MasterAddresses.of(masters), channels::open, watcher);
+            ClusterConfiguration.DiscoveryProperties discovery, GrpcChannels channels, ClusterStateWatcher watcher) {
+        return new MasterClient(MasterAddresses.of(discovery.masters()), channels::open, watcher);
     }
 
     @Bean

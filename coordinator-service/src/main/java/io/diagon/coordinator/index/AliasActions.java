@@ -5,12 +5,14 @@ import io.diagon.coordinator.dsl.Json;
 import io.diagon.coordinator.routing.IndexOptions;
 import io.diagon.coordinator.routing.IndexResolver;
 import io.diagon.coordinator.routing.ResolvedIndex;
+import io.diagon.coordinator.security.Access;
+import io.diagon.coordinator.security.Action;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.index.Wildcards;
 import io.diagon.protocol.cluster.AliasMetadata;
 import io.diagon.protocol.cluster.IndexMetadata;
-import io.diagon.protocol.cluster.UpdateAliasesCommand.Action;
+import io.diagon.protocol.cluster.UpdateAliasesCommand;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -21,15 +23,17 @@ public final class AliasActions {
     private static final IndexOptions ONLY_EXISTING = new IndexOptions(false, false, true, true, false);
 
     private final ClusterState state;
-    private final List<Action> actions = new ArrayList<>();
+    private final Access access;
+    private final List<UpdateAliasesCommand.Action> actions = new ArrayList<>();
 
-    private AliasActions(ClusterState state) {
+    private AliasActions(ClusterState state, Access access) {
         this.state = state;
+        this.access = access;
     }
 
     /** Parses the body of a request to {@code _aliases}. */
-    public static List<Action> parse(ClusterState state, Json body) {
-        AliasActions parser = new AliasActions(state);
+    public static List<UpdateAliasesCommand.Action> parse(ClusterState state, Access access, Json body) {
+        AliasActions parser = new AliasActions(state, access);
         for (Map.Entry<String, Json> member : body.members().entrySet()) {
             if (!member.getKey().equals("actions")) {
                 throw member.getValue().error(ErrorCode.PARSING, "[aliases] unknown field [" + member.getKey() + "]");
@@ -45,16 +49,18 @@ public final class AliasActions {
         return parser.actions;
     }
 
-    public static List<Action> add(ClusterState state, String expression, String alias, AliasMetadata metadata) {
-        AliasActions parser = new AliasActions(state);
-        parser.add(indices(state, expression), List.of(alias), metadata);
+    public static List<UpdateAliasesCommand.Action> add(
+            ClusterState state, Access access, String expression, String alias, AliasMetadata metadata) {
+        AliasActions parser = new AliasActions(state, access);
+        parser.add(parser.indices(expression), List.of(alias), metadata);
         return parser.actions;
     }
 
     /** Throws if none of the aliases exists. */
-    public static List<Action> remove(ClusterState state, String expression, List<String> aliases) {
-        AliasActions parser = new AliasActions(state);
-        parser.remove(indices(state, expression), aliases, true);
+    public static List<UpdateAliasesCommand.Action> remove(
+            ClusterState state, Access access, String expression, List<String> aliases) {
+        AliasActions parser = new AliasActions(state, access);
+        parser.remove(parser.indices(expression), aliases, true);
         return parser.actions;
     }
 
@@ -96,12 +102,12 @@ public final class AliasActions {
         }
         String expression = String.join(",", expressions);
         switch (entry.getKey()) {
-            case "add" -> add(indices(state, expression), aliases, metadata.build());
-            case "remove" -> remove(indices(state, expression), aliases, mustExist);
+            case "add" -> add(indices(expression), aliases, metadata.build());
+            case "remove" -> remove(indices(expression), aliases, mustExist);
             case "remove_index" ->
-                ConcreteIndices.resolve(state, expression, false, true)
-                        .forEach(index -> actions.add(Action.newBuilder()
-                                .setType(Action.Type.REMOVE_INDEX)
+                ConcreteIndices.resolve(view(access.to(Action.DELETE_INDEX), expression), expression, false, true)
+                        .forEach(index -> actions.add(UpdateAliasesCommand.Action.newBuilder()
+                                .setType(UpdateAliasesCommand.Action.Type.REMOVE_INDEX)
                                 .setIndexUuid(index.getUuid())
                                 .build()));
             default ->
@@ -113,9 +119,10 @@ public final class AliasActions {
         for (String alias : aliases) {
             IndexNames.checkAlias(alias);
             for (IndexMetadata index : indices) {
+                access.checkAlias(alias, index);
                 AliasJson.checkFilter(alias, metadata, index.getMapping());
-                actions.add(Action.newBuilder()
-                        .setType(Action.Type.ADD)
+                actions.add(UpdateAliasesCommand.Action.newBuilder()
+                        .setType(UpdateAliasesCommand.Action.Type.ADD)
                         .setIndexUuid(index.getUuid())
                         .setAlias(alias)
                         .setMetadata(metadata)
@@ -130,8 +137,9 @@ public final class AliasActions {
         for (IndexMetadata index : indices) {
             for (String alias : index.getAliasesMap().keySet().stream().sorted().toList()) {
                 if (aliases.stream().anyMatch(pattern -> pattern.equals("_all") || Wildcards.matches(pattern, alias))) {
-                    actions.add(Action.newBuilder()
-                            .setType(Action.Type.REMOVE)
+                    access.checkAlias(alias, index);
+                    actions.add(UpdateAliasesCommand.Action.newBuilder()
+                            .setType(UpdateAliasesCommand.Action.Type.REMOVE)
                             .setIndexUuid(index.getUuid())
                             .setAlias(alias)
                             .setMustExist(Boolean.TRUE.equals(mustExist))
@@ -145,8 +153,13 @@ public final class AliasActions {
         }
     }
 
-    private static List<IndexMetadata> indices(ClusterState state, String expression) {
-        return IndexResolver.resolve(state, expression, ONLY_EXISTING).stream()
+    private ClusterState view(Access to, String expression) {
+        to.checkExpression(state, expression);
+        return to.view(state);
+    }
+
+    private List<IndexMetadata> indices(String expression) {
+        return IndexResolver.resolve(view(access, expression), expression, ONLY_EXISTING).stream()
                 .map(ResolvedIndex::index)
                 .toList();
     }

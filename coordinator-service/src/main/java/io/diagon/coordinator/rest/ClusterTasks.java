@@ -28,7 +28,10 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
+import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -46,12 +49,22 @@ public final class ClusterTasks {
     private final ClusterStateWatcher watcher;
     private final TaskRegistry tasks;
     private final StatsCollector stats;
-    private final HttpClient client = HttpClient.newBuilder()
-            .version(HttpClient.Version.HTTP_1_1)
-            .connectTimeout(TIMEOUT)
-            .build();
+    private final Peers peers;
+    private final HttpClient client;
 
-    ClusterTasks(ClusterStateWatcher watcher, TaskRegistry tasks, StatsCollector stats) {
+    /**
+     * How to reach other coordinators.
+     *
+     * @param tls null: by plain HTTP
+     * @param authorization returns the header for a URI
+     */
+    public record Peers(@Nullable SSLContext tls, UnaryOperator<String> authorization) {}
+
+    ClusterTasks(ClusterStateWatcher watcher, TaskRegistry tasks, StatsCollector stats, Optional<Peers> secured) {
+        this.peers = secured.orElse(new Peers(null, _ -> ""));
+        HttpClient.Builder builder =
+                HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).connectTimeout(TIMEOUT);
+        this.client = (peers.tls == null ? builder : builder.sslContext(peers.tls)).build();
         this.stats = stats;
         this.watcher = watcher;
         this.tasks = tasks;
@@ -218,9 +231,13 @@ public final class ClusterTasks {
 
     /** Sends a request to another coordinator; null if it does not answer. */
     private @Nullable Json ask(Node node, String method, String path) {
-        HttpRequest request = HttpRequest.newBuilder(
-                        URI.create("http://" + node.getHost() + ':' + node.getHttpPort() + path))
+        HttpRequest request = HttpRequest.newBuilder(URI.create((peers.tls == null ? "http://" : "https://")
+                        + node.getHost()
+                        + ':'
+                        + node.getHttpPort()
+                        + path))
                 .timeout(TIMEOUT)
+                .header("Authorization", peers.authorization.apply(path))
                 .method(method, HttpRequest.BodyPublishers.noBody())
                 .build();
         try {

@@ -20,11 +20,12 @@ import java.net.SocketTimeoutException;
 import java.util.ArrayDeque;
 import java.util.Objects;
 import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The connection of one client. Reads a request with its whole body, lets the dispatcher process it, and only then starts with the next one. Requests
+ * The connection of one client. Lets a request log in, reads its whole body, lets the dispatcher process it, and only then starts with the next one. Requests
  * for management endpoints are passed on to Spring Boot's handlers. All methods except {@link #write}, {@link #finish} and {@link #close} run on the
  * connection's event loop.
  */
@@ -36,6 +37,7 @@ final class HttpConnection extends ChannelDuplexHandler {
 
     private final HttpConnections connections;
     private @Nullable ChannelHandlerContext context;
+    private RequestHeads.@Nullable Counter headBytes;
     /** Parts of the next requests, which arrived while one is processed. */
     private final Queue<Object> queued = new ArrayDeque<>();
     /** The request whose body is not complete yet. */
@@ -43,6 +45,13 @@ final class HttpConnection extends ChannelDuplexHandler {
 
     private volatile boolean isProcessing;
     private volatile long lastRead = System.nanoTime();
+    /** Whether a request waits for the check of its credentials. Nothing is read meanwhile. */
+    private volatile boolean isLoggingIn;
+
+    /** Whether a login has failed, and none has succeeded. */
+    private volatile boolean isRefused;
+
+    private boolean hasLoggedIn;
     private boolean isForManagement;
     private boolean isDrainingQueue;
     /**
@@ -55,32 +64,51 @@ final class HttpConnection extends ChannelDuplexHandler {
         this.connections = connections;
     }
 
+    /** The connection counts from now on, also during its TLS handshake. */
     @Override
     public void handlerAdded(ChannelHandlerContext ctx) {
         context = ctx;
+        headBytes = connections.heads().count(ctx.channel());
+        connections.opened(this);
+        ctx.channel().closeFuture().addListener(_ -> connections.closed(this));
+    }
+
+    private RequestHeads.Counter headBytes() {
+        return Objects.requireNonNull(headBytes);
     }
 
     private ChannelHandlerContext context() {
         return Objects.requireNonNull(context);
     }
 
-    @Override
-    public void channelActive(ChannelHandlerContext ctx) {
-        connections.opened(this);
-        ctx.fireChannelActive();
-    }
-
-    private record Incoming(HttpRequest request, RequestBodies.Body body, long since) {}
+    private record Incoming(HttpRequest request, RestSecurity.Login login, RequestBodies.Body body, long since) {}
 
     @Override
     public void channelRead(ChannelHandlerContext ctx, Object message) {
         lastRead = System.nanoTime();
-        if (queued.isEmpty() && (!isProcessing || incoming != null)) {
+        if (message instanceof HttpContent part) {
+            headBytes().subtract(part.content().readableBytes());
+        }
+        if (queued.isEmpty() && mayReceive()) {
             receive((HttpObject) message);
         } else {
             queued.add(message);
             context().channel().config().setAutoRead(false);
         }
+    }
+
+    /** The next request waits until the client reads the earlier responses, which would otherwise fill the memory. */
+    private boolean mayReceive() {
+        return !isLoggingIn
+                && (incoming != null || (!isProcessing && context().channel().isWritable()));
+    }
+
+    @Override
+    public void channelWritabilityChanged(ChannelHandlerContext ctx) {
+        if (!queued.isEmpty()) {
+            ctx.executor().execute(this::drainQueue);
+        }
+        ctx.fireChannelWritabilityChanged();
     }
 
     /** Only responses of management endpoints pass here. Spring Boot's server may leave the connection without anybody who reads the next request. */
@@ -98,10 +126,11 @@ final class HttpConnection extends ChannelDuplexHandler {
         if (message instanceof HttpRequest request) {
             isForManagement = request.decoderResult().isSuccess() && connections.isForManagement(request.uri());
             if (!isForManagement) {
-                onRequest(request);
+                logIn(request);
             }
         }
         if (isForManagement) {
+            headBytes().clear();
             context().fireChannelRead(message);
         } else if (message instanceof HttpContent part) {
             try {
@@ -112,11 +141,36 @@ final class HttpConnection extends ChannelDuplexHandler {
         }
     }
 
-    private void onRequest(HttpRequest request) {
-        if (!context().channel().config().isAutoRead()) {
+    private void logIn(HttpRequest request) {
+        CompletableFuture<RestSecurity.Login> login =
+                connections.security().login(request, context().channel());
+        if (login.isDone()) {
+            onRequest(request, login.resultNow());
+            return;
+        }
+        isLoggingIn = true;
+        var _ = login.thenAcceptAsync(
+                result -> {
+                    isLoggingIn = false;
+                    if (context().channel().isActive()) {
+                        lastRead = System.nanoTime();
+                        onRequest(request, result);
+                        drainQueue();
+                    }
+                },
+                context().executor());
+    }
+
+    private void onRequest(HttpRequest request, RestSecurity.Login login) {
+        if (queued.isEmpty() && !context().channel().config().isAutoRead()) {
             context().channel().config().setAutoRead(true); // Spring Boot's server turns it off for its own requests
         }
-        Incoming started = new Incoming(request, connections.bodies().open(), lastRead);
+        if (login.refusal() == null) {
+            hasLoggedIn = true;
+            headBytes().clear();
+        }
+        isRefused = !hasLoggedIn;
+        Incoming started = new Incoming(request, login, connections.bodies().open(), lastRead);
         incoming = started;
         try {
             if (request.decoderResult().isFailure()) {
@@ -124,6 +178,10 @@ final class HttpConnection extends ChannelDuplexHandler {
             }
             started.body().checkLength(HttpUtil.getContentLength(request, -1L));
             if (HttpUtil.is100ContinueExpected(request)) {
+                SearchException refusal = login.refusal();
+                if (refusal != null) {
+                    throw refusal;
+                }
                 var _ = context()
                         .writeAndFlush(new DefaultFullHttpResponse(HttpVersion.HTTP_1_1, HttpResponseStatus.CONTINUE));
             }
@@ -139,7 +197,10 @@ final class HttpConnection extends ChannelDuplexHandler {
                 if (part.decoderResult().isFailure()) {
                     throw new SearchException(ErrorCode.ILLEGAL_ARGUMENT, "the request body is not valid");
                 }
-                current.body().add(part.content());
+                if (current.login().refusal() == null) {
+                    headBytes().clear(); // of the chunked encoding
+                    current.body().add(part.content());
+                }
             } catch (SearchException rejected) {
                 process(current, rejected);
             }
@@ -163,8 +224,9 @@ final class HttpConnection extends ChannelDuplexHandler {
                 .dispatcher()
                 .dispatch(
                         current.request(),
+                        current.login(),
                         current.body(),
-                        rejection,
+                        rejection == null ? current.login().refusal() : rejection,
                         response,
                         context().channel().eventLoop());
     }
@@ -184,6 +246,7 @@ final class HttpConnection extends ChannelDuplexHandler {
         if (keepAlive && !connections.stopping()) {
             drainQueue();
         } else if (incoming == null) {
+            dropQueue();
             sent.addListener(ChannelFutureListener.CLOSE);
         } else {
             isClosing = true;
@@ -195,13 +258,18 @@ final class HttpConnection extends ChannelDuplexHandler {
             return; // a response was sent at once, from within the loop below, which goes on
         }
         isDrainingQueue = true;
-        while (!isProcessing && !queued.isEmpty()) {
+        while (!queued.isEmpty() && mayReceive()) {
             receive((HttpObject) queued.remove());
         }
         isDrainingQueue = false;
         if (queued.isEmpty() && !context().channel().config().isAutoRead()) {
             context().channel().config().setAutoRead(true);
         }
+    }
+
+    private void dropQueue() {
+        queued.forEach(ReferenceCountUtil::release);
+        queued.clear();
     }
 
     boolean onLoop() {
@@ -212,17 +280,21 @@ final class HttpConnection extends ChannelDuplexHandler {
         var _ = context().close();
     }
 
-    /** Closes the connection now, or after the request that is in progress. */
+    /** Closes the connection now, or after the request of a user that is in progress. */
     void stop() {
         context().executor().execute(() -> {
-            if (!isProcessing && incoming == null) {
+            if (isRefused || !isBusy()) {
                 var _ = context().close();
             }
         });
     }
 
     boolean isBusy() {
-        return isProcessing || incoming != null;
+        return isProcessing || isLoggingIn || incoming != null;
+    }
+
+    boolean isRefused() {
+        return isRefused;
     }
 
     long lastRead() {
@@ -267,9 +339,7 @@ final class HttpConnection extends ChannelDuplexHandler {
         if (current != null && !isProcessing) {
             current.body().close();
         }
-        queued.forEach(ReferenceCountUtil::release);
-        queued.clear();
-        connections.closed(this);
+        dropQueue();
         ctx.fireChannelInactive();
     }
 

@@ -2,7 +2,6 @@ package io.diagon.coordinator.rest;
 
 import java.time.Duration;
 import java.util.Comparator;
-import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ScheduledExecutorService;
@@ -14,7 +13,7 @@ import org.springframework.boot.web.server.context.WebServerApplicationContext;
 import org.springframework.context.SmartLifecycle;
 
 /**
- * All client connections. They stay open between requests. If there are more than the limit, the connections that have been idle longest are closed.
+ * All client connections. They stay open between requests. If there are more than the limit, those with only failed logins are closed first, then those that have been idle longest.
  * During shutdown each connection closes after its current response.
  */
 final class HttpConnections implements SmartLifecycle {
@@ -23,13 +22,16 @@ final class HttpConnections implements SmartLifecycle {
 
     /**
      * @param connections maximum number of open connections
+     * @param headBytes of all request heads that have not logged in
      * @param idleTimeout how long a connection may be idle between requests
      * @param readTimeout how long a client may send nothing within a request
      */
-    record Limits(int connections, Duration idleTimeout, Duration readTimeout) {}
+    record Limits(int connections, long headBytes, Duration idleTimeout, Duration readTimeout) {}
 
     private final RestDispatcher dispatcher;
+    private final RestSecurity security;
     private final RequestBodies bodies;
+    private final RequestHeads heads;
     private final Limits limits;
     private final String managementPath;
     private final ScheduledExecutorService timer;
@@ -39,15 +41,18 @@ final class HttpConnections implements SmartLifecycle {
     /** Called once, when the server stops and no connection is left. */
     private final AtomicReference<@Nullable Runnable> stopped = new AtomicReference<>();
 
-    /** @param managementPath Spring Boot handles this path and all paths below it */
+    /** @param managementPath Spring Boot handles this path and all paths below it, without a login; empty: none */
     HttpConnections(
             RestDispatcher dispatcher,
+            RestSecurity security,
             RequestBodies bodies,
             Limits limits,
             String managementPath,
             ScheduledExecutorService timer) {
         this.dispatcher = dispatcher;
+        this.security = security;
         this.bodies = bodies;
+        this.heads = new RequestHeads(limits.headBytes());
         this.limits = limits;
         this.managementPath = managementPath;
         this.timer = timer;
@@ -61,12 +66,13 @@ final class HttpConnections implements SmartLifecycle {
     }
 
     private void closeIdle() {
-        List<HttpConnection> idle = open.stream()
-                .filter(connection -> !connection.isBusy())
-                .sorted(Comparator.comparingLong(HttpConnection::lastRead))
+        record Candidate(HttpConnection connection, boolean isRefused, long lastRead) {}
+        open.stream()
+                .filter(connection -> connection.isRefused() || !connection.isBusy())
+                .map(connection -> new Candidate(connection, connection.isRefused(), connection.lastRead()))
+                .sorted(Comparator.comparing(Candidate::isRefused).reversed().thenComparingLong(Candidate::lastRead))
                 .limit(limits.connections() / CLOSE_FRACTION + 1L)
-                .toList();
-        idle.forEach(HttpConnection::stop);
+                .forEach(candidate -> candidate.connection.stop());
     }
 
     void closed(HttpConnection connection) {
@@ -76,7 +82,15 @@ final class HttpConnections implements SmartLifecycle {
 
     boolean isForManagement(String uri) {
         int end = managementPath.length();
-        return uri.startsWith(managementPath) && (uri.length() == end || "/?".indexOf(uri.charAt(end)) >= 0);
+        return end > 0 && uri.startsWith(managementPath) && (uri.length() == end || "/?".indexOf(uri.charAt(end)) >= 0);
+    }
+
+    RestSecurity security() {
+        return security;
+    }
+
+    RequestHeads heads() {
+        return heads;
     }
 
     RequestBodies bodies() {

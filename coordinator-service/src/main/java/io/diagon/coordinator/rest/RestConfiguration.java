@@ -8,6 +8,7 @@ import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import org.springframework.beans.factory.annotation.Value;
 import org.springframework.boot.reactor.netty.NettyReactiveWebServerFactory;
 import org.springframework.boot.web.server.WebServerFactoryCustomizer;
@@ -17,15 +18,23 @@ import org.springframework.util.unit.DataSize;
 import reactor.netty.NettyPipeline;
 import reactor.netty.resources.LoopResources;
 
-/** Creates the REST API's server. It shares its port with Spring Boot's management endpoints. */
+/** Creates the REST API's server. Without security, it shares its port with Spring Boot's management endpoints. */
 @Configuration(proxyBeanMethods = false)
 class RestConfiguration {
     /** The share of the heap that request bodies may use. */
     private static final double BODY_SHARE = 0.4;
 
     @Bean
+    RestRoutes restRoutes(List<RestEndpoint> endpoints) {
+        RestRoutes routes = new RestRoutes();
+        endpoints.forEach(endpoint -> endpoint.register(routes));
+        return routes;
+    }
+
+    @Bean
     HttpConnections httpConnections(
-            List<RestEndpoint> endpoints,
+            RestRoutes routes,
+            Optional<RestSecurity> security,
             MeterRegistry meters,
             RequestBreaker breaker,
             LoopResources loops,
@@ -34,8 +43,7 @@ class RestConfiguration {
             @Value("${diagon.http.max-connections:8192}") int maxConnections,
             @Value("${diagon.http.idle-timeout:1h}") Duration idle,
             @Value("${diagon.http.read-timeout:20s}") Duration readTimeout) {
-        RestRoutes routes = new RestRoutes();
-        endpoints.forEach(endpoint -> endpoint.register(routes));
+
         long limit = (long) (Runtime.getRuntime().maxMemory() * BODY_SHARE);
         RequestBodies bodies = new RequestBodies(maxContentLength.toBytes(), limit, breaker);
         Gauge.builder("diagon.rest.in.flight.bytes", bodies, RequestBodies::inFlightBytes)
@@ -46,9 +54,10 @@ class RestConfiguration {
                 .register(meters);
         return new HttpConnections(
                 new RestDispatcher(routes, new RestMetrics(meters)),
+                security.orElse(RestSecurity.OFF),
                 bodies,
-                new HttpConnections.Limits(maxConnections, idle, readTimeout),
-                managementPath,
+                new HttpConnections.Limits(maxConnections, RequestHeads.DEFAULT_LIMIT, idle, readTimeout),
+                security.isPresent() ? "" : managementPath,
                 loops.onServer(LoopResources.DEFAULT_NATIVE));
     }
 

@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import io.diagon.coordinator.cluster.EventLoops;
 import io.diagon.coordinator.cluster.PendingResult;
 import io.diagon.coordinator.format.DateMathNames;
+import io.diagon.coordinator.security.Access;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.netty.channel.EventLoop;
@@ -26,7 +27,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.slf4j.MDC;
 
-/** Processes every request of the REST API: finds its route, calls the handler, writes the response or the error, and records metrics. */
+/** Processes every request of the REST API: finds its route, authorizes it, calls the handler, writes the response or the error, and records metrics. */
 final class RestDispatcher {
     private static final Logger LOG = LoggerFactory.getLogger(RestDispatcher.class);
     private static final String OPAQUE_ID = "X-Opaque-Id";
@@ -46,17 +47,19 @@ final class RestDispatcher {
      */
     void dispatch(
             HttpRequest request,
+            RestSecurity.Login login,
             RequestBodies.Body body,
             @Nullable Exception rejection,
             HttpResponseStream out,
             EventLoop loop) {
-        new Exchange(request, body, out, loop).start(rejection);
+        new Exchange(request, login, body, out, loop).start(rejection);
     }
 
     /** One request and its response. */
     private final class Exchange {
         private final long startNanos = System.nanoTime();
         private final HttpRequest request;
+        private final RestSecurity.Login login;
         private final RequestBodies.Body body;
         private final HttpResponseStream out;
         private final EventLoop loop;
@@ -65,8 +68,14 @@ final class RestDispatcher {
         private RestApi api = RestApi.OTHER;
         private @Nullable Throwable cause;
 
-        Exchange(HttpRequest request, RequestBodies.Body body, HttpResponseStream out, EventLoop loop) {
+        Exchange(
+                HttpRequest request,
+                RestSecurity.Login login,
+                RequestBodies.Body body,
+                HttpResponseStream out,
+                EventLoop loop) {
             this.request = request;
+            this.login = login;
             this.body = body;
             this.out = out;
             this.loop = loop;
@@ -91,7 +100,7 @@ final class RestDispatcher {
                 if (format != null) {
                     query.putIfAbsent(ResponseFormat.PARAMETER, format);
                 }
-                RestMethod method = RestMethod.valueOf(request.method().name());
+                RestMethod method = RestMethod.of(request.method().name());
                 RestRoutes.Match match = routes.find(decodedElements(path));
                 RestRoute route = match == null ? null : selectRoute(match, method);
                 if (match == null || route == null) {
@@ -102,8 +111,10 @@ final class RestDispatcher {
                 route.checkParameters(path, query);
                 Map<String, String> parameters = new HashMap<>(query);
                 bind(route, match.variables(), parameters);
+                checkSite(request, method);
+                Access access = login.authorize(route.action(), parameters.getOrDefault("index", ""));
                 boolean isGzipped = isGzipped(request);
-                Runnable work = () -> handle(route, isGzipped, new Target(method, path, parameters));
+                Runnable work = () -> handle(route, isGzipped, new Target(method, path, parameters, access));
                 if (route.isNonBlocking() && !isGzipped && EventLoops.isShortWork(body.size())) {
                     work.run();
                 } else {
@@ -114,7 +125,7 @@ final class RestDispatcher {
             }
         }
 
-        private record Target(RestMethod method, String path, Map<String, String> parameters) {}
+        private record Target(RestMethod method, String path, Map<String, String> parameters, Access access) {}
 
         private void handle(RestRoute route, boolean isGzipped, Target target) {
             withOpaqueId(() -> {
@@ -126,7 +137,12 @@ final class RestDispatcher {
                     ByteString content = bodyOrSource(request, route, target.parameters(), body);
                     response = route.handler()
                             .handle(new RestRequest(
-                                    target.method(), target.path(), target.parameters(), content, body.memory()));
+                                    target.method(),
+                                    target.path(),
+                                    target.parameters(),
+                                    content,
+                                    body.memory(),
+                                    target.access()));
                 } catch (BlockingRequiredException blocking) {
                     Thread.startVirtualThread(() -> handle(route, isGzipped, target));
                     return;
@@ -210,6 +226,10 @@ final class RestDispatcher {
 
         private void respond(RestResponse response) {
             try (body) {
+                login.answered(response.status());
+                if (response.status() == ErrorCode.UNAUTHENTICATED.status()) {
+                    out.header(HttpHeaderNames.WWW_AUTHENTICATE, "Basic realm=\"Diagon Search\"");
+                }
                 RestResponse written = response;
                 try {
                     ResponseWriter.write(response, query, out);
@@ -281,6 +301,14 @@ final class RestDispatcher {
         }
         checkContentType(request.headers().get(HttpHeaderNames.CONTENT_TYPE), route.otherContentType());
         return body.content();
+    }
+
+    /** A form on any web page can make a browser send a POST, with the password that it remembers or to a cluster on its own machine. */
+    private static void checkSite(HttpRequest request, RestMethod method) {
+        String site = method == RestMethod.POST ? request.headers().get("sec-fetch-site") : null;
+        if ("cross-site".equals(site) || "same-site".equals(site)) {
+            throw new SearchException(ErrorCode.FORBIDDEN, "requests from other web sites are not permitted");
+        }
     }
 
     private static boolean isGzipped(HttpRequest request) {

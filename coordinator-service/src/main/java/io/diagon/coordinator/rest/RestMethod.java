@@ -1,5 +1,8 @@
 package io.diagon.coordinator.rest;
 
+import io.diagon.error.ErrorCode;
+import io.diagon.error.SearchException;
+
 public enum RestMethod {
     GET,
     HEAD,
@@ -9,5 +12,13 @@ public enum RestMethod {
     OPTIONS,
     PATCH,
     TRACE,
-    CONNECT
+    CONNECT;
+
+    static RestMethod of(String name) {
+        try {
+            return valueOf(name);
+        } catch (IllegalArgumentException unknown) {
+            throw new SearchException(ErrorCode.ILLEGAL_ARGUMENT, "unknown HTTP method [" + name + "]", unknown);
+        }
+    }
 }

@@ -1,7 +1,9 @@
 package io.diagon.coordinator.rest;
 
 import com.google.protobuf.ByteString;
+import io.diagon.cluster.ClusterState;
 import io.diagon.coordinator.dsl.Json;
+import io.diagon.coordinator.security.Access;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.memory.RequestMemory;
@@ -21,7 +23,18 @@ import java.util.Optional;
  * @param memory accounts for the heap memory of the request until its response is written
  */
 public record RestRequest(
-        RestMethod method, String path, Map<String, String> parameters, ByteString body, RequestMemory memory) {
+        RestMethod method,
+        String path,
+        Map<String, String> parameters,
+        ByteString body,
+        RequestMemory memory,
+        Access access) {
+
+    /** The state with only the indices that this request may use. */
+    public ClusterState view(ClusterState state) {
+        return access.view(state);
+    }
+
     public boolean has(String name) {
         return parameters.containsKey(name);
     }

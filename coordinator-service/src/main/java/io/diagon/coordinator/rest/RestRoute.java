@@ -1,5 +1,6 @@
 package io.diagon.coordinator.rest;
 
+import io.diagon.coordinator.security.Action;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
@@ -9,6 +10,7 @@ import org.jspecify.annotations.Nullable;
  * A route: one HTTP method of one path.
  *
  * @param path a template such as {@code /{index}/_doc/{id}}; {@code **} as last element matches any number of elements
+ * @param action what a role has to permit
  * @param parameters the URL parameters of this route, without {@link #COMMON_PARAMETERS}
  * @param otherContentType what the body may be besides JSON; null: nothing
  * @param isNonBlocking whether the handler never blocks, so that it can run on an event loop
@@ -17,6 +19,7 @@ import org.jspecify.annotations.Nullable;
 record RestRoute(
         RestMethod method,
         String path,
+        Action action,
         RestHandler handler,
         Set<String> parameters,
         @Nullable String otherContentType,

@@ -1,11 +1,14 @@
 package io.diagon.coordinator.rest;
 
+import io.diagon.coordinator.security.Action;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /** The routing table: a tree of path elements. Literal elements are tried before variables. */
@@ -16,6 +19,7 @@ public final class RestRoutes {
     private static final String LINES = "application/x-ndjson";
 
     private final PathNode root = new PathNode();
+    private final Map<String, Action> actions = new TreeMap<>();
 
     private static final class PathNode {
         private final Map<String, PathNode> literals = new HashMap<>();
@@ -36,35 +40,51 @@ public final class RestRoutes {
      *
      * @param parameters the names of its URL parameters, separated by commas
      */
-    public void on(RestMethod method, String path, RestHandler handler, String parameters) {
-        add(new RestRoute(method, path, handler, names(parameters), null, false, RestApi.of(method, path)));
+    public void on(RestMethod method, String path, Action action, RestHandler handler, String parameters) {
+        add(new RestRoute(method, path, action, handler, names(parameters), null, false, RestApi.of(method, path)));
     }
 
     /** Registers a handler that never blocks. */
-    public void onNonBlocking(RestMethod method, String path, RestHandler handler, String parameters) {
-        add(new RestRoute(method, path, handler, names(parameters), null, true, RestApi.of(method, path)));
+    public void onNonBlocking(RestMethod method, String path, Action action, RestHandler handler, String parameters) {
+        add(new RestRoute(method, path, action, handler, names(parameters), null, true, RestApi.of(method, path)));
     }
 
     /** Registers a blocking handler that also accepts newline-delimited JSON. */
-    public void onLines(RestMethod method, String path, RestHandler handler, String parameters) {
-        onContent(LINES, method, path, handler, parameters);
+    public void onLines(RestMethod method, String path, Action action, RestHandler handler, String parameters) {
+        onContent(LINES, method, path, action, handler, parameters);
     }
 
     /** Registers a blocking handler that accepts another content type besides JSON. */
-    public void onContent(String contentType, RestMethod method, String path, RestHandler handler, String parameters) {
-        add(new RestRoute(method, path, handler, names(parameters), contentType, false, RestApi.of(method, path)));
+    public void onContent(
+            String contentType, RestMethod method, String path, Action action, RestHandler handler, String parameters) {
+        add(new RestRoute(
+                method, path, action, handler, names(parameters), contentType, false, RestApi.of(method, path)));
     }
 
-    /** Registers a blocking handler that accepts any URL parameter and newline-delimited JSON. */
-    public void onAnything(RestMethod method, String path, RestHandler handler) {
-        add(new RestRoute(method, path, handler, Set.of(RestRoute.ANY_PARAMETER), LINES, false, RestApi.OTHER));
+    /** Registers the refusal of an API that is not supported. It accepts any URL parameter and newline-delimited JSON. */
+    public void onUnsupported(RestMethod method, String path, RestHandler handler) {
+        add(new RestRoute(
+                method,
+                path,
+                Action.UNSUPPORTED,
+                handler,
+                Set.of(RestRoute.ANY_PARAMETER),
+                LINES,
+                false,
+                RestApi.OTHER));
     }
 
     private static Set<String> names(String parameters) {
         return parameters.isEmpty() ? Set.of() : Set.copyOf(List.of(parameters.split(",", -1)));
     }
 
+    /** The action of each route, by its method and path, such as {@code GET /_search}. */
+    public Map<String, Action> actions() {
+        return Collections.unmodifiableMap(actions);
+    }
+
     private void add(RestRoute route) {
+        actions.put(route.method() + " " + route.path(), route.action());
         PathNode node = root;
         for (String element : elements(route.path())) {
             if (element.equals("**")) {

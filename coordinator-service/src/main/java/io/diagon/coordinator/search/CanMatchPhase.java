@@ -44,8 +44,7 @@ final class CanMatchPhase {
                 .setTrackTotalHitsUpTo(1)
                 .setNowMillis(search.getNowMillis())
                 .build();
-        SearchPlan filter = plan.withRequests(
-                plan.requests().stream().map(variant -> ranges).toList());
+        SearchPlan filter = plan.withRequest(ranges);
         Set<Integer> skipped = queryPhase.start(filter, deadline, tracked).finish().shardResults().stream()
                 .filter(CanMatchPhase::isEmpty)
                 .map(result -> result.shard().ordinal())

@@ -1,5 +1,6 @@
 package io.diagon.coordinator.search;
 
+import com.google.protobuf.ByteString;
 import io.diagon.cluster.ClusterState;
 import io.diagon.cluster.ShardKey;
 import io.diagon.coordinator.cluster.ClusterStateWatcher;
@@ -12,6 +13,7 @@ import io.diagon.coordinator.routing.IndexBlocks;
 import io.diagon.coordinator.routing.Preference;
 import io.diagon.coordinator.routing.ReplicaSelector;
 import io.diagon.coordinator.search.PlannedShard.NodeGroup;
+import io.diagon.coordinator.security.Access;
 import io.diagon.coordinator.write.WriteTarget;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
@@ -63,17 +65,17 @@ public final class DocumentReader {
      * @param realtime whether writes since the last refresh are visible
      * @param refresh whether to refresh the shard first
      */
-    public record ReadOptions(boolean realtime, boolean refresh, Preference preference) {
+    public record ReadOptions(Access access, boolean realtime, boolean refresh, Preference preference) {
         /**
          * Real-time reads prefer the primary: a replica may already have a write that is not acknowledged yet, and a later read from another copy
          * would miss it.
          *
          * @param preference in OpenSearch's syntax; empty: none
          */
-        public static ReadOptions of(boolean realtime, boolean refresh, String preference) {
+        public static ReadOptions of(Access access, boolean realtime, boolean refresh, String preference) {
             boolean preferPrimary = preference.isEmpty() && realtime;
             return new ReadOptions(
-                    realtime, refresh, preferPrimary ? Preference.PRIMARY_FIRST : Preference.parse(preference));
+                    access, realtime, refresh, preferPrimary ? Preference.PRIMARY_FIRST : Preference.parse(preference));
         }
     }
 
@@ -119,7 +121,7 @@ public final class DocumentReader {
     }
 
     /** @param position among the items of the request */
-    private record RoutedItem(int position, GetItem item, IndexMetadata index, ShardId shard) {
+    private record RoutedItem(int position, GetItem item, IndexMetadata index, ShardId shard, ByteString restriction) {
         RequestFingerprint fingerprint() {
             return RequestFingerprint.of(index.getName(), item.document());
         }
@@ -150,7 +152,7 @@ public final class DocumentReader {
             for (int i = 0; i < results.length; i++) {
                 GetItem item = items.get(i);
                 try {
-                    RoutedItem one = route(state, i, item);
+                    RoutedItem one = route(state, options.access(), i, item);
                     crashes.check(one::fingerprint);
                     routed.add(one);
                     byShard.computeIfAbsent(one.shard, shard -> new ArrayList<>())
@@ -216,7 +218,8 @@ public final class DocumentReader {
                         .setOrdinal(shard.ordinal())
                         .getRequestBuilder()
                         .setRealtime(options.realtime())
-                        .setRefresh(options.refresh());
+                        .setRefresh(options.refresh())
+                        .setRestriction(itemsOf(shard).getFirst().restriction);
                 itemsOf(shard).forEach(one -> documents.addDocuments(one.item.document()));
             }
             return request.build();
@@ -274,11 +277,12 @@ public final class DocumentReader {
         }
     }
 
-    private static RoutedItem route(ClusterState state, int position, GetItem item) {
-        WriteTarget target = WriteTarget.ofSingleIndex(state, item.index());
+    private static RoutedItem route(ClusterState state, Access access, int position, GetItem item) {
+        access.checkName(state, item.index());
+        WriteTarget target = WriteTarget.ofSingleIndex(access.view(state), item.index());
         IndexBlocks.check(target.index(), IndexBlocks.Level.READ);
         String routing = item.routing().isEmpty() ? target.routing() : item.routing();
-        int shard = target.shard(item.document().getId(), routing);
-        return new RoutedItem(position, item, target.index(), ShardKey.id(target.index(), shard));
+        ShardId shard = ShardKey.id(target.index(), target.shard(item.document().getId(), routing));
+        return new RoutedItem(position, item, target.index(), shard, access.restriction(state, shard));
     }
 }

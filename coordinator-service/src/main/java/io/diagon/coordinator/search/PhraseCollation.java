@@ -54,13 +54,13 @@ final class PhraseCollation {
         ShardSearchRequest request = ShardSearchRequest.newBuilder()
                 .setQuery(Queries.matchNone())
                 .setNowMillis(search.getNowMillis())
-                .addAllCollateQueries(queries(plan, phrases, state))
+                .addAllCollateQueries(
+                        queries(plan, phrases, plan.request().access().view(state)))
                 .build();
         Set<Integer> failed = new HashSet<>();
         plan.shards().forEach(shard -> failed.add(shard.ordinal()));
         found.shardResults().forEach(result -> failed.remove(result.shard().ordinal()));
-        SearchPlan collating = plan.without(failed)
-                .withRequests(plan.requests().stream().map(variant -> request).toList());
+        SearchPlan collating = plan.without(failed).withRequest(request);
         QueryPhase.Results collated =
                 queryPhase.start(collating, deadline, tracked).finish();
         Map<Integer, Set<Phrase>> matching = new HashMap<>();

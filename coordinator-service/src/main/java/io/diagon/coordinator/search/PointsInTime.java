@@ -71,7 +71,8 @@ public final class PointsInTime {
         SearchContext.Builder context = SearchContext.newBuilder()
                 .setClusterUuid(now.clusterUuid())
                 .setCreatedMillis(System.currentTimeMillis())
-                .setSalt(salt);
+                .setSalt(salt)
+                .setOwner(request.access().user().principal());
         for (SearchRequest.Target target : request.targets()) {
             for (Query filter : target.filters()) {
                 context.addFilters(SearchContext.IndexFilter.newBuilder()
@@ -108,6 +109,7 @@ public final class PointsInTime {
 
     /** Plans a search on the readers of the context. */
     public SearchPlan plan(SearchRequest request, SearchContext context) {
+        request.access().checkOwner(context);
         checkKeepAlive(request.body().getPitKeepAliveMillis(), context.getSalt().isEmpty());
         ClusterState now = state.get();
         Map<String, List<Query>> filters = new HashMap<>();
@@ -133,7 +135,8 @@ public final class PointsInTime {
                 continue;
             }
             int variant = variants.computeIfAbsent(
-                    SearchPlanner.Variant.of(request, index, filters.getOrDefault(index, List.of()), part.orElse(null)),
+                    SearchPlanner.Variant.of(
+                            request, now, reader.getShard(), filters.getOrDefault(index, List.of()), part.orElse(null)),
                     key -> variants.size());
             Node node = now.node(reader.getNodeId());
             shards.add(new PlannedShard(

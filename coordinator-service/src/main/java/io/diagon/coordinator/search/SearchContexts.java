@@ -2,7 +2,6 @@ package io.diagon.coordinator.search;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
-import io.diagon.cluster.ClusterState;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.protocol.search.SearchContext;
@@ -45,13 +44,13 @@ public final class SearchContexts {
     /** The nonce can be constant because every id has its own key. */
     private static final byte[] NONCE = new byte[12];
 
-    private final Supplier<ClusterState> state;
+    private final Supplier<ByteString> clusterSecret;
     private final SecureRandom random = new SecureRandom();
     /** Used while a master of an older version leads, which has no cluster secret. Ids are then valid on this coordinator only. */
     private final byte[] ownSecret = new byte[32];
 
-    public SearchContexts(Supplier<ClusterState> state) {
-        this.state = state;
+    public SearchContexts(Supplier<ByteString> clusterSecret) {
+        this.clusterSecret = clusterSecret;
         random.nextBytes(ownSecret);
     }
 
@@ -94,7 +93,7 @@ public final class SearchContexts {
     }
 
     private Cipher cipher(int mode, byte[] salt, Kind kind) throws GeneralSecurityException {
-        byte[] secret = state.get().secret().toByteArray();
+        byte[] secret = clusterSecret.get().toByteArray();
         Mac derivation = Mac.getInstance("HmacSHA256");
         derivation.init(new SecretKeySpec(secret.length == 0 ? ownSecret : secret, "HmacSHA256"));
         derivation.update(kind.name().getBytes(StandardCharsets.US_ASCII));

@@ -26,7 +26,15 @@ public record SearchPlan(
         return shards.size() + skipped;
     }
 
-    SearchPlan withRequests(List<ShardSearchRequest> other) {
+    /** Asks the same shards something else, within the same read restrictions. */
+    SearchPlan withRequest(ShardSearchRequest other) {
+        return withRequests(requests.stream()
+                .map(each ->
+                        other.toBuilder().setRestriction(each.getRestriction()).build())
+                .toList());
+    }
+
+    private SearchPlan withRequests(List<ShardSearchRequest> other) {
         return new SearchPlan(request, shards, other, skipped);
     }
 

@@ -1,5 +1,6 @@
 package io.diagon.coordinator.search;
 
+import com.google.protobuf.ByteString;
 import io.diagon.cluster.ClusterState;
 import io.diagon.cluster.ShardKey;
 import io.diagon.coordinator.routing.DocumentRouter;
@@ -9,6 +10,7 @@ import io.diagon.coordinator.routing.ReplicaSelector;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.protocol.cluster.Node;
+import io.diagon.protocol.common.ShardId;
 import io.diagon.protocol.query.BoolQuery;
 import io.diagon.protocol.query.Query;
 import io.diagon.protocol.search.FetchSpec;
@@ -21,6 +23,7 @@ import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.SortedSet;
 import java.util.function.IntSupplier;
 import java.util.function.Supplier;
@@ -66,7 +69,8 @@ public final class SearchPlanner {
             IndexBlocks.check(target.index(), IndexBlocks.Level.READ);
             limits.check(target.index());
             int variant = variants.computeIfAbsent(
-                    Variant.of(request, target.index().getUuid(), target.filters(), null), key -> variants.size());
+                    Variant.of(request, state, ShardKey.id(target.index(), 0), target.filters(), null),
+                    key -> variants.size());
             SortedSet<Integer> numbers = preference.shards(DocumentRouter.shards(target.index(), target.routing()));
             for (int number : numbers) {
                 List<Node> copies = selection.copies(target.index().getUuid(), number);
@@ -88,11 +92,25 @@ public final class SearchPlanner {
      * @param filters of its aliases
      * @param boost of {@code indices_boost}
      * @param slice replaces the slice of the search
+     * @param restriction what the user may see of the index
      */
     record Variant(
-            List<Query> filters, float boost, @Nullable SearchSlice slice) {
-        static Variant of(SearchRequest request, String indexUuid, List<Query> filters, @Nullable SearchSlice slice) {
-            return new Variant(filters, request.body().getIndexBoostsOrDefault(indexUuid, 1), slice);
+            List<Query> filters, float boost, @Nullable SearchSlice slice, ByteString restriction) {
+        /** Every search of a shard passes here, also each page of a scroll, so it follows the user's current roles. */
+        static Variant of(
+                SearchRequest request,
+                ClusterState state,
+                ShardId shard,
+                List<Query> filters,
+                @Nullable SearchSlice slice) {
+            ByteString restriction = request.access().restriction(state, shard);
+            if (!restriction.isEmpty() && request.body().getShard().getProfile()) {
+                request.access()
+                        .checkAllDocuments(
+                                Objects.requireNonNull(state.indices().get(shard.getIndexName())), "profile");
+            }
+            return new Variant(
+                    filters, request.body().getIndexBoostsOrDefault(shard.getIndexUuid(), 1), slice, restriction);
         }
     }
 
@@ -126,6 +144,7 @@ public final class SearchPlanner {
                 .setSize(window)
                 .setSkip(shards == 1 ? body.getFrom() : 0)
                 .setMaxBuckets(maxBuckets())
+                .setRestriction(variant.restriction)
                 .setQuery(filtered(boosted(query, variant.boost), variant.filters));
         if (shards > 1) {
             fetchWithQuery(search, shards, shard);

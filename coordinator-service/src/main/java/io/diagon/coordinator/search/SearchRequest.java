@@ -1,6 +1,7 @@
 package io.diagon.coordinator.search;
 
 import io.diagon.coordinator.cluster.Cancellation;
+import io.diagon.coordinator.security.Access;
 import io.diagon.memory.RequestMemory;
 import io.diagon.protocol.cluster.IndexMetadata;
 import io.diagon.protocol.query.Query;
@@ -26,6 +27,7 @@ import org.jspecify.annotations.Nullable;
  * @param steps of its search pipeline
  */
 public record SearchRequest(
+        Access access,
         List<Target> targets,
         SearchBody body,
         String preference,
@@ -39,6 +41,7 @@ public record SearchRequest(
         SearchSteps steps) {
     /** A request with default options that can not be cancelled. */
     public SearchRequest(
+            Access access,
             List<Target> targets,
             SearchBody body,
             String preference,
@@ -48,6 +51,7 @@ public record SearchRequest(
             long nanoTime,
             RequestMemory memory) {
         this(
+                access,
                 targets,
                 body,
                 preference,
@@ -71,6 +75,7 @@ public record SearchRequest(
 
     public SearchRequest withBody(SearchBody other) {
         return new SearchRequest(
+                access,
                 targets,
                 other,
                 preference,
@@ -86,6 +91,7 @@ public record SearchRequest(
 
     public SearchRequest withMemory(RequestMemory other) {
         return new SearchRequest(
+                access,
                 targets,
                 body,
                 preference,
@@ -101,6 +107,7 @@ public record SearchRequest(
 
     public SearchRequest withCancellation(Cancellation other) {
         return new SearchRequest(
+                access,
                 targets,
                 body,
                 preference,
@@ -119,6 +126,7 @@ public record SearchRequest(
         FetchSpec.Builder spec = body.getFetch().toBuilder()
                 .setNowMillis(body.getShard().getNowMillis())
                 .setQuery(body.getShard().getQuery())
+                .setRestriction(shard.getRestriction())
                 .addAllRescores(shard.getRescoresList());
         if (shard.hasPostFilter()) {
             spec.setPostFilter(shard.getPostFilter());

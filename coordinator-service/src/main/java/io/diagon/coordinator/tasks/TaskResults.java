@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import io.diagon.coordinator.cluster.ClusterStateWatcher;
 import io.diagon.coordinator.cluster.MasterClient;
 import io.diagon.coordinator.search.DocumentReader;
+import io.diagon.coordinator.security.Access;
 import io.diagon.coordinator.write.BulkExecutor;
 import io.diagon.coordinator.write.BulkExecutor.BulkItem;
 import io.diagon.coordinator.write.BulkExecutor.BulkItemResponse;
@@ -52,7 +53,8 @@ public final class TaskResults {
                 .build();
         BulkItemResponse response = writes.execute(
                 new BulkItem(INDEX, operation, false, null, null),
-                new BulkOptions(RefreshPolicy.NONE, BulkOptions.DEFAULT_TIMEOUT, BulkOptions.FROM_INDEX));
+                new BulkOptions(
+                        Access.UNRESTRICTED, RefreshPolicy.NONE, BulkOptions.DEFAULT_TIMEOUT, BulkOptions.FROM_INDEX));
         if (response.hasFailed()) {
             throw new SearchException(response.result().getFailure());
         }
@@ -81,7 +83,7 @@ public final class TaskResults {
                 GetRequest.Document.newBuilder().setId(taskId).setSource(true).build();
         GetResponse.Document found = reader.read(
                         List.of(new DocumentReader.GetItem(INDEX, "", document)),
-                        DocumentReader.ReadOptions.of(true, false, ""),
+                        DocumentReader.ReadOptions.of(Access.UNRESTRICTED, true, false, ""),
                         memory)
                 .getFirst()
                 .orThrow();

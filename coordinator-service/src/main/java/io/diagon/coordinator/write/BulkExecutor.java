@@ -10,6 +10,8 @@ import io.diagon.coordinator.index.IndexNames;
 import io.diagon.coordinator.ingest.IngestPipelines;
 import io.diagon.coordinator.metrics.WriteMetrics;
 import io.diagon.coordinator.routing.IndexBlocks;
+import io.diagon.coordinator.security.Access;
+import io.diagon.coordinator.security.Action;
 import io.diagon.coordinator.write.BulkExecutor.BulkItem;
 import io.diagon.coordinator.write.RoutedItem.IdGenerator;
 import io.diagon.error.ErrorCode;
@@ -93,7 +95,24 @@ public final class BulkExecutor {
 
     /** Like {@link #execute(List, BulkOptions)}, but also tells how long the pipelines took. */
     public BulkResponse executeBulk(List<BulkItem> items, BulkOptions options) {
-        return ingest.execute(items, options);
+        return ingest.execute(authorized(items, options), options);
+    }
+
+    /** Rejects the items for forbidden names, before the pipelines of these indices run. */
+    private List<BulkItem> authorized(List<BulkItem> items, BulkOptions options) {
+        ClusterState state = watcher.current();
+        List<BulkItem> checked = new ArrayList<>(items.size());
+        for (BulkItem item : items) {
+            try {
+                if (item.rejection() == null) {
+                    options.accessOf(item).checkName(state, item.index());
+                }
+                checked.add(item);
+            } catch (SearchException forbidden) {
+                checked.add(new BulkItem(item.index(), item.operation(), item.requireAlias(), forbidden, null));
+            }
+        }
+        return checked;
     }
 
     private List<BulkItemResponse> executeAll(List<BulkItem> items, BulkOptions options) {
@@ -132,7 +151,8 @@ public final class BulkExecutor {
     }
 
     private List<RoutedItem> route(List<BulkItem> items, BulkItemResponse[] responses, BulkOptions options) {
-        Map<String, Object> targets = new HashMap<>();
+        record Key(String name, boolean requireAlias, WriteOperation.Type type) {}
+        Map<Key, Object> targets = new HashMap<>();
         Map<String, Optional<PercolatorQueries>> queries = new HashMap<>(); // by index uuid
         List<RoutedItem> routed = new ArrayList<>(items.size());
         for (int i = 0; i < items.size(); i++) {
@@ -141,7 +161,8 @@ public final class BulkExecutor {
                 if (item.rejection() != null) {
                     throw item.rejection();
                 }
-                String key = (item.requireAlias() ? "!" : "") + item.index();
+                Key key = new Key(
+                        item.index(), item.requireAlias(), item.operation().getType());
                 Object target = targets.computeIfAbsent(key, name -> resolve(item, options));
                 if (target instanceof SearchException failure) {
                     throw failure;
@@ -180,16 +201,21 @@ public final class BulkExecutor {
     /** Returns the {@link WriteTarget} of the item, or a {@link SearchException}. Both are remembered, so that a bulk resolves each name once. */
     private Object resolve(BulkItem item, BulkOptions options) {
         try {
-            Optional<WriteTarget> found = WriteTarget.find(watcher.current(), item.index(), item.requireAlias());
-            if (found.isPresent()) {
-                IndexBlocks.check(found.get().index(), IndexBlocks.Level.WRITE);
-                return found.get();
+            Access access = options.accessOf(item);
+            access.checkName(watcher.current(), item.index()); // a pipeline may have changed the name
+            if (WriteTarget.find(watcher.current(), item.index(), item.requireAlias())
+                    .isEmpty()) {
+                if (!RoutedItem.mayCreateIndex(item)) {
+                    return SearchException.noSuchIndex(item.index());
+                }
+                access.checkAutoCreate(item.index());
+                autoCreate(item.index(), options.timeout());
             }
-            if (!RoutedItem.mayCreateIndex(item)) {
-                return SearchException.noSuchIndex(item.index());
-            }
-            autoCreate(item.index(), options.timeout());
-            return WriteTarget.get(watcher.current(), item.index(), item.requireAlias());
+            ClusterState state = watcher.current();
+            WriteTarget target = WriteTarget.get(state, item.index(), item.requireAlias());
+            access.checkName(state, target.index().getName());
+            IndexBlocks.check(target.index(), IndexBlocks.Level.WRITE);
+            return target;
         } catch (SearchException failure) {
             return failure;
         }
@@ -272,10 +298,19 @@ public final class BulkExecutor {
      * @param activeCopies {@code wait_for_active_shards}: how many copies of a shard must be active, including the primary; {@link #ALL}: all of
      *     them; {@link #FROM_INDEX}: the index setting decides
      */
-    public record BulkOptions(RefreshPolicy refresh, Duration timeout, int activeCopies) {
+    public record BulkOptions(Access access, RefreshPolicy refresh, Duration timeout, int activeCopies) {
         public static final int ALL = ActiveShardCount.ALL;
         public static final int FROM_INDEX = -2;
         public static final Duration DEFAULT_TIMEOUT = Duration.ofMinutes(1);
+
+        Access accessOf(BulkItem item) {
+            return access.to(
+                    switch (item.operation().getType()) {
+                        case INDEX, CREATE -> Action.INDEX;
+                        case DELETE -> Action.DELETE;
+                        case UPDATE, UNRECOGNIZED -> Action.UPDATE;
+                    });
+        }
 
         /** How many copies of a shard of this index must be active; {@link #ALL}: all of them. */
         int activeCopies(IndexMetadata index) {

@@ -3,13 +3,19 @@ package io.diagon.coordinator.rest;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.diagon.coordinator.cluster.PendingResult;
+import io.diagon.coordinator.security.Access;
+import io.diagon.coordinator.security.Action;
+import io.diagon.coordinator.security.login.Authenticator;
+import io.diagon.error.SearchException;
 import io.diagon.memory.RequestBreaker;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.netty.bootstrap.ServerBootstrap;
+import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
+import io.netty.channel.embedded.EmbeddedChannel;
 import io.netty.channel.nio.NioIoHandler;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.handler.codec.http.HttpServerCodec;
@@ -20,16 +26,21 @@ import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 class HttpConnectionTest {
     private static final int MAX_BYTES = 1000;
+    private static final int MAX_HEAD_BYTES = 200_000;
 
     /** Completes the responses to {@code /later}. */
     private final BlockingQueue<Runnable> waiting = new ArrayBlockingQueue<>(10);
@@ -40,29 +51,45 @@ class HttpConnectionTest {
     private Channel server;
     private Socket client;
 
+    private record Refused(SearchException refusal) implements RestSecurity.Login {
+        @Override
+        public Access authorize(Action action, String indices) {
+            throw refusal;
+        }
+    }
+
     private HttpConnections connections() {
         RestRoutes routes = new RestRoutes();
         routes.onNonBlocking(
-                RestMethod.GET, "/now", request -> RestResponse.text("now " + request.parameter("n", "")), "n");
+                RestMethod.GET,
+                "/now",
+                Action.MAIN,
+                request -> RestResponse.text("now " + request.parameter("n", "")),
+                "n");
         routes.on(
                 RestMethod.POST,
                 "/echo",
+                Action.MAIN,
                 request -> RestResponse.text(request.body().toStringUtf8()),
                 "");
-        routes.on(RestMethod.GET, "/long", request -> RestResponse.text("x".repeat(1 << 20)), "");
+        routes.on(RestMethod.GET, "/long", Action.MAIN, request -> RestResponse.text("x".repeat(1 << 20)), "");
         routes.on(
                 RestMethod.GET,
                 "/broken",
+                Action.MAIN,
                 request -> {
                     throw new NoClassDefFoundError("missing");
                 },
                 "");
-        routes.onNonBlocking(RestMethod.GET, "/later", request -> later(true), "");
-        routes.onNonBlocking(RestMethod.GET, "/trouble", request -> later(false), "");
+        routes.onNonBlocking(RestMethod.GET, "/later", Action.MAIN, request -> later(true), "");
+        routes.onNonBlocking(RestMethod.GET, "/trouble", Action.MAIN, request -> later(false), "");
         return new HttpConnections(
                 new RestDispatcher(routes, new RestMetrics(new SimpleMeterRegistry())),
+                (request, _) -> request.uri().equals("/stranger")
+                        ? CompletableFuture.completedFuture(new Refused(Authenticator.unauthorized()))
+                        : RestSecurity.Login.UNRESTRICTED,
                 new RequestBodies(MAX_BYTES, 10 * MAX_BYTES, RequestBreaker.unlimited()),
-                new HttpConnections.Limits(10, Duration.ofHours(1), Duration.ofHours(1)),
+                new HttpConnections.Limits(10, MAX_HEAD_BYTES, Duration.ofHours(1), Duration.ofHours(1)),
                 "/actuator",
                 loop);
     }
@@ -99,13 +126,24 @@ class HttpConnectionTest {
                 .childHandler(new ChannelInitializer<Channel>() {
                     @Override
                     protected void initChannel(Channel channel) {
-                        channel.pipeline().addLast(new HttpServerCodec(), new HttpConnection(connections));
+                        channel.pipeline()
+                                .addLast(
+                                        new HttpServerCodec(MAX_HEAD_BYTES, MAX_HEAD_BYTES, 8192),
+                                        new HttpConnection(connections));
                     }
                 })
                 .bind(InetAddress.getLoopbackAddress(), 0)
                 .syncUninterruptibly()
                 .channel();
-        client = new Socket(InetAddress.getLoopbackAddress(), ((InetSocketAddress) server.localAddress()).getPort());
+        client = open("");
+    }
+
+    private Socket open(String request) throws IOException {
+        Socket socket =
+                new Socket(InetAddress.getLoopbackAddress(), ((InetSocketAddress) server.localAddress()).getPort());
+        socket.setSoTimeout(60_000);
+        socket.getOutputStream().write(request.getBytes(StandardCharsets.US_ASCII));
+        return socket;
     }
 
     @AfterEach
@@ -150,6 +188,57 @@ class HttpConnectionTest {
     void answersManyPipelinedRequests() throws IOException, InterruptedException {
         send("GET /now HTTP/1.1\r\n\r\n".repeat(5_000) + "GET /now?n=last HTTP/1.1\r\n\r\n");
         assertThat(received(text -> text.endsWith("last"))).hasSizeGreaterThan(100_000);
+    }
+
+    @Test
+    void startsNoRequestWhileTheClientDoesNotRead() {
+        EmbeddedChannel channel = new EmbeddedChannel(new HttpServerCodec(), new HttpConnection(connections));
+        channel.unsafe().outboundBuffer().setUserDefinedWritability(1, false);
+        channel.writeInbound(Unpooled.copiedBuffer("GET /now HTTP/1.1\r\n\r\n", StandardCharsets.US_ASCII));
+        assertThat(channel.outboundMessages()).isEmpty();
+        assertThat(channel.config().isAutoRead()).isFalse();
+        channel.unsafe().outboundBuffer().setUserDefinedWritability(1, true);
+        channel.runPendingTasks();
+        assertThat(channel.outboundMessages()).isNotEmpty();
+        channel.finishAndReleaseAll();
+    }
+
+    @Test
+    void closesTheConnectionWithTheLargestUnfinishedHead() {
+        List<EmbeddedChannel> channels = Stream.of(100, MAX_HEAD_BYTES * 2 / 3, MAX_HEAD_BYTES / 2)
+                .map(bytes -> {
+                    EmbeddedChannel channel = new EmbeddedChannel(
+                            new HttpServerCodec(MAX_HEAD_BYTES, MAX_HEAD_BYTES, 8192), new HttpConnection(connections));
+                    channel.writeInbound(Unpooled.copiedBuffer("GET /" + "a".repeat(bytes), StandardCharsets.US_ASCII));
+                    return channel;
+                })
+                .toList();
+        assertThat(channels).extracting(Channel::isOpen).containsExactly(true, false, true);
+    }
+
+    @Test
+    void dropsTheBodyOfARefusedRequestAndKeepsTheConnection() throws IOException {
+        int bytes = 2 * MAX_HEAD_BYTES;
+        send("POST /stranger HTTP/1.1\r\ntransfer-encoding: chunked\r\n\r\n" + Integer.toHexString(bytes) + "\r\n"
+                + "x".repeat(bytes) + "\r\n0\r\n\r\nGET /now HTTP/1.1\r\n\r\n");
+        assertThat(received(text -> text.endsWith("now "))).startsWith("HTTP/1.1 401");
+    }
+
+    @Test
+    void closesRefusedConnectionsBeforeThoseOfUsers() throws IOException {
+        send("GET /now HTTP/1.1\r\n\r\n");
+        received(text -> text.endsWith("now "));
+        List<Socket> strangers = new ArrayList<>();
+        for (int i = 0; i < 20; i++) {
+            strangers.add(open("GET /stranger HTTP/1.1\r\n\r\nPOST /stranger HTTP/1.1\r\ncontent-length: 9\r\n\r\n"));
+            assertThat(strangers.getLast().getInputStream().read()).isPositive();
+        }
+        assertThat(strangers.getFirst().getInputStream().readAllBytes()).isNotEmpty();
+        send("GET /now?n=again HTTP/1.1\r\n\r\n");
+        received(text -> text.endsWith("now again"));
+        for (Socket stranger : strangers) {
+            stranger.close();
+        }
     }
 
     @Test

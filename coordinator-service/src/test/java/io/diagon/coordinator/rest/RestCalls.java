@@ -2,6 +2,7 @@ package io.diagon.coordinator.rest;
 
 import com.google.protobuf.ByteString;
 import io.diagon.coordinator.dsl.Json;
+import io.diagon.coordinator.security.Access;
 import io.diagon.memory.RequestBreaker;
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
@@ -67,7 +68,8 @@ public final class RestCalls {
                             parts[0],
                             parameters,
                             bytes,
-                            RequestBreaker.unlimited().open()));
+                            RequestBreaker.unlimited().open(),
+                            Access.UNRESTRICTED));
             return answer instanceof RestResponse.PendingResponse waiting
                     ? waiting.pending().finish()
                     : answer;

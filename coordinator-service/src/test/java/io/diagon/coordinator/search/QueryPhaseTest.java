@@ -17,6 +17,7 @@ import io.diagon.coordinator.routing.NodeLoad;
 import io.diagon.coordinator.routing.ReplicaSelector;
 import io.diagon.coordinator.script.ScriptThreads;
 import io.diagon.coordinator.search.FakeSearchNode.Behaviour;
+import io.diagon.coordinator.security.Access;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.memory.RequestBreaker;
@@ -87,6 +88,7 @@ class QueryPhaseTest {
 
     private static SearchRequest request(String preference) {
         return new SearchRequest(
+                Access.UNRESTRICTED,
                 List.of(new SearchRequest.Target(INDEX, List.of(), Set.of())),
                 SearchBody.newBuilder()
                         .setShard(ShardSearchRequest.newBuilder().setSize(10))

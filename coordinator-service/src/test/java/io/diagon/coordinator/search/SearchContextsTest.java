@@ -4,11 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
-import io.diagon.cluster.ClusterState;
 import io.diagon.coordinator.search.SearchContexts.Kind;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
-import io.diagon.protocol.cluster.ClusterStateMessage;
 import io.diagon.protocol.common.ShardId;
 import io.diagon.protocol.query.Query;
 import io.diagon.protocol.query.TermQuery;
@@ -28,11 +26,7 @@ class SearchContextsTest {
             .build();
 
     private static SearchContexts of(String secret) {
-        ClusterState state = ClusterState.of(ClusterStateMessage.newBuilder()
-                .setVersion(1)
-                .setSecret(ByteString.copyFromUtf8(secret))
-                .build());
-        return new SearchContexts(() -> state);
+        return new SearchContexts(() -> ByteString.copyFromUtf8(secret));
     }
 
     private static void assertRefused(SearchContexts contexts, String id, Kind kind) {

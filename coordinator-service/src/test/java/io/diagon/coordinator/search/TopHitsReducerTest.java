@@ -2,6 +2,7 @@ package io.diagon.coordinator.search;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.diagon.coordinator.security.Access;
 import io.diagon.memory.RequestBreaker;
 import io.diagon.protocol.cluster.Node;
 import io.diagon.protocol.common.ShardId;
@@ -63,6 +64,7 @@ class TopHitsReducerTest {
                 .setShard(ShardSearchRequest.newBuilder().setSize(size))
                 .build();
         SearchRequest request = new SearchRequest(
+                Access.UNRESTRICTED,
                 List.of(),
                 body,
                 "",

@@ -3,6 +3,7 @@ package io.diagon.coordinator.write;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
+import io.diagon.coordinator.security.Access;
 import io.diagon.coordinator.write.BulkExecutor.BulkItem;
 import io.diagon.coordinator.write.BulkExecutor.BulkItemResponse;
 import io.diagon.coordinator.write.BulkExecutor.BulkOptions;
@@ -19,7 +20,7 @@ import org.junit.jupiter.api.Test;
 
 class BulkExecutorTest {
     private static final BulkOptions LONG_TIMEOUT =
-            new BulkOptions(RefreshPolicy.NONE, Duration.ofMinutes(1), BulkOptions.FROM_INDEX);
+            new BulkOptions(Access.UNRESTRICTED, RefreshPolicy.NONE, Duration.ofMinutes(1), BulkOptions.FROM_INDEX);
 
     private final FakeCluster cluster = new FakeCluster();
 
@@ -195,7 +196,8 @@ class BulkExecutorTest {
     @Test
     void waitsForActiveCopiesUntilTheTimeout() {
         cluster.started("a").known();
-        BulkOptions all = new BulkOptions(RefreshPolicy.NONE, Duration.ofMillis(20), BulkOptions.ALL);
+        BulkOptions all =
+                new BulkOptions(Access.UNRESTRICTED, RefreshPolicy.NONE, Duration.ofMillis(20), BulkOptions.ALL);
         BulkItemResponse response = cluster.writes().execute(item(index("1")), all);
         assertThat(code(response)).isEqualTo(ErrorCode.UNAVAILABLE_SHARDS);
         assertThat(response.result().getFailure().getReason())
@@ -209,9 +211,9 @@ class BulkExecutorTest {
     void waitForActiveShardsDefaultsToTheIndexSetting() {
         cluster.with("index.write.wait_for_active_shards", "2").started("a").known();
         Duration soon = Duration.ofMillis(20);
-        BulkOptions asSet = new BulkOptions(RefreshPolicy.NONE, soon, BulkOptions.FROM_INDEX);
+        BulkOptions asSet = new BulkOptions(Access.UNRESTRICTED, RefreshPolicy.NONE, soon, BulkOptions.FROM_INDEX);
         assertThat(code(cluster.writes().execute(item(index("1")), asSet))).isEqualTo(ErrorCode.UNAVAILABLE_SHARDS);
-        BulkOptions one = new BulkOptions(RefreshPolicy.NONE, soon, 1);
+        BulkOptions one = new BulkOptions(Access.UNRESTRICTED, RefreshPolicy.NONE, soon, 1);
         assertThat(cluster.writes().execute(item(index("1")), one).hasFailed()).isFalse();
         assertThat(cluster.node("a").bulks)
                 .extracting(bulk -> bulk.getWaitForActiveShards())

@@ -7,6 +7,7 @@ import io.diagon.coordinator.search.DocumentReader;
 import io.diagon.coordinator.search.DocumentReader.GetItem;
 import io.diagon.coordinator.search.DocumentReader.GetResult;
 import io.diagon.coordinator.search.DocumentReader.ReadOptions;
+import io.diagon.coordinator.security.Access;
 import io.diagon.coordinator.write.FakeWriteNode.Behaviour;
 import io.diagon.error.ErrorCode;
 import io.diagon.memory.RequestBreaker;
@@ -29,7 +30,7 @@ class DocumentReaderTest {
         GetItem item = new GetItem(
                 "books", "", GetRequest.Document.newBuilder().setId("1").build());
         return cluster.reads()
-                .start(item, ReadOptions.of(realtime, false, preference), MEMORY)
+                .start(item, ReadOptions.of(Access.UNRESTRICTED, realtime, false, preference), MEMORY)
                 .finish();
     }
 
@@ -60,7 +61,8 @@ class DocumentReaderTest {
         GetItem item = new GetItem(
                 "books", "", GetRequest.Document.newBuilder().setId("1").build());
         for (int i = 0; i < 10; i++) {
-            reads.start(item, ReadOptions.of(false, false, ""), MEMORY).finish();
+            reads.start(item, ReadOptions.of(Access.UNRESTRICTED, false, false, ""), MEMORY)
+                    .finish();
         }
         assertThat(countGets("a")).isPositive();
         assertThat(countGets("b")).isPositive();
@@ -122,7 +124,8 @@ class DocumentReaderTest {
         for (int portion : new int[] {100, 30}) {
             cluster.node("a").gets.clear();
             cluster.node("a").portion = portion;
-            List<GetResult> found = cluster.reads().read(items, ReadOptions.of(true, false, ""), MEMORY);
+            List<GetResult> found =
+                    cluster.reads().read(items, ReadOptions.of(Access.UNRESTRICTED, true, false, ""), MEMORY);
             assertThat(found)
                     .extracting(one -> one.orThrow().getId())
                     .containsExactlyElementsOf(
@@ -139,7 +142,8 @@ class DocumentReaderTest {
         cluster.node("b").portion = 1;
         for (int portion = 1; portion < 6; portion++) {
             cluster.node("a").portion = portion;
-            List<GetResult> found = cluster.reads().read(documents(60), ReadOptions.of(true, false, ""), MEMORY);
+            List<GetResult> found =
+                    cluster.reads().read(documents(60), ReadOptions.of(Access.UNRESTRICTED, true, false, ""), MEMORY);
             assertThat(found).allMatch(one -> one.orThrow().getFound());
         }
     }
@@ -149,7 +153,8 @@ class DocumentReaderTest {
         cluster.started("a").known();
         RequestBreaker breaker = new RequestBreaker(() -> 100);
         try (RequestMemory memory = breaker.open()) {
-            assertThatThrownBy(() -> cluster.reads().read(documents(100), ReadOptions.of(true, false, ""), memory))
+            assertThatThrownBy(() -> cluster.reads()
+                            .read(documents(100), ReadOptions.of(Access.UNRESTRICTED, true, false, ""), memory))
                     .hasMessageStartingWith("[request] Data too large, data for [<documents>]");
         }
         assertThat(breaker.usedBytes()).isZero();

@@ -11,6 +11,7 @@ import io.diagon.coordinator.rest.RestResponse;
 import io.diagon.coordinator.rest.RestRoutes;
 import io.diagon.coordinator.rest.cat.CatTable.Cell;
 import io.diagon.coordinator.rest.cat.CatTable.Column;
+import io.diagon.coordinator.security.Action;
 import io.diagon.protocol.cluster.IndexRouting;
 import io.diagon.protocol.cluster.Node;
 import io.diagon.protocol.cluster.NodeRole;
@@ -49,8 +50,13 @@ final class CatAllocationEndpoint implements RestEndpoint {
 
     @Override
     public void register(RestRoutes routes) {
-        routes.on(RestMethod.GET, "/_cat/allocation", this::allocation, CatResponse.PARAMETERS);
-        routes.on(RestMethod.GET, "/_cat/allocation/{nodes}", this::allocation, CatResponse.PARAMETERS);
+        routes.on(RestMethod.GET, "/_cat/allocation", Action.NODES_STATS, this::allocation, CatResponse.PARAMETERS);
+        routes.on(
+                RestMethod.GET,
+                "/_cat/allocation/{nodes}",
+                Action.NODES_STATS,
+                this::allocation,
+                CatResponse.PARAMETERS);
     }
 
     private RestResponse allocation(RestRequest request) {

@@ -11,6 +11,7 @@ import io.diagon.coordinator.rest.RestResponse;
 import io.diagon.coordinator.rest.RestRoutes;
 import io.diagon.coordinator.rest.cat.CatTable.Cell;
 import io.diagon.coordinator.rest.cat.CatTable.Column;
+import io.diagon.coordinator.security.Action;
 import io.diagon.index.Wildcards;
 import io.diagon.protocol.cluster.AliasMetadata;
 import io.diagon.protocol.cluster.IndexTemplate;
@@ -86,20 +87,22 @@ final class CatClusterEndpoint implements RestEndpoint {
 
     @Override
     public void register(RestRoutes routes) {
-        routes.on(RestMethod.GET, "/_cat", request -> RestResponse.text(root()), "");
-        routes.on(RestMethod.GET, "/_cat/health", this::health, CatResponse.PARAMETERS + ",ts");
-        routes.on(RestMethod.GET, "/_cat/master", this::master, CatResponse.PARAMETERS);
-        routes.on(RestMethod.GET, "/_cat/cluster_manager", this::master, CatResponse.PARAMETERS);
+        routes.on(RestMethod.GET, "/_cat", Action.MAIN, request -> RestResponse.text(root()), "");
+        routes.on(RestMethod.GET, "/_cat/health", Action.HEALTH, this::health, CatResponse.PARAMETERS + ",ts");
+        routes.on(RestMethod.GET, "/_cat/master", Action.STATE, this::master, CatResponse.PARAMETERS);
+        routes.on(RestMethod.GET, "/_cat/cluster_manager", Action.STATE, this::master, CatResponse.PARAMETERS);
         String aliases = CatResponse.PARAMETERS + "," + IndexParameters.NAMES;
-        routes.on(RestMethod.GET, "/_cat/aliases", this::aliases, aliases);
-        routes.on(RestMethod.GET, "/_cat/aliases/{alias}", this::aliases, aliases);
+        routes.on(RestMethod.GET, "/_cat/aliases", Action.GET_ALIASES, this::aliases, aliases);
+        routes.on(RestMethod.GET, "/_cat/aliases/{alias}", Action.GET_ALIASES, this::aliases, aliases);
         EMPTY.forEach((name, columns) -> routes.on(
                 RestMethod.GET,
                 "/_cat/" + name,
+                Action.STATE,
                 request -> CatResponse.of(request, new CatTable(columns)),
                 CatResponse.PARAMETERS));
-        routes.on(RestMethod.GET, "/_cat/templates", this::templates, CatResponse.PARAMETERS);
-        routes.on(RestMethod.GET, "/_cat/templates/{name}", this::templates, CatResponse.PARAMETERS);
+        routes.on(RestMethod.GET, "/_cat/templates", Action.GET_TEMPLATE, this::templates, CatResponse.PARAMETERS);
+        routes.on(
+                RestMethod.GET, "/_cat/templates/{name}", Action.GET_TEMPLATE, this::templates, CatResponse.PARAMETERS);
     }
 
     private static String root() {
@@ -202,7 +205,7 @@ final class CatClusterEndpoint implements RestEndpoint {
         List<String> names = request.list("alias");
         boolean showsHidden = IndexParameters.read(request, IndexParameters.ALL).expandHidden();
         CatTable table = new CatTable(ALIASES);
-        watcher.current()
+        request.view(watcher.current())
                 .indices()
                 .values()
                 .forEach(index -> new TreeMap<>(index.getAliasesMap()).forEach((name, alias) -> {

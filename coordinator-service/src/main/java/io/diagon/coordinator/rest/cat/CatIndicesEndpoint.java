@@ -12,6 +12,7 @@ import io.diagon.coordinator.rest.RestResponse;
 import io.diagon.coordinator.rest.RestRoutes;
 import io.diagon.coordinator.rest.cat.CatTable.Cell;
 import io.diagon.coordinator.rest.cat.CatTable.Column;
+import io.diagon.coordinator.security.Action;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.protocol.cluster.IndexMetadata;
@@ -58,10 +59,10 @@ final class CatIndicesEndpoint implements RestEndpoint {
     public void register(RestRoutes routes) {
         String parameters = CatResponse.PARAMETERS + "," + IndexParameters.NAMES;
         String indices = parameters + ",health,pri,include_unloaded_segments";
-        routes.on(RestMethod.GET, "/_cat/indices", this::indices, indices);
-        routes.on(RestMethod.GET, "/_cat/indices/{index}", this::indices, indices);
-        routes.on(RestMethod.GET, "/_cat/count", this::count, parameters);
-        routes.on(RestMethod.GET, "/_cat/count/{index}", this::count, parameters);
+        routes.on(RestMethod.GET, "/_cat/indices", Action.INDEX_STATS, this::indices, indices);
+        routes.on(RestMethod.GET, "/_cat/indices/{index}", Action.INDEX_STATS, this::indices, indices);
+        routes.on(RestMethod.GET, "/_cat/count", Action.SEARCH, this::count, parameters);
+        routes.on(RestMethod.GET, "/_cat/count/{index}", Action.SEARCH, this::count, parameters);
     }
 
     private static List<IndexMetadata> resolve(ClusterState state, RestRequest request) {
@@ -69,7 +70,7 @@ final class CatIndicesEndpoint implements RestEndpoint {
     }
 
     private RestResponse indices(RestRequest request) {
-        ClusterState state = watcher.current();
+        ClusterState state = request.view(watcher.current());
         String wanted = request.parameter("health", "").toLowerCase(Locale.ROOT);
         if (!Set.of("", "green", "yellow", "red").contains(wanted)) {
             throw new SearchException(ErrorCode.ILLEGAL_ARGUMENT, "unknown cluster health status [" + wanted + "]");
@@ -118,8 +119,10 @@ final class CatIndicesEndpoint implements RestEndpoint {
     }
 
     private RestResponse count(RestRequest request) {
-        ClusterState state = watcher.current();
-        long count = stats.ofIndices(state, resolve(state, request)).byIndex().values().stream()
+        ClusterState state = request.view(watcher.current());
+        List<IndexMetadata> indices = resolve(state, request);
+        indices.forEach(index -> request.access().checkAllDocuments(index, "_cat/count"));
+        long count = stats.ofIndices(state, indices).byIndex().values().stream()
                 .mapToLong(StatsCollector::docs)
                 .sum();
         long seconds = Instant.now().getEpochSecond();

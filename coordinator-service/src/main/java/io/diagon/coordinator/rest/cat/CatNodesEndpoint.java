@@ -11,6 +11,7 @@ import io.diagon.coordinator.rest.RestResponse;
 import io.diagon.coordinator.rest.RestRoutes;
 import io.diagon.coordinator.rest.cat.CatTable.Cell;
 import io.diagon.coordinator.rest.cat.CatTable.Column;
+import io.diagon.coordinator.security.Action;
 import io.diagon.index.Wildcards;
 import io.diagon.protocol.cluster.Node;
 import io.diagon.protocol.cluster.NodeRole;
@@ -103,13 +104,27 @@ final class CatNodesEndpoint implements RestEndpoint {
 
     @Override
     public void register(RestRoutes routes) {
-        routes.on(RestMethod.GET, "/_cat/nodes", this::nodes, CatResponse.PARAMETERS + ",full_id");
-        routes.on(RestMethod.GET, "/_cat/nodeattrs", this::attributes, CatResponse.PARAMETERS);
-        routes.on(RestMethod.GET, "/_cat/fielddata", this::fielddata, CatResponse.PARAMETERS + ",fields");
-        routes.on(RestMethod.GET, "/_cat/fielddata/{fields}", this::fielddata, CatResponse.PARAMETERS);
-        routes.on(RestMethod.GET, "/_cat/thread_pool", this::threadPools, CatResponse.PARAMETERS);
+        routes.on(RestMethod.GET, "/_cat/nodes", Action.NODES_STATS, this::nodes, CatResponse.PARAMETERS + ",full_id");
+        routes.on(RestMethod.GET, "/_cat/nodeattrs", Action.NODES_INFO, this::attributes, CatResponse.PARAMETERS);
         routes.on(
-                RestMethod.GET, "/_cat/thread_pool/{thread_pool_patterns}", this::threadPools, CatResponse.PARAMETERS);
+                RestMethod.GET,
+                "/_cat/fielddata",
+                Action.NODES_STATS,
+                this::fielddata,
+                CatResponse.PARAMETERS + ",fields");
+        routes.on(
+                RestMethod.GET,
+                "/_cat/fielddata/{fields}",
+                Action.NODES_STATS,
+                this::fielddata,
+                CatResponse.PARAMETERS);
+        routes.on(RestMethod.GET, "/_cat/thread_pool", Action.NODES_STATS, this::threadPools, CatResponse.PARAMETERS);
+        routes.on(
+                RestMethod.GET,
+                "/_cat/thread_pool/{thread_pool_patterns}",
+                Action.NODES_STATS,
+                this::threadPools,
+                CatResponse.PARAMETERS);
     }
 
     private RestResponse nodes(RestRequest request) {

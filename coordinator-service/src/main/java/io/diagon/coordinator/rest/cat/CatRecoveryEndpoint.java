@@ -12,6 +12,7 @@ import io.diagon.coordinator.rest.RestResponse;
 import io.diagon.coordinator.rest.RestRoutes;
 import io.diagon.coordinator.rest.cat.CatTable.Cell;
 import io.diagon.coordinator.rest.cat.CatTable.Column;
+import io.diagon.coordinator.security.Action;
 import io.diagon.protocol.cluster.IndexMetadata;
 import io.diagon.protocol.cluster.Node;
 import io.diagon.protocol.shard.ShardRecovery;
@@ -65,12 +66,12 @@ final class CatRecoveryEndpoint implements RestEndpoint {
     @Override
     public void register(RestRoutes routes) {
         String parameters = CatResponse.PARAMETERS + "," + IndexParameters.NAMES + ",active_only,detailed";
-        routes.on(RestMethod.GET, "/_cat/recovery", this::recovery, parameters);
-        routes.on(RestMethod.GET, "/_cat/recovery/{index}", this::recovery, parameters);
+        routes.on(RestMethod.GET, "/_cat/recovery", Action.RECOVERY, this::recovery, parameters);
+        routes.on(RestMethod.GET, "/_cat/recovery/{index}", Action.RECOVERY, this::recovery, parameters);
     }
 
     private RestResponse recovery(RestRequest request) {
-        ClusterState state = watcher.current();
+        ClusterState state = request.view(watcher.current());
         List<IndexMetadata> indices = IndexParameters.resolve(state, request, IndexParameters.ALL);
         CatTable table = new CatTable(COLUMNS);
         stats.recoveries(state, indices, request.flag("active_only", false))

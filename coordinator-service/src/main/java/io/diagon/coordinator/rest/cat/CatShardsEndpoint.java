@@ -13,6 +13,7 @@ import io.diagon.coordinator.rest.RestRoutes;
 import io.diagon.coordinator.rest.SegmentNames;
 import io.diagon.coordinator.rest.cat.CatTable.Cell;
 import io.diagon.coordinator.rest.cat.CatTable.Column;
+import io.diagon.coordinator.security.Action;
 import io.diagon.protocol.cluster.IndexMetadata;
 import io.diagon.protocol.cluster.Node;
 import io.diagon.protocol.cluster.ShardRouting;
@@ -58,14 +59,14 @@ final class CatShardsEndpoint implements RestEndpoint {
     @Override
     public void register(RestRoutes routes) {
         String parameters = CatResponse.PARAMETERS + "," + IndexParameters.NAMES;
-        routes.on(RestMethod.GET, "/_cat/shards", this::shards, parameters);
-        routes.on(RestMethod.GET, "/_cat/shards/{index}", this::shards, parameters);
-        routes.on(RestMethod.GET, "/_cat/segments", this::segments, parameters);
-        routes.on(RestMethod.GET, "/_cat/segments/{index}", this::segments, parameters);
+        routes.on(RestMethod.GET, "/_cat/shards", Action.INDEX_STATS, this::shards, parameters);
+        routes.on(RestMethod.GET, "/_cat/shards/{index}", Action.INDEX_STATS, this::shards, parameters);
+        routes.on(RestMethod.GET, "/_cat/segments", Action.SEGMENTS, this::segments, parameters);
+        routes.on(RestMethod.GET, "/_cat/segments/{index}", Action.SEGMENTS, this::segments, parameters);
     }
 
     private RestResponse segments(RestRequest request) {
-        ClusterState state = watcher.current();
+        ClusterState state = request.view(watcher.current());
         List<IndexMetadata> indices = IndexParameters.resolve(state, request, IndexParameters.OPEN);
         CatTable table = new CatTable(SEGMENTS);
         stats.ofIndices(state, indices).nodes().forEach((node, nodeStats) -> {
@@ -98,7 +99,7 @@ final class CatShardsEndpoint implements RestEndpoint {
     }
 
     private RestResponse shards(RestRequest request) {
-        ClusterState state = watcher.current();
+        ClusterState state = request.view(watcher.current());
         List<IndexMetadata> indices = IndexParameters.resolve(state, request, IndexParameters.ALL);
         Map<CopyKey, ShardStats> statsByCopy = new HashMap<>();
         stats.ofIndices(state, indices)

@@ -9,6 +9,7 @@ import io.diagon.coordinator.rest.RestResponse;
 import io.diagon.coordinator.rest.RestRoutes;
 import io.diagon.coordinator.rest.cat.CatTable.Cell;
 import io.diagon.coordinator.rest.cat.CatTable.Column;
+import io.diagon.coordinator.security.Action;
 import io.diagon.coordinator.tasks.TaskRegistry;
 import io.diagon.protocol.cluster.Node;
 import java.time.Duration;
@@ -52,6 +53,7 @@ final class CatTasksEndpoint implements RestEndpoint {
         routes.on(
                 RestMethod.GET,
                 "/_cat/tasks",
+                Action.LIST_TASKS,
                 request -> registry.call("cluster:monitor/tasks/lists", "", json -> {}, task -> list(request)),
                 CatResponse.PARAMETERS + ",nodes,actions,detailed,parent_task_id");
     }

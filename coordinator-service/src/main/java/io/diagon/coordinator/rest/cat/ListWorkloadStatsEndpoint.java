@@ -10,6 +10,7 @@ import io.diagon.coordinator.rest.RestResponse;
 import io.diagon.coordinator.rest.RestRoutes;
 import io.diagon.coordinator.rest.cat.CatTable.Cell;
 import io.diagon.coordinator.rest.cat.CatTable.Column;
+import io.diagon.coordinator.security.Action;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.protocol.cluster.Node;
@@ -47,8 +48,8 @@ final class ListWorkloadStatsEndpoint implements RestEndpoint {
     @Override
     public void register(RestRoutes routes) {
         String parameters = "size,next_token,sort,order,v";
-        routes.on(RestMethod.GET, "/_list/wlm_stats", this::list, parameters);
-        routes.on(RestMethod.GET, "/_list/wlm_stats/{node}/stats", this::list, parameters);
+        routes.on(RestMethod.GET, "/_list/wlm_stats", Action.WORKLOAD_STATS, this::list, parameters);
+        routes.on(RestMethod.GET, "/_list/wlm_stats/{node}/stats", Action.WORKLOAD_STATS, this::list, parameters);
     }
 
     private RestResponse list(RestRequest request) {

@@ -12,6 +12,7 @@ import io.diagon.coordinator.rest.RestRequest;
 import io.diagon.coordinator.rest.RestResponse;
 import io.diagon.coordinator.rest.RestRoutes;
 import io.diagon.coordinator.rest.TimeoutParameters;
+import io.diagon.coordinator.security.Action;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.protocol.cluster.ExplainAllocationRequest;
@@ -48,13 +49,14 @@ final class AllocationExplainEndpoint implements RestEndpoint {
             routes.on(
                     method,
                     "/_cluster/allocation/explain",
+                    Action.EXPLAIN_ALLOCATION,
                     this::explain,
                     "include_yes_decisions,include_disk_info,master_timeout,cluster_manager_timeout");
         }
     }
 
     private RestResponse explain(RestRequest request) {
-        ClusterState state = watcher.current();
+        ClusterState state = request.view(watcher.current());
         ExplainAllocationRequest explainRequest = (request.hasBody()
                         ? parse(request.json(), state)
                         : anyUnassigned(state))

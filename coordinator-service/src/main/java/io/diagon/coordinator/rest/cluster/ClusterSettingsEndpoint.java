@@ -13,6 +13,7 @@ import io.diagon.coordinator.rest.RestRequest;
 import io.diagon.coordinator.rest.RestResponse;
 import io.diagon.coordinator.rest.RestRoutes;
 import io.diagon.coordinator.rest.TimeoutParameters;
+import io.diagon.coordinator.security.Action;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.protocol.cluster.ClusterCommand;
@@ -45,8 +46,8 @@ final class ClusterSettingsEndpoint implements RestEndpoint {
 
     @Override
     public void register(RestRoutes routes) {
-        routes.on(RestMethod.GET, "/_cluster/settings", this::get, PARAMETERS);
-        routes.on(RestMethod.PUT, "/_cluster/settings", this::put, PARAMETERS);
+        routes.on(RestMethod.GET, "/_cluster/settings", Action.STATE, this::get, PARAMETERS);
+        routes.on(RestMethod.PUT, "/_cluster/settings", Action.PUT_CLUSTER_SETTINGS, this::put, PARAMETERS);
     }
 
     private RestResponse get(RestRequest request) {

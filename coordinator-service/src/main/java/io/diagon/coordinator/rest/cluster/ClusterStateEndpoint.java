@@ -13,6 +13,7 @@ import io.diagon.coordinator.rest.RestResponse;
 import io.diagon.coordinator.rest.RestRoutes;
 import io.diagon.coordinator.rest.UnrecognizedNames;
 import io.diagon.coordinator.routing.DocumentRouter;
+import io.diagon.coordinator.security.Action;
 import io.diagon.protocol.cluster.IndexMetadata;
 import io.diagon.protocol.cluster.Node;
 import io.diagon.protocol.cluster.NodeRole;
@@ -51,13 +52,13 @@ final class ClusterStateEndpoint implements RestEndpoint {
 
     @Override
     public void register(RestRoutes routes) {
-        routes.on(RestMethod.GET, "/_cluster/state", this::state, PARAMETERS);
-        routes.on(RestMethod.GET, "/_cluster/state/{metric}", this::state, PARAMETERS);
-        routes.on(RestMethod.GET, "/_cluster/state/{metric}/{index}", this::state, PARAMETERS);
+        routes.on(RestMethod.GET, "/_cluster/state", Action.STATE, this::state, PARAMETERS);
+        routes.on(RestMethod.GET, "/_cluster/state/{metric}", Action.STATE, this::state, PARAMETERS);
+        routes.on(RestMethod.GET, "/_cluster/state/{metric}/{index}", Action.STATE, this::state, PARAMETERS);
     }
 
     private RestResponse state(RestRequest request) {
-        ClusterState state = watcher.current();
+        ClusterState state = request.view(watcher.current());
         List<String> metrics = request.list("metric");
         UnrecognizedNames.reject(request.path(), "metric", metrics, METRICS);
         List<IndexMetadata> indices = IndexParameters.resolve(state, request, IndexParameters.ALL);

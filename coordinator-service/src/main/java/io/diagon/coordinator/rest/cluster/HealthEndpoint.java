@@ -14,6 +14,7 @@ import io.diagon.coordinator.rest.RestRequest;
 import io.diagon.coordinator.rest.RestResponse;
 import io.diagon.coordinator.rest.RestRoutes;
 import io.diagon.coordinator.routing.IndexOptions;
+import io.diagon.coordinator.security.Action;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.protocol.cluster.IndexMetadata;
@@ -47,15 +48,16 @@ final class HealthEndpoint implements RestEndpoint {
 
     @Override
     public void register(RestRoutes routes) {
-        routes.on(RestMethod.GET, "/_cluster/health", this::health, PARAMETERS);
-        routes.on(RestMethod.GET, "/_cluster/health/{index}", this::health, PARAMETERS);
+        routes.on(RestMethod.GET, "/_cluster/health", Action.HEALTH, this::health, PARAMETERS);
+        routes.on(RestMethod.GET, "/_cluster/health/{index}", Action.HEALTH, this::health, PARAMETERS);
         routes.on(
                 RestMethod.GET,
                 "/_cluster/pending_tasks",
+                Action.PENDING_TASKS,
                 request -> RestResponse.object(
                         json -> json.writeArrayPropertyStart("tasks").writeEndArray()),
                 "local,master_timeout,cluster_manager_timeout");
-        routes.on(RestMethod.GET, "/_remote/info", request -> RestResponse.object(json -> {}), "");
+        routes.on(RestMethod.GET, "/_remote/info", Action.REMOTE_INFO, request -> RestResponse.object(json -> {}), "");
     }
 
     private RestResponse health(RestRequest request) {
@@ -71,15 +73,19 @@ final class HealthEndpoint implements RestEndpoint {
                 json -> write(state, health, !reached, request.parameter("level", "cluster"), json));
     }
 
+    /** The health of the whole cluster names no index, so it also counts those that the user may not see. */
     private static List<IndexMetadata> indices(ClusterState state, RestRequest request) {
-        return IndexParameters.resolve(state, request, LENIENT);
+        boolean namesIndices =
+                request.has("index") || !request.parameter("level", "cluster").equals("cluster");
+        return IndexParameters.resolve(namesIndices ? request.view(state) : state, request, LENIENT);
     }
 
     private static Predicate<ClusterState> condition(RestRequest request) {
         Predicate<ClusterState> condition = ClusterState::known;
         String index = request.parameter("index", "_all");
         if (!index.equals("_all") && index.indexOf('*') < 0) {
-            condition = condition.and(state -> request.list("index").stream().allMatch(name -> exists(state, name)));
+            condition = condition.and(
+                    state -> request.list("index").stream().allMatch(name -> exists(request.view(state), name)));
         }
         if (request.has("wait_for_status")) {
             Status expected = status(request.parameter("wait_for_status", ""));

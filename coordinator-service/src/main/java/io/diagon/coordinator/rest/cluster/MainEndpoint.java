@@ -8,6 +8,7 @@ import io.diagon.coordinator.rest.RestMethod;
 import io.diagon.coordinator.rest.RestRequest;
 import io.diagon.coordinator.rest.RestResponse;
 import io.diagon.coordinator.rest.RestRoutes;
+import io.diagon.coordinator.security.Action;
 import org.springframework.beans.factory.annotation.Value;
 import org.springframework.stereotype.Component;
 
@@ -27,8 +28,8 @@ final class MainEndpoint implements RestEndpoint {
 
     @Override
     public void register(RestRoutes routes) {
-        routes.on(RestMethod.GET, "/", this::main, "");
-        routes.on(RestMethod.HEAD, "/", this::main, "");
+        routes.on(RestMethod.GET, "/", Action.MAIN, this::main, "");
+        routes.on(RestMethod.HEAD, "/", Action.MAIN, this::main, "");
     }
 
     private RestResponse main(RestRequest request) {

@@ -15,6 +15,7 @@ import io.diagon.coordinator.rest.RestMethod;
 import io.diagon.coordinator.rest.RestRequest;
 import io.diagon.coordinator.rest.RestResponse;
 import io.diagon.coordinator.rest.RestRoutes;
+import io.diagon.coordinator.security.Action;
 import io.diagon.protocol.cluster.Node;
 import io.diagon.protocol.cluster.NodeRole;
 import io.diagon.protocol.node.SearchStats;
@@ -82,15 +83,20 @@ final class NodesEndpoint implements RestEndpoint {
 
     @Override
     public void register(RestRoutes routes) {
-        routes.on(RestMethod.GET, "/_nodes", this::nodes, PARAMETERS);
-        routes.on(RestMethod.GET, "/_nodes/{node}", this::nodes, PARAMETERS);
-        routes.on(RestMethod.GET, "/_nodes/{node}/{metric}", this::nodes, PARAMETERS);
+        routes.on(RestMethod.GET, "/_nodes", Action.NODES_INFO, this::nodes, PARAMETERS);
+        routes.on(RestMethod.GET, "/_nodes/{node}", Action.NODES_INFO, this::nodes, PARAMETERS);
+        routes.on(RestMethod.GET, "/_nodes/{node}/{metric}", Action.NODES_INFO, this::nodes, PARAMETERS);
         for (String prefix : List.of("/_nodes", "/_nodes/{node}")) {
-            routes.on(RestMethod.GET, prefix + "/stats", this::nodeStats, PARAMETERS);
-            routes.on(RestMethod.GET, prefix + "/stats/{metric}", this::nodeStats, PARAMETERS);
-            routes.on(RestMethod.GET, prefix + "/stats/{metric}/{index_metric}", this::nodeStats, PARAMETERS);
+            routes.on(RestMethod.GET, prefix + "/stats", Action.NODES_STATS, this::nodeStats, PARAMETERS);
+            routes.on(RestMethod.GET, prefix + "/stats/{metric}", Action.NODES_STATS, this::nodeStats, PARAMETERS);
+            routes.on(
+                    RestMethod.GET,
+                    prefix + "/stats/{metric}/{index_metric}",
+                    Action.NODES_STATS,
+                    this::nodeStats,
+                    PARAMETERS);
         }
-        routes.on(RestMethod.GET, "/_cluster/stats", this::clusterStats, PARAMETERS);
+        routes.on(RestMethod.GET, "/_cluster/stats", Action.CLUSTER_STATS, this::clusterStats, PARAMETERS);
     }
 
     /** The data nodes come first, then the others, each by name. */
@@ -234,7 +240,7 @@ final class NodesEndpoint implements RestEndpoint {
                         json.writeObjectPropertyStart("indices");
                         ShardStatsWriter.write(nodeStats.getShardsList(), selection, json);
                         if (level.equals("indices")) {
-                            writeByIndex(nodeStats.getShardsList(), selection, json);
+                            writeByIndex(nodeStats.getShardsList(), request.view(state), selection, json);
                         }
                         NodeStatsWriter.writeCorruptedCopies(nodeStats, state, json);
                         json.writeEndObject();
@@ -255,9 +261,10 @@ final class NodesEndpoint implements RestEndpoint {
     }
 
     private static void writeByIndex(
-            List<ShardStats> shards, ShardStatsWriter.Selection selection, JsonGenerator json) {
+            List<ShardStats> shards, ClusterState view, ShardStatsWriter.Selection selection, JsonGenerator json) {
         json.writeObjectPropertyStart("indices");
         shards.stream()
+                .filter(shard -> view.indices().containsKey(shard.getShard().getIndexName()))
                 .collect(Collectors.groupingBy(
                         shard -> shard.getShard().getIndexName(), TreeMap::new, Collectors.toList()))
                 .forEach((index, copies) -> {

@@ -5,12 +5,16 @@ import io.diagon.coordinator.rest.RestEndpoint;
 import io.diagon.coordinator.rest.RestMethod;
 import io.diagon.coordinator.rest.RestResponse;
 import io.diagon.coordinator.rest.RestRoutes;
+import io.diagon.coordinator.security.Action;
 import io.diagon.metrics.Exposition;
 import java.nio.charset.StandardCharsets;
+import org.springframework.boot.actuate.endpoint.annotation.ReadOperation;
+import org.springframework.boot.actuate.endpoint.web.annotation.WebEndpoint;
 import org.springframework.stereotype.Component;
 
-/** {@code _prometheus/metrics}, the path of the Prometheus exporter plugin for OpenSearch. */
+/** {@code _prometheus/metrics}, the path of the Prometheus exporter plugin for OpenSearch. The port of the metrics has the same as {@code /actuator/opensearch}, without a login. */
 @Component
+@WebEndpoint(id = "opensearch")
 final class PrometheusEndpoint implements RestEndpoint {
     private final Exposition exposition;
 
@@ -20,10 +24,11 @@ final class PrometheusEndpoint implements RestEndpoint {
 
     @Override
     public void register(RestRoutes routes) {
-        routes.on(
-                RestMethod.GET,
-                "/_prometheus/metrics",
-                request -> RestResponse.text(new String(exposition.text(), StandardCharsets.UTF_8)),
-                "");
+        routes.on(RestMethod.GET, "/_prometheus/metrics", Action.PROMETHEUS, request -> RestResponse.text(text()), "");
+    }
+
+    @ReadOperation(produces = Exposition.CONTENT_TYPE)
+    public String text() {
+        return new String(exposition.text(), StandardCharsets.UTF_8);
     }
 }

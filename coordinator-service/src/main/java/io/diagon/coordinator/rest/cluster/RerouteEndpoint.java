@@ -10,6 +10,7 @@ import io.diagon.coordinator.rest.RestRequest;
 import io.diagon.coordinator.rest.RestResponse;
 import io.diagon.coordinator.rest.RestRoutes;
 import io.diagon.coordinator.rest.TimeoutParameters;
+import io.diagon.coordinator.security.Action;
 import io.diagon.protocol.cluster.AllocationDecision;
 import io.diagon.protocol.cluster.ClusterCommand;
 import io.diagon.protocol.cluster.CommandResponse;
@@ -42,6 +43,7 @@ final class RerouteEndpoint implements RestEndpoint {
         routes.on(
                 RestMethod.POST,
                 "/_cluster/reroute",
+                Action.REROUTE,
                 this::reroute,
                 "dry_run,explain,retry_failed,metric,timeout,master_timeout,cluster_manager_timeout");
     }
@@ -57,7 +59,7 @@ final class RerouteEndpoint implements RestEndpoint {
             if (list != null) {
                 commands.addAll(list.asList());
             }
-            command.addAllSteps(RerouteParser.parse(body, watcher.current()));
+            command.addAllSteps(RerouteParser.parse(body, request.view(watcher.current())));
             dryRun |= flag(body, "dry_run");
             explain |= flag(body, "explain");
         }
@@ -66,7 +68,7 @@ final class RerouteEndpoint implements RestEndpoint {
                 ClusterCommand.newBuilder().setReroute(command).build(), TimeoutParameters.master(request));
         RerouteResponse rerouteAnswer = answer.getReroute();
         ClusterState newState =
-                rerouteAnswer.hasState() ? ClusterState.of(rerouteAnswer.getState()) : watcher.current();
+                request.view(rerouteAnswer.hasState() ? ClusterState.of(rerouteAnswer.getState()) : watcher.current());
         List<String> metrics = request.has("metric") ? request.list("metric") : METRICS;
         return RestResponse.object(json -> {
             json.writeBooleanProperty("acknowledged", answer.getAcknowledged());

@@ -19,6 +19,7 @@ import io.diagon.coordinator.routing.IndexResolver;
 import io.diagon.coordinator.routing.Preference;
 import io.diagon.coordinator.routing.ResolvedIndex;
 import io.diagon.coordinator.search.SearchSlice;
+import io.diagon.coordinator.security.Action;
 import io.diagon.index.Wildcards;
 import io.diagon.protocol.cluster.IndexMetadata;
 import io.diagon.protocol.cluster.ShardRouting;
@@ -47,13 +48,13 @@ final class SearchShardsEndpoint implements RestEndpoint {
     @Override
     public void register(RestRoutes routes) {
         for (RestMethod method : List.of(RestMethod.GET, RestMethod.POST)) {
-            routes.on(method, "/_search_shards", this::searchShards, PARAMETERS);
-            routes.on(method, "/{index}/_search_shards", this::searchShards, PARAMETERS);
+            routes.on(method, "/_search_shards", Action.SEARCH_SHARDS, this::searchShards, PARAMETERS);
+            routes.on(method, "/{index}/_search_shards", Action.SEARCH_SHARDS, this::searchShards, PARAMETERS);
         }
     }
 
     private RestResponse searchShards(RestRequest request) {
-        ClusterState state = watcher.current();
+        ClusterState state = request.view(watcher.current());
         String expression = request.parameter("index", "_all");
         List<ResolvedIndex> indices =
                 IndexResolver.resolve(state, expression, IndexParameters.read(request, IndexParameters.OPEN));

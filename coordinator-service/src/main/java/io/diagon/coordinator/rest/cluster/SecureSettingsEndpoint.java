@@ -9,6 +9,7 @@ import io.diagon.coordinator.rest.RestMethod;
 import io.diagon.coordinator.rest.RestRequest;
 import io.diagon.coordinator.rest.RestResponse;
 import io.diagon.coordinator.rest.RestRoutes;
+import io.diagon.coordinator.security.Action;
 import io.diagon.error.ErrorCode;
 import io.diagon.protocol.cluster.Node;
 import java.util.Collection;
@@ -30,8 +31,18 @@ final class SecureSettingsEndpoint implements RestEndpoint {
 
     @Override
     public void register(RestRoutes routes) {
-        routes.on(RestMethod.POST, "/_nodes/reload_secure_settings", this::reload, "timeout");
-        routes.on(RestMethod.POST, "/_nodes/{node}/reload_secure_settings", this::reload, "timeout");
+        routes.on(
+                RestMethod.POST,
+                "/_nodes/reload_secure_settings",
+                Action.RELOAD_SECURE_SETTINGS,
+                this::reload,
+                "timeout");
+        routes.on(
+                RestMethod.POST,
+                "/_nodes/{node}/reload_secure_settings",
+                Action.RELOAD_SECURE_SETTINGS,
+                this::reload,
+                "timeout");
     }
 
     private RestResponse reload(RestRequest request) {

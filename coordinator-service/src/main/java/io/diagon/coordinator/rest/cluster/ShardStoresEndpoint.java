@@ -11,6 +11,7 @@ import io.diagon.coordinator.rest.RestMethod;
 import io.diagon.coordinator.rest.RestRequest;
 import io.diagon.coordinator.rest.RestResponse;
 import io.diagon.coordinator.rest.RestRoutes;
+import io.diagon.coordinator.security.Action;
 import io.diagon.protocol.cluster.IndexMetadata;
 import io.diagon.protocol.cluster.Node;
 import io.diagon.protocol.cluster.ShardRouting;
@@ -33,12 +34,12 @@ final class ShardStoresEndpoint implements RestEndpoint {
 
     @Override
     public void register(RestRoutes routes) {
-        routes.on(RestMethod.GET, "/_shard_stores", this::stores, PARAMETERS);
-        routes.on(RestMethod.GET, "/{index}/_shard_stores", this::stores, PARAMETERS);
+        routes.on(RestMethod.GET, "/_shard_stores", Action.SHARD_STORES, this::stores, PARAMETERS);
+        routes.on(RestMethod.GET, "/{index}/_shard_stores", Action.SHARD_STORES, this::stores, PARAMETERS);
     }
 
     private RestResponse stores(RestRequest request) {
-        ClusterState state = watcher.current();
+        ClusterState state = request.view(watcher.current());
         List<IndexMetadata> indices = IndexParameters.resolve(state, request, IndexParameters.OPEN_AND_CLOSED);
         Set<String> statuses = new HashSet<>(request.list("status"));
         if (statuses.isEmpty()) {

@@ -11,6 +11,7 @@ import io.diagon.coordinator.rest.RestRequest;
 import io.diagon.coordinator.rest.RestResponse;
 import io.diagon.coordinator.rest.RestRoutes;
 import io.diagon.coordinator.rest.SegmentNames;
+import io.diagon.coordinator.security.Action;
 import io.diagon.protocol.cluster.IndexMetadata;
 import io.diagon.protocol.cluster.Node;
 import io.diagon.protocol.cluster.ShardRouting;
@@ -42,15 +43,20 @@ final class StatsEndpoint implements RestEndpoint {
     @Override
     public void register(RestRoutes routes) {
         for (String prefix : List.of("", "/{index}")) {
-            routes.on(RestMethod.GET, prefix + "/_stats", this::stats, PARAMETERS);
-            routes.on(RestMethod.GET, prefix + "/_stats/{metric}", this::stats, PARAMETERS);
-            routes.on(RestMethod.GET, prefix + "/_segments", this::segments, IndexParameters.NAMES + ",verbose");
+            routes.on(RestMethod.GET, prefix + "/_stats", Action.INDEX_STATS, this::stats, PARAMETERS);
+            routes.on(RestMethod.GET, prefix + "/_stats/{metric}", Action.INDEX_STATS, this::stats, PARAMETERS);
+            routes.on(
+                    RestMethod.GET,
+                    prefix + "/_segments",
+                    Action.SEGMENTS,
+                    this::segments,
+                    IndexParameters.NAMES + ",verbose");
         }
     }
 
     private RestResponse stats(RestRequest request) {
         ShardStatsWriter.Selection selection = ShardStatsWriter.Selection.parse(request, "metric");
-        ClusterState state = watcher.current();
+        ClusterState state = request.view(watcher.current());
         List<IndexMetadata> indices = IndexParameters.resolve(state, request, IndexParameters.OPEN);
         StatsCollector.Collected collected = stats.ofIndices(state, indices);
         Map<String, List<ShardStats>> shards = collected.byIndex();
@@ -158,7 +164,7 @@ final class StatsEndpoint implements RestEndpoint {
     }
 
     private RestResponse segments(RestRequest request) {
-        ClusterState state = watcher.current();
+        ClusterState state = request.view(watcher.current());
         List<IndexMetadata> indices = IndexParameters.resolve(state, request, IndexParameters.OPEN);
         StatsCollector.Collected collected = stats.ofIndices(state, indices);
         int copies = collected.byIndex().values().stream().mapToInt(List::size).sum();

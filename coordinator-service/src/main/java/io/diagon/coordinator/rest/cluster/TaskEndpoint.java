@@ -10,6 +10,7 @@ import io.diagon.coordinator.rest.RestMethod;
 import io.diagon.coordinator.rest.RestRequest;
 import io.diagon.coordinator.rest.RestResponse;
 import io.diagon.coordinator.rest.RestRoutes;
+import io.diagon.coordinator.security.Action;
 import io.diagon.coordinator.tasks.TaskRegistry;
 import io.diagon.coordinator.tasks.TaskResults;
 import io.diagon.error.ErrorCode;
@@ -46,15 +47,25 @@ final class TaskEndpoint implements RestEndpoint {
         routes.on(
                 RestMethod.GET,
                 "/_tasks",
+                Action.LIST_TASKS,
                 request -> registry.call("cluster:monitor/tasks/lists", "", json -> {}, task -> {
                     task.track(request.memory());
                     return list(request, false);
                 }),
                 SELECTION + ",wait_for_completion");
         routes.on(
-                RestMethod.POST, "/_tasks/_cancel", request -> list(request, true), SELECTION + ",wait_for_completion");
-        routes.on(RestMethod.GET, "/_tasks/{task_id}", this::get, "wait_for_completion,timeout");
-        routes.on(RestMethod.POST, "/_tasks/{task_id}/_cancel", this::cancel, "wait_for_completion,nodes");
+                RestMethod.POST,
+                "/_tasks/_cancel",
+                Action.CANCEL_TASKS,
+                request -> list(request, true),
+                SELECTION + ",wait_for_completion");
+        routes.on(RestMethod.GET, "/_tasks/{task_id}", Action.GET_TASK, this::get, "wait_for_completion,timeout");
+        routes.on(
+                RestMethod.POST,
+                "/_tasks/{task_id}/_cancel",
+                Action.CANCEL_TASKS,
+                this::cancel,
+                "wait_for_completion,nodes");
     }
 
     private RestResponse list(RestRequest request, boolean cancels) {

@@ -26,14 +26,15 @@ final class UnsupportedEndpoint implements RestEndpoint {
             "_rollover",
             "_dangling");
     private static final List<String> INDEX_APIS = List.of("_shrink", "_split", "_clone", "_rollover", "_rank_eval");
-    private static final List<RestMethod> METHODS =
-            List.of(RestMethod.GET, RestMethod.HEAD, RestMethod.POST, RestMethod.PUT, RestMethod.DELETE);
+    private static final List<RestMethod> METHODS = List.of(
+            RestMethod.GET, RestMethod.HEAD, RestMethod.POST, RestMethod.PUT, RestMethod.DELETE, RestMethod.PATCH);
 
     @Override
     public void register(RestRoutes routes) {
         for (String api : APIS) {
             refuse(routes, "/" + api, api);
         }
+        refuse(routes, "/_plugins/_security/api/tenants", "tenants");
         for (String api : INDEX_APIS) {
             refuse(routes, "/{index}/" + api, api);
         }
@@ -48,8 +49,8 @@ final class UnsupportedEndpoint implements RestEndpoint {
     private static void refuse(RestRoutes routes, String path, String api) {
         for (RestMethod method : METHODS) {
             RestHandler handler = request -> refuse(request, api);
-            routes.onAnything(method, path, handler);
-            routes.onAnything(method, path + "/**", handler);
+            routes.onUnsupported(method, path, handler);
+            routes.onUnsupported(method, path + "/**", handler);
         }
     }
 

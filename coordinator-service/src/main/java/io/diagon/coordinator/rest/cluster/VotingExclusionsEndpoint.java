@@ -9,6 +9,7 @@ import io.diagon.coordinator.rest.RestRequest;
 import io.diagon.coordinator.rest.RestResponse;
 import io.diagon.coordinator.rest.RestRoutes;
 import io.diagon.coordinator.rest.TimeoutParameters;
+import io.diagon.coordinator.security.Action;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.protocol.cluster.ClusterCommand;
@@ -39,8 +40,18 @@ final class VotingExclusionsEndpoint implements RestEndpoint {
 
     @Override
     public void register(RestRoutes routes) {
-        routes.on(RestMethod.POST, PATH, this::add, TimeoutParameters.NAMES + ",node_ids,node_names");
-        routes.on(RestMethod.DELETE, PATH, this::clear, TimeoutParameters.NAMES + ",wait_for_removal");
+        routes.on(
+                RestMethod.POST,
+                PATH,
+                Action.ADD_VOTING_EXCLUSIONS,
+                this::add,
+                TimeoutParameters.NAMES + ",node_ids,node_names");
+        routes.on(
+                RestMethod.DELETE,
+                PATH,
+                Action.CLEAR_VOTING_EXCLUSIONS,
+                this::clear,
+                TimeoutParameters.NAMES + ",wait_for_removal");
     }
 
     private RestResponse add(RestRequest request) {

@@ -9,6 +9,7 @@ import io.diagon.coordinator.rest.RestMethod;
 import io.diagon.coordinator.rest.RestRequest;
 import io.diagon.coordinator.rest.RestResponse;
 import io.diagon.coordinator.rest.RestRoutes;
+import io.diagon.coordinator.security.Action;
 import io.diagon.protocol.cluster.Node;
 import io.diagon.protocol.node.SearchStats;
 import java.util.ArrayList;
@@ -31,8 +32,8 @@ final class WorkloadGroupEndpoint implements RestEndpoint {
     @Override
     public void register(RestRoutes routes) {
         for (String prefix : List.of("/_wlm", "/_wlm/{node}")) {
-            routes.on(RestMethod.GET, prefix + "/stats", this::stats, "");
-            routes.on(RestMethod.GET, prefix + "/stats/{workload_group}", this::stats, "");
+            routes.on(RestMethod.GET, prefix + "/stats", Action.WORKLOAD_STATS, this::stats, "");
+            routes.on(RestMethod.GET, prefix + "/stats/{workload_group}", Action.WORKLOAD_STATS, this::stats, "");
         }
     }
 

@@ -6,6 +6,7 @@ import io.diagon.coordinator.rest.RestMethod;
 import io.diagon.coordinator.rest.RestRequest;
 import io.diagon.coordinator.rest.RestResponse;
 import io.diagon.coordinator.rest.RestRoutes;
+import io.diagon.coordinator.security.Action;
 import io.diagon.coordinator.write.BulkExecutor;
 import io.diagon.coordinator.write.BulkExecutor.BulkItemResponse;
 import io.diagon.coordinator.write.BulkExecutor.BulkResponse;
@@ -30,8 +31,8 @@ final class BulkEndpoint implements RestEndpoint {
     @Override
     public void register(RestRoutes routes) {
         for (RestMethod method : List.of(RestMethod.POST, RestMethod.PUT)) {
-            routes.onLines(method, "/_bulk", this::bulk, PARAMETERS);
-            routes.onLines(method, "/{index}/_bulk", this::bulk, PARAMETERS);
+            routes.onLines(method, "/_bulk", Action.BULK, this::bulk, PARAMETERS);
+            routes.onLines(method, "/{index}/_bulk", Action.BULK, this::bulk, PARAMETERS);
         }
     }
 

@@ -5,6 +5,7 @@ import io.diagon.coordinator.rest.RestMethod;
 import io.diagon.coordinator.rest.RestRequest;
 import io.diagon.coordinator.rest.RestResponse;
 import io.diagon.coordinator.rest.RestRoutes;
+import io.diagon.coordinator.security.Action;
 import io.diagon.coordinator.write.BulkExecutor;
 import io.diagon.coordinator.write.BulkExecutor.BulkItem;
 import io.diagon.coordinator.write.BulkExecutor.BulkItemResponse;
@@ -32,13 +33,13 @@ final class DocumentEndpoint implements RestEndpoint {
 
     @Override
     public void register(RestRoutes routes) {
-        routes.on(RestMethod.PUT, "/{index}/_doc/{id}", this::index, WriteParameters.ONE);
-        routes.on(RestMethod.POST, "/{index}/_doc/{id}", this::index, WriteParameters.ONE);
-        routes.on(RestMethod.POST, "/{index}/_doc", this::index, WriteParameters.ONE);
-        routes.on(RestMethod.PUT, "/{index}/_create/{id}", this::create, WriteParameters.ONE);
-        routes.on(RestMethod.POST, "/{index}/_create/{id}", this::create, WriteParameters.ONE);
-        routes.on(RestMethod.POST, "/{index}/_update/{id}", this::update, UPDATE);
-        routes.on(RestMethod.DELETE, "/{index}/_doc/{id}", this::delete, WriteParameters.ONE);
+        routes.on(RestMethod.PUT, "/{index}/_doc/{id}", Action.INDEX, this::index, WriteParameters.ONE);
+        routes.on(RestMethod.POST, "/{index}/_doc/{id}", Action.INDEX, this::index, WriteParameters.ONE);
+        routes.on(RestMethod.POST, "/{index}/_doc", Action.INDEX, this::index, WriteParameters.ONE);
+        routes.on(RestMethod.PUT, "/{index}/_create/{id}", Action.INDEX, this::create, WriteParameters.ONE);
+        routes.on(RestMethod.POST, "/{index}/_create/{id}", Action.INDEX, this::create, WriteParameters.ONE);
+        routes.on(RestMethod.POST, "/{index}/_update/{id}", Action.UPDATE, this::update, UPDATE);
+        routes.on(RestMethod.DELETE, "/{index}/_doc/{id}", Action.DELETE, this::delete, WriteParameters.ONE);
     }
 
     private RestResponse index(RestRequest request) {

@@ -12,6 +12,7 @@ import io.diagon.coordinator.search.DocumentReader;
 import io.diagon.coordinator.search.DocumentReader.GetItem;
 import io.diagon.coordinator.search.DocumentReader.GetResult;
 import io.diagon.coordinator.search.DocumentReader.ReadOptions;
+import io.diagon.coordinator.security.Action;
 import io.diagon.coordinator.write.WriteValidation;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
@@ -38,10 +39,10 @@ final class GetEndpoint implements RestEndpoint {
 
     @Override
     public void register(RestRoutes routes) {
-        routes.onNonBlocking(RestMethod.GET, "/{index}/_doc/{id}", this::get, PARAMETERS);
-        routes.onNonBlocking(RestMethod.HEAD, "/{index}/_doc/{id}", this::exists, PARAMETERS);
-        routes.onNonBlocking(RestMethod.GET, "/{index}/_source/{id}", this::source, PARAMETERS);
-        routes.onNonBlocking(RestMethod.HEAD, "/{index}/_source/{id}", this::exists, PARAMETERS);
+        routes.onNonBlocking(RestMethod.GET, "/{index}/_doc/{id}", Action.GET, this::get, PARAMETERS);
+        routes.onNonBlocking(RestMethod.HEAD, "/{index}/_doc/{id}", Action.GET, this::exists, PARAMETERS);
+        routes.onNonBlocking(RestMethod.GET, "/{index}/_source/{id}", Action.GET, this::source, PARAMETERS);
+        routes.onNonBlocking(RestMethod.HEAD, "/{index}/_source/{id}", Action.GET, this::exists, PARAMETERS);
     }
 
     private RestResponse get(RestRequest request) {
@@ -49,7 +50,8 @@ final class GetEndpoint implements RestEndpoint {
         return read(request, source.needsSource(), result -> {
             GetResponse.Document document = result.orThrow();
             return RestResponse.object(
-                    document.getFound() ? 200 : 404, json -> writeMembers(result, source, watcher.current(), json));
+                    document.getFound() ? 200 : 404,
+                    json -> writeMembers(result, source, request.view(watcher.current()), json));
         });
     }
 
@@ -92,7 +94,10 @@ final class GetEndpoint implements RestEndpoint {
 
     static ReadOptions options(RestRequest request) {
         return ReadOptions.of(
-                request.flag("realtime", true), request.flag("refresh", false), request.parameter("preference", ""));
+                request.access(),
+                request.flag("realtime", true),
+                request.flag("refresh", false),
+                request.parameter("preference", ""));
     }
 
     /** Writes the members of a get response, also for {@code _mget}. */

@@ -12,6 +12,7 @@ import io.diagon.coordinator.rest.RestRoutes;
 import io.diagon.coordinator.search.DocumentReader;
 import io.diagon.coordinator.search.DocumentReader.GetItem;
 import io.diagon.coordinator.search.DocumentReader.GetResult;
+import io.diagon.coordinator.security.Action;
 import io.diagon.coordinator.write.WriteValidation;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
@@ -41,8 +42,8 @@ final class MultiGetEndpoint implements RestEndpoint {
     @Override
     public void register(RestRoutes routes) {
         for (RestMethod method : List.of(RestMethod.GET, RestMethod.POST)) {
-            routes.on(method, "/_mget", this::get, PARAMETERS);
-            routes.on(method, "/{index}/_mget", this::get, PARAMETERS);
+            routes.on(method, "/_mget", Action.MULTI_GET, this::get, PARAMETERS);
+            routes.on(method, "/{index}/_mget", Action.MULTI_GET, this::get, PARAMETERS);
         }
     }
 
@@ -51,7 +52,7 @@ final class MultiGetEndpoint implements RestEndpoint {
         validate(items);
         List<GetResult> results =
                 reader.read(items.stream().map(Item::item).toList(), GetEndpoint.options(request), request.memory());
-        ClusterState state = watcher.current();
+        ClusterState state = request.view(watcher.current());
         return RestResponse.object(json -> {
             json.writeArrayPropertyStart("docs");
             for (int i = 0; i < results.size(); i++) {

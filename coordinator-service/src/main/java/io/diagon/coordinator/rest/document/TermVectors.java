@@ -9,12 +9,12 @@ import io.diagon.coordinator.dsl.Json;
 import io.diagon.coordinator.dsl.Queries;
 import io.diagon.coordinator.dsl.search.SearchBodyParser;
 import io.diagon.coordinator.rest.IndexParameters;
+import io.diagon.coordinator.rest.RestRequest;
 import io.diagon.coordinator.routing.IndexResolver;
 import io.diagon.coordinator.search.SearchRequest;
 import io.diagon.coordinator.search.SearchService;
 import io.diagon.error.SearchException;
 import io.diagon.index.Wildcards;
-import io.diagon.memory.RequestMemory;
 import io.diagon.protocol.cluster.IndexMetadata;
 import io.diagon.protocol.common.Value;
 import io.diagon.protocol.mapping.FieldMapping;
@@ -156,8 +156,9 @@ final class TermVectors {
             Json document,
             boolean isGiven,
             TermVectorOptions options,
-            RequestMemory memory) {
-        ClusterState state = watcher.current();
+            RestRequest rest) {
+        rest.access().checkExpression(watcher.current(), indexName);
+        ClusterState state = rest.view(watcher.current());
         IndexMetadata index = IndexResolver.resolve(state, indexName, IndexParameters.OPEN).stream()
                 .findFirst()
                 .orElseThrow(() -> SearchException.noSuchIndex(indexName))
@@ -181,7 +182,7 @@ final class TermVectors {
             }
         });
         if (options.fieldStatistics() || options.termStatistics() || options.filter() != null) {
-            addStatistics(index, routing, terms, memory);
+            addStatistics(index, routing, terms, rest);
         }
         return terms;
     }
@@ -218,8 +219,7 @@ final class TermVectors {
     }
 
     /** Asks for the statistics in several requests if one query would have too many clauses. */
-    private void addStatistics(
-            IndexMetadata index, String routing, Map<String, FieldTerms> terms, RequestMemory memory) {
+    private void addStatistics(IndexMetadata index, String routing, Map<String, FieldTerms> terms, RestRequest rest) {
         BoolQuery.Builder clauses = BoolQuery.newBuilder();
         for (Map.Entry<String, FieldTerms> field : terms.entrySet()) {
             for (String term : field.getValue().terms.keySet()) {
@@ -228,13 +228,13 @@ final class TermVectors {
                                 .setField(field.getKey())
                                 .setValue(Value.newBuilder().setStringValue(term))));
                 if (clauses.getShouldCount() == Queries.MAX_CLAUSES) {
-                    addStatistics(index, routing, clauses, terms, memory);
+                    addStatistics(index, routing, clauses, terms, rest);
                     clauses.clear();
                 }
             }
         }
         if (clauses.getShouldCount() > 0) {
-            addStatistics(index, routing, clauses, terms, memory);
+            addStatistics(index, routing, clauses, terms, rest);
         }
     }
 
@@ -243,10 +243,11 @@ final class TermVectors {
             String routing,
             BoolQuery.Builder clauses,
             Map<String, FieldTerms> terms,
-            RequestMemory memory) {
+            RestRequest rest) {
         SearchBody.Builder body = SearchBodyParser.defaults(System.currentTimeMillis());
         body.getShardBuilder().setQuery(Query.newBuilder().setBool(clauses));
         SearchRequest request = new SearchRequest(
+                rest.access(),
                 List.of(new SearchRequest.Target(index, List.of(), routing.isEmpty() ? Set.of() : Set.of(routing))),
                 body.build(),
                 "",
@@ -254,7 +255,7 @@ final class TermVectors {
                 true,
                 null,
                 System.nanoTime(),
-                memory);
+                rest.memory());
         for (TermStatistics.Field field : search.statistics(request).getFieldsList()) {
             FieldTerms own = terms.get(field.getName());
             if (own != null) {

@@ -9,6 +9,7 @@ import io.diagon.coordinator.rest.RestRoutes;
 import io.diagon.coordinator.search.DocumentReader;
 import io.diagon.coordinator.search.DocumentReader.GetItem;
 import io.diagon.coordinator.search.DocumentReader.GetResult;
+import io.diagon.coordinator.security.Action;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.protocol.write.GetRequest;
@@ -39,10 +40,10 @@ final class TermVectorsEndpoint implements RestEndpoint {
     @Override
     public void register(RestRoutes routes) {
         for (RestMethod method : List.of(RestMethod.GET, RestMethod.POST)) {
-            routes.on(method, "/{index}/_termvectors", this::one, PARAMETERS);
-            routes.on(method, "/{index}/_termvectors/{id}", this::one, PARAMETERS);
-            routes.on(method, "/_mtermvectors", this::many, PARAMETERS + ",ids");
-            routes.on(method, "/{index}/_mtermvectors", this::many, PARAMETERS + ",ids");
+            routes.on(method, "/{index}/_termvectors", Action.TERM_VECTORS, this::one, PARAMETERS);
+            routes.on(method, "/{index}/_termvectors/{id}", Action.TERM_VECTORS, this::one, PARAMETERS);
+            routes.on(method, "/_mtermvectors", Action.MULTI_TERM_VECTORS, this::many, PARAMETERS + ",ids");
+            routes.on(method, "/{index}/_mtermvectors", Action.MULTI_TERM_VECTORS, this::many, PARAMETERS + ",ids");
         }
     }
 
@@ -197,7 +198,7 @@ final class TermVectorsEndpoint implements RestEndpoint {
                         document,
                         item.document != null,
                         item.options,
-                        request.memory());
+                        request);
         return new Response(
                 item,
                 index,

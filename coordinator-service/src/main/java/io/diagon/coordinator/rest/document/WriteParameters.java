@@ -21,6 +21,7 @@ final class WriteParameters {
 
     static BulkOptions options(RestRequest request) {
         return new BulkOptions(
+                request.access(),
                 refresh(request),
                 request.time("timeout", BulkOptions.DEFAULT_TIMEOUT),
                 request.activeShardCount(BulkOptions.FROM_INDEX));

@@ -14,6 +14,7 @@ import io.diagon.coordinator.rest.RestRoutes;
 import io.diagon.coordinator.rest.TimeoutParameters;
 import io.diagon.coordinator.routing.IndexResolver;
 import io.diagon.coordinator.routing.ResolvedIndex;
+import io.diagon.coordinator.security.Action;
 import io.diagon.error.SearchException;
 import io.diagon.index.Wildcards;
 import io.diagon.protocol.cluster.AliasMetadata;
@@ -41,29 +42,31 @@ final class AliasEndpoint implements RestEndpoint {
 
     @Override
     public void register(RestRoutes routes) {
-        routes.on(RestMethod.POST, "/_aliases", this::update, PARAMETERS);
-        routes.on(RestMethod.GET, "/_aliases", this::get, PARAMETERS);
-        routes.on(RestMethod.GET, "/{index}/_aliases", this::get, PARAMETERS);
-        routes.on(RestMethod.GET, "/_alias", this::get, PARAMETERS);
-        routes.on(RestMethod.GET, "/{index}/_alias", this::get, PARAMETERS);
+        routes.on(RestMethod.POST, "/_aliases", Action.CHANGE_ALIASES, this::update, PARAMETERS);
+        routes.on(RestMethod.GET, "/_aliases", Action.GET_ALIASES, this::get, PARAMETERS);
+        routes.on(RestMethod.GET, "/{index}/_aliases", Action.GET_ALIASES, this::get, PARAMETERS);
+        routes.on(RestMethod.GET, "/_alias", Action.GET_ALIASES, this::get, PARAMETERS);
+        routes.on(RestMethod.GET, "/{index}/_alias", Action.GET_ALIASES, this::get, PARAMETERS);
         for (String path : List.of("/_alias/{name}", "/{index}/_alias/{name}")) {
-            routes.on(RestMethod.GET, path, this::get, PARAMETERS);
-            routes.on(RestMethod.HEAD, path, this::exists, PARAMETERS);
+            routes.on(RestMethod.GET, path, Action.GET_ALIASES, this::get, PARAMETERS);
+            routes.on(RestMethod.HEAD, path, Action.GET_ALIASES, this::exists, PARAMETERS);
         }
         for (String plural : List.of("/{index}/_alias/{name}", "/{index}/_aliases/{name}")) {
-            routes.on(RestMethod.PUT, plural, this::put, PARAMETERS);
-            routes.on(RestMethod.POST, plural, this::put, PARAMETERS);
-            routes.on(RestMethod.DELETE, plural, this::delete, PARAMETERS);
+            routes.on(RestMethod.PUT, plural, Action.CHANGE_ALIASES, this::put, PARAMETERS);
+            routes.on(RestMethod.POST, plural, Action.CHANGE_ALIASES, this::put, PARAMETERS);
+            routes.on(RestMethod.DELETE, plural, Action.CHANGE_ALIASES, this::delete, PARAMETERS);
         }
         for (String path : List.of("/_alias", "/_aliases", "/{index}/_alias", "/{index}/_aliases")) {
-            routes.on(RestMethod.PUT, path, this::put, PARAMETERS);
+            routes.on(RestMethod.PUT, path, Action.CHANGE_ALIASES, this::put, PARAMETERS);
         }
-        routes.on(RestMethod.PUT, "/_alias/{name}", this::put, PARAMETERS);
-        routes.on(RestMethod.POST, "/_alias/{name}", this::put, PARAMETERS);
+        routes.on(RestMethod.PUT, "/_alias/{name}", Action.CHANGE_ALIASES, this::put, PARAMETERS);
+        routes.on(RestMethod.POST, "/_alias/{name}", Action.CHANGE_ALIASES, this::put, PARAMETERS);
     }
 
     private RestResponse update(RestRequest request) {
-        commands.updateAliases(AliasActions.parse(commands.state(), request.json()), TimeoutParameters.master(request));
+        commands.updateAliases(
+                AliasActions.parse(commands.state(), request.access(), request.json()),
+                TimeoutParameters.master(request));
         return RestResponse.acknowledged(true);
     }
 
@@ -83,7 +86,7 @@ final class AliasEndpoint implements RestEndpoint {
             throw SearchException.validation(missing);
         }
         commands.updateAliases(
-                AliasActions.add(commands.state(), index.isEmpty() ? "_all" : index, alias, metadata),
+                AliasActions.add(commands.state(), request.access(), index.isEmpty() ? "_all" : index, alias, metadata),
                 TimeoutParameters.master(request));
         return RestResponse.acknowledged(true);
     }
@@ -96,14 +99,15 @@ final class AliasEndpoint implements RestEndpoint {
 
     private RestResponse delete(RestRequest request) {
         commands.updateAliases(
-                AliasActions.remove(commands.state(), request.variable("index"), request.list("name")),
+                AliasActions.remove(
+                        commands.state(), request.access(), request.variable("index"), request.list("name")),
                 TimeoutParameters.master(request));
         return RestResponse.acknowledged(true);
     }
 
     private Map<IndexMetadata, SortedMap<String, AliasMetadata>> select(RestRequest request) {
         List<ResolvedIndex> indices = IndexResolver.resolve(
-                commands.state(),
+                request.view(commands.state()),
                 request.parameter("index", "_all"),
                 IndexParameters.read(request, IndexParameters.OPEN_AND_CLOSED));
         List<String> names = request.list("name");

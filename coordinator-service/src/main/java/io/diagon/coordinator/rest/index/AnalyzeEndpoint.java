@@ -12,6 +12,7 @@ import io.diagon.coordinator.rest.RestRequest;
 import io.diagon.coordinator.rest.RestResponse;
 import io.diagon.coordinator.rest.RestRoutes;
 import io.diagon.coordinator.routing.IndexResolver;
+import io.diagon.coordinator.security.Action;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.protocol.cluster.IndexMetadata;
@@ -42,8 +43,8 @@ final class AnalyzeEndpoint implements RestEndpoint {
     @Override
     public void register(RestRoutes routes) {
         for (RestMethod method : List.of(RestMethod.GET, RestMethod.POST)) {
-            routes.on(method, "/_analyze", this::analyze, "");
-            routes.on(method, "/{index}/_analyze", this::analyze, "");
+            routes.on(method, "/_analyze", Action.ANALYZE, this::analyze, "");
+            routes.on(method, "/{index}/_analyze", Action.ANALYZE, this::analyze, "");
         }
     }
 
@@ -54,7 +55,7 @@ final class AnalyzeEndpoint implements RestEndpoint {
                     ErrorCode.ACTION_REQUEST_VALIDATION,
                     "Validation Failed: 1: index is required if normalizer is specified;");
         }
-        ClusterState state = commands.state();
+        ClusterState state = request.view(commands.state());
         IndexMetadata index = request.has("index") ? index(state, request.variable("index")) : null;
         setLimits(analyze, index == null ? Map.of() : index.getSettingsMap());
         AnalyzeRequest whole = analyze.build();

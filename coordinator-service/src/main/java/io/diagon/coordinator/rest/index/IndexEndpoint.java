@@ -22,6 +22,7 @@ import io.diagon.coordinator.rest.TimeoutParameters;
 import io.diagon.coordinator.routing.IndexOptions;
 import io.diagon.coordinator.routing.IndexResolver;
 import io.diagon.coordinator.routing.ResolvedIndex;
+import io.diagon.coordinator.security.Action;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.index.Wildcards;
@@ -61,22 +62,39 @@ final class IndexEndpoint implements RestEndpoint {
 
     @Override
     public void register(RestRoutes routes) {
-        routes.on(RestMethod.PUT, "/{index}", this::create, TimeoutParameters.NAMES + ",wait_for_active_shards");
-        routes.on(RestMethod.GET, "/_resolve/index/{index}", this::resolveNames, IndexParameters.NAMES);
-        routes.on(RestMethod.GET, "/{index}", this::get, GET);
-        routes.on(RestMethod.HEAD, "/{index}", this::exists, GET);
+        routes.on(
+                RestMethod.PUT,
+                "/{index}",
+                Action.CREATE_INDEX,
+                this::create,
+                TimeoutParameters.NAMES + ",wait_for_active_shards");
+        routes.on(
+                RestMethod.GET,
+                "/_resolve/index/{index}",
+                Action.RESOLVE_INDEX,
+                this::resolveNames,
+                IndexParameters.NAMES);
+        routes.on(RestMethod.GET, "/{index}", Action.GET_INDEX, this::get, GET);
+        routes.on(RestMethod.HEAD, "/{index}", Action.GET_INDEX, this::exists, GET);
         routes.on(
                 RestMethod.POST,
                 "/{index}/_open",
+                Action.OPEN_INDEX,
                 this::open,
                 OPEN_CLOSE + ",wait_for_completion,task_execution_timeout");
-        routes.on(RestMethod.POST, "/{index}/_close", this::close, OPEN_CLOSE);
+        routes.on(RestMethod.POST, "/{index}/_close", Action.CLOSE_INDEX, this::close, OPEN_CLOSE);
         routes.on(
                 RestMethod.PUT,
                 "/{index}/_block/{block}",
+                Action.ADD_BLOCK,
                 this::block,
                 TimeoutParameters.NAMES + "," + IndexParameters.NAMES);
-        routes.on(RestMethod.DELETE, "/{index}", this::delete, TimeoutParameters.NAMES + "," + IndexParameters.NAMES);
+        routes.on(
+                RestMethod.DELETE,
+                "/{index}",
+                Action.DELETE_INDEX,
+                this::delete,
+                TimeoutParameters.NAMES + "," + IndexParameters.NAMES);
     }
 
     private RestResponse create(RestRequest request) {
@@ -85,6 +103,11 @@ final class IndexEndpoint implements RestEndpoint {
         CreateIndexCommand command = request.hasBody()
                 ? CreateIndexParser.parse(name, request.json()).build()
                 : CreateIndexCommand.newBuilder().setName(name).build();
+        command.getAliasesMap()
+                .keySet()
+                .forEach(alias -> request.access()
+                        .checkAlias(
+                                alias, IndexMetadata.newBuilder().setName(name).build()));
         int copies = request.activeShardCount(IndexSettings.WAIT_FOR_ACTIVE_SHARDS.in(command.getSettingsMap()));
         boolean active =
                 commands.create(command, copies, TimeoutParameters.master(request), TimeoutParameters.nodes(request));
@@ -96,7 +119,7 @@ final class IndexEndpoint implements RestEndpoint {
     }
 
     private RestResponse delete(RestRequest request) {
-        ClusterState state = commands.state();
+        ClusterState state = request.view(commands.state());
         List<IndexMetadata> indices = ConcreteIndices.resolve(
                 state,
                 request.variable("index"),
@@ -144,7 +167,7 @@ final class IndexEndpoint implements RestEndpoint {
 
     private List<ResolvedIndex> resolve(RestRequest request) {
         return IndexResolver.resolve(
-                commands.state(),
+                request.view(commands.state()),
                 request.variable("index"),
                 IndexParameters.read(request, IndexParameters.OPEN_AND_CLOSED));
     }
@@ -153,11 +176,11 @@ final class IndexEndpoint implements RestEndpoint {
     private RestResponse resolveNames(RestRequest request) {
         IndexOptions options = IndexParameters.read(request, IndexParameters.OPEN);
         List<String> patterns = request.list("index");
-        List<IndexMetadata> indices = commands.state().indices().values().stream()
+        List<IndexMetadata> indices = request.view(commands.state()).indices().values().stream()
                 .filter(index -> matches(patterns, index.getName()) && isIncluded(index, options))
                 .toList();
         SortedMap<String, List<String>> aliases = new TreeMap<>();
-        commands.state()
+        request.view(commands.state())
                 .indices()
                 .values()
                 .forEach(index -> index.getAliasesMap().keySet().stream()
@@ -252,7 +275,7 @@ final class IndexEndpoint implements RestEndpoint {
         IndexOptions withClosed = new IndexOptions(
                 options.ignoreUnavailable(), options.allowNoIndices(), true, true, options.expandHidden());
         List<IndexMetadata> indices =
-                IndexResolver.resolve(commands.state(), request.variable("index"), withClosed).stream()
+                IndexResolver.resolve(request.view(commands.state()), request.variable("index"), withClosed).stream()
                         .map(ResolvedIndex::index)
                         .toList();
         commands.changeState(indices, to, TimeoutParameters.master(request));
@@ -277,7 +300,7 @@ final class IndexEndpoint implements RestEndpoint {
         // A closed index is committed, so that it opens without a replay. If this fails, the data nodes do it when the
         // shards are idle.
         broadcast.run(
-                commands.state(),
+                request.view(commands.state()),
                 closed,
                 false,
                 ShardBroadcast::request,

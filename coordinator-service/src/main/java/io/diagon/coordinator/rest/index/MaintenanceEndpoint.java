@@ -12,6 +12,7 @@ import io.diagon.coordinator.rest.RestRequest;
 import io.diagon.coordinator.rest.RestResponse;
 import io.diagon.coordinator.rest.RestRoutes;
 import io.diagon.coordinator.rest.TaskRunner;
+import io.diagon.coordinator.security.Action;
 import io.diagon.error.SearchException;
 import io.diagon.protocol.cluster.IndexMetadata;
 import io.diagon.protocol.common.ShardId;
@@ -47,22 +48,25 @@ final class MaintenanceEndpoint implements RestEndpoint {
         String indices = IndexParameters.NAMES;
         for (String prefix : List.of("", "/{index}")) {
             for (RestMethod method : List.of(RestMethod.POST, RestMethod.GET)) {
-                routes.on(method, prefix + "/_refresh", this::refresh, indices);
-                routes.on(method, prefix + "/_flush", this::flush, indices + ",force,wait_if_ongoing");
+                routes.on(method, prefix + "/_refresh", Action.REFRESH, this::refresh, indices);
+                routes.on(method, prefix + "/_flush", Action.FLUSH, this::flush, indices + ",force,wait_if_ongoing");
             }
             routes.on(
                     RestMethod.POST,
                     prefix + "/_forcemerge",
+                    Action.FORCE_MERGE,
                     this::forceMerge,
                     indices + ",max_num_segments,only_expunge_deletes,flush,primary_only,wait_for_completion");
             routes.on(
                     RestMethod.POST,
                     prefix + "/_upgrade",
+                    Action.UPGRADE,
                     this::upgrade,
                     indices + ",wait_for_completion,only_ancient_segments");
             routes.on(
                     RestMethod.POST,
                     prefix + "/_cache/clear",
+                    Action.CLEAR_CACHE,
                     this::clearCache,
                     indices + ",query,fielddata,request,fields,file");
         }
@@ -96,7 +100,7 @@ final class MaintenanceEndpoint implements RestEndpoint {
                 description,
                 json -> {},
                 task -> run(
-                        IndexParameters.resolve(commands.state(), request, IndexParameters.OPEN),
+                        IndexParameters.resolve(request.view(commands.state()), request, IndexParameters.OPEN),
                         primaryOnly,
                         shards -> ForceMergeRequest.newBuilder()
                                 .addAllShards(shards)
@@ -112,7 +116,8 @@ final class MaintenanceEndpoint implements RestEndpoint {
             Function<List<ShardId>, Q> message,
             MethodDescriptor<Q, ShardsResponse> method,
             Duration timeout) {
-        List<IndexMetadata> indices = IndexParameters.resolve(commands.state(), request, IndexParameters.OPEN);
+        List<IndexMetadata> indices =
+                IndexParameters.resolve(request.view(commands.state()), request, IndexParameters.OPEN);
         return run(indices, false, message, method, timeout);
     }
 
@@ -132,7 +137,8 @@ final class MaintenanceEndpoint implements RestEndpoint {
 
     /** Segments need no upgrade: the engine reads only its own format, and merges write it. */
     private RestResponse upgrade(RestRequest request) {
-        List<IndexMetadata> indices = IndexParameters.resolve(commands.state(), request, IndexParameters.OPEN);
+        List<IndexMetadata> indices =
+                IndexParameters.resolve(request.view(commands.state()), request, IndexParameters.OPEN);
         int shards = indices.stream().mapToInt(IndexMetadata::getNumberOfShards).sum();
         return RestResponse.object(json -> {
             writeShards(new ShardBroadcast.Result(shards, shards, List.of()), json);

@@ -12,6 +12,7 @@ import io.diagon.coordinator.rest.RestRequest;
 import io.diagon.coordinator.rest.RestResponse;
 import io.diagon.coordinator.rest.RestRoutes;
 import io.diagon.coordinator.rest.TimeoutParameters;
+import io.diagon.coordinator.security.Action;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.index.Wildcards;
@@ -39,12 +40,18 @@ final class MappingEndpoint implements RestEndpoint {
     @Override
     public void register(RestRoutes routes) {
         for (String name : List.of("_mapping", "_mappings")) {
-            routes.on(RestMethod.GET, "/" + name, this::get, PARAMETERS);
-            routes.on(RestMethod.GET, "/{index}/" + name, this::get, PARAMETERS);
-            routes.on(RestMethod.PUT, "/{index}/" + name, this::put, PARAMETERS);
-            routes.on(RestMethod.POST, "/{index}/" + name, this::put, PARAMETERS);
-            routes.on(RestMethod.GET, "/" + name + "/field/{fields}", this::fields, PARAMETERS);
-            routes.on(RestMethod.GET, "/{index}/" + name + "/field/{fields}", this::fields, PARAMETERS);
+            routes.on(RestMethod.GET, "/" + name, Action.GET_MAPPING, this::get, PARAMETERS);
+            routes.on(RestMethod.GET, "/{index}/" + name, Action.GET_MAPPING, this::get, PARAMETERS);
+            routes.on(RestMethod.PUT, "/{index}/" + name, Action.PUT_MAPPING, this::put, PARAMETERS);
+            routes.on(RestMethod.POST, "/{index}/" + name, Action.PUT_MAPPING, this::put, PARAMETERS);
+            routes.on(
+                    RestMethod.GET, "/" + name + "/field/{fields}", Action.GET_FIELD_MAPPING, this::fields, PARAMETERS);
+            routes.on(
+                    RestMethod.GET,
+                    "/{index}/" + name + "/field/{fields}",
+                    Action.GET_FIELD_MAPPING,
+                    this::fields,
+                    PARAMETERS);
         }
     }
 
@@ -52,7 +59,9 @@ final class MappingEndpoint implements RestEndpoint {
         // A closed index is returned if the request names it.
         boolean isPattern = Wildcards.isPattern(request.parameter("index", "*"));
         return IndexParameters.resolve(
-                commands.state(), request, isPattern ? IndexParameters.OPEN : IndexParameters.OPEN_AND_CLOSED);
+                request.view(commands.state()),
+                request,
+                isPattern ? IndexParameters.OPEN : IndexParameters.OPEN_AND_CLOSED);
     }
 
     private RestResponse get(RestRequest request) {
@@ -67,7 +76,7 @@ final class MappingEndpoint implements RestEndpoint {
 
     private RestResponse put(RestRequest request) {
         List<IndexMetadata> indices =
-                IndexParameters.resolve(commands.state(), request, IndexParameters.OPEN_AND_CLOSED);
+                IndexParameters.resolve(request.view(commands.state()), request, IndexParameters.OPEN_AND_CLOSED);
         if (indices.isEmpty()) {
             throw new SearchException(ErrorCode.INDEX_NOT_FOUND, "no such index [" + request.variable("index") + "]");
         }

@@ -10,6 +10,7 @@ import io.diagon.coordinator.rest.RestMethod;
 import io.diagon.coordinator.rest.RestRequest;
 import io.diagon.coordinator.rest.RestResponse;
 import io.diagon.coordinator.rest.RestRoutes;
+import io.diagon.coordinator.security.Action;
 import io.diagon.protocol.cluster.IndexMetadata;
 import io.diagon.protocol.cluster.Node;
 import io.diagon.protocol.shard.ShardRecovery;
@@ -38,12 +39,12 @@ final class RecoveryEndpoint implements RestEndpoint {
 
     @Override
     public void register(RestRoutes routes) {
-        routes.on(RestMethod.GET, "/_recovery", this::recovery, PARAMETERS);
-        routes.on(RestMethod.GET, "/{index}/_recovery", this::recovery, PARAMETERS);
+        routes.on(RestMethod.GET, "/_recovery", Action.RECOVERY, this::recovery, PARAMETERS);
+        routes.on(RestMethod.GET, "/{index}/_recovery", Action.RECOVERY, this::recovery, PARAMETERS);
     }
 
     private RestResponse recovery(RestRequest request) {
-        ClusterState state = watcher.current();
+        ClusterState state = request.view(watcher.current());
         List<IndexMetadata> indices = IndexParameters.resolve(state, request, IndexParameters.OPEN_AND_CLOSED);
         Map<String, List<Recovery>> byIndex =
                 stats.recoveries(state, indices, request.flag("active_only", false)).stream()

@@ -11,6 +11,7 @@ import io.diagon.coordinator.rest.RestRequest;
 import io.diagon.coordinator.rest.RestResponse;
 import io.diagon.coordinator.rest.RestRoutes;
 import io.diagon.coordinator.rest.TimeoutParameters;
+import io.diagon.coordinator.security.Action;
 import io.diagon.protocol.cluster.IndexMetadata;
 import io.diagon.settings.IndexSettings;
 import java.util.List;
@@ -32,16 +33,16 @@ final class SettingsEndpoint implements RestEndpoint {
 
     @Override
     public void register(RestRoutes routes) {
-        routes.on(RestMethod.GET, "/_settings", this::get, PARAMETERS);
-        routes.on(RestMethod.GET, "/_settings/{name}", this::get, PARAMETERS);
-        routes.on(RestMethod.GET, "/{index}/_settings", this::get, PARAMETERS);
-        routes.on(RestMethod.GET, "/{index}/_settings/{name}", this::get, PARAMETERS);
-        routes.on(RestMethod.PUT, "/_settings", this::put, PARAMETERS);
-        routes.on(RestMethod.PUT, "/{index}/_settings", this::put, PARAMETERS);
+        routes.on(RestMethod.GET, "/_settings", Action.GET_SETTINGS, this::get, PARAMETERS);
+        routes.on(RestMethod.GET, "/_settings/{name}", Action.GET_SETTINGS, this::get, PARAMETERS);
+        routes.on(RestMethod.GET, "/{index}/_settings", Action.GET_SETTINGS, this::get, PARAMETERS);
+        routes.on(RestMethod.GET, "/{index}/_settings/{name}", Action.GET_SETTINGS, this::get, PARAMETERS);
+        routes.on(RestMethod.PUT, "/_settings", Action.PUT_SETTINGS, this::put, PARAMETERS);
+        routes.on(RestMethod.PUT, "/{index}/_settings", Action.PUT_SETTINGS, this::put, PARAMETERS);
     }
 
     private List<IndexMetadata> resolve(RestRequest request) {
-        return IndexParameters.resolve(commands.state(), request, IndexParameters.OPEN_AND_CLOSED);
+        return IndexParameters.resolve(request.view(commands.state()), request, IndexParameters.OPEN_AND_CLOSED);
     }
 
     private RestResponse get(RestRequest request) {

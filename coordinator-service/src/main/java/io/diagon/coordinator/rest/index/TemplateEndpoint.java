@@ -10,6 +10,7 @@ import io.diagon.coordinator.rest.RestRequest;
 import io.diagon.coordinator.rest.RestResponse;
 import io.diagon.coordinator.rest.RestRoutes;
 import io.diagon.coordinator.rest.TimeoutParameters;
+import io.diagon.coordinator.security.Action;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.index.IndexTemplates;
@@ -37,28 +38,47 @@ final class TemplateEndpoint implements RestEndpoint {
 
     @Override
     public void register(RestRoutes routes) {
-        register(routes, "/_index_template", Kind.COMPOSABLE);
-        register(routes, "/_component_template", Kind.COMPONENT);
-        register(routes, "/_template", Kind.LEGACY);
-        routes.on(RestMethod.POST, "/_index_template/_simulate_index/{name}", this::simulateIndex, PUT);
-        routes.on(RestMethod.POST, "/_index_template/_simulate", this::simulate, PUT);
-        routes.on(RestMethod.POST, "/_index_template/_simulate/{name}", this::simulate, PUT);
+        register(
+                routes,
+                "/_index_template",
+                Kind.COMPOSABLE,
+                Action.PUT_INDEX_TEMPLATE,
+                Action.GET_INDEX_TEMPLATE,
+                Action.DELETE_INDEX_TEMPLATE);
+        register(
+                routes,
+                "/_component_template",
+                Kind.COMPONENT,
+                Action.PUT_COMPONENT_TEMPLATE,
+                Action.GET_COMPONENT_TEMPLATE,
+                Action.DELETE_COMPONENT_TEMPLATE);
+        register(routes, "/_template", Kind.LEGACY, Action.PUT_TEMPLATE, Action.GET_TEMPLATE, Action.DELETE_TEMPLATE);
+        routes.on(
+                RestMethod.POST,
+                "/_index_template/_simulate_index/{name}",
+                Action.SIMULATE_INDEX,
+                this::simulateIndex,
+                PUT);
+        routes.on(RestMethod.POST, "/_index_template/_simulate", Action.SIMULATE_TEMPLATE, this::simulate, PUT);
+        routes.on(RestMethod.POST, "/_index_template/_simulate/{name}", Action.SIMULATE_TEMPLATE, this::simulate, PUT);
     }
 
-    private void register(RestRoutes routes, String path, Kind kind) {
+    private void register(RestRoutes routes, String path, Kind kind, Action put, Action get, Action delete) {
         String named = path + "/{name}";
-        routes.on(RestMethod.PUT, named, request -> put(kind, request), PUT);
-        routes.on(RestMethod.POST, named, request -> put(kind, request), PUT);
-        routes.on(RestMethod.GET, path, request -> get(kind, request), GET);
-        routes.on(RestMethod.GET, named, request -> get(kind, request), GET);
+        routes.on(RestMethod.PUT, named, put, request -> put(kind, request), PUT);
+        routes.on(RestMethod.POST, named, put, request -> put(kind, request), PUT);
+        routes.on(RestMethod.GET, path, get, request -> get(kind, request), GET);
+        routes.on(RestMethod.GET, named, get, request -> get(kind, request), GET);
         routes.on(
                 RestMethod.HEAD,
                 named,
+                get,
                 request -> RestResponse.exists(!select(kind, request).isEmpty()),
                 GET);
         routes.on(
                 RestMethod.DELETE,
                 named,
+                delete,
                 request -> {
                     commands.deleteTemplate(kind, request.variable("name"), TimeoutParameters.master(request));
                     return RestResponse.acknowledged(true);

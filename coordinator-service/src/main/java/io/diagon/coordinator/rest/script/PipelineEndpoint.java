@@ -11,6 +11,7 @@ import io.diagon.coordinator.rest.RestResponse;
 import io.diagon.coordinator.rest.RestRoutes;
 import io.diagon.coordinator.rest.TimeoutParameters;
 import io.diagon.coordinator.search.pipeline.SearchPipelines;
+import io.diagon.coordinator.security.Action;
 import io.diagon.protocol.cluster.StoredCode;
 import io.diagon.script.JsonMaps;
 import java.util.List;
@@ -35,16 +36,37 @@ final class PipelineEndpoint implements RestEndpoint {
 
     @Override
     public void register(RestRoutes routes) {
-        register(routes, "/_ingest/pipeline", StoredCode.Kind.INGEST_PIPELINE, ingest::check);
-        register(routes, "/_search/pipeline", StoredCode.Kind.SEARCH_PIPELINE, search::check);
-        routes.on(RestMethod.GET, "/_ingest/processor/grok", PipelineEndpoint::patterns, "s");
+        register(
+                routes,
+                "/_ingest/pipeline",
+                StoredCode.Kind.INGEST_PIPELINE,
+                ingest::check,
+                Action.PUT_INGEST_PIPELINE,
+                Action.GET_INGEST_PIPELINE,
+                Action.DELETE_INGEST_PIPELINE);
+        register(
+                routes,
+                "/_search/pipeline",
+                StoredCode.Kind.SEARCH_PIPELINE,
+                search::check,
+                Action.PUT_SEARCH_PIPELINE,
+                Action.GET_SEARCH_PIPELINE,
+                Action.DELETE_SEARCH_PIPELINE);
+        routes.on(RestMethod.GET, "/_ingest/processor/grok", Action.GROK_PATTERNS, PipelineEndpoint::patterns, "s");
     }
 
-    private void register(RestRoutes routes, String path, StoredCode.Kind kind, Consumer<StoredCode> check) {
-        routes.on(RestMethod.PUT, path + "/{id}", request -> put(request, kind, check), TimeoutParameters.NAMES);
-        routes.on(RestMethod.GET, path + "/{id}", request -> get(request, kind), TimeoutParameters.NAMES);
-        routes.on(RestMethod.GET, path, request -> get(request, kind), TimeoutParameters.NAMES);
-        routes.on(RestMethod.DELETE, path + "/{id}", request -> delete(request, kind), TimeoutParameters.NAMES);
+    private void register(
+            RestRoutes routes,
+            String path,
+            StoredCode.Kind kind,
+            Consumer<StoredCode> check,
+            Action put,
+            Action get,
+            Action delete) {
+        routes.on(RestMethod.PUT, path + "/{id}", put, request -> put(request, kind, check), TimeoutParameters.NAMES);
+        routes.on(RestMethod.GET, path + "/{id}", get, request -> get(request, kind), TimeoutParameters.NAMES);
+        routes.on(RestMethod.GET, path, get, request -> get(request, kind), TimeoutParameters.NAMES);
+        routes.on(RestMethod.DELETE, path + "/{id}", delete, request -> delete(request, kind), TimeoutParameters.NAMES);
     }
 
     private RestResponse put(RestRequest request, StoredCode.Kind kind, Consumer<StoredCode> check) {

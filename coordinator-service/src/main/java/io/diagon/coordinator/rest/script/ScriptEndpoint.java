@@ -11,6 +11,7 @@ import io.diagon.coordinator.rest.RestResponse;
 import io.diagon.coordinator.rest.RestRoutes;
 import io.diagon.coordinator.rest.TimeoutParameters;
 import io.diagon.coordinator.script.ScriptThreads;
+import io.diagon.coordinator.security.Action;
 import io.diagon.coordinator.template.Template;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
@@ -52,13 +53,13 @@ final class ScriptEndpoint implements RestEndpoint {
     @Override
     public void register(RestRoutes routes) {
         for (RestMethod method : List.of(RestMethod.PUT, RestMethod.POST)) {
-            routes.on(method, "/_scripts/{id}", this::put, TimeoutParameters.NAMES + ",context");
-            routes.on(method, "/_scripts/{id}/{context}", this::put, TimeoutParameters.NAMES);
+            routes.on(method, "/_scripts/{id}", Action.PUT_SCRIPT, this::put, TimeoutParameters.NAMES + ",context");
+            routes.on(method, "/_scripts/{id}/{context}", Action.PUT_SCRIPT, this::put, TimeoutParameters.NAMES);
         }
-        routes.on(RestMethod.GET, "/_scripts/{id}", this::get, TimeoutParameters.NAMES);
-        routes.on(RestMethod.DELETE, "/_scripts/{id}", this::delete, TimeoutParameters.NAMES);
-        routes.on(RestMethod.GET, "/_script_context", _ -> contexts(), "");
-        routes.on(RestMethod.GET, "/_script_language", _ -> languages(), "");
+        routes.on(RestMethod.GET, "/_scripts/{id}", Action.GET_SCRIPT, this::get, TimeoutParameters.NAMES);
+        routes.on(RestMethod.DELETE, "/_scripts/{id}", Action.DELETE_SCRIPT, this::delete, TimeoutParameters.NAMES);
+        routes.on(RestMethod.GET, "/_script_context", Action.SCRIPT_CONTEXTS, _ -> contexts(), "");
+        routes.on(RestMethod.GET, "/_script_language", Action.SCRIPT_LANGUAGES, _ -> languages(), "");
     }
 
     private RestResponse put(RestRequest request) {

@@ -11,6 +11,7 @@ import io.diagon.coordinator.rest.RestMethod;
 import io.diagon.coordinator.rest.RestRequest;
 import io.diagon.coordinator.rest.RestResponse;
 import io.diagon.coordinator.rest.RestRoutes;
+import io.diagon.coordinator.security.Action;
 import io.diagon.error.SearchException;
 import io.diagon.script.JsonMaps;
 import java.util.List;
@@ -31,8 +32,8 @@ final class SimulateEndpoint implements RestEndpoint {
     @Override
     public void register(RestRoutes routes) {
         for (RestMethod method : List.of(RestMethod.GET, RestMethod.POST)) {
-            routes.on(method, "/_ingest/pipeline/_simulate", this::simulate, "verbose");
-            routes.on(method, "/_ingest/pipeline/{id}/_simulate", this::simulate, "verbose");
+            routes.on(method, "/_ingest/pipeline/_simulate", Action.SIMULATE_PIPELINE, this::simulate, "verbose");
+            routes.on(method, "/_ingest/pipeline/{id}/_simulate", Action.SIMULATE_PIPELINE, this::simulate, "verbose");
         }
     }
 

@@ -12,6 +12,7 @@ import io.diagon.coordinator.rest.RestResponse;
 import io.diagon.coordinator.rest.RestRoutes;
 import io.diagon.coordinator.rest.TimeoutParameters;
 import io.diagon.coordinator.script.ScriptThreads;
+import io.diagon.coordinator.security.Action;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.protocol.cluster.StoredCode;
@@ -47,12 +48,13 @@ final class UdfEndpoint implements RestEndpoint {
                 "application/wasm",
                 RestMethod.PUT,
                 "/_udf/{name}",
+                Action.PUT_UDF,
                 this::put,
                 TimeoutParameters.NAMES + "," + String.join(",", DEFINITION));
-        routes.on(RestMethod.GET, "/_udf", this::get, "include_wasm");
-        routes.on(RestMethod.GET, "/_udf/{name}", this::get, "include_wasm");
-        routes.on(RestMethod.DELETE, "/_udf/{name}", this::delete, TimeoutParameters.NAMES);
-        routes.on(RestMethod.POST, "/_udf/{name}/_test", this::test, "");
+        routes.on(RestMethod.GET, "/_udf", Action.GET_UDF, this::get, "include_wasm");
+        routes.on(RestMethod.GET, "/_udf/{name}", Action.GET_UDF, this::get, "include_wasm");
+        routes.on(RestMethod.DELETE, "/_udf/{name}", Action.DELETE_UDF, this::delete, TimeoutParameters.NAMES);
+        routes.on(RestMethod.POST, "/_udf/{name}/_test", Action.TEST_UDF, this::test, "");
     }
 
     private RestResponse put(RestRequest request) {

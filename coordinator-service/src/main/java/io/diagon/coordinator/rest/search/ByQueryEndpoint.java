@@ -16,6 +16,7 @@ import io.diagon.coordinator.search.Scrolls;
 import io.diagon.coordinator.search.SearchContexts;
 import io.diagon.coordinator.search.SearchHits.SearchHit;
 import io.diagon.coordinator.search.SearchRequest;
+import io.diagon.coordinator.security.Action;
 import io.diagon.coordinator.tasks.Task;
 import io.diagon.coordinator.tasks.TaskRegistry;
 import io.diagon.coordinator.write.BulkExecutor;
@@ -95,9 +96,14 @@ final class ByQueryEndpoint implements RestEndpoint {
 
     @Override
     public void register(RestRoutes routes) {
-        routes.on(RestMethod.POST, "/{index}/_delete_by_query", this::delete, PARAMETERS);
-        routes.on(RestMethod.POST, "/{index}/_update_by_query", this::update, PARAMETERS + ",pipeline");
-        routes.on(RestMethod.POST, "/_reindex", this::reindex, COMMON);
+        routes.on(RestMethod.POST, "/{index}/_delete_by_query", Action.DELETE_BY_QUERY, this::delete, PARAMETERS);
+        routes.on(
+                RestMethod.POST,
+                "/{index}/_update_by_query",
+                Action.UPDATE_BY_QUERY,
+                this::update,
+                PARAMETERS + ",pipeline");
+        routes.on(RestMethod.POST, "/_reindex", Action.REINDEX, this::reindex, COMMON);
     }
 
     private RestResponse delete(RestRequest request) {
@@ -181,11 +187,17 @@ final class ByQueryEndpoint implements RestEndpoint {
         Map<String, String> parameters = new HashMap<>(request.parameters());
         parameters.keySet().retainAll(SEARCH_PARAMETERS);
         parameters.put("allow_partial_search_results", "false");
-        return requests.build(
+        SearchRequest search = requests.build(
+                request.access(),
                 new SearchParameters(index, parameters),
                 new Json(Json.Kind.OBJECT, body, List.of(), "", 1, 1),
                 System.nanoTime(),
                 request.memory());
+        search.targets()
+                .forEach(target -> request.access()
+                        .to(Action.SEARCH)
+                        .checkName(watcher.current(), target.index().getName()));
+        return search;
     }
 
     /** An operation that fails if the document has changed since the search. */
@@ -266,6 +278,7 @@ final class ByQueryEndpoint implements RestEndpoint {
             ByQueryOperations operations) {
         boolean refresh = request.flag("refresh", false);
         BulkOptions writes = new BulkOptions(
+                request.access(),
                 RefreshPolicy.NONE,
                 request.time("timeout", BulkOptions.DEFAULT_TIMEOUT),
                 request.activeShardCount(BulkOptions.FROM_INDEX));

@@ -9,6 +9,7 @@ import io.diagon.coordinator.search.SearchPhaseException;
 import io.diagon.coordinator.search.SearchRequest;
 import io.diagon.coordinator.search.SearchResponse;
 import io.diagon.coordinator.search.ShardFailure;
+import io.diagon.coordinator.security.Access;
 import io.diagon.coordinator.tasks.Task;
 import io.diagon.coordinator.tasks.TaskRegistry;
 import io.diagon.coordinator.write.BulkExecutor;
@@ -185,7 +186,8 @@ final class ByQueryRun {
                     }
                     // Each page has its own memory, so that a long run does not exceed the limit of one request.
                     try (RequestMemory memory = task.track(services.breaker().open())) {
-                        page = services.scrolls().next(next(context, memory), context, KEEP_ALIVE_MILLIS);
+                        page = services.scrolls()
+                                .next(next(search.access(), context, memory), context, KEEP_ALIVE_MILLIS);
                     }
                 }
             } finally {
@@ -269,8 +271,9 @@ final class ByQueryRun {
         }
     }
 
-    private static SearchRequest next(SearchContext context, RequestMemory memory) {
-        return new SearchRequest(List.of(), context.getBody(), "", false, false, null, System.nanoTime(), memory);
+    private static SearchRequest next(Access access, SearchContext context, RequestMemory memory) {
+        return new SearchRequest(
+                access, List.of(), context.getBody(), "", false, false, null, System.nanoTime(), memory);
     }
 
     /** @param response null: a script has skipped the document */

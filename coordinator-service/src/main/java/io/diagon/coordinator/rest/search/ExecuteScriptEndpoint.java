@@ -13,9 +13,9 @@ import io.diagon.coordinator.search.SearchPhaseException;
 import io.diagon.coordinator.search.SearchRequest;
 import io.diagon.coordinator.search.SearchResponse;
 import io.diagon.coordinator.search.SearchService;
+import io.diagon.coordinator.security.Action;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
-import io.diagon.memory.RequestMemory;
 import io.diagon.protocol.aggregation.Aggregation;
 import io.diagon.protocol.aggregation.ValueSource;
 import io.diagon.protocol.query.BoolQuery;
@@ -45,8 +45,8 @@ final class ExecuteScriptEndpoint implements RestEndpoint {
 
     @Override
     public void register(RestRoutes routes) {
-        routes.on(RestMethod.GET, "/_scripts/painless/_execute", this::execute, "");
-        routes.on(RestMethod.POST, "/_scripts/painless/_execute", this::execute, "");
+        routes.on(RestMethod.GET, "/_scripts/painless/_execute", Action.EXECUTE_SCRIPT, this::execute, "");
+        routes.on(RestMethod.POST, "/_scripts/painless/_execute", Action.EXECUTE_SCRIPT, this::execute, "");
     }
 
     private RestResponse execute(RestRequest request) {
@@ -59,8 +59,8 @@ final class ExecuteScriptEndpoint implements RestEndpoint {
                     case "painless_test" ->
                         threads.call(scripts -> Objects.toString(scripts.runRaw(
                                 ScriptParser.script(body.required("script"), Script.Context.PAINLESS_TEST), _ -> {})));
-                    case "filter" -> onDocument(body, Script.Context.FILTER, request.memory()) != 0;
-                    case "score" -> onDocument(body, Script.Context.SCORE, request.memory());
+                    case "filter" -> onDocument(body, Script.Context.FILTER, request) != 0;
+                    case "score" -> onDocument(body, Script.Context.SCORE, request);
                     default ->
                         throw body.error(
                                 ErrorCode.ILLEGAL_ARGUMENT, "unsupported script context name [" + context + "]");
@@ -69,14 +69,15 @@ final class ExecuteScriptEndpoint implements RestEndpoint {
     }
 
     /** The result is the sum of a script field over the one document. The query only gives it a score. */
-    private double onDocument(Json body, Script.Context context, RequestMemory memory) {
+    private double onDocument(Json body, Script.Context context, RestRequest request) {
         Json setup = body.required("context_setup");
         setup.allowOnly("context_setup", "index", "document", "query");
         SearchRequest parsed = requests.build(
+                request.access(),
                 SearchParameters.withoutPipeline(setup.required("index").asText(), Map.of("routing", RESULT)),
                 setup.with("index", null).with("document", null),
                 System.nanoTime(),
-                memory);
+                request.memory());
         if (parsed.targets().size() != 1) {
             throw setup.error(ErrorCode.ILLEGAL_ARGUMENT, "[index] must name one index");
         }

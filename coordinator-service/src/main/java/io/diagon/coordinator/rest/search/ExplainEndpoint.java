@@ -14,6 +14,7 @@ import io.diagon.coordinator.search.SearchPhaseException;
 import io.diagon.coordinator.search.SearchRequest;
 import io.diagon.coordinator.search.SearchService;
 import io.diagon.coordinator.search.SourceFiltering;
+import io.diagon.coordinator.security.Action;
 import io.diagon.coordinator.write.WriteTarget;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
@@ -46,7 +47,7 @@ final class ExplainEndpoint implements RestEndpoint {
     @Override
     public void register(RestRoutes routes) {
         for (RestMethod method : List.of(RestMethod.GET, RestMethod.POST)) {
-            routes.on(method, "/{index}/_explain/{id}", this::explain, PARAMETERS);
+            routes.on(method, "/{index}/_explain/{id}", Action.EXPLAIN, this::explain, PARAMETERS);
         }
     }
 
@@ -65,11 +66,12 @@ final class ExplainEndpoint implements RestEndpoint {
         String index = request.variable("index");
         String id = request.variable("id");
         SearchRequest parsed = requests.build(
+                request.access(),
                 SearchParameters.withoutPipeline(index, request.parameters()),
                 body,
                 System.nanoTime(),
                 request.memory());
-        WriteTarget target = WriteTarget.ofSingleIndex(watcher.current(), index);
+        WriteTarget target = WriteTarget.ofSingleIndex(request.view(watcher.current()), index);
         String routing = request.parameter("routing", target.routing());
         target.shard(id, routing); // fails if the index requires a routing
         SearchBody.Builder search = parsed.body().toBuilder();
@@ -82,6 +84,7 @@ final class ExplainEndpoint implements RestEndpoint {
                 .setQuery(Query.newBuilder().setIds(IdsQuery.newBuilder().addIds(id)))
                 .setSize(1);
         SearchRequest found = new SearchRequest(
+                request.access(),
                 List.of(new SearchRequest.Target(target.index(), List.of(), Set.of(routing.isEmpty() ? id : routing))),
                 search.build(),
                 parsed.preference(),

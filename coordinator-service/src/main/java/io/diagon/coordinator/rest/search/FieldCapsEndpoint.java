@@ -12,6 +12,7 @@ import io.diagon.coordinator.rest.RestResponse;
 import io.diagon.coordinator.rest.RestRoutes;
 import io.diagon.coordinator.search.SearchRequest;
 import io.diagon.coordinator.search.SearchService;
+import io.diagon.coordinator.security.Action;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.index.FieldTypes;
@@ -73,14 +74,15 @@ final class FieldCapsEndpoint implements RestEndpoint {
     @Override
     public void register(RestRoutes routes) {
         for (RestMethod method : List.of(RestMethod.GET, RestMethod.POST)) {
-            routes.on(method, "/_field_caps", this::get, PARAMETERS);
-            routes.on(method, "/{index}/_field_caps", this::get, PARAMETERS);
+            routes.on(method, "/_field_caps", Action.FIELD_CAPS, this::get, PARAMETERS);
+            routes.on(method, "/{index}/_field_caps", Action.FIELD_CAPS, this::get, PARAMETERS);
         }
     }
 
     private RestResponse get(RestRequest request) {
         List<String> patterns = new ArrayList<>(request.list("fields"));
-        List<IndexMetadata> indices = IndexParameters.resolve(watcher.current(), request, IndexParameters.OPEN);
+        List<IndexMetadata> indices =
+                IndexParameters.resolve(request.view(watcher.current()), request, IndexParameters.OPEN);
         if (request.hasBody()) {
             for (Map.Entry<String, Json> member : request.json().members().entrySet()) {
                 switch (member.getKey()) {
@@ -123,7 +125,11 @@ final class FieldCapsEndpoint implements RestEndpoint {
     private boolean hasMatch(IndexMetadata index, Json filter, RestRequest request) {
         Json body = new Json(Json.Kind.OBJECT, Map.of("query", filter), List.of(), "", filter.line(), filter.column());
         SearchRequest one = requests.build(
-                SearchParameters.withoutPipeline(index.getName(), Map.of()), body, System.nanoTime(), request.memory());
+                request.access(),
+                SearchParameters.withoutPipeline(index.getName(), Map.of()),
+                body,
+                System.nanoTime(),
+                request.memory());
         SearchBody.Builder counted = one.body().toBuilder();
         counted.getShardBuilder().setSize(0).setTrackTotalHitsUpTo(1);
         return search.search(one.withBody(counted.build())).hits().total() > 0;

@@ -10,6 +10,8 @@ import io.diagon.coordinator.rest.RestRoutes;
 import io.diagon.coordinator.search.SearchPhaseException;
 import io.diagon.coordinator.search.SearchRequest;
 import io.diagon.coordinator.search.SearchResponse;
+import io.diagon.coordinator.security.Access;
+import io.diagon.coordinator.security.Action;
 import io.diagon.coordinator.tasks.Task;
 import io.diagon.coordinator.tasks.TaskRegistry;
 import io.diagon.error.ErrorCode;
@@ -58,8 +60,9 @@ class MultiSearchEndpoint implements RestEndpoint {
                 + ",search_type,pre_filter_shard_size,ccs_minimize_roundtrips";
         for (RestMethod method : new RestMethod[] {RestMethod.GET, RestMethod.POST}) {
             for (String path : List.of("/_msearch", "/{index}/_msearch")) {
-                routes.onLines(method, path, request -> search(request, false), parameters);
-                routes.onLines(method, path + "/template", request -> search(request, true), parameters);
+                routes.onLines(method, path, Action.MULTI_SEARCH, request -> search(request, false), parameters);
+                routes.onLines(
+                        method, path + "/template", Action.MULTI_SEARCH, request -> search(request, true), parameters);
             }
         }
     }
@@ -80,7 +83,7 @@ class MultiSearchEndpoint implements RestEndpoint {
                 Math.clamp(request.number("max_concurrent_searches", CONCURRENT_SEARCHES), 1, CONCURRENT_SEARCHES);
         Task task = tasks.register(
                 "indices:data/read/msearch", () -> "requests[" + lines.size() + "]", request.memory(), null);
-        List<Item> items = run(lines, (int) concurrent, task, request.memory());
+        List<Item> items = run(lines, (int) concurrent, request.access(), task, request.memory());
         return RestResponse.object(json -> {
             json.writeNumberProperty("took", (System.nanoTime() - start) / 1_000_000);
             json.writeArrayPropertyStart("responses");
@@ -89,7 +92,8 @@ class MultiSearchEndpoint implements RestEndpoint {
         });
     }
 
-    private List<Item> run(List<MultiSearchParser.Search> lines, int concurrent, Task task, RequestMemory memory) {
+    private List<Item> run(
+            List<MultiSearchParser.Search> lines, int concurrent, Access access, Task task, RequestMemory memory) {
         Semaphore slots = new Semaphore(concurrent);
         List<Future<Item>> running = new ArrayList<>(lines.size());
         for (MultiSearchParser.Search line : lines) {
@@ -97,7 +101,7 @@ class MultiSearchEndpoint implements RestEndpoint {
             running.add(executor.submit(() -> {
                 RequestMemory part = memory.part();
                 try {
-                    Item item = search(line, task, part);
+                    Item item = search(line, access, task, part);
                     if (!(item instanceof Item.Success)) {
                         part.close(); // frees its memory for the other searches
                     }
@@ -130,10 +134,10 @@ class MultiSearchEndpoint implements RestEndpoint {
         return items;
     }
 
-    private Item search(MultiSearchParser.Search line, Task task, RequestMemory memory) {
+    private Item search(MultiSearchParser.Search line, Access access, Task task, RequestMemory memory) {
         SearchRequest search;
         try {
-            search = build(line, task, memory);
+            search = build(line, access, task, memory);
         } catch (SearchException failure) {
             return new Item.Rejected(failure);
         }
@@ -150,12 +154,13 @@ class MultiSearchEndpoint implements RestEndpoint {
     }
 
     /** Releases the memory of the parsed body as soon as the request is built. */
-    private SearchRequest build(MultiSearchParser.Search line, Task task, RequestMemory memory) {
+    private SearchRequest build(MultiSearchParser.Search line, Access access, Task task, RequestMemory memory) {
         try (RequestMemory tree = memory.part()) {
             Json body = Json.parse(line.body(), tree);
             return searches.asTask(
                     searches.requests()
                             .build(
+                                    access,
                                     line.parameters(),
                                     line.isTemplate() ? templates.render(body, tree) : body,
                                     System.nanoTime(),

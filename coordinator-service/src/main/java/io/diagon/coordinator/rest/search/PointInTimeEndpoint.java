@@ -12,6 +12,7 @@ import io.diagon.coordinator.search.SearchContexts;
 import io.diagon.coordinator.search.SearchContexts.Kind;
 import io.diagon.coordinator.search.SearchPhaseException;
 import io.diagon.coordinator.search.SearchRequest;
+import io.diagon.coordinator.security.Action;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.protocol.search.SearchContext;
@@ -41,11 +42,12 @@ class PointInTimeEndpoint implements RestEndpoint {
         routes.on(
                 RestMethod.POST,
                 "/{index}/_search/point_in_time",
+                Action.CREATE_PIT,
                 this::open,
                 "keep_alive,preference,routing," + IndexParameters.NAMES + ",allow_partial_pit_creation");
-        routes.on(RestMethod.DELETE, "/_search/point_in_time", this::close, "");
-        routes.on(RestMethod.DELETE, "/_search/point_in_time/_all", this::closeAll, "");
-        routes.on(RestMethod.GET, "/_search/point_in_time/_all", this::list, "");
+        routes.on(RestMethod.DELETE, "/_search/point_in_time", Action.DELETE_PIT, this::close, "");
+        routes.on(RestMethod.DELETE, "/_search/point_in_time/_all", Action.DELETE_PIT, this::closeAll, "");
+        routes.on(RestMethod.GET, "/_search/point_in_time/_all", Action.LIST_PITS, this::list, "");
     }
 
     private RestResponse open(RestRequest request) {
@@ -58,7 +60,11 @@ class PointInTimeEndpoint implements RestEndpoint {
         Map<String, String> values = new HashMap<>(request.parameters());
         values.put("allow_partial_search_results", request.parameter("allow_partial_pit_creation", "true"));
         SearchRequest search = requests.build(
-                SearchParameters.withoutPipeline(request.variable("index"), values), null, start, request.memory());
+                request.access(),
+                SearchParameters.withoutPipeline(request.variable("index"), values),
+                null,
+                start,
+                request.memory());
         try {
             PointsInTime.Opened opened =
                     pointsInTime.open(search, TimeValues.millis(keepAlive, "keep_alive"), contexts.newSalt());
@@ -85,6 +91,9 @@ class PointInTimeEndpoint implements RestEndpoint {
         }
         Map<String, SearchContext> known = new LinkedHashMap<>();
         ids.forEach(each -> known.put(each, contexts.decode(each, Kind.POINT_IN_TIME)));
+        if (!known.values().stream().allMatch(request.access()::mayManage)) {
+            request.access().require(Action.MANAGE_SEARCH_CONTEXTS);
+        }
         return close(known);
     }
 
@@ -105,14 +114,14 @@ class PointInTimeEndpoint implements RestEndpoint {
 
     private RestResponse closeAll(RestRequest request) {
         Map<String, SearchContext> all = new LinkedHashMap<>();
-        for (PointsInTime.Listed each : pointsInTime.list()) {
+        for (PointsInTime.Listed each : manageable(request)) {
             all.put(contexts.encode(each.context(), Kind.POINT_IN_TIME), each.context());
         }
         return close(all);
     }
 
     private RestResponse list(RestRequest request) {
-        List<PointsInTime.Listed> listed = pointsInTime.list();
+        List<PointsInTime.Listed> listed = manageable(request);
         return RestResponse.object(json -> {
             json.writeArrayPropertyStart("pits");
             for (PointsInTime.Listed each : listed) {
@@ -124,5 +133,11 @@ class PointInTimeEndpoint implements RestEndpoint {
             }
             json.writeEndArray();
         });
+    }
+
+    private List<PointsInTime.Listed> manageable(RestRequest request) {
+        return pointsInTime.list().stream()
+                .filter(each -> request.access().mayManage(each.context()))
+                .toList();
     }
 }

@@ -13,6 +13,7 @@ import io.diagon.coordinator.search.SearchContexts.Kind;
 import io.diagon.coordinator.search.SearchPhaseException;
 import io.diagon.coordinator.search.SearchRequest;
 import io.diagon.coordinator.search.SearchResponse;
+import io.diagon.coordinator.security.Action;
 import io.diagon.coordinator.tasks.Task;
 import io.diagon.coordinator.tasks.TaskRegistry;
 import io.diagon.error.ErrorCode;
@@ -43,11 +44,11 @@ class ScrollEndpoint implements RestEndpoint {
     public void register(RestRoutes routes) {
         String parameters = "scroll,scroll_id,rest_total_hits_as_int,typed_keys";
         for (RestMethod method : new RestMethod[] {RestMethod.GET, RestMethod.POST}) {
-            routes.on(method, "/_search/scroll", this::next, parameters);
-            routes.on(method, "/_search/scroll/{scroll_id}", this::next, parameters);
+            routes.on(method, "/_search/scroll", Action.SCROLL, this::next, parameters);
+            routes.on(method, "/_search/scroll/{scroll_id}", Action.SCROLL, this::next, parameters);
         }
-        routes.on(RestMethod.DELETE, "/_search/scroll", this::clear, "scroll_id");
-        routes.on(RestMethod.DELETE, "/_search/scroll/{scroll_id}", this::clear, "");
+        routes.on(RestMethod.DELETE, "/_search/scroll", Action.CLEAR_SCROLL, this::clear, "scroll_id");
+        routes.on(RestMethod.DELETE, "/_search/scroll/{scroll_id}", Action.CLEAR_SCROLL, this::clear, "");
     }
 
     private RestResponse next(RestRequest request) {
@@ -79,7 +80,7 @@ class ScrollEndpoint implements RestEndpoint {
         long millis =
                 keepAlive.isEmpty() ? pointsInTime.defaultKeepAliveMillis() : TimeValues.millis(keepAlive, "scroll");
         SearchRequest search = new SearchRequest(
-                        List.of(), context.getBody(), "", false, true, null, start, request.memory())
+                        request.access(), List.of(), context.getBody(), "", false, true, null, start, request.memory())
                 .withCancellation(task.cancellation());
         boolean totalAsInteger = request.flag("rest_total_hits_as_int", false);
         boolean typedKeys = request.flag("typed_keys", false);
@@ -109,10 +110,14 @@ class ScrollEndpoint implements RestEndpoint {
             throw new SearchException(
                     ErrorCode.ACTION_REQUEST_VALIDATION, "Validation Failed: 1: no scroll ids specified;");
         }
-        int freed = ids.equals(List.of("_all"))
-                ? pointsInTime.closeScrolls()
-                : pointsInTime.close(
-                        ids.stream().map(id -> contexts.decode(id, Kind.SCROLL)).toList());
+        boolean closesAll = ids.equals(List.of("_all"));
+        List<SearchContext> named = closesAll
+                ? List.of()
+                : ids.stream().map(id -> contexts.decode(id, Kind.SCROLL)).toList();
+        if (closesAll || !named.stream().allMatch(request.access()::mayManage)) {
+            request.access().require(Action.MANAGE_SEARCH_CONTEXTS);
+        }
+        int freed = closesAll ? pointsInTime.closeScrolls() : pointsInTime.close(named);
         return RestResponse.object(freed == 0 ? 404 : 200, json -> {
             json.writeBooleanProperty("succeeded", true);
             json.writeNumberProperty("num_freed", freed);

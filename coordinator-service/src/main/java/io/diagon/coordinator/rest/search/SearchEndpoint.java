@@ -18,6 +18,7 @@ import io.diagon.coordinator.search.SearchRequest;
 import io.diagon.coordinator.search.SearchResponse;
 import io.diagon.coordinator.search.SearchService;
 import io.diagon.coordinator.search.SearchSteps;
+import io.diagon.coordinator.security.Action;
 import io.diagon.coordinator.tasks.SearchTasks;
 import io.diagon.coordinator.tasks.Task;
 import io.diagon.error.ErrorCode;
@@ -63,12 +64,18 @@ class SearchEndpoint implements RestEndpoint {
     @Override
     public void register(RestRoutes routes) {
         for (RestMethod method : new RestMethod[] {RestMethod.GET, RestMethod.POST}) {
-            routes.onNonBlocking(method, "/_search", this::search, SearchParameters.NAMES);
-            routes.onNonBlocking(method, "/{index}/_search", this::search, SearchParameters.NAMES);
-            routes.on(method, "/_search/template", this::searchTemplate, SearchParameters.NAMES);
-            routes.on(method, "/{index}/_search/template", this::searchTemplate, SearchParameters.NAMES);
-            routes.onNonBlocking(method, "/_count", this::count, COUNT_PARAMETERS);
-            routes.onNonBlocking(method, "/{index}/_count", this::count, COUNT_PARAMETERS);
+            routes.onNonBlocking(method, "/_search", Action.SEARCH, this::search, SearchParameters.NAMES);
+            routes.onNonBlocking(method, "/{index}/_search", Action.SEARCH, this::search, SearchParameters.NAMES);
+            routes.on(
+                    method, "/_search/template", Action.SEARCH_TEMPLATE, this::searchTemplate, SearchParameters.NAMES);
+            routes.on(
+                    method,
+                    "/{index}/_search/template",
+                    Action.SEARCH_TEMPLATE,
+                    this::searchTemplate,
+                    SearchParameters.NAMES);
+            routes.onNonBlocking(method, "/_count", Action.SEARCH, this::count, COUNT_PARAMETERS);
+            routes.onNonBlocking(method, "/{index}/_count", Action.SEARCH, this::count, COUNT_PARAMETERS);
         }
     }
 
@@ -84,7 +91,7 @@ class SearchEndpoint implements RestEndpoint {
         long start = System.nanoTime();
         SearchParameters parameters = new SearchParameters(request.parameter("index", ""), request.parameters());
         SearchRequest search = asTask(
-                requests.build(parameters, body, start, request.memory()),
+                requests.build(request.access(), parameters, body, start, request.memory()),
                 () -> request.body().toStringUtf8(),
                 null);
         parameters.requireExactTotal(search.body());
@@ -213,7 +220,7 @@ class SearchEndpoint implements RestEndpoint {
         }
         // No documents are fetched, so the inner result is ready.
         SearchRequest counting = asTask(
-                countOnly(requests.build(parameters, body, start, request.memory())),
+                countOnly(requests.build(request.access(), parameters, body, start, request.memory())),
                 () -> request.body().toStringUtf8(),
                 null);
         return pendingResponse(service.start(counting)

@@ -18,6 +18,8 @@ import io.diagon.coordinator.search.ExpensiveQueries;
 import io.diagon.coordinator.search.SearchRequest;
 import io.diagon.coordinator.search.SearchSteps;
 import io.diagon.coordinator.search.pipeline.SearchPipelines;
+import io.diagon.coordinator.security.Access;
+import io.diagon.coordinator.security.Action;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.memory.RequestMemory;
@@ -51,8 +53,11 @@ final class SearchRequestBuilder {
         this.reader = reader;
     }
 
-    SearchRequest build(SearchParameters parameters, @Nullable Json body, long nanoTime, RequestMemory memory) {
-        ClusterState now = state.get();
+    SearchRequest build(
+            Access access, SearchParameters parameters, @Nullable Json body, long nanoTime, RequestMemory memory) {
+        ClusterState whole = state.get();
+        access.checkExpression(whole, parameters.indices());
+        ClusterState now = access.view(whole);
         long nowMillis = System.currentTimeMillis();
         boolean pit = body != null && body.members().containsKey("pit");
         if (pit && parameters.namesIndices()) {
@@ -78,7 +83,7 @@ final class SearchRequestBuilder {
         IndexedDocuments documents = new IndexedDocuments() {
             @Override
             public @Nullable ByteString read(Reference document) {
-                return readDocument(document, memory);
+                return readDocument(access.to(Action.GET), document, memory);
             }
 
             @Override
@@ -118,6 +123,7 @@ final class SearchRequestBuilder {
             targets.forEach(target -> target.filters().forEach(expensive::reject));
         }
         return new SearchRequest(
+                access,
                 targets,
                 search.build(),
                 parameters.preference(),
@@ -131,7 +137,7 @@ final class SearchRequestBuilder {
                 steps);
     }
 
-    private @Nullable ByteString readDocument(IndexedDocuments.Reference wanted, RequestMemory memory) {
+    private @Nullable ByteString readDocument(Access access, IndexedDocuments.Reference wanted, RequestMemory memory) {
         BlockingRequiredException.checkThread();
         GetRequest.Document.Builder document =
                 GetRequest.Document.newBuilder().setId(wanted.id()).setSource(true);
@@ -140,7 +146,7 @@ final class SearchRequestBuilder {
         }
         GetResponse.Document found = reader.start(
                         new DocumentReader.GetItem(wanted.index(), wanted.routing(), document.build()),
-                        DocumentReader.ReadOptions.of(true, false, wanted.preference()),
+                        DocumentReader.ReadOptions.of(access, true, false, wanted.preference()),
                         memory)
                 .finish()
                 .orThrow();

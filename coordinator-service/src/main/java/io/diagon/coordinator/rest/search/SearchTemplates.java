@@ -11,6 +11,7 @@ import io.diagon.coordinator.rest.RestRequest;
 import io.diagon.coordinator.rest.RestResponse;
 import io.diagon.coordinator.rest.RestRoutes;
 import io.diagon.coordinator.script.ScriptThreads;
+import io.diagon.coordinator.security.Action;
 import io.diagon.coordinator.template.Template;
 import io.diagon.memory.RequestMemory;
 import io.diagon.protocol.script.Script;
@@ -32,8 +33,8 @@ final class SearchTemplates implements RestEndpoint {
     @Override
     public void register(RestRoutes routes) {
         for (RestMethod method : List.of(RestMethod.GET, RestMethod.POST)) {
-            routes.on(method, "/_render/template", this::show, "");
-            routes.on(method, "/_render/template/{id}", this::show, "");
+            routes.on(method, "/_render/template", Action.RENDER_TEMPLATE, this::show, "");
+            routes.on(method, "/_render/template/{id}", Action.RENDER_TEMPLATE, this::show, "");
         }
     }
 

@@ -13,6 +13,7 @@ import io.diagon.coordinator.search.SearchRequest;
 import io.diagon.coordinator.search.SearchResponse;
 import io.diagon.coordinator.search.SearchService;
 import io.diagon.coordinator.search.ShardFailure;
+import io.diagon.coordinator.security.Action;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.protocol.common.Failure;
@@ -40,8 +41,8 @@ final class ValidateQueryEndpoint implements RestEndpoint {
     @Override
     public void register(RestRoutes routes) {
         for (RestMethod method : List.of(RestMethod.GET, RestMethod.POST)) {
-            routes.on(method, "/_validate/query", this::validate, PARAMETERS);
-            routes.on(method, "/{index}/_validate/query", this::validate, PARAMETERS);
+            routes.on(method, "/_validate/query", Action.VALIDATE_QUERY, this::validate, PARAMETERS);
+            routes.on(method, "/{index}/_validate/query", Action.VALIDATE_QUERY, this::validate, PARAMETERS);
         }
     }
 
@@ -51,7 +52,7 @@ final class ValidateQueryEndpoint implements RestEndpoint {
         try {
             search = search(request);
         } catch (SearchException failure) {
-            if (failure.code() == ErrorCode.INDEX_NOT_FOUND) {
+            if (failure.code() == ErrorCode.INDEX_NOT_FOUND || failure.code() == ErrorCode.FORBIDDEN) {
                 throw failure;
             }
             return invalid(explains, failure.toFailure());
@@ -78,6 +79,7 @@ final class ValidateQueryEndpoint implements RestEndpoint {
         Map<String, String> parameters = new HashMap<>(request.parameters());
         parameters.remove("explain");
         SearchRequest search = requests.build(
+                request.access(),
                 SearchParameters.withoutPipeline(request.parameter("index", ""), parameters),
                 body,
                 System.nanoTime(),

@@ -1,0 +1,181 @@
+package io.diagon.coordinator.config;
+
+import ch.qos.logback.core.ConsoleAppender;
+import ch.qos.logback.core.ContextBase;
+import ch.qos.logback.core.OutputStreamAppender;
+import ch.qos.logback.core.encoder.EchoEncoder;
+import ch.qos.logback.core.rolling.RollingFileAppender;
+import ch.qos.logback.core.rolling.SizeAndTimeBasedRollingPolicy;
+import ch.qos.logback.core.util.FileSize;
+import io.diagon.cluster.LeaderClient;
+import io.diagon.cluster.MasterAddresses;
+import io.diagon.coordinator.cluster.ClusterStateWatcher;
+import io.diagon.coordinator.cluster.MasterClient;
+import io.diagon.coordinator.rest.ClusterTasks;
+import io.diagon.coordinator.rest.RestSecurity;
+import io.diagon.coordinator.rest.security.RequestLogins;
+import io.diagon.coordinator.security.AuditLog;
+import io.diagon.coordinator.security.login.Authenticator;
+import io.diagon.coordinator.security.login.Passwords;
+import io.diagon.coordinator.security.resources.SecuritySource;
+import io.diagon.coordinator.security.resources.SecurityStore;
+import io.diagon.error.SearchException;
+import io.diagon.protocol.cluster.NodeRole;
+import io.diagon.tls.CertificateRoles;
+import io.diagon.tls.Certificates;
+import io.diagon.tls.NetworkSettings;
+import io.micrometer.core.instrument.MeterRegistry;
+import io.netty.handler.codec.http2.Http2SecurityUtil;
+import io.netty.handler.ssl.SslContext;
+import io.netty.handler.ssl.SslContextBuilder;
+import io.netty.handler.ssl.SupportedCipherSuiteFilter;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLException;
+import javax.net.ssl.TrustManager;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.springframework.beans.factory.annotation.Value;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnBooleanProperty;
+import org.springframework.boot.context.properties.EnableConfigurationProperties;
+import org.springframework.boot.reactor.netty.NettyReactiveWebServerFactory;
+import org.springframework.boot.web.server.WebServerFactoryCustomizer;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Configuration;
+
+/** TLS for the REST API, logins and the audit log. */
+@Configuration(proxyBeanMethods = false)
+@ConditionalOnBooleanProperty(NetworkSettings.SECURITY)
+@EnableConfigurationProperties(SecurityProperties.class)
+class SecurityConfiguration {
+    private static final Logger LOG = LoggerFactory.getLogger(SecurityConfiguration.class);
+
+    @Bean
+    Certificates httpCertificates(
+            SecurityProperties properties, @Value("${diagon.security.transport.directory}") String transport)
+            throws IOException, GeneralSecurityException {
+        String own = properties.http().directory();
+        return new Certificates("http", Path.of(own.isEmpty() ? transport : own));
+    }
+
+    @Bean
+    @ConditionalOnBooleanProperty(name = "diagon.security.http.tls", matchIfMissing = true)
+    WebServerFactoryCustomizer<NettyReactiveWebServerFactory> https(Certificates httpCertificates) throws SSLException {
+        SslContext tls = SslContextBuilder.forServer(httpCertificates.keys())
+                .protocols("TLSv1.3", "TLSv1.2")
+                .ciphers(Http2SecurityUtil.CIPHERS, SupportedCipherSuiteFilter.INSTANCE)
+                .build();
+        return factory -> factory.addServerCustomizers(server -> server.secure(spec -> spec.sslContext(tls)));
+    }
+
+    @Bean
+    ClusterTasks.Peers peers(SecurityProperties properties, Certificates httpCertificates, Authenticator authenticator)
+            throws IOException, GeneralSecurityException {
+        SSLContext tls = SSLContext.getInstance("TLS");
+        tls.init(
+                null,
+                new TrustManager[] {
+                    httpCertificates.trust((peer, _) -> peer.getSubjectX500Principal()
+                                    .equals(httpCertificates.chain().getFirst().getSubjectX500Principal())
+                            || CertificateRoles.of(peer).contains(NodeRole.COORDINATOR))
+                },
+                null);
+        return new ClusterTasks.Peers(properties.http().tls() ? tls : null, authenticator::sign);
+    }
+
+    @Bean
+    SecuritySource securitySource(ClusterConfiguration.DiscoveryProperties discovery, GrpcChannels channels) {
+        return new SecuritySource(new LeaderClient(MasterAddresses.of(discovery.masters())::current, channels::open));
+    }
+
+    @Bean
+    SecurityStore securityStore(SecuritySource source, ClusterStateWatcher watcher, MasterClient master) {
+        return new SecurityStore(source, watcher, master);
+    }
+
+    /** Creates the first user as soon as a master answers. The coordinator is not ready before. */
+    @Bean(destroyMethod = "shutdownNow")
+    ExecutorService firstUser(SecurityProperties properties, SecurityStore store, ClusterStateWatcher watcher)
+            throws IOException {
+        if (properties.admin().passwordFile().isEmpty()) {
+            throw new IllegalStateException("security needs diagon.security.admin.password-file");
+        }
+        String password =
+                Files.readString(Path.of(properties.admin().passwordFile())).strip();
+        Passwords.checkLength(password);
+        AtomicBoolean reset = new AtomicBoolean(properties.admin().reset());
+        ScheduledExecutorService timer =
+                Executors.newSingleThreadScheduledExecutor(Thread.ofVirtual().factory());
+        var _ = timer.scheduleWithFixedDelay(
+                () -> {
+                    try {
+                        if (watcher.current().known() && (store.current().version() == 0 || reset.get())) {
+                            store.initialize(() -> Passwords.hash(password), reset.get());
+                            reset.set(false);
+                        }
+                    } catch (SearchException failure) {
+                        LOG.warn("the user admin is not created yet: {}", failure.getMessage());
+                    }
+                },
+                0,
+                1,
+                TimeUnit.SECONDS);
+        return timer;
+    }
+
+    @Bean
+    Passwords passwords() {
+        return new Passwords(System::nanoTime);
+    }
+
+    @Bean
+    Authenticator authenticator(SecuritySource source, Passwords passwords) {
+        return new Authenticator(source::current, passwords, System::currentTimeMillis);
+    }
+
+    @Bean
+    RestSecurity restSecurity(
+            Authenticator authenticator, ClusterStateWatcher watcher, AuditLog audit, SecurityProperties properties) {
+        return new RequestLogins(authenticator, watcher::current, audit, properties.trustedProxies());
+    }
+
+    @Bean
+    AuditLog auditLog(
+            SecurityProperties properties,
+            @Value("${diagon.node.name:coordinator}") String node,
+            MeterRegistry meters) {
+        ContextBase context = new ContextBase();
+        String file = properties.audit().file();
+        OutputStreamAppender<String> out = file.isEmpty() ? new ConsoleAppender<>() : rollingFile(file, context);
+        out.setContext(context);
+        out.setEncoder(new EchoEncoder<>());
+        out.start();
+        if (!out.isStarted()) {
+            throw new IllegalStateException("the audit log cannot be written [" + file + "]");
+        }
+        return new AuditLog(properties.audit().requests(), node, out::doAppend, meters);
+    }
+
+    private static OutputStreamAppender<String> rollingFile(String file, ContextBase context) {
+        RollingFileAppender<String> out = new RollingFileAppender<>();
+        out.setFile(file);
+        SizeAndTimeBasedRollingPolicy<String> policy = new SizeAndTimeBasedRollingPolicy<>();
+        policy.setContext(context);
+        policy.setParent(out);
+        policy.setFileNamePattern(file + ".%d.%i.gz");
+        policy.setMaxFileSize(FileSize.valueOf("100MB"));
+        policy.setMaxHistory(90);
+        policy.setTotalSizeCap(FileSize.valueOf("1GB"));
+        policy.start();
+        out.setRollingPolicy(policy);
+        return out;
+    }
+}
