@@ -4,8 +4,9 @@ CPP := $(shell find diagon-jna/src -name '*.cpp' -o -name '*.h' 2>/dev/null)
 
 .PHONY: run build test test-full bench bench-cluster bench-quality bench-rest bench-scripts images instructions sanitize fuzz format check clean
 
+# RUN: --secure turns on TLS and logins
 run:
-	@scripts/run
+	@scripts/run $(RUN)
 
 build:
 	scripts/prerequisites

@@ -41,6 +41,12 @@
       <scope>test</scope>
     </dependency>
     <dependency>
+      <groupId>org.elasticsearch.client</groupId>
+      <artifactId>elasticsearch-rest-client</artifactId>
+      <version>${elasticsearch-rest-client.version}</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
       <groupId>org.opensearch</groupId>
       <artifactId>rest-api-spec</artifactId>
       <scope>test</scope>

@@ -1,10 +1,11 @@
-// A round of the official client, unchanged, against the node whose URL is the first argument: create, bulk, search, aggregate, page, update,
-// read, delete. Any answer that is not as expected ends the process with a message and code 1.
+// A round of the official client, unchanged: create, bulk, search, aggregate, page, update, read, delete. The arguments are the URL, the file
+// of the authority and the password of admin. Any answer that is not as expected ends the process with a message and code 1.
 import assert from 'node:assert/strict';
 import { readFile } from 'node:fs/promises';
 import { Client, errors } from '@opensearch-project/opensearch';
 
-const client = new Client({ node: process.argv[2] });
+const [node, authority, password] = process.argv.slice(2);
+const client = new Client({ node, ssl: { ca: await readFile(authority) }, auth: { username: 'admin', password } });
 const index = 'js-films';
 
 const info = await client.info();

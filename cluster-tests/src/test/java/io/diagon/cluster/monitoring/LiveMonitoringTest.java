@@ -34,6 +34,7 @@ class LiveMonitoringTest {
     private static final Map<String, String> SOMETIMES = Map.of(
             "diagon_container_memory_bytes", "where there is a control group",
             "diagon_container_memory_limit_bytes", "where it has a limit",
+            "diagon_certificate_expiry_timestamp_seconds", "with security",
             "diagon_raft_snapshot_age_seconds", "after the first snapshot",
             "diagon_rest_rejected_total", "after the first refusal",
             "diagon_call_rejected_total", "after the first call that was not made",

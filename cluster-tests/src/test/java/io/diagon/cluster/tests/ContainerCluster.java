@@ -12,7 +12,7 @@ import org.testcontainers.containers.GenericContainer;
 import org.testcontainers.containers.Network;
 import org.testcontainers.containers.wait.strategy.Wait;
 
-/** A cluster of Docker containers with the images of {@code make images}: one master, data nodes, one coordinator. */
+/** A cluster of Docker containers with the images of {@code make images}: one master, data nodes, one coordinator, without security. */
 final class ContainerCluster implements AutoCloseable {
     private static final String TAG = System.getProperty("diagon.images.tag", "0.1.0");
     private static final int HTTP = 9200;
@@ -76,7 +76,7 @@ final class ContainerCluster implements AutoCloseable {
                 .exec();
     }
 
-    private static String image(String name) {
+    static String image(String name) {
         return "diagon-" + name + ":" + TAG;
     }
 
@@ -87,10 +87,11 @@ final class ContainerCluster implements AutoCloseable {
     /** Adds a container without privileges and with a read-only root file system, as on Kubernetes. */
     private GenericContainer<?> add(String name, String image, int port, String... arguments) {
         Map<String, String> volumes = Map.of("/tmp", "rw", "/var/lib/diagon", "rw,uid=10001,gid=10001");
-        String[] command = new String[arguments.length + 2];
+        String[] command = new String[arguments.length + 3];
         command[0] = "--diagon.node.name=" + name;
         command[1] = "--diagon.node.host=" + name;
-        System.arraycopy(arguments, 0, command, 2, arguments.length);
+        command[2] = "--diagon.security.allow-insecure-network=true";
+        System.arraycopy(arguments, 0, command, 3, arguments.length);
         GenericContainer<?> container = new GenericContainer<>(image)
                 .withImagePullPolicy(any -> false)
                 .withNetwork(network)

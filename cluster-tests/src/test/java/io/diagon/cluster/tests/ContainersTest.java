@@ -1,12 +1,20 @@
 package io.diagon.cluster.tests;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import java.time.Duration;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.testcontainers.containers.ContainerLaunchException;
+import org.testcontainers.containers.GenericContainer;
+import org.testcontainers.containers.output.ToStringConsumer;
+import org.testcontainers.containers.startupcheck.OneShotStartupCheckStrategy;
 import tools.jackson.databind.JsonNode;
 
 /** Tests the images with Docker. Skipped without Docker or the images. */
@@ -55,6 +63,19 @@ class ContainersTest {
         }
         assertWholeAnswer(rest);
         ReplicaComparison.expect(rest, "books");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"master", "datanode", "coordinator"})
+    void anImageDoesNotStartWithoutSecurityByDefault(String name) {
+        try (GenericContainer<?> container = new GenericContainer<>(ContainerCluster.image(name))) {
+            container
+                    .withImagePullPolicy(_ -> false)
+                    .withStartupCheckStrategy(new OneShotStartupCheckStrategy().withTimeout(Duration.ofMinutes(1)));
+            ToStringConsumer log = new ToStringConsumer();
+            assertThatThrownBy(container.withLogConsumer(log)::start).isInstanceOf(ContainerLaunchException.class);
+            assertThat(log.toUtf8String()).contains("without security, a node listens only on the loopback interface");
+        }
     }
 
     private static void assertWholeAnswer(RestClient rest) {

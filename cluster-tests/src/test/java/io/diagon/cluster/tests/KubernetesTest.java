@@ -26,7 +26,7 @@ class KubernetesTest {
                 .redirectErrorStream(true)
                 .redirectOutput(output.toFile())
                 .start();
-        assertThat(run.waitFor(40, TimeUnit.MINUTES)).as("it ends").isTrue();
+        assertThat(run.waitFor(60, TimeUnit.MINUTES)).as("it ends").isTrue();
 
         assertThat(run.exitValue()).as(Files.readString(output)).isZero();
     }

@@ -2,7 +2,6 @@ package io.diagon.cluster.tests;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.net.ServerSocket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -14,6 +13,9 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
+import org.springframework.boot.ssl.SslBundle;
+import org.springframework.boot.ssl.pem.PemSslStoreBundle;
+import org.springframework.boot.ssl.pem.PemSslStoreDetails;
 
 /** A cluster of separate JVMs that {@code bin/local-cluster} runs in a temporary directory. */
 public final class LocalCluster implements AutoCloseable {
@@ -27,9 +29,13 @@ public final class LocalCluster implements AutoCloseable {
     private final Path directory;
     private final RestClient client;
 
-    private LocalCluster(Path directory, String url) {
+    private LocalCluster(Path directory, Map<String, String> environment, List<String> options) {
         this.directory = directory;
-        this.client = new RestClient(url);
+        List<String> arguments = new ArrayList<>(List.of("start", "--dir", directory.toString(), "--port", "0"));
+        arguments.addAll(options);
+        String url = run(environment, arguments.toArray(String[]::new)).strip();
+        this.client = new RestClient(url, options.contains("--secure") ? admin() : null);
+        Runtime.getRuntime().addShutdownHook(new Thread(this::close));
     }
 
     /** @param arguments additional configuration of all nodes, as {@code --key=value} */
@@ -39,24 +45,44 @@ public final class LocalCluster implements AutoCloseable {
 
     /** @param environment of all nodes */
     public static LocalCluster start(Map<String, String> environment, int masters, int dataNodes, String... arguments) {
+        Map<String, String> variables = new HashMap<>(environment);
+        variables.put("DIAGON_NODE_ARGS", String.join(" ", arguments));
+        return new LocalCluster(
+                newDirectory(), variables, List.of("--masters", "" + masters, "--data-nodes", "" + dataNodes));
+    }
+
+    static LocalCluster startSecure(int dataNodes) {
+        return new LocalCluster(newDirectory(), Map.of(), List.of("--secure", "--data-nodes", "" + dataNodes));
+    }
+
+    /** Kills all nodes, and starts them again with security and with a second coordinator. */
+    LocalCluster restartSecure() {
+        run(Map.of(), "stop", "--kill", "--dir", directory.toString());
+        return new LocalCluster(directory, Map.of(), List.of("--secure", "--data-nodes", "0", "--coordinators", "2"));
+    }
+
+    private static Path newDirectory() {
         try {
-            Map<String, String> variables = new HashMap<>(environment);
-            variables.put("DIAGON_NODE_ARGS", String.join(" ", arguments));
-            Path directory = Files.createTempDirectory("diagon-cluster");
-            String output = run(
-                    variables,
-                    "start",
-                    "--masters",
-                    Integer.toString(masters),
-                    "--data-nodes",
-                    Integer.toString(dataNodes),
-                    "--dir",
-                    directory.toString(),
-                    "--port",
-                    Integer.toString(freePort()));
-            LocalCluster cluster = new LocalCluster(directory, output.strip());
-            Runtime.getRuntime().addShutdownHook(new Thread(cluster::close));
-            return cluster;
+            return Files.createTempDirectory("diagon-cluster");
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    /** The directory that {@code bin/certificates} has filled. */
+    Path certificates() {
+        return directory.resolve("security");
+    }
+
+    /** Trusts the authorities that the cluster has now. */
+    RestClient.Login admin() {
+        try {
+            var authorities = PemSslStoreDetails.forCertificate(
+                    Files.readString(certificates().resolve("ca/ca.crt")));
+            return new RestClient.Login(
+                    SslBundle.of(new PemSslStoreBundle(null, authorities)).createSslContext(),
+                    "admin",
+                    Files.readString(certificates().resolve("admin-password")).strip());
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
@@ -162,18 +188,19 @@ public final class LocalCluster implements AutoCloseable {
 
     /** The gRPC port of a node. */
     int grpcPort(String name) {
-        return port(name, "grpc=");
+        return port(name, "grpc");
     }
 
     /** A client of the HTTP port of a node. */
     RestClient http(String name) {
-        return new RestClient("http://127.0.0.1:" + port(name, "http="));
+        return new RestClient("http://127.0.0.1:" + port(name, "http"));
     }
 
-    private int port(String name, String kind) {
+    /** @param kind {@code http}, {@code grpc} or {@code raft} */
+    int port(String name, String kind) {
         try (Stream<String> lines = Files.lines(directory.resolve("nodes").resolve(name))) {
-            return lines.filter(line -> line.startsWith(kind))
-                    .mapToInt(line -> Integer.parseInt(line.substring(kind.length())))
+            return lines.filter(line -> line.startsWith(kind + '='))
+                    .mapToInt(line -> Integer.parseInt(line.substring(kind.length() + 1)))
                     .findFirst()
                     .orElseThrow();
         } catch (IOException e) {
@@ -250,11 +277,5 @@ public final class LocalCluster implements AutoCloseable {
         }
         throw new IllegalStateException(
                 "bin/local-cluster is not above " + Path.of("").toAbsolutePath());
-    }
-
-    private static int freePort() throws IOException {
-        try (ServerSocket socket = new ServerSocket(0)) {
-            return socket.getLocalPort();
-        }
     }
 }

@@ -14,7 +14,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import org.apache.hc.client5.http.auth.AuthScope;
+import org.apache.hc.client5.http.auth.UsernamePasswordCredentials;
+import org.apache.hc.client5.http.impl.auth.BasicCredentialsProvider;
+import org.apache.hc.client5.http.impl.nio.PoolingAsyncClientConnectionManagerBuilder;
+import org.apache.hc.client5.http.ssl.DefaultClientTlsStrategy;
 import org.apache.hc.core5.http.HttpHost;
+import org.apache.http.util.EntityUtils;
+import org.elasticsearch.client.Request;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -36,13 +43,13 @@ import org.opensearch.client.opensearch.core.search.Pit;
 import org.opensearch.client.transport.httpclient5.ApacheHttpClient5TransportBuilder;
 import org.opensearch.client.transport.httpclient5.ResponseException;
 
-/** The published OpenSearch clients work with Diagon. */
+/** The published OpenSearch clients work with Diagon, over TLS and with basic authentication. */
 class OfficialClientTest {
     private static LocalCluster cluster;
 
     @BeforeAll
     static void start() {
-        cluster = LocalCluster.start(1, 2);
+        cluster = LocalCluster.startSecure(2);
     }
 
     @AfterAll
@@ -61,7 +68,17 @@ class OfficialClientTest {
     @Test
     void opensearchJavaWorks() throws Exception {
         HttpHost host = HttpHost.create(cluster.rest().base());
+        RestClient.Login admin = cluster.admin();
+        BasicCredentialsProvider credentials = new BasicCredentialsProvider();
+        credentials.setCredentials(
+                new AuthScope(host),
+                new UsernamePasswordCredentials(admin.user(), admin.password().toCharArray()));
+        var connections = PoolingAsyncClientConnectionManagerBuilder.create()
+                .setTlsStrategy(new DefaultClientTlsStrategy(admin.tls()))
+                .build();
         try (var transport = ApacheHttpClient5TransportBuilder.builder(host)
+                .setHttpClientConfigCallback(
+                        http -> http.setDefaultCredentialsProvider(credentials).setConnectionManager(connections))
                 .setMapper(new JacksonJsonpMapper())
                 .build()) {
             OpenSearchClient client = new OpenSearchClient(transport);
@@ -217,9 +234,39 @@ class OfficialClientTest {
         }
         Outcome installed = run(directory, "npm", "ci", "--no-audit", "--no-fund", "--ignore-scripts");
         assertThat(installed.code()).as(installed.output()).isZero();
-        Outcome round = run(directory, "node", "round.mjs", cluster.rest().base());
+        Outcome round = run(
+                directory,
+                "node",
+                "round.mjs",
+                cluster.rest().base(),
+                cluster.certificates().resolve("ca/ca.crt").toString(),
+                cluster.admin().password());
         assertThat(round.code()).as(round.output()).isZero();
         assertThat(round.output()).contains("round complete");
+    }
+
+    /** Without its cache, the client sends the password only after the challenge, and sends the body again. */
+    @Test
+    void theLowLevelElasticsearchClientWorks() throws IOException {
+        RestClient.Login admin = cluster.admin();
+        var credentials = new org.apache.http.impl.client.BasicCredentialsProvider();
+        credentials.setCredentials(
+                org.apache.http.auth.AuthScope.ANY,
+                new org.apache.http.auth.UsernamePasswordCredentials(admin.user(), admin.password()));
+        try (var client = org.elasticsearch.client.RestClient.builder(
+                        org.apache.http.HttpHost.create(cluster.rest().base()))
+                .setHttpClientConfigCallback(http -> http.setSSLContext(admin.tls())
+                        .setDefaultCredentialsProvider(credentials)
+                        .disableAuthCaching())
+                .build()) {
+            Request write = new Request("PUT", "/low-level/_doc/1?refresh=true");
+            write.setJsonEntity("{\"text\": \"" + "word ".repeat(100_000) + "\"}");
+            assertThat(client.performRequest(write).getStatusLine().getStatusCode())
+                    .isEqualTo(201);
+            assertThat(EntityUtils.toString(client.performRequest(new Request("GET", "/low-level/_count?q=word"))
+                            .getEntity()))
+                    .contains("\"count\":1");
+        }
     }
 
     private record Outcome(int code, String output) {}

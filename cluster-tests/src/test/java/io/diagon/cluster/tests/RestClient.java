@@ -8,7 +8,11 @@ import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.Base64;
+import javax.net.ssl.SSLContext;
+import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
@@ -17,13 +21,27 @@ public final class RestClient {
     private static final JsonMapper JSON = JsonMapper.builder().build();
 
     private final String base;
-    private final HttpClient http = HttpClient.newBuilder()
-            .version(HttpClient.Version.HTTP_1_1)
-            .connectTimeout(Duration.ofSeconds(10))
-            .build();
+    private final HttpClient http;
+    private final @Nullable Login login;
+
+    /** How to reach a cluster with security. */
+    record Login(SSLContext tls, String user, String password) {
+        String header() {
+            return "Basic "
+                    + Base64.getEncoder().encodeToString((user + ':' + password).getBytes(StandardCharsets.UTF_8));
+        }
+    }
 
     public RestClient(String base) {
+        this(base, null);
+    }
+
+    RestClient(String base, @Nullable Login login) {
+        HttpClient.Builder builder =
+                HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).connectTimeout(Duration.ofSeconds(10));
         this.base = base;
+        this.http = (login == null ? builder : builder.sslContext(login.tls)).build();
+        this.login = login;
     }
 
     /** A response. */
@@ -44,6 +62,9 @@ public final class RestClient {
                 .timeout(Duration.ofSeconds(120))
                 .header("Content-Type", type)
                 .method(method, HttpRequest.BodyPublishers.ofString(body));
+        if (login != null) {
+            request.header("Authorization", login.header());
+        }
         for (int at = 0; at < headers.length; at += 2) {
             request.header(headers[at], headers[at + 1]);
         }
