@@ -42,7 +42,7 @@ public final class ClusterBenchmark {
     }
 
     private void measure(int nodes, LocalCluster cluster) throws IOException, InterruptedException {
-        Endpoint endpoint = new Endpoint(cluster.url());
+        Endpoint endpoint = cluster.endpoint();
         BulkLoad bulk = new BulkLoad(endpoint, documents);
         double coldRate = bulk.index("warm-up", options.shards(), 0);
         endpoint.send("DELETE", "/warm-up", "");

@@ -1,29 +1,71 @@
 package io.diagon.benchmarks.cluster;
 
+import java.io.IOException;
+import java.net.Socket;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.Base64;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executors;
+import javax.net.SocketFactory;
+import javax.net.ssl.SSLContext;
 
-/** An HTTP client of one coordinator. Every status but 200 is a failure. */
+/** An HTTP client of one coordinator. Every status from 300 on is a failure. */
 public final class Endpoint {
-    private final HttpClient http = HttpClient.newBuilder()
-            .version(HttpClient.Version.HTTP_1_1)
-            .executor(
-                    Executors.newFixedThreadPool(2, Thread.ofPlatform().daemon().factory()))
-            .build();
+    private final HttpClient http;
     private final String url;
+    private final String authorization;
 
     public Endpoint(String url) {
-        this.url = url;
+        this(url, HttpClient.newBuilder());
     }
 
-    public String url() {
-        return url;
+    /** An endpoint of a cluster with security. It has no credentials. */
+    Endpoint(String url, SSLContext tls) {
+        this(url, HttpClient.newBuilder().sslContext(tls));
+    }
+
+    private Endpoint(String url, HttpClient.Builder http) {
+        this(
+                url,
+                http.version(HttpClient.Version.HTTP_1_1)
+                        .executor(Executors.newFixedThreadPool(
+                                2, Thread.ofPlatform().daemon().factory()))
+                        .build(),
+                "");
+    }
+
+    private Endpoint(String url, HttpClient http, String authorization) {
+        this.url = url;
+        this.http = http;
+        this.authorization = authorization;
+    }
+
+    /** The same endpoint with basic authentication. */
+    public Endpoint as(String user, String password) {
+        return new Endpoint(
+                url,
+                http,
+                "Basic "
+                        + Base64.getEncoder().encodeToString((user + ':' + password).getBytes(StandardCharsets.UTF_8)));
+    }
+
+    /** The value of the header; empty: none. */
+    public String authorization() {
+        return authorization;
+    }
+
+    /** Opens a connection for a client that writes HTTP itself. */
+    public Socket connect() throws IOException {
+        URI server = URI.create(url);
+        SocketFactory sockets =
+                server.getScheme().equals("https") ? http.sslContext().getSocketFactory() : SocketFactory.getDefault();
+        return sockets.createSocket(server.getHost(), server.getPort());
     }
 
     public String send(String method, String path, String body) {
@@ -40,16 +82,18 @@ public final class Endpoint {
     }
 
     private CompletableFuture<HttpResponse<String>> request(String method, String path, String body) {
-        HttpRequest request = HttpRequest.newBuilder(URI.create(url + path))
+        HttpRequest.Builder request = HttpRequest.newBuilder(URI.create(url + path))
                 .timeout(Duration.ofMinutes(2))
                 .header("Content-Type", path.contains("_bulk") ? "application/x-ndjson" : "application/json")
-                .method(method, HttpRequest.BodyPublishers.ofString(body))
-                .build();
-        return http.sendAsync(request, BodyHandlers.ofString());
+                .method(method, HttpRequest.BodyPublishers.ofString(body));
+        if (!authorization.isEmpty()) {
+            request.header("Authorization", authorization);
+        }
+        return http.sendAsync(request.build(), BodyHandlers.ofString());
     }
 
     private static String body(HttpResponse<String> response) {
-        if (response.statusCode() != 200) {
+        if (response.statusCode() >= 300) {
             throw new IllegalStateException(
                     response.request().uri() + " answered " + response.statusCode() + ": " + response.body());
         }

@@ -2,13 +2,20 @@ package io.diagon.benchmarks.cluster;
 
 import io.diagon.benchmarks.Directories;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.security.KeyStore;
+import java.security.cert.CertificateFactory;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.stream.Stream;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.TrustManagerFactory;
 
 /** A cluster of separate JVMs that {@code bin/local-cluster} runs in a temporary directory. Data nodes have a heap of 256 MB. */
 public final class LocalCluster implements AutoCloseable {
@@ -20,15 +27,39 @@ public final class LocalCluster implements AutoCloseable {
         this.url = url;
     }
 
-    public static LocalCluster start(int dataNodes) throws IOException {
+    /** @param options of {@code bin/local-cluster start} */
+    public static LocalCluster start(int dataNodes, String... options) throws IOException {
         Path directory = Files.createTempDirectory("diagon-benchmark");
-        String nodes = Integer.toString(dataNodes);
-        String url = run("start", "--data-nodes", nodes, "--port", "0", "--dir", directory.toString());
-        return new LocalCluster(directory, url.strip());
+        Stream<String> start = Stream.of(
+                "start", "--data-nodes", Integer.toString(dataNodes), "--port", "0", "--dir", directory.toString());
+        return new LocalCluster(
+                directory,
+                run(Stream.concat(start, Stream.of(options)).toArray(String[]::new))
+                        .strip());
     }
 
-    public String url() {
-        return url;
+    /** With security, it logs in as {@code admin}. */
+    public Endpoint endpoint() throws IOException {
+        if (!url.startsWith("https:")) {
+            return new Endpoint(url);
+        }
+        try (InputStream authority = Files.newInputStream(directory.resolve("security/ca/ca.crt"))) {
+            KeyStore store = KeyStore.getInstance(KeyStore.getDefaultType());
+            store.load(null, null);
+            store.setCertificateEntry(
+                    "authority", CertificateFactory.getInstance("X.509").generateCertificate(authority));
+            TrustManagerFactory trust = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
+            trust.init(store);
+            SSLContext tls = SSLContext.getInstance("TLS");
+            tls.init(null, trust.getTrustManagers(), null);
+            return new Endpoint(url, tls)
+                    .as(
+                            "admin",
+                            Files.readString(directory.resolve("security/admin-password"))
+                                    .strip());
+        } catch (GeneralSecurityException e) {
+            throw new IOException(e);
+        }
     }
 
     /** Process ids by node name. */

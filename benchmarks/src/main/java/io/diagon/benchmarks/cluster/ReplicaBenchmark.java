@@ -16,7 +16,7 @@ final class ReplicaBenchmark {
     static void run(BenchmarkOptions options, SyntheticDocuments documents, SearchMix mix)
             throws IOException, InterruptedException {
         try (LocalCluster cluster = LocalCluster.start(NODES)) {
-            Endpoint endpoint = new Endpoint(cluster.url());
+            Endpoint endpoint = cluster.endpoint();
             BulkLoad bulk = new BulkLoad(endpoint, documents);
             bulk.index("warm-up", options.shards(), 1);
             endpoint.send("DELETE", "/warm-up", "");

@@ -1,11 +1,11 @@
 package io.diagon.benchmarks.rest;
 
+import io.diagon.benchmarks.cluster.Endpoint;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.net.Socket;
-import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.Locale;
@@ -22,18 +22,19 @@ final class Connection implements AutoCloseable {
     private byte[] buffer = new byte[64 << 10];
     private int size;
 
-    Connection(String url) throws IOException {
-        URI server = URI.create(url);
-        socket = new Socket(server.getHost(), server.getPort());
+    Connection(Endpoint server) throws IOException {
+        socket = server.connect();
         socket.setTcpNoDelay(true);
         in = socket.getInputStream();
         out = socket.getOutputStream();
     }
 
-    static byte[] request(String method, String path, String body) {
+    /** @param authorization empty: none */
+    static byte[] request(String authorization, String method, String path, String body) {
         byte[] content = body.getBytes(StandardCharsets.UTF_8);
         byte[] head = (method + " " + path
-                        + " HTTP/1.1\r\nhost: localhost\r\ncontent-type: application/json\r\ncontent-length: "
+                        + " HTTP/1.1" + (authorization.isEmpty() ? "" : "\r\nauthorization: " + authorization)
+                        + "\r\nhost: localhost\r\ncontent-type: application/json\r\ncontent-length: "
                         + content.length + "\r\n\r\n")
                 .getBytes(StandardCharsets.US_ASCII);
         byte[] request = Arrays.copyOf(head, head.length + content.length);

@@ -13,12 +13,12 @@ final class DiagonServer implements SearchServer {
 
     private DiagonServer(LocalCluster cluster) throws IOException {
         this.cluster = cluster;
-        this.endpoint = new Endpoint(cluster.url());
+        this.endpoint = cluster.endpoint();
         this.processes = cluster.processes().values();
     }
 
-    static DiagonServer start(int dataNodes) throws IOException {
-        return new DiagonServer(LocalCluster.start(dataNodes));
+    static DiagonServer start(int dataNodes, String... options) throws IOException {
+        return new DiagonServer(LocalCluster.start(dataNodes, options));
     }
 
     @Override

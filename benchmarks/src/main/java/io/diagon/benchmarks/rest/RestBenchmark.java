@@ -21,20 +21,29 @@ public final class RestBenchmark {
 
     private final RestOptions options;
     private final Sides<SearchServer> servers;
-    private final RestReport report = new RestReport();
+    private final RestReport report;
 
     private RestBenchmark(RestOptions options, Sides<SearchServer> servers) {
         this.options = options;
         this.servers = servers;
+        this.report = new RestReport(options.secure() ? "no security" : "OpenSearch");
     }
 
     public static void main(String[] arguments) throws IOException, InterruptedException {
         RestOptions options = RestOptions.parse(arguments);
-        try (SearchServer openSearch = OpenSearchServer.start(options.nodes(), options.heap());
-                SearchServer diagon =
-                        options.standalone() ? StandaloneServer.start() : DiagonServer.start(options.nodes())) {
-            new RestBenchmark(options, new Sides<>(openSearch, diagon)).run();
+        try (SearchServer baseline = options.secure()
+                        ? DiagonServer.start(options.nodes())
+                        : OpenSearchServer.start(options.nodes(), options.heap());
+                SearchServer diagon = startDiagon(options)) {
+            new RestBenchmark(options, new Sides<>(baseline, diagon)).run();
         }
+    }
+
+    private static SearchServer startDiagon(RestOptions options) throws IOException, InterruptedException {
+        if (options.secure()) {
+            return DiagonServer.start(options.nodes(), "--secure");
+        }
+        return options.standalone() ? StandaloneServer.start() : DiagonServer.start(options.nodes());
     }
 
     private void run() throws IOException, InterruptedException {
@@ -75,19 +84,20 @@ public final class RestBenchmark {
 
     private Map<String, List<byte[]>> requests(Map<String, List<String>> classes) {
         Map<String, List<byte[]>> requests = new LinkedHashMap<>();
+        String login = servers.diagon().endpoint().authorization(); // a cluster without security ignores it
         if (options.wants(GETS)) {
             Random random = new Random(options.seed());
             requests.put(
                     GETS,
                     Stream.generate(() -> Connection.request(
-                                    "GET", "/" + TEXTS + "/_doc/" + random.nextInt(options.documents()), ""))
+                                    login, "GET", "/" + TEXTS + "/_doc/" + random.nextInt(options.documents()), ""))
                             .limit(1_000)
                             .toList());
         }
         classes.forEach((name, bodies) -> requests.put(
                 name,
                 bodies.stream()
-                        .map(body -> Connection.request("POST", path(name), body))
+                        .map(body -> Connection.request(login, "POST", path(name), body))
                         .toList()));
         return requests;
     }
@@ -132,11 +142,11 @@ public final class RestBenchmark {
         String difference(String path, String body, AnswerComparison comparison) throws IOException {
             Sides<String> answers = servers.map(server -> server.endpoint().send("POST", path, body));
             String difference =
-                    comparison.difference(JSON.readTree(answers.openSearch()), JSON.readTree(answers.diagon()));
+                    comparison.difference(JSON.readTree(answers.baseline()), JSON.readTree(answers.diagon()));
             return difference == null
                     ? null
                     : "%s: %s%n  OpenSearch %s%n  Diagon     %s"
-                            .formatted(difference, body, shortened(answers.openSearch()), shortened(answers.diagon()));
+                            .formatted(difference, body, shortened(answers.baseline()), shortened(answers.diagon()));
         }
 
         private static String shortened(String answer) {

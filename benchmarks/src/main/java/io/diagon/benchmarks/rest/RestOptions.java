@@ -10,6 +10,7 @@ import java.util.Map;
  * @param documents indexed before the searches
  * @param nodes data nodes on each side
  * @param standalone whether Diagon runs as a single process
+ * @param secure whether to compare Diagon with security to Diagon without, instead of Diagon to OpenSearch
  * @param shards of the index
  * @param seed of documents and searches
  * @param classes prefixes of the classes to run; empty means all
@@ -24,6 +25,7 @@ record RestOptions(
         int documents,
         int nodes,
         boolean standalone,
+        boolean secure,
         int shards,
         long seed,
         List<String> classes,
@@ -39,6 +41,7 @@ record RestOptions(
                         Map.entry("docs", "500000"),
                         Map.entry("nodes", "1"),
                         Map.entry("standalone", "false"),
+                        Map.entry("secure", "false"),
                         Map.entry("shards", "1"),
                         Map.entry("seed", "42"),
                         Map.entry("classes", ""),
@@ -53,6 +56,7 @@ record RestOptions(
                 given.number("docs"),
                 given.number("nodes"),
                 Boolean.parseBoolean(given.text("standalone")),
+                Boolean.parseBoolean(given.text("secure")),
                 given.number("shards"),
                 Long.parseLong(given.text("seed")),
                 given.list("classes"),

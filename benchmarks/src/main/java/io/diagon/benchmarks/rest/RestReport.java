@@ -13,6 +13,12 @@ final class RestReport {
     private final StringBuilder text = new StringBuilder();
     private final List<Double> ratios = new ArrayList<>();
     private final List<String> slower = new ArrayList<>();
+    private final String baseline;
+
+    /** @param baseline the name of the other side */
+    RestReport(String baseline) {
+        this.baseline = baseline;
+    }
 
     void line(String line) {
         System.out.println(line);
@@ -20,19 +26,19 @@ final class RestReport {
     }
 
     void indexing(int documents, Sides<Indexing.Cost> costs, Sides<ProcessUsage> usage) {
-        Indexing.Cost theirs = costs.openSearch();
+        Indexing.Cost theirs = costs.baseline();
         Indexing.Cost ours = costs.diagon();
         compared();
         more("documents indexed a second", documents / theirs.seconds(), documents / ours.seconds());
         more("documents a second of CPU time, merged", documents / theirs.cpuSeconds(), documents / ours.cpuSeconds());
         less("seconds of the merge into one segment", theirs.mergeSeconds(), ours.mergeSeconds());
         less("MB on the disk", theirs.megabytes(), ours.megabytes());
-        less("MB of memory after the searches", (double) usage.openSearch().residentMegabytes(), (double)
+        less("MB of memory after the searches", (double) usage.baseline().residentMegabytes(), (double)
                 usage.diagon().residentMegabytes());
     }
 
     private void compared() {
-        line("\n| | OpenSearch | Diagon | ratio |\n|---|---:|---:|---:|");
+        line("\n| | " + baseline + " | Diagon | ratio |\n|---|---:|---:|---:|");
     }
 
     private void more(String what, double theirs, double ours) {
@@ -49,12 +55,12 @@ final class RestReport {
         slower.clear();
         line("\n" + connections + (connections == 1 ? " connection" : " connections")
                 + ", requests a second and microseconds of CPU a request:\n");
-        line("| class | OpenSearch | CPU | Diagon | CPU | ratio | of CPU |");
+        line("| class | " + baseline + " | CPU | Diagon | CPU | ratio | of CPU |");
         line("|---|---:|---:|---:|---:|---:|---:|");
     }
 
     void throughput(String name, Sides<Throughput.Figures> figures) {
-        Throughput.Figures theirs = figures.openSearch();
+        Throughput.Figures theirs = figures.baseline();
         Throughput.Figures ours = figures.diagon();
         double ratio = ours.perSecond() / theirs.perSecond();
         ratios.add(ratio);
@@ -78,8 +84,8 @@ final class RestReport {
         double mean = Math.exp(ratios.stream().mapToDouble(Math::log).average().orElseThrow());
         line(String.format(Locale.ROOT, "\nThe geometric mean of the ratios is %.2f. ", mean)
                 + (slower.isEmpty()
-                        ? "Nothing is slower than with OpenSearch."
-                        : "Slower than with OpenSearch: " + String.join(", ", slower) + "."));
+                        ? "Nothing is slower than with " + baseline + "."
+                        : "Slower than with " + baseline + ": " + String.join(", ", slower) + "."));
     }
 
     void write(Path file) throws IOException {

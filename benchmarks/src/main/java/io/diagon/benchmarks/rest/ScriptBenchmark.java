@@ -130,7 +130,7 @@ public final class ScriptBenchmark {
                     Locale.ROOT,
                     "| %s | %,.0f | %,.0f |%n",
                     index,
-                    documents / costs.openSearch().seconds(),
+                    documents / costs.baseline().seconds(),
                     documents / costs.diagon().seconds());
         }
     }

@@ -74,8 +74,7 @@ final class Throughput {
         List<Callable<Long>> work = IntStream.range(0, connections)
                 .mapToObj(number -> (Callable<Long>) () -> {
                     long count = 0;
-                    try (Connection connection =
-                            new Connection(server.endpoint().url())) {
+                    try (Connection connection = new Connection(server.endpoint())) {
                         // Each connection starts with another request, the same on both sides.
                         for (int i = number * requests.size() / connections; System.nanoTime() - end < 0; i++) {
                             connection.exchange(requests.get(i % requests.size()));

@@ -53,9 +53,15 @@ class OpenSearchComparisonTest {
             for (int shards : List.of(1, 3)) {
                 String index = "/random" + shards;
                 create(server, index, shards, RandomDocuments.MAPPING);
-                String bulk = new RandomDocuments(new Random(SEED)).bulk(0, DOCUMENTS);
-                assertThat(server.endpoint().send("POST", index + "/_bulk?refresh=true", bulk))
-                        .contains("\"errors\":false");
+                RandomDocuments documents = new RandomDocuments(new Random(SEED));
+                // The last two segments have one document each, so they lack many fields and terms.
+                for (String bulk : List.of(
+                        documents.bulk(0, DOCUMENTS - 2),
+                        documents.bulk(DOCUMENTS - 2, 1),
+                        documents.bulk(DOCUMENTS - 1, 1))) {
+                    assertThat(server.endpoint().send("POST", index + "/_bulk?refresh=true", bulk))
+                            .contains("\"errors\":false");
+                }
             }
             create(server, "/counted", 1, RandomDocuments.MAPPING);
             String counted = new RandomDocuments(new Random(SEED))
@@ -193,7 +199,7 @@ class OpenSearchComparisonTest {
         for (int id = 0; id < STORED_QUERIES; id++) {
             String path = "/percolator/_doc/" + id;
             String body = percolations.query();
-            HttpResponse<String> theirs = servers.openSearch().endpoint().exchange("PUT", path, body);
+            HttpResponse<String> theirs = servers.baseline().endpoint().exchange("PUT", path, body);
             HttpResponse<String> ours = servers.diagon().endpoint().exchange("PUT", path, body);
             if (theirs.statusCode() != ours.statusCode()) {
                 differences.add(described("status", body, theirs, ours));
@@ -218,7 +224,7 @@ class OpenSearchComparisonTest {
         List<String> differences = new ArrayList<>();
         for (int i = 0; i < SEARCHES; i++) {
             String body = pipelines.next();
-            HttpResponse<String> theirs = servers.openSearch().endpoint().exchange("POST", path, body);
+            HttpResponse<String> theirs = servers.baseline().endpoint().exchange("POST", path, body);
             HttpResponse<String> ours = servers.diagon().endpoint().exchange("POST", path, body);
             String difference = IngestAnswers.difference(theirs, ours);
             if (difference != null) {
@@ -249,7 +255,7 @@ class OpenSearchComparisonTest {
         for (int i = 0; i < SEARCHES / 3; i++) {
             for (RandomScriptRequests.Request request : requests.next()) {
                 HttpResponse<String> theirs =
-                        servers.openSearch().endpoint().exchange("POST", request.path(), request.body());
+                        servers.baseline().endpoint().exchange("POST", request.path(), request.body());
                 HttpResponse<String> ours =
                         servers.diagon().endpoint().exchange("POST", request.path(), request.body());
                 boolean isAnswered = theirs.statusCode() < 300;
@@ -272,12 +278,12 @@ class OpenSearchComparisonTest {
 
     private static void create(SearchServer server, String index, int shards, String mapping) {
         server.endpoint().send("PUT", index, """
-            {"settings": {"number_of_shards": %d, "number_of_replicas": 0}, "mappings": %s}""".formatted(shards, scored(server, mapping)));
+            {"settings": {"number_of_shards": %d, "number_of_replicas": 0, "refresh_interval": -1}, "mappings": %s}""".formatted(shards, scored(server, mapping)));
     }
 
     /** Since 3.2, OpenSearch scores keyword fields by BM25 only with a parameter. */
     private static String scored(SearchServer server, String mapping) {
-        return server == servers.openSearch()
+        return server == servers.baseline()
                 ? mapping.replace("\"keyword\"", "\"keyword\", \"use_similarity\": true")
                 : mapping;
     }
@@ -298,7 +304,7 @@ class OpenSearchComparisonTest {
         int answered = 0;
         for (int i = 0; i < count; i++) {
             String body = searches.get();
-            HttpResponse<String> theirs = servers.openSearch().endpoint().exchange("POST", path, body);
+            HttpResponse<String> theirs = servers.baseline().endpoint().exchange("POST", path, body);
             HttpResponse<String> ours = servers.diagon().endpoint().exchange("POST", path, body);
             String difference = difference(theirs, ours, comparison);
             answered += theirs.statusCode() == 200 ? 1 : 0;

@@ -30,6 +30,7 @@ final class RandomPercolations extends RandomParts {
         // (docs/compatibility.md).
         boolean differs = (text.contains("simple_query_string") && text.contains("minimum_should_match"))
                 || text.contains("phrase_prefix")
+                || text.contains("quote_field_suffix")
                 || text.contains("rank_feature")
                 || (text.contains("_index") && text.contains("\"missing\""))
                 || text.contains("random_score")

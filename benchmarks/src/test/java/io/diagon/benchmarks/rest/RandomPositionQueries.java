@@ -109,6 +109,9 @@ final class RandomPositionQueries extends RandomParts {
                                 "match",
                                 one(List.of(
                                         Map.of("prefix", Map.of(field, "qu")),
+                                        Map.of(
+                                                "prefix",
+                                                Map.of(field, Map.of("value", "qu", "rewrite", "top_terms_2"))),
                                         Map.of("wildcard", Map.of(field, "*o*"))))));
             default -> Map.of("span_term", Map.of(field, word()));
         };

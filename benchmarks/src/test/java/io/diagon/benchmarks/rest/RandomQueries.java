@@ -128,7 +128,8 @@ final class RandomQueries extends RandomParts {
                                 p("transpositions", random::nextBoolean),
                                 p("prefix_length", () -> random.nextInt(3))));
             case 16 ->
-                switch (random.nextInt(7)) {
+                switch (random.nextInt(8)) {
+                    case 5 -> rewritten();
                     case 0 -> ids();
                     case 1 -> rankFeature();
                     case 2 -> moreLikeThis();
@@ -446,6 +447,34 @@ final class RandomQueries extends RandomParts {
     }
 
     /** Queries on fields that every document has. */
+    private Map<String, Object> rewritten() {
+        String rewrite = one(List.of(
+                "constant_score",
+                "constant_score_boolean",
+                "scoring_boolean",
+                "top_terms_2",
+                "top_terms_boost_3",
+                "top_terms_blended_freqs_2"));
+        return switch (random.nextInt(5)) {
+            case 0 -> field("prefix", text(), Map.of("value", prefix(), "rewrite", rewrite));
+            case 1 -> field("wildcard", text(), Map.of("value", wildcard(), "rewrite", rewrite));
+            case 2 -> field("fuzzy", text(), Map.of("value", word(), "rewrite", rewrite));
+            case 3 -> field("match", text(), Map.of("query", word(), "fuzziness", 1, "fuzzy_rewrite", rewrite));
+            default ->
+                Map.of(
+                        "query_string",
+                        Map.of(
+                                "query",
+                                "title:/.*r.*/ body:b* -fox",
+                                "fields",
+                                List.of("title"),
+                                "rewrite",
+                                rewrite,
+                                "escape",
+                                random.nextInt(4) == 0));
+        };
+    }
+
     private Map<String, Object> metadata() {
         return switch (random.nextInt(7)) {
             case 0 -> Map.of("terms", Map.of("_id", List.of("" + random.nextInt(400), "" + random.nextInt(400))));

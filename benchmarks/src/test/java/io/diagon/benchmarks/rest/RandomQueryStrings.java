@@ -39,7 +39,7 @@ final class RandomQueryStrings extends RandomParts {
             case 6 -> "number:[10 TO 50]";
             case 7 -> one(List.of("number:>=40", "price:<30", "at:[2020-03 TO 2020-06}", "at:>2020-05"));
             case 8 -> word().charAt(0) + "*";
-            case 9 -> word() + "~1";
+            case 9 -> one(List.of(word(), "qiuck")) + "~1";
             case 10 -> word() + "^3";
             case 11 -> one(List.of("tag:red", "tag:\"light blue\"", "tag:(light blue)", "_exists_:price"));
             default -> word();
@@ -75,6 +75,9 @@ final class RandomQueryStrings extends RandomParts {
         }
         if (random.nextInt(5) == 0) {
             options.put("minimum_should_match", one(List.of(1, 2, "50%", "-1")));
+        }
+        if (random.nextInt(8) == 0) {
+            options.putAll(one(List.of(Map.of("quote_field_suffix", ".raw"), Map.of("fuzzy_transpositions", false))));
         }
         return options;
     }

@@ -48,15 +48,23 @@ final class RandomSearches extends RandomParts {
             search.keySet().removeAll(List.of("fields", "_source"));
         }
         String query = search.get("query").toString();
-        if (Stream.of("function_score", "cross_fields", "combined_fields", "more_like_this", "intervals")
+        if (Stream.of(
+                        "function_score",
+                        "cross_fields",
+                        "combined_fields",
+                        "more_like_this",
+                        "intervals",
+                        "top_terms",
+                        "range={at=")
                 .anyMatch(query::contains)) {
-            search.remove("highlight"); // OpenSearch may leave out its words (docs/compatibility.md)
+            search.remove("highlight"); // OpenSearch may mark other words (docs/compatibility.md)
         }
         if (!search.containsKey("sort")) {
             search.putAll(some(6, Map.of(), p("rescore", this::rescore)));
         }
         if (search.get("sort") instanceof List<?> sort && random.nextInt(3) == 0) {
             search.remove("from"); // not allowed
+            search.remove("track_total_hits", false); // OpenSearch would skip segments in aggregations
             search.put("search_after", List.of(after(sort.getFirst()), random.nextInt(100), "10.0.1.7"));
         }
         if (Boolean.FALSE.equals(search.get("track_total_hits"))) {
@@ -84,7 +92,8 @@ final class RandomSearches extends RandomParts {
 
     private Object sort() {
         Object first =
-                switch (random.nextInt(7)) {
+                switch (random.nextInt(8)) {
+                    case 7 -> Map.of("_index", Map.of("order", order()));
                     // OpenSearch never answers if a shard sorts missing nanoseconds in descending order.
                     case 5 -> Map.of("precise", Map.of("order", "asc"));
                     case 6 ->
@@ -92,8 +101,11 @@ final class RandomSearches extends RandomParts {
                                 "_geo_distance",
                                 some(
                                         2,
-                                        // Around a pole, equal distances differ in the last digit.
-                                        Map.of("place", List.of(random.nextInt(-180, 180), random.nextInt(-80, 80))),
+                                        // Around a pole, equal distances differ in the last digit. No document is at
+                                        // the point itself.
+                                        Map.of(
+                                                "place",
+                                                List.of(random.nextInt(-180, 180) + 0.2, random.nextInt(-80, 80))),
                                         p("order", this::order),
                                         // The last digit of a mean may differ, and with it the order of equal means.
                                         p("mode", () -> one(List.of("min", "max"))),
@@ -107,7 +119,13 @@ final class RandomSearches extends RandomParts {
                                         p("numeric_type", () -> one(List.of("long", "double")))));
                     case 1 -> Map.of("tag", Map.of("order", order(), "missing", one(List.of("_first", "_last"))));
                     case 2 -> Map.of("price", Map.of("order", order(), "missing", one(List.of("_first", "_last", 50))));
-                    case 3 -> Map.of("at", Map.of("order", order()));
+                    case 3 ->
+                        Map.of(
+                                "at",
+                                some(
+                                        3,
+                                        Map.of("order", order()),
+                                        p("missing", () -> one(List.of(2021, 1_590_000_000_000L)))));
                     default -> "_score";
                 };
         return List.of(first, Map.of("number", order()), Map.of("address", order()));
@@ -118,6 +136,7 @@ final class RandomSearches extends RandomParts {
                 ? fields.keySet().iterator().next().toString()
                 : "_score";
         return switch (field) {
+            case "_index" -> one(List.of("other", "p", "random1", "random3"));
             case "tag" -> one(RandomDocuments.TAGS);
             case "at" -> one(List.of("2020-06-01", 1_590_000_000_000L));
             case "precise" -> "2020-06-01T12:00:00.000000001Z";

@@ -86,6 +86,9 @@ final class RandomTexts extends RandomParts {
                 p("no_match_size", () -> random.nextInt(1, 100)),
                 p("order", () -> "score"),
                 p("require_field_match", random::nextBoolean));
+        if (random.nextInt(4) == 0) {
+            options.putAll(Map.of("pre_tags", List.of("<a>", "<b>", "<c>"), "post_tags", List.of("</a>", "</b>")));
+        }
         Object query = query(field);
         if (type.equals("plain") && query.toString().contains("match_phrase")) {
             options.put("fragmenter", "simple"); // the other one depends on earlier hits (docs/compatibility.md)
