@@ -9,6 +9,8 @@ FROM ${BASE_IMAGE} AS runtime
 COPY --from=jre /opt/java/openjdk /opt/java/openjdk
 ENV JAVA_HOME=/opt/java/openjdk PATH=/opt/java/openjdk/bin:/usr/local/bin:/usr/bin:/bin LANG=C.UTF-8
 ENV SPRING_CONFIG_ADDITIONAL_LOCATION=optional:file:/etc/diagon/
+# A node refuses this address without diagon.security.enabled or diagon.security.allow-insecure-network.
+ENV DIAGON_NETWORK_HOST=0.0.0.0
 RUN echo 'diagon:x:10001:' >>/etc/group && echo 'diagon:x:10001:10001::/var/lib/diagon:/usr/sbin/nologin' >>/etc/passwd && \
     install -d -o 10001 -g 10001 /opt/diagon /var/lib/diagon /etc/diagon
 WORKDIR /var/lib/diagon
@@ -27,6 +29,10 @@ COPY --from=layers /layers/master/snapshot-dependencies/ /opt/diagon/master/
 COPY --from=layers /layers/master/application/ /opt/diagon/master/
 
 FROM runtime AS coordinator-service
+# For the hook and the test of the Helm chart.
+RUN apt-get update -qq && \
+    apt-get install -y -qq --no-install-recommends ca-certificates curl openssl >/dev/null && \
+    rm -rf /var/lib/apt/lists/* /var/cache/apt/* /var/log/*
 COPY --from=layers /layers/coordinator/dependencies/ /opt/diagon/coordinator/
 COPY --from=layers /layers/coordinator/snapshot-dependencies/ /opt/diagon/coordinator/
 COPY --from=layers /layers/coordinator/application/ /opt/diagon/coordinator/
@@ -34,7 +40,7 @@ COPY --from=layers /layers/coordinator/application/ /opt/diagon/coordinator/
 FROM runtime AS datanode-service
 ARG TARGETARCH=amd64
 RUN apt-get update -qq && \
-    apt-get install -y -qq --no-install-recommends libhwy1 libicu72 libprotobuf-lite32 libsimdjson14 libstdc++6 libstemmer0d libzstd1 >/dev/null && \
+    apt-get install -y -qq --no-install-recommends libhwy1 libicu72 libprotobuf-lite32 libsimdjson14 libsodium23 libstdc++6 libstemmer0d libzstd1 >/dev/null && \
     rm -rf /var/lib/apt/lists/* /var/cache/apt/* /var/log/*
 COPY --from=layers /layers/datanode/dependencies/ /opt/diagon/datanode/
 COPY --from=layers /layers/datanode/snapshot-dependencies/ /opt/diagon/datanode/
@@ -44,10 +50,10 @@ COPY --from=layers /layers/datanode/application/ /opt/diagon/datanode/
 
 # Runs all three services to create their ahead-of-time caches.
 FROM datanode-service AS trained
-RUN apt-get update -qq && apt-get install -y -qq --no-install-recommends curl >/dev/null
+RUN apt-get update -qq && apt-get install -y -qq --no-install-recommends curl openssl >/dev/null
 COPY --from=master-service /opt/diagon/ /opt/diagon/
 COPY --from=coordinator-service /opt/diagon/ /opt/diagon/
-COPY docker/train docker/training-requests /usr/local/bin/
+COPY docker/train docker/training-requests helm/diagon/files/certificates.sh /usr/local/bin/
 RUN train
 
 FROM master-service AS master

@@ -3,10 +3,12 @@ import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Base64;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentHashMap;
@@ -21,8 +23,8 @@ import java.util.regex.Pattern;
  * Sends searches, writes, gets and small bulk requests through an ingress at a constant rate until a file exists. Then reads every acknowledged
  * document.
  *
- * <p>{@code java Load.java URL HOST INDEX PREFIX RATE STOP_FILE [tolerant]}. Prints a summary. Exits with 1 if a document is lost or, unless tolerant, if
- * a request failed or missed a shard.
+ * <p>{@code java Load.java URL HOST INDEX PREFIX RATE STOP_FILE [tolerant]}, with the password of admin in the variable {@code PASSWORD}. Prints a
+ * summary. Exits with 1 if a document is lost or, unless tolerant, if a request failed or missed a shard.
  */
 public final class Load {
     private static final Pattern WHOLE = Pattern.compile("\"timed_out\"\\s*:\\s*false.*\"failed\"\\s*:\\s*0", Pattern.DOTALL);
@@ -30,6 +32,8 @@ public final class Load {
             """
             {"query": {"match": {"text": "number"}}, "size": 5, "aggs": {"rest": {"terms": {"field": "rest"}}}}""";
     private static final int BATCH = 5;
+    private static final String LOGIN =
+            "Basic " + Base64.getEncoder().encodeToString(("admin:" + System.getenv("PASSWORD")).getBytes(StandardCharsets.UTF_8));
 
     private final HttpClient http = HttpClient.newBuilder()
             .version(HttpClient.Version.HTTP_1_1)
@@ -143,6 +147,7 @@ public final class Load {
         HttpRequest request = HttpRequest.newBuilder(URI.create(base + "/" + index + path))
                 .timeout(Duration.ofSeconds(60))
                 .header("Host", host)
+                .header("Authorization", LOGIN)
                 .header("Content-Type", "application/json")
                 .method(method, HttpRequest.BodyPublishers.ofString(body))
                 .build();

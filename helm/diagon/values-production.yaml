@@ -46,8 +46,6 @@ dataNodeGroups:
   c:
     replicas: 2
     zone: zone-c
-networkPolicy:
-  enabled: true
 priorityClasses:
   create: true
 # Needs the Prometheus operator, and Grafana with the sidecar that loads dashboards.

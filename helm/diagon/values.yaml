@@ -319,6 +319,62 @@ config:
 # -- Configuration that all nodes apply without a restart, such as `logging: {level: {io.diagon: debug}}`
 dynamicConfig: {}
 
+security:
+  # -- TLS between all nodes and for the REST API, logins and the audit log. To change it, you must stop the cluster
+  enabled: true
+  certificates:
+    # -- Who creates the certificates of the nodes: `job` (a hook of this chart), `cert-manager`, or `existing` (you)
+    source: job
+    # -- Days that a certificate is valid. After two thirds of them, cert-manager or the next `helm upgrade` renews it. With 90 or fewer, the expiry alert
+    # fires first
+    days: 825
+    # -- Additional host names and addresses of the REST API. The certificate always has localhost and the names of the service
+    extraNames: []
+    # -- For `job`: change this number to renew the certificates now
+    revision: 1
+    # -- For `job`: numbers of the certificate authorities, each in a Secret `<fullname>-ca-<number>`. The first one signs, and nodes trust all
+    authorities: [1]
+    # -- For `cert-manager`: an issuer that only this cluster uses, such as `{name: search, kind: Issuer}`. Default: the chart creates one
+    issuerRef: {}
+    # -- For `existing`: Secrets with `tls.key`, `tls.crt` and `ca.crt`. The subjects need `OU=diagon-master`, `OU=diagon-coordinator` and `OU=diagon-data-node`
+    existingSecrets:
+      master: ""
+      coordinator: ""
+      dataNode: ""
+  http:
+    # -- TLS for the REST API. Turn it off only if a service mesh encrypts the traffic
+    tls: true
+    # -- Secret with another certificate for the REST API: `tls.key`, `tls.crt` and, unless its authority is public, `ca.crt`
+    existingSecret: ""
+    # -- Name that `helm test` and gateways expect in the certificate. Required with `existingSecret`. Default: the name of the service
+    hostname: ""
+    backendTLSPolicy:
+      # -- With a `route`, create a BackendTLSPolicy, so that the gateway connects with TLS
+      enabled: true
+      # -- API version of the BackendTLSPolicy. Before Gateway API 1.4: `gateway.networking.k8s.io/v1alpha3`
+      apiVersion: gateway.networking.k8s.io/v1
+      # -- Authorities that the gateway trusts, such as `{wellKnownCACertificates: System}`. Default: `ca.crt` in the Secret of the certificate
+      validation: {}
+  admin:
+    # -- Secret with the first password of the user `admin`. Default: a hook creates `<fullname>-admin` with a random one
+    existingSecret: ""
+    # -- Key of the password in the Secret
+    passwordKey: password
+    # -- Restore the user `admin` with the password of the Secret whenever a coordinator starts
+    reset: false
+  audit:
+    # -- Permitted requests that coordinators log: `admin`, `writes` or `all`. They always log failed logins and refused requests
+    requests: admin
+  # -- Networks of proxies whose `X-Forwarded-For` coordinators trust, such as `10.1.0.0/24`
+  trustedProxies: []
+  job:
+    # -- Annotations of the pod that creates Secrets, such as `linkerd.io/inject: disabled`. It has the node selector and the tolerations of coordinators
+    podAnnotations: {}
+    # -- Requests and limits of this pod
+    resources:
+      requests: {cpu: 50m, memory: 64Mi}
+      limits: {memory: 64Mi}
+
 ingress:
   # -- Create an Ingress for the coordinators
   enabled: false
@@ -358,10 +414,10 @@ route:
 
 networkPolicy:
   # -- Create NetworkPolicies. They allow only traffic between the nodes, from clients to the coordinators, and from Prometheus to the metrics
-  enabled: false
-  # -- Clients of the REST API, as NetworkPolicy peers. They can also read the coordinators' metrics, which are on the same port. Empty: all
+  enabled: true
+  # -- Clients of the REST API, as NetworkPolicy peers. Empty: all
   clients: []
-  # -- Clients that may read metrics, as NetworkPolicy peers. Empty: all, but for coordinators only `clients`
+  # -- Clients that may read metrics, as NetworkPolicy peers. Metrics need no login. Empty: all
   metricsClients: []
   egress:
     # -- Restrict outgoing connections to the pods of the release, DNS and the Kubernetes API
@@ -415,7 +471,7 @@ priorityClasses:
   nodeValue: 1000000
 
 tests:
-  # -- Create the pod of `helm test`, which writes, searches, aggregates and deletes through the coordinators
+  # -- Create the pod of `helm test`, which logs in, writes, searches, aggregates and deletes through the coordinators
   enabled: true
   # -- Annotations of the test pod
   annotations: {}
@@ -430,7 +486,7 @@ monitoring:
   # Enable at most one of serviceMonitor and podMonitor. Dashboards and alerts cover all clusters in one Grafana and Prometheus: enable them in one
   # release only.
   compatibility:
-    # -- Also scrape `/_prometheus/metrics` of coordinators and data nodes, which has the metric names of OpenSearch's exporter
+    # -- Also scrape the metrics of coordinators and data nodes under the names of OpenSearch's exporter
     enabled: false
   annotations:
     # -- Annotate pods with `prometheus.io/scrape`, `port` and `path`, for a Prometheus that finds its targets by annotations

@@ -67,3 +67,12 @@ groups:
           summary: Nodes of a role have different configurations
           description: Nodes of cluster {{ $labels.cluster }} with the role {{ $labels.role }} have {{ $value }} different configurations.
           runbook_url: https://diagon.io/docs/runbooks/DiagonConfigurationDrift.md
+      - alert: DiagonCertificateExpires
+        expr: min by (cluster, namespace, certificate) (diagon_certificate_expiry_timestamp_seconds) - time() < 30 * 86400
+        for: 15m
+        labels:
+          severity: warning
+        annotations:
+          summary: A certificate expires within a month
+          description: The {{ $labels.certificate }} certificate of cluster {{ $labels.cluster }} has {{ $value | humanizeDuration }} left.
+          runbook_url: https://diagon.io/docs/runbooks/DiagonCertificateExpires.md

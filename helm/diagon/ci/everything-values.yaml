@@ -82,6 +82,16 @@ config:
     diagon: {settings: {"[cluster.routing.allocation.disk.watermark.low]": 80%}}
 dynamicConfig:
   logging: {level: {io.diagon: debug}}
+security:
+  certificates:
+    source: cert-manager
+    days: 180
+    extraNames: [search.example.com, 192.0.2.7]
+  admin: {passwordKey: admin-password, reset: true}
+  audit: {requests: writes}
+  trustedProxies: [10.1.0.0/24]
+  job:
+    podAnnotations: {linkerd.io/inject: disabled}
 ingress:
   enabled: true
   className: nginx

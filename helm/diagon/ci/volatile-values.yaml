@@ -1,4 +1,4 @@
-# No volumes, and no access to the Kubernetes API.
+# No volumes, no security, and no access to the Kubernetes API.
 fullnameOverride: search
 master:
   replicas: 1
@@ -15,6 +15,8 @@ dataNode:
   initContainers: []
 dataNodeGroups:
   default: {replicas: 1}
+security: {enabled: false}
+networkPolicy: {enabled: false}
 rbac: {create: false}
 serviceAccounts:
   master: {create: false, automountToken: false}

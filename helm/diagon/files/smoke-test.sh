@@ -1,36 +1,19 @@
 #!/bin/bash
-# Writes, searches, aggregates and deletes through the REST API at HOST and PORT, and checks the responses. Uses only bash, because the image has no curl.
+# Logs in, writes, searches, aggregates and deletes through the REST API, and checks the responses. It connects to HOST instead of the host in URL, which
+# is the name in the certificate. It uses the files `password` and `ca.crt` of its directory if they exist.
 set -euo pipefail
-export LC_ALL=C
+cd "$(dirname "$0")"
 index=${INDEX:-helm-test-$RANDOM$RANDOM}
+options=(-sS --max-time 90 --connect-to "::$HOST:" -H 'Content-Type: application/json' -w '%{http_code}')
+[ ! -s ca.crt ] || options+=(--cacert ca.crt)
+login=
 
 fail() { echo "FAILED: $*" >&2; exit 1; }
 
-read_chunks() { # prints a body with chunked transfer encoding
-  local line size part
-  while IFS= read -r line && size=$((16#${line%%[;$'\r']*})) && [ "$size" -gt 0 ]; do
-    while [ "$size" -gt 0 ]; do
-      IFS= read -r -d '' -N "$size" part || [ -n "$part" ] || return 1
-      printf '%s' "$part"
-      size=$((size - ${#part}))
-    done
-    IFS= read -r line # the end of the chunk
-  done
-}
-
-call() { # METHOD PATH [BODY]: sends a request and sets status and body
-  local method=$1 path=$2 content=${3:-} line chunked=
-  exec 3<>"/dev/tcp/$HOST/$PORT" || fail "cannot connect to $HOST:$PORT"
-  printf '%s %s HTTP/1.1\r\nHost: %s:%s\r\nConnection: close\r\nContent-Type: application/json\r\nContent-Length: %d\r\n\r\n%s' \
-    "$method" "$path" "$HOST" "$PORT" "${#content}" "$content" >&3
-  IFS= read -r -t 60 line <&3 || fail "$method $path: no response within 60 s"
-  status=${line#* }
-  status=${status%% *}
-  while IFS= read -r line <&3 && [ "$line" != $'\r' ]; do
-    case ${line,,} in transfer-encoding:*chunked*) chunked=1 ;; esac
-  done
-  if [ -n "$chunked" ]; then body=$(read_chunks <&3); else body=$(cat <&3); fi
-  exec 3>&-
+call() { # METHOD PATH [BODY]: sends a request and sets status and body. The password is not an argument, because other processes can read those
+  body=$(curl "${options[@]}" -H @<(echo "$login") -X "$1" "$URL$2" ${3:+--data-binary "$3"}) || fail "$1 $2: no response"
+  status=${body: -3}
+  body=${body%???}
 }
 
 expect() { # STATUS TEXT NAME: checks the last response
@@ -40,6 +23,14 @@ expect() { # STATUS TEXT NAME: checks the last response
     *) fail "$3: expected $2 in: $body" ;;
   esac
 }
+
+if [ -f password ]; then
+  call GET /
+  expect 401 '' "a request without a password is refused"
+  login="Authorization: Basic $(printf 'admin:%s' "$(<password)" | base64 -w0)"
+  call GET /_plugins/_security/authinfo
+  expect 200 '"user_name":"admin"' "admin logs in with the password of the Secret"
+fi
 
 trap 'call DELETE "/$index" || true' EXIT
 

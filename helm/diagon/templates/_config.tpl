@@ -7,7 +7,8 @@ Arguments: dict root, key (master, coordinator, dataNode), values (of a group, o
 {{- $masters := include "diagon.host" (dict "root" $root "name" (include "diagon.masterService" $root)) -}}
 {{- $diagon := dict
     "cluster" (dict "name" (include "diagon.clusterName" $root))
-    "node" (dict "name" "${POD_NAME}" "host" "${POD_IP}") -}}
+    "node" (dict "name" "${POD_NAME}" "host" "${POD_IP}")
+    "security" (include "diagon.security.config" . | fromYaml) -}}
 {{- $config := dict "diagon" $diagon "spring" (dict
     "main" (dict "cloud-platform" "kubernetes")
     "cloud" (dict "kubernetes" (dict "config" (dict "name" (printf "%s-dynamic" (include "diagon.fullname" $root)))))) -}}
@@ -26,7 +27,11 @@ Arguments: dict root, key (master, coordinator, dataNode), values (of a group, o
 {{- $_ := set $diagon "masters" (list (printf "%s:9301" $masters)) -}}
 {{- end -}}
 {{- if eq .key "coordinator" -}}
+{{- if not $root.Values.security.enabled -}}
 {{- $_ := set $diagon "master-http" (list (printf "http://%s:9300" $masters)) -}}
+{{- end -}}
+{{- /* Also without security, so that metrics always have a NetworkPolicy rule of their own. */ -}}
+{{- $_ := set $config "management" (dict "server" (dict "port" 9201)) -}}
 {{- /* Requests that run after drainSeconds have the rest of the grace period. */ -}}
 {{- $left := sub (int $root.Values.coordinator.terminationGracePeriodSeconds) (add 5 $root.Values.coordinator.drainSeconds) -}}
 {{- $_ := set $config.spring "lifecycle" (dict "timeout-per-shutdown-phase" (printf "%ds" (max 1 $left))) -}}

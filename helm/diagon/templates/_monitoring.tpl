@@ -39,6 +39,10 @@ for the metric `up`, and `job` by the role. Arguments: dict root, monitor, kind 
     - sourceLabels: [{{ $component }}]
       regex: coordinator|data-node
       action: keep
+    - sourceLabels: [{{ $component }}]
+      regex: coordinator
+      targetLabel: __metrics_path__
+      replacement: /actuator/opensearch
     {{- end }}
     - sourceLabels: [{{ $component }}]
       targetLabel: job

@@ -1,13 +1,14 @@
 {{/*
 The pod template of a role.
-Arguments: dict root, role (its merged values), key, component, group (optional), config (name of its ConfigMap), checksum, labels, ports, lifecycle,
-grace (seconds until SIGKILL after a failed liveness probe, optional), data (whether the pod mounts a data volume)
+Arguments: dict root, role (its merged values), key, component, group (optional), config (name of its ConfigMap), checksum, labels, lifecycle,
+ports (`http` has probes and metrics), grace (seconds until SIGKILL after a failed liveness probe, optional), data (whether the pod mounts a data volume)
 */}}
 {{- define "diagon.podTemplate" -}}
 {{- $labels := merge (include "diagon.roleSelector" . | fromYaml) (.labels | default dict) .role.podLabels .root.Values.commonLabels (dict "app.kubernetes.io/part-of" "diagon") -}}
 {{- $annotations := merge (dict "checksum/config" .checksum) .role.podAnnotations
     (include "diagon.podMonitoring" (dict "root" .root "port" .ports.http) | fromYaml)
     (dict "kubectl.kubernetes.io/default-container" .component) -}}
+{{- $secrets := include "diagon.security.volumes" . | fromYaml -}}
 metadata:
   labels:
     {{- toYaml $labels | nindent 4 }}
@@ -86,6 +87,11 @@ spec:
           readOnly: true
         - name: tmp
           mountPath: /tmp
+        {{- range $name, $_ := $secrets }}
+        - name: secret-{{ $name }}
+          mountPath: /etc/diagon-secrets/{{ $name }}
+          readOnly: true
+        {{- end }}
         {{- if .data }}
         - name: data
           mountPath: /var/lib/diagon
@@ -103,6 +109,11 @@ spec:
     - name: tmp
       emptyDir:
         sizeLimit: {{ .role.tmpSizeLimit }}
+    {{- range $name, $secret := $secrets }}
+    - name: secret-{{ $name }}
+      secret:
+        {{- toYaml $secret | nindent 8 }}
+    {{- end }}
     {{- if .data }}
     {{- with include "diagon.dataVolume" .role.persistence | trim }}
     {{- . | nindent 4 }}

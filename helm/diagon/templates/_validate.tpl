@@ -19,6 +19,11 @@
 {{- if and (gt $masters 0) (ne $masters (int $values.master.replicas)) -}}
 {{- $problems = append $problems (printf "master.replicas is %d, but this cluster was created with %d masters, and their number cannot change while they run: set %d, or see docs/operations/scale.md" (int $values.master.replicas) $masters $masters) -}}
 {{- end -}}
+{{- /* A rolling update would stop at the first master, which cannot join the others. */ -}}
+{{- $secure := dig "spec" "template" "spec" "volumes" list ($running | default dict) | toJson | contains "\"secret-transport\"" -}}
+{{- if and (gt $masters 0) (ne $secure $values.security.enabled) -}}
+{{- $problems = append $problems (printf "security.enabled is %t, but this cluster was created with %t, and nodes with and without TLS cannot communicate: set %t, or stop the cluster first, see docs/operations/security.md" $values.security.enabled $secure $secure) -}}
+{{- end -}}
 {{- end -}}
 {{- if gt (int $values.master.podDisruptionBudget.maxUnavailable) (div (sub (int $values.master.replicas) 1) 2 | max 1 | int) -}}
 {{- $problems = append $problems (printf "master.podDisruptionBudget.maxUnavailable is %v, but a majority of the masters must stay: set 1" $values.master.podDisruptionBudget.maxUnavailable) -}}
@@ -29,6 +34,8 @@
 {{- $problems = concat $problems (.into.groups | default list) -}}
 {{- include "diagon.validate.options" (dict "values" $values "into" .into) -}}
 {{- $problems = concat $problems (.into.options | default list) -}}
+{{- include "diagon.validate.security" (dict "root" .root "into" .into) -}}
+{{- $problems = concat $problems (.into.security | default list) -}}
 {{- range $part, $config := $values.config -}}
 {{- range $key, $_ := $config -}}
 {{- if contains "." $key -}}
@@ -144,4 +151,32 @@
 {{- $problems = append $problems "monitoring.serviceMonitor and monitoring.podMonitor would both scrape every node: enable one of them" -}}
 {{- end -}}
 {{- $_ := set .into "options" $problems -}}
+{{- end -}}
+
+{{- define "diagon.validate.security" -}}
+{{- $problems := list -}}
+{{- $security := .root.Values.security -}}
+{{- $certificates := $security.certificates -}}
+{{- if $security.enabled -}}
+{{- $existing := values $certificates.existingSecrets | compact -}}
+{{- if and (eq $certificates.source "existing") (lt (len $existing) 3) -}}
+{{- $problems = append $problems "security.certificates.source is existing, which needs a Secret for each role: set master, coordinator and dataNode in security.certificates.existingSecrets" -}}
+{{- end -}}
+{{- if and (ne $certificates.source "existing") $existing -}}
+{{- $problems = append $problems (printf "security.certificates.existingSecrets contradicts the source %s: set security.certificates.source to existing" $certificates.source) -}}
+{{- end -}}
+{{- if and (ne $certificates.source "cert-manager") $certificates.issuerRef -}}
+{{- $problems = append $problems (printf "security.certificates.issuerRef contradicts the source %s: set security.certificates.source to cert-manager" $certificates.source) -}}
+{{- end -}}
+{{- if and $security.http.existingSecret (not $security.http.tls) -}}
+{{- $problems = append $problems "security.http.existingSecret needs security.http.tls: set tls, or leave the Secret empty" -}}
+{{- end -}}
+{{- if and $security.http.existingSecret (not $security.http.hostname) -}}
+{{- $problems = append $problems "security.http.existingSecret needs a name that its certificate contains: set security.http.hostname" -}}
+{{- end -}}
+{{- if and (include "diagon.security.needsJob" .root) (not .root.Values.rbac.create) -}}
+{{- $problems = append $problems "the Job that creates Secrets needs rbac.create: set rbac.create, or set security.admin.existingSecret and another security.certificates.source" -}}
+{{- end -}}
+{{- end -}}
+{{- $_ := set .into "security" $problems -}}
 {{- end -}}

@@ -21,14 +21,13 @@ spec:
       "root" . "role" $role "key" "coordinator" "component" "coordinator" "config" $name
       "checksum" (include "diagon.config" (dict "root" . "key" "coordinator") | sha256sum)
       "lifecycle" (dict "preStop" (dict "exec" (dict "command" (list "sleep" (toString $role.drainSeconds)))))
-      "ports" (dict "http" 9200)) | nindent 4 }}
+      "ports" (dict "rest" 9200 "http" 9201)) | nindent 4 }}
 ---
 {{- $service := $role.service }}
 apiVersion: v1
 kind: Service
 metadata:
-  {{- include "diagon.metadata" (dict "root" . "name" (include "diagon.restService" .) "component" "coordinator"
-    "labels" (dict "diagon.io/metrics" "true") "annotations" $service.annotations) | nindent 2 }}
+  {{- include "diagon.metadata" (dict "root" . "name" (include "diagon.restService" .) "component" "coordinator" "annotations" $service.annotations) | nindent 2 }}
 spec:
   type: {{ $service.type }}
   {{- if and $service.loadBalancerClass (include "diagon.kubernetes.atLeast" (dict "root" . "version" "1.22")) }}
@@ -47,13 +46,29 @@ spec:
   selector:
     {{- include "diagon.roleSelector" (dict "root" . "component" "coordinator") | nindent 4 }}
   ports:
-    - name: http
+    - name: {{ include "diagon.security.scheme" . }}
+      appProtocol: {{ include "diagon.security.scheme" . }}
       port: {{ $service.port }}
-      targetPort: http
+      targetPort: 9200
       protocol: TCP
       {{- with $service.nodePort }}
       nodePort: {{ . }}
       {{- end }}
+---
+# Metrics need no login, so they are not in the service that a load balancer may publish.
+apiVersion: v1
+kind: Service
+metadata:
+  {{- include "diagon.metadata" (dict "root" . "name" (printf "%s-metrics" $name) "component" "coordinator" "labels" (dict "diagon.io/metrics" "true")) | nindent 2 }}
+spec:
+  clusterIP: None
+  selector:
+    {{- include "diagon.roleSelector" (dict "root" . "component" "coordinator") | nindent 4 }}
+  ports:
+    - name: http
+      port: 9201
+      targetPort: http
+      protocol: TCP
 {{- if $role.autoscaling.enabled }}
 ---
 apiVersion: {{ include "diagon.kubernetes.autoscalingVersion" . }}

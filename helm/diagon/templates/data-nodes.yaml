@@ -48,13 +48,18 @@ spec:
       targetPort: http
       protocol: TCP
 
-{{/* Blocks until the node has handed over its primaries or, if it was scaled down, until all of its copies have moved to other nodes. */}}
+{{/*
+Blocks until the node has handed over its primaries or, if it was scaled down, until all of its copies have moved to other nodes. The node accepts this
+request only on the loopback interface, which an httpGet hook cannot reach. The image has no curl.
+*/}}
 {{- define "diagon.preStop" -}}
 preStop:
-  httpGet:
-    path: /shutdown
-    port: http
-    httpHeaders:
-      - name: X-Diagon-Shutdown
-        value: pre-stop
+  exec:
+    command:
+      - bash
+      - -c
+      - |
+        exec 3<>/dev/tcp/127.0.0.1/9401
+        printf 'GET /shutdown HTTP/1.0\r\nX-Diagon-Shutdown: pre-stop\r\n\r\n' >&3
+        read -r _ status _ <&3 && cat <&3 && [ "$status" = 200 ]
 {{- end -}}

@@ -1,8 +1,10 @@
 {{- if .Values.ingress.enabled }}
+{{- $scheme := include "diagon.security.scheme" . -}}
+{{- $annotations := merge (dict) .Values.ingress.annotations (dict "nginx.ingress.kubernetes.io/backend-protocol" (upper $scheme)) }}
 apiVersion: networking.k8s.io/v1
 kind: Ingress
 metadata:
-  {{- include "diagon.metadata" (dict "root" . "name" (include "diagon.fullname" .) "component" "coordinator" "annotations" .Values.ingress.annotations) | nindent 2 }}
+  {{- include "diagon.metadata" (dict "root" . "name" (include "diagon.fullname" .) "component" "coordinator" "annotations" $annotations) | nindent 2 }}
 spec:
   {{- with .Values.ingress.className }}
   ingressClassName: {{ . }}
@@ -23,7 +25,7 @@ spec:
               service:
                 name: {{ include "diagon.restService" $ }}
                 port:
-                  name: http
+                  name: {{ $scheme }}
           {{- end }}
     {{- end }}
 {{- end }}

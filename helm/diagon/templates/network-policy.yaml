@@ -2,9 +2,9 @@
 {{- $policy := .Values.networkPolicy -}}
 {{- $own := dict "podSelector" (dict "matchLabels" (include "diagon.selectorLabels" . | fromYaml)) -}}
 {{- $roles := list
-    (dict "component" "master" "name" "master" "http" 9300 "ports" (list 9300 9301 9302))
-    (dict "component" "coordinator" "name" "coordinator" "http" 9200 "ports" (list 9200) "rest" true)
-    (dict "component" "data-node" "name" "data" "http" 9401 "ports" (list 9400 9401)) -}}
+    (dict "component" "master" "name" "master" "ports" (list 9300 9301 9302) "open" (dict "9300" $policy.metricsClients))
+    (dict "component" "coordinator" "name" "coordinator" "ports" (list 9200) "open" (dict "9200" $policy.clients "9201" $policy.metricsClients))
+    (dict "component" "data-node" "name" "data" "ports" (list 9400 9401) "open" (dict "9401" $policy.metricsClients)) -}}
 {{- range $role := $roles }}
 ---
 apiVersion: networking.k8s.io/v1
@@ -28,18 +28,15 @@ spec:
         - port: {{ . }}
           protocol: TCP
         {{- end }}
-    {{- $callers := $policy.metricsClients }}
-    {{- if .rest }}
-    {{- /* Metrics are on the port of the REST API. So it accepts both clients and metricsClients, or all if there are no clients. */}}
-    {{- $callers = ternary (concat $policy.clients $policy.metricsClients) (list) (gt (len $policy.clients) 0) }}
-    {{- end }}
+    {{- range $port, $callers := .open }}
     - ports:
-        - port: {{ .http }}
+        - port: {{ $port }}
           protocol: TCP
       {{- with $callers }}
       from:
         {{- toYaml . | nindent 8 }}
       {{- end }}
+    {{- end }}
   {{- if $policy.egress.enabled }}
   egress:
     - to:

@@ -1,5 +1,7 @@
+{{- $routed := false }}
 {{- range $name, $route := .Values.route }}
 {{- if $route.enabled }}
+{{- $routed = true }}
 ---
 apiVersion: {{ $route.apiVersion | default "gateway.networking.k8s.io/v1" }}
 kind: HTTPRoute
@@ -28,4 +30,18 @@ spec:
         {{- toYaml . | nindent 8 }}
       {{- end }}
 {{- end }}
+{{- end }}
+{{- $policy := .Values.security.http.backendTLSPolicy }}
+{{- if and $routed $policy.enabled (eq (include "diagon.security.scheme" .) "https") }}
+---
+apiVersion: {{ $policy.apiVersion }}
+kind: BackendTLSPolicy
+metadata:
+  {{- include "diagon.metadata" (dict "root" . "name" (include "diagon.restService" .) "component" "coordinator") | nindent 2 }}
+spec:
+  targetRefs:
+    - {group: "", kind: Service, name: {{ include "diagon.restService" . }}}
+  validation:
+    {{- $trust := $policy.validation | default (dict "caCertificateRefs" (list (dict "group" "" "kind" "Secret" "name" (include "diagon.security.restSecret" .)))) }}
+    {{- merge (dict) $trust (dict "hostname" (include "diagon.security.hostname" .)) | toYaml | nindent 4 }}
 {{- end }}

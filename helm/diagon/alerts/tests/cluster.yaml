@@ -175,3 +175,32 @@ tests:
               summary: Nodes of a role have different configurations
               description: Nodes of cluster bad with the role data-node have 2 different configurations.
               runbook_url: https://diagon.io/docs/runbooks/DiagonConfigurationDrift.md
+  - name: DiagonCertificateExpires
+    interval: 1m
+    input_series:
+      # 30 days and 4.5 minutes after the start of the test
+      - series: 'diagon_certificate_expiry_timestamp_seconds{cluster="bad", namespace="search", node="data-0", certificate="transport"}'
+        values: '2592270x60'
+      - series: 'diagon_certificate_expiry_timestamp_seconds{cluster="bad", namespace="search", node="data-1", certificate="transport"}'
+        values: '71280000x60'
+      - series: 'diagon_certificate_expiry_timestamp_seconds{cluster="bad", namespace="search", node="data-0", certificate="transport-ca"}'
+        values: '315360000x60'
+      # Renewed after ten minutes
+      - series: 'diagon_certificate_expiry_timestamp_seconds{cluster="good", namespace="search", node="data-0", certificate="transport"}'
+        values: '2592270x10 71280000x50'
+    alert_rule_test:
+      - eval_time: 19m
+        alertname: DiagonCertificateExpires
+        exp_alerts: []
+      - eval_time: 20m
+        alertname: DiagonCertificateExpires
+        exp_alerts:
+          - exp_labels:
+              severity: warning
+              cluster: bad
+              namespace: search
+              certificate: transport
+            exp_annotations:
+              summary: A certificate expires within a month
+              description: The transport certificate of cluster bad has 29d 23h 44m 30s left.
+              runbook_url: https://diagon.io/docs/runbooks/DiagonCertificateExpires.md

@@ -5,6 +5,8 @@ tests:
   - name: healthy
     interval: 1m
     input_series:
+      - series: 'diagon_certificate_expiry_timestamp_seconds{cluster="good", namespace="search", node="master-0", certificate="transport"}'
+        values: '71280000x480'
       - series: 'diagon_cluster_status{cluster="good", namespace="search", node="master-0"}'
         values: '0x480'
       - series: 'diagon_cluster_shards_under_replicated{cluster="good", namespace="search", node="master-0"}'
@@ -252,4 +254,7 @@ tests:
         exp_alerts: []
       - eval_time: 8h
         alertname: DiagonNodeRestarts
+        exp_alerts: []
+      - eval_time: 8h
+        alertname: DiagonCertificateExpires
         exp_alerts: []

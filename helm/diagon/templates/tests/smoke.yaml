@@ -3,6 +3,7 @@
 {{- $hook := dict "helm.sh/hook" "test" "helm.sh/hook-delete-policy" "before-hook-creation" -}}
 {{- $role := dict -}}
 {{- include "diagon.role" (dict "root" . "key" "coordinator" "into" $role) -}}
+{{- $scheme := include "diagon.security.scheme" . -}}
 # Not a hook, because `helm test --logs` expects every hook to be a pod.
 apiVersion: v1
 kind: ConfigMap
@@ -38,15 +39,15 @@ spec:
   {{- end }}
   containers:
     - name: test
-      # The coordinator's image has bash, and the Kubernetes nodes can pull it.
+      # The coordinator's image has curl, and the Kubernetes nodes can pull it.
       image: {{ include "diagon.image" (dict "root" . "role" $role) | quote }}
       imagePullPolicy: {{ .Values.image.pullPolicy }}
       command: [bash, /test/smoke-test.sh]
       env:
+        - name: URL
+          value: {{ $scheme }}://{{ include "diagon.security.hostname" . }}:{{ .Values.coordinator.service.port }}
         - name: HOST
           value: {{ include "diagon.host" (dict "root" . "name" (include "diagon.restService" .)) }}
-        - name: PORT
-          value: {{ .Values.coordinator.service.port | quote }}
       {{- with $role.securityContext }}
       securityContext:
         {{- toYaml . | nindent 8 }}
@@ -61,6 +62,20 @@ spec:
           readOnly: true
   volumes:
     - name: test
-      configMap:
-        name: {{ $name }}
+      projected:
+        sources:
+          - configMap:
+              name: {{ $name }}
+          {{- if .Values.security.enabled }}
+          - secret:
+              name: {{ include "diagon.security.adminSecret" . }}
+              items: [{key: {{ quote .Values.security.admin.passwordKey }}, path: password}]
+          {{- end }}
+          {{- if eq $scheme "https" }}
+          # A certificate of a public authority comes without ca.crt.
+          - secret:
+              name: {{ include "diagon.security.restSecret" . }}
+              items: [{key: ca.crt, path: ca.crt}]
+              optional: true
+          {{- end }}
 {{- end }}

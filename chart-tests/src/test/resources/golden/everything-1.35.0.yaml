@@ -140,6 +140,10 @@ spec:
         - namespaceSelector:
             matchLabels:
               kubernetes.io/metadata.name: shop
+    - ports:
+        - port: 9201
+          protocol: TCP
+      from:
         - namespaceSelector:
             matchLabels:
               kubernetes.io/metadata.name: monitoring
@@ -359,6 +363,27 @@ metadata:
     owner: search@example.com
 automountServiceAccountToken: false
 ---
+# Source: diagon/templates/secrets-job.yaml
+apiVersion: v1
+kind: ServiceAccount
+metadata:
+  name: search-secrets
+  namespace: books
+  labels:
+    app.kubernetes.io/component: secrets
+    app.kubernetes.io/instance: search
+    app.kubernetes.io/managed-by: Helm
+    app.kubernetes.io/name: search
+    app.kubernetes.io/part-of: diagon
+    app.kubernetes.io/version: 0.1.0
+    helm.sh/chart: diagon-0.1.0
+    team: search
+  annotations:
+    owner: search@example.com
+    was/hook: pre-install,pre-upgrade
+    was/hook-delete-policy: before-hook-creation,hook-succeeded
+automountServiceAccountToken: false
+---
 # Source: diagon/templates/extra-objects.yaml
 apiVersion: v1
 kind: Secret
@@ -400,6 +425,10 @@ data:
         - search-master-2@search-master-2.search-master-headless.books.svc.k8s.example:9302:9301
         - search-master-3@search-master-3.search-master-headless.books.svc.k8s.example:9302:9301
         - search-master-4@search-master-4.search-master-headless.books.svc.k8s.example:9302:9301
+      security:
+        enabled: true
+        transport:
+          directory: /etc/diagon-secrets/transport
       settings:
         '[cluster.routing.allocation.awareness.attributes]': zone
         '[cluster.routing.allocation.disk.watermark.low]': 80%
@@ -437,17 +466,31 @@ data:
     diagon:
       cluster:
         name: books
-      master-http:
-      - http://search-master-headless.books.svc.k8s.example:9300
       masters:
       - search-master-headless.books.svc.k8s.example:9301
       node:
         host: ${POD_IP}
         name: ${POD_NAME}
+      security:
+        admin:
+          password-file: /etc/diagon-secrets/admin/password
+          reset: true
+        audit:
+          requests: writes
+        enabled: true
+        http:
+          tls: true
+        transport:
+          directory: /etc/diagon-secrets/transport
+        trusted-proxies:
+        - 10.1.0.0/24
     logging:
       structured:
         format:
           console: ecs
+    management:
+      server:
+        port: 9201
     spring:
       cloud:
         kubernetes:
@@ -488,6 +531,10 @@ data:
         name: ${POD_NAME}
       path:
         data: /var/lib/diagon/data
+      security:
+        enabled: true
+        transport:
+          directory: /etc/diagon-secrets/transport
       shutdown:
         grace: 5s
         timeout: 300s
@@ -537,6 +584,10 @@ data:
         data: /var/lib/diagon/data
       search:
         threads: 8
+      security:
+        enabled: true
+        transport:
+          directory: /etc/diagon-secrets/transport
       shutdown:
         grace: 5s
         timeout: 300s
@@ -583,6 +634,150 @@ kind: ConfigMap
 metadata:
   name: 'search-more'
 ---
+# Source: diagon/templates/secrets-job.yaml
+apiVersion: v1
+kind: ConfigMap
+metadata:
+  name: search-secrets
+  namespace: books
+  labels:
+    app.kubernetes.io/component: secrets
+    app.kubernetes.io/instance: search
+    app.kubernetes.io/managed-by: Helm
+    app.kubernetes.io/name: search
+    app.kubernetes.io/part-of: diagon
+    app.kubernetes.io/version: 0.1.0
+    helm.sh/chart: diagon-0.1.0
+    team: search
+  annotations:
+    owner: search@example.com
+    was/hook: pre-install,pre-upgrade
+    was/hook-delete-policy: before-hook-creation,hook-succeeded
+data:
+  certificates.sh: |
+    #!/bin/bash
+    # Creates the certificates of a cluster: certificates.sh DIR [NAME…]. Each NAME is a host name or an address of the REST API.
+    #
+    # DIR/ca has the authority. DIR/master, DIR/coordinator, DIR/data-node and DIR/standalone each get tls.key, tls.crt and ca.crt. An existing authority is
+    # kept, so a second run renews the certificates. Nodes trust the authorities in DIR/ca/ca.crt. DAYS is how long a certificate is valid.
+    set -euo pipefail
+    umask 077
+    dir=${1:?usage: certificates.sh DIR [NAME…]}
+    shift
+    
+    names=DNS:localhost,IP:127.0.0.1
+    for name in "$@"; do
+      if [[ $name =~ ^[0-9.]+$|: ]]; then names+=,IP:$name; else names+=,DNS:$name; fi
+    done
+    
+    issue() { # DIRECTORY SUBJECT OPTION…
+      mkdir -p "$1"
+      openssl genpkey -algorithm EC -pkeyopt ec_paramgen_curve:P-256 -out "$1/new.key"
+      openssl req -config /dev/null -x509 -new -key "$1/new.key" -out "$1/new.crt" -subj "$2" "${@:3}"
+      mv "$1/new.key" "$1/tls.key"
+      mv "$1/new.crt" "$1/tls.crt"
+    }
+    
+    if [ ! -f "$dir/ca/tls.key" ]; then
+      issue "$dir/ca" "/CN=Diagon Search CA $(openssl rand -hex 4)" -days 3650 \
+        -addext basicConstraints=critical,CA:TRUE,pathlen:0 -addext keyUsage=critical,keyCertSign
+      cat "$dir/ca/tls.crt" >>"$dir/ca/ca.crt"
+    fi
+    
+    for role in master coordinator data-node standalone; do
+      units=/OU=diagon-$role hosts=DNS:diagon-$role
+      case $role in
+        coordinator) hosts=$names ;;
+        standalone) hosts=$names units=/OU=diagon-master/OU=diagon-coordinator/OU=diagon-data-node ;;
+      esac
+      issue "$dir/$role" "$units/CN=$role" -days "${DAYS:-825}" -CA "$dir/ca/tls.crt" -CAkey "$dir/ca/tls.key" -addext "subjectAltName=$hosts" \
+        -addext basicConstraints=critical,CA:FALSE -addext keyUsage=critical,digitalSignature -addext extendedKeyUsage=serverAuth,clientAuth
+      cp "$dir/ca/ca.crt" "$dir/$role/new.crt"
+      mv "$dir/$role/new.crt" "$dir/$role/ca.crt"
+    done
+  secrets.sh: |
+    #!/bin/bash
+    # Creates the Secrets of a release that do not exist, and renews the certificates of the nodes. It never changes a password or an authority.
+    #
+    # API is the URL of the namespace's Secrets, PREFIX the start of their names, RELEASE their label. With PASSWORD_KEY, it creates the password of admin.
+    # With AUTHORITIES, it creates certificates for NAMES that are valid for DAYS. The first authority signs them, and the nodes trust all authorities.
+    set -euo pipefail
+    account=${ACCOUNT:-/var/run/secrets/kubernetes.io/serviceaccount}
+    certificates=$(cd "$(dirname "$0")" && pwd)/certificates.sh
+    work=$(mktemp -d)
+    trap 'rm -rf "$work"' EXIT
+    cd "$work"
+    
+    fail() { echo "FAILED: $*" >&2; exit 1; }
+    
+    call() { # METHOD PATH [OPTION…]: writes the file `response`. Returns 1 if a GET finds nothing
+      local status
+      status=$(curl -sS --max-time 30 --cacert "$account/ca.crt" -H @<(echo "Authorization: Bearer $(<"$account/token")") -X "$1" "$API$2" "${@:3}" \
+        -o response -w '%{http_code}') || fail "the Kubernetes API does not answer [$API]"
+      case $1$status in
+        GET404) return 1 ;;
+        *20[01]) ;;
+        *) fail "$1 $API$2: status $status: $(<response)" ;;
+      esac
+    }
+    
+    field() { sed -n "s|.*\"$1\": *\"\([^\"]*\)\".*|\1|p" response; }
+    
+    extract() { # DIRECTORY KEY…: writes keys of the Secret in the response to files
+      local key
+      mkdir -p "$1"
+      for key in "${@:2}"; do field "$key" | base64 -d >"$1/$key"; done
+    }
+    
+    save() { # POST|PATCH NAME TYPE DIRECTORY [ANNOTATIONS]: the files of the directory become the keys of the Secret
+      local file data=
+      for file in "$4"/*; do data+="${data:+,}\"${file##*/}\":\"$(base64 -w0 "$file")\""; done
+      echo "{\"metadata\":{\"name\":\"$2\",\"labels\":{\"app.kubernetes.io/instance\":\"$RELEASE\"},\"annotations\":{${5:-}}},\"type\":\"$3\",\"data\":{$data}}" >request
+      if [ "$1" = POST ]; then
+        call POST '' -H 'Content-Type: application/json' --data-binary @request
+      else
+        call PATCH "/$2" -H 'Content-Type: application/merge-patch+json' --data-binary @request
+      fi
+      echo "wrote $2"
+    }
+    
+    trusts() { openssl verify -no_check_time -partial_chain -CAfile "$1/ca.crt" "$2/tls.crt" >/dev/null 2>&1; }
+    
+    if [ -n "${PASSWORD_KEY:-}" ] && ! call GET "/$PREFIX-admin"; then
+      mkdir admin
+      openssl rand -hex 16 | tr -d '\n' >"admin/$PASSWORD_KEY"
+      save POST "$PREFIX-admin" Opaque admin
+    fi
+    [ -n "${AUTHORITIES:-}" ] || exit 0
+    
+    mkdir -p new/ca
+    for number in $AUTHORITIES; do
+      if call GET "/$PREFIX-ca-$number"; then
+        extract "$number/ca" tls.key tls.crt
+      else
+        bash "$certificates" "$number"
+        save POST "$PREFIX-ca-$number" kubernetes.io/tls "$number/ca"
+      fi
+      openssl x509 -in "$number/ca/tls.crt" >>new/ca/ca.crt
+    done
+    cp "${AUTHORITIES%% *}"/ca/tls.* new/ca
+    read -ra names <<<"$NAMES"
+    bash "$certificates" new "${names[@]}"
+    
+    checksum=$(echo "$NAMES $DAYS $REVISION" | cat - new/ca/ca.crt | sha256sum | cut -d' ' -f1)
+    for role in master coordinator data-node; do
+      name=$PREFIX-${role%-node}-tls method=POST
+      if call GET "/$name"; then
+        method=PATCH
+        extract old tls.crt ca.crt
+        if [ "$(field diagon.io/checksum)" = "$checksum" ] && openssl x509 -in old/tls.crt -checkend $((DAYS * 86400 / 3)) >/dev/null; then continue; fi
+        # Pods get the new files at different times, so nodes with the old and the new files must accept each other.
+        trusts old "new/$role" && trusts "new/$role" old ||
+          fail "nodes would refuse each other: change security.certificates.authorities in three steps, such as [1, 2], [2, 1], [2] [$AUTHORITIES]"
+      fi
+      save "$method" "$name" kubernetes.io/tls "new/$role" "\"diagon.io/checksum\":\"$checksum\""
+    done
+---
 # Source: diagon/templates/tests/smoke.yaml
 # Not a hook, because `helm test --logs` expects every hook to be a pod.
 apiVersion: v1
@@ -604,38 +799,21 @@ metadata:
 data:
   smoke-test.sh: |
     #!/bin/bash
-    # Writes, searches, aggregates and deletes through the REST API at HOST and PORT, and checks the responses. Uses only bash, because the image has no curl.
+    # Logs in, writes, searches, aggregates and deletes through the REST API, and checks the responses. It connects to HOST instead of the host in URL, which
+    # is the name in the certificate. It uses the files `password` and `ca.crt` of its directory if they exist.
     set -euo pipefail
-    export LC_ALL=C
+    cd "$(dirname "$0")"
     index=${INDEX:-helm-test-$RANDOM$RANDOM}
+    options=(-sS --max-time 90 --connect-to "::$HOST:" -H 'Content-Type: application/json' -w '%{http_code}')
+    [ ! -s ca.crt ] || options+=(--cacert ca.crt)
+    login=
     
     fail() { echo "FAILED: $*" >&2; exit 1; }
     
-    read_chunks() { # prints a body with chunked transfer encoding
-      local line size part
-      while IFS= read -r line && size=$((16#${line%%[;$'\r']*})) && [ "$size" -gt 0 ]; do
-        while [ "$size" -gt 0 ]; do
-          IFS= read -r -d '' -N "$size" part || [ -n "$part" ] || return 1
-          printf '%s' "$part"
-          size=$((size - ${#part}))
-        done
-        IFS= read -r line # the end of the chunk
-      done
-    }
-    
-    call() { # METHOD PATH [BODY]: sends a request and sets status and body
-      local method=$1 path=$2 content=${3:-} line chunked=
-      exec 3<>"/dev/tcp/$HOST/$PORT" || fail "cannot connect to $HOST:$PORT"
-      printf '%s %s HTTP/1.1\r\nHost: %s:%s\r\nConnection: close\r\nContent-Type: application/json\r\nContent-Length: %d\r\n\r\n%s' \
-        "$method" "$path" "$HOST" "$PORT" "${#content}" "$content" >&3
-      IFS= read -r -t 60 line <&3 || fail "$method $path: no response within 60 s"
-      status=${line#* }
-      status=${status%% *}
-      while IFS= read -r line <&3 && [ "$line" != $'\r' ]; do
-        case ${line,,} in transfer-encoding:*chunked*) chunked=1 ;; esac
-      done
-      if [ -n "$chunked" ]; then body=$(read_chunks <&3); else body=$(cat <&3); fi
-      exec 3>&-
+    call() { # METHOD PATH [BODY]: sends a request and sets status and body. The password is not an argument, because other processes can read those
+      body=$(curl "${options[@]}" -H @<(echo "$login") -X "$1" "$URL$2" ${3:+--data-binary "$3"}) || fail "$1 $2: no response"
+      status=${body: -3}
+      body=${body%???}
     }
     
     expect() { # STATUS TEXT NAME: checks the last response
@@ -645,6 +823,14 @@ data:
         *) fail "$3: expected $2 in: $body" ;;
       esac
     }
+    
+    if [ -f password ]; then
+      call GET /
+      expect 401 '' "a request without a password is refused"
+      login="Authorization: Basic $(printf 'admin:%s' "$(<password)" | base64 -w0)"
+      call GET /_plugins/_security/authinfo
+      expect 200 '"user_name":"admin"' "admin logs in with the password of the Secret"
+    fi
     
     trap 'call DELETE "/$index" || true' EXIT
     
@@ -803,6 +989,35 @@ rules:
     resourceNames: [search-dynamic]
     verbs: [get]
 ---
+# Source: diagon/templates/secrets-job.yaml
+apiVersion: rbac.authorization.k8s.io/v1
+kind: Role
+metadata:
+  name: search-secrets
+  namespace: books
+  labels:
+    app.kubernetes.io/component: secrets
+    app.kubernetes.io/instance: search
+    app.kubernetes.io/managed-by: Helm
+    app.kubernetes.io/name: search
+    app.kubernetes.io/part-of: diagon
+    app.kubernetes.io/version: 0.1.0
+    helm.sh/chart: diagon-0.1.0
+    team: search
+  annotations:
+    owner: search@example.com
+    was/hook: pre-install,pre-upgrade
+    was/hook-delete-policy: before-hook-creation,hook-succeeded
+rules:
+  - apiGroups: [""]
+    resources: [secrets]
+    resourceNames: [search-admin]
+    verbs: [get, patch]
+  # Kubernetes cannot restrict this verb to names.
+  - apiGroups: [""]
+    resources: [secrets]
+    verbs: [create]
+---
 # Source: diagon/templates/access.yaml
 apiVersion: rbac.authorization.k8s.io/v1
 kind: RoleBinding
@@ -881,6 +1096,34 @@ subjects:
     name: search-master
     namespace: books
 ---
+# Source: diagon/templates/secrets-job.yaml
+apiVersion: rbac.authorization.k8s.io/v1
+kind: RoleBinding
+metadata:
+  name: search-secrets
+  namespace: books
+  labels:
+    app.kubernetes.io/component: secrets
+    app.kubernetes.io/instance: search
+    app.kubernetes.io/managed-by: Helm
+    app.kubernetes.io/name: search
+    app.kubernetes.io/part-of: diagon
+    app.kubernetes.io/version: 0.1.0
+    helm.sh/chart: diagon-0.1.0
+    team: search
+  annotations:
+    owner: search@example.com
+    was/hook: pre-install,pre-upgrade
+    was/hook-delete-policy: before-hook-creation,hook-succeeded
+roleRef:
+  apiGroup: rbac.authorization.k8s.io
+  kind: Role
+  name: search-secrets
+subjects:
+  - kind: ServiceAccount
+    name: search-secrets
+    namespace: books
+---
 # Source: diagon/templates/coordinator.yaml
 apiVersion: v1
 kind: Service
@@ -894,7 +1137,6 @@ metadata:
     app.kubernetes.io/name: search
     app.kubernetes.io/part-of: diagon
     app.kubernetes.io/version: 0.1.0
-    diagon.io/metrics: "true"
     helm.sh/chart: diagon-0.1.0
     team: search
   annotations:
@@ -912,11 +1154,43 @@ spec:
     app.kubernetes.io/instance: "search"
     app.kubernetes.io/component: coordinator
   ports:
-    - name: http
+    - name: https
+      appProtocol: https
       port: 9200
-      targetPort: http
+      targetPort: 9200
       protocol: TCP
       nodePort: 30920
+---
+# Source: diagon/templates/coordinator.yaml
+# Metrics need no login, so they are not in the service that a load balancer may publish.
+apiVersion: v1
+kind: Service
+metadata:
+  name: search-coordinator-metrics
+  namespace: books
+  labels:
+    app.kubernetes.io/component: coordinator
+    app.kubernetes.io/instance: search
+    app.kubernetes.io/managed-by: Helm
+    app.kubernetes.io/name: search
+    app.kubernetes.io/part-of: diagon
+    app.kubernetes.io/version: 0.1.0
+    diagon.io/metrics: "true"
+    helm.sh/chart: diagon-0.1.0
+    team: search
+  annotations:
+    owner: search@example.com
+spec:
+  clusterIP: None
+  selector:
+    app.kubernetes.io/name: "search"
+    app.kubernetes.io/instance: "search"
+    app.kubernetes.io/component: coordinator
+  ports:
+    - name: http
+      port: 9201
+      targetPort: http
+      protocol: TCP
 ---
 # Source: diagon/templates/data-nodes.yaml
 apiVersion: v1
@@ -1035,15 +1309,15 @@ spec:
     - operator: Exists
   containers:
     - name: test
-      # The coordinator's image has bash, and the Kubernetes nodes can pull it.
+      # The coordinator's image has curl, and the Kubernetes nodes can pull it.
       image: "registry.example.com/mirror/diagon-search/diagon-coordinator@sha256:0123456789abcdef0123456789abcdef0123456789abcdef0123456789abcdef"
       imagePullPolicy: Always
       command: [bash, /test/smoke-test.sh]
       env:
+        - name: URL
+          value: https://search-coordinator.books.svc.k8s.example:9200
         - name: HOST
           value: search-coordinator.books.svc.k8s.example
-        - name: PORT
-          value: "9200"
       securityContext:
         allowPrivilegeEscalation: false
         capabilities:
@@ -1060,8 +1334,18 @@ spec:
           readOnly: true
   volumes:
     - name: test
-      configMap:
-        name: search-test
+      projected:
+        sources:
+          - configMap:
+              name: search-test
+          - secret:
+              name: search-admin
+              items: [{key: "admin-password", path: password}]
+          # A certificate of a public authority comes without ca.crt.
+          - secret:
+              name: search-coordinator-tls
+              items: [{key: ca.crt, path: ca.crt}]
+              optional: true
 ---
 # Source: diagon/templates/coordinator.yaml
 apiVersion: apps/v1
@@ -1103,11 +1387,11 @@ spec:
         team: search
         tier: search
       annotations:
-        checksum/config: 4b2d37df99ad5c84e93d045fd43a9973dcca7333d3306472ea627455addc30dd
+        checksum/config: e3c0dbb9b87f58e7fd8ad2e68f9a42763035b329fbe4189e64a37b1f3d508933
         kubectl.kubernetes.io/default-container: coordinator
         linkerd.io/inject: disabled
         prometheus.io/path: /actuator/prometheus
-        prometheus.io/port: "9200"
+        prometheus.io/port: "9201"
         prometheus.io/scrape: "true"
     spec:
       serviceAccountName: search-coordinator
@@ -1187,6 +1471,9 @@ spec:
                 name: more
           ports:
             - name: http
+              containerPort: 9201
+              protocol: TCP
+            - name: rest
               containerPort: 9200
               protocol: TCP
           startupProbe:
@@ -1228,6 +1515,12 @@ spec:
               readOnly: true
             - name: tmp
               mountPath: /tmp
+            - name: secret-admin
+              mountPath: /etc/diagon-secrets/admin
+              readOnly: true
+            - name: secret-transport
+              mountPath: /etc/diagon-secrets/transport
+              readOnly: true
             - mountPath: /etc/synonyms
               name: synonyms
       volumes:
@@ -1237,6 +1530,15 @@ spec:
         - name: tmp
           emptyDir:
             sizeLimit: 1Gi
+        - name: secret-admin
+          secret:
+            items:
+            - key: admin-password
+              path: password
+            secretName: search-admin
+        - name: secret-transport
+          secret:
+            secretName: search-coordinator-tls
         - configMap:
             name: synonyms
           name: synonyms
@@ -1325,7 +1627,7 @@ spec:
         team: search
         tier: data
       annotations:
-        checksum/config: 3221c53828bf1b6dfd1560c7929c65911f94d3d6b5bed96b5c034249235c9989
+        checksum/config: d92acc1b49e386ef9c7a4e99572b56902ea0986feb88df970bceb925bdc3f45f
         kubectl.kubernetes.io/default-container: data-node
         linkerd.io/inject: disabled
         prometheus.io/path: /actuator/prometheus
@@ -1441,12 +1743,14 @@ spec:
             timeoutSeconds: 5
           lifecycle:
             preStop:
-              httpGet:
-                httpHeaders:
-                - name: X-Diagon-Shutdown
-                  value: pre-stop
-                path: /shutdown
-                port: http
+              exec:
+                command:
+                - bash
+                - -c
+                - |-
+                  exec 3<>/dev/tcp/127.0.0.1/9401
+                  printf 'GET /shutdown HTTP/1.0\r\nX-Diagon-Shutdown: pre-stop\r\n\r\n' >&3
+                  read -r _ status _ <&3 && cat <&3 && [ "$status" = 200 ]
           resources:
             limits:
               memory: 1Gi
@@ -1459,6 +1763,9 @@ spec:
               readOnly: true
             - name: tmp
               mountPath: /tmp
+            - name: secret-transport
+              mountPath: /etc/diagon-secrets/transport
+              readOnly: true
             - name: data
               mountPath: /var/lib/diagon
             - mountPath: /etc/synonyms
@@ -1470,6 +1777,9 @@ spec:
         - name: tmp
           emptyDir:
             sizeLimit: 1Gi
+        - name: secret-transport
+          secret:
+            secretName: search-data-tls
         - configMap:
             name: synonyms
           name: synonyms
@@ -1539,7 +1849,7 @@ spec:
         team: search
         tier: data
       annotations:
-        checksum/config: 039d5273a70a19f5c4d36ba0c8e53f1a75a699e6fb4475328b209e7dadd6bc0a
+        checksum/config: 8770cedfbcbf0c676c2c926335b5e2a8dfc8dccabff7f13b57d40f975dd2e83a
         kubectl.kubernetes.io/default-container: data-node
         linkerd.io/inject: disabled
         prometheus.io/path: /actuator/prometheus
@@ -1655,12 +1965,14 @@ spec:
             timeoutSeconds: 5
           lifecycle:
             preStop:
-              httpGet:
-                httpHeaders:
-                - name: X-Diagon-Shutdown
-                  value: pre-stop
-                path: /shutdown
-                port: http
+              exec:
+                command:
+                - bash
+                - -c
+                - |-
+                  exec 3<>/dev/tcp/127.0.0.1/9401
+                  printf 'GET /shutdown HTTP/1.0\r\nX-Diagon-Shutdown: pre-stop\r\n\r\n' >&3
+                  read -r _ status _ <&3 && cat <&3 && [ "$status" = 200 ]
           resources:
             limits:
               memory: 8Gi
@@ -1672,6 +1984,9 @@ spec:
               readOnly: true
             - name: tmp
               mountPath: /tmp
+            - name: secret-transport
+              mountPath: /etc/diagon-secrets/transport
+              readOnly: true
             - name: data
               mountPath: /var/lib/diagon
             - mountPath: /etc/synonyms
@@ -1683,6 +1998,9 @@ spec:
         - name: tmp
           emptyDir:
             sizeLimit: 1Gi
+        - name: secret-transport
+          secret:
+            secretName: search-data-tls
         - configMap:
             name: synonyms
           name: synonyms
@@ -1748,7 +2066,7 @@ spec:
         team: search
         tier: search
       annotations:
-        checksum/config: bc1637507e07b2bd43ff7681939ba5b15e5bbe09d153ab58b56f80fb14827bf7
+        checksum/config: c4c41faaf2e185881cac69ef0e5df82be8d57aeba516e7712ee9078579849476
         kubectl.kubernetes.io/default-container: master
         linkerd.io/inject: disabled
         prometheus.io/path: /actuator/prometheus
@@ -1873,6 +2191,9 @@ spec:
               readOnly: true
             - name: tmp
               mountPath: /tmp
+            - name: secret-transport
+              mountPath: /etc/diagon-secrets/transport
+              readOnly: true
             - name: data
               mountPath: /var/lib/diagon
             - mountPath: /etc/synonyms
@@ -1884,6 +2205,9 @@ spec:
         - name: tmp
           emptyDir:
             sizeLimit: 1Gi
+        - name: secret-transport
+          secret:
+            secretName: search-master-tls
         - configMap:
             name: synonyms
           name: synonyms
@@ -1908,6 +2232,104 @@ spec:
           requests:
             storage: "4Gi"
 ---
+# Source: diagon/templates/secrets-job.yaml
+apiVersion: batch/v1
+kind: Job
+metadata:
+  name: search-secrets
+  namespace: books
+  labels:
+    app.kubernetes.io/component: secrets
+    app.kubernetes.io/instance: search
+    app.kubernetes.io/managed-by: Helm
+    app.kubernetes.io/name: search
+    app.kubernetes.io/part-of: diagon
+    app.kubernetes.io/version: 0.1.0
+    helm.sh/chart: diagon-0.1.0
+    team: search
+  annotations:
+    owner: search@example.com
+    was/hook: pre-install,pre-upgrade
+    was/hook-delete-policy: before-hook-creation,hook-succeeded
+    was/hook-weight: "1"
+spec:
+  backoffLimit: 1
+  ttlSecondsAfterFinished: 600
+  template:
+    metadata:
+      labels:
+        app.kubernetes.io/component: secrets
+        app.kubernetes.io/instance: search
+        app.kubernetes.io/managed-by: Helm
+        app.kubernetes.io/name: search
+        app.kubernetes.io/part-of: diagon
+        app.kubernetes.io/version: 0.1.0
+        helm.sh/chart: diagon-0.1.0
+        team: search
+      annotations:
+        linkerd.io/inject: disabled
+    spec:
+      restartPolicy: Never
+      serviceAccountName: search-secrets
+      automountServiceAccountToken: true
+      enableServiceLinks: false
+      imagePullSecrets:
+        
+        - name: regcred
+        - name: other
+      securityContext:
+        fsGroup: 10001
+        fsGroupChangePolicy: OnRootMismatch
+        runAsGroup: 10001
+        runAsNonRoot: true
+        runAsUser: 10001
+        seccompProfile:
+          type: RuntimeDefault
+      tolerations:
+        - key: search
+          operator: Exists
+      containers:
+        - name: secrets
+          # The coordinator's image has curl and openssl.
+          image: "registry.example.com/mirror/diagon-search/diagon-coordinator@sha256:0123456789abcdef0123456789abcdef0123456789abcdef0123456789abcdef"
+          imagePullPolicy: Always
+          command: [bash, /scripts/secrets.sh]
+          env:
+            - name: API
+              value: "https://kubernetes.default.svc/api/v1/namespaces/books/secrets"
+            - name: PASSWORD_KEY
+              value: "admin-password"
+            - name: PREFIX
+              value: "search"
+            - name: RELEASE
+              value: "search"
+          securityContext:
+            allowPrivilegeEscalation: false
+            capabilities:
+              drop:
+              - ALL
+            readOnlyRootFilesystem: true
+            runAsNonRoot: true
+          resources:
+            limits:
+              memory: 64Mi
+            requests:
+              cpu: 50m
+              memory: 64Mi
+          volumeMounts:
+            - name: scripts
+              mountPath: /scripts
+              readOnly: true
+            - name: tmp
+              mountPath: /tmp
+      volumes:
+        - name: scripts
+          configMap:
+            name: search-secrets
+        - name: tmp
+          emptyDir:
+            medium: Memory
+---
 # Source: diagon/templates/ingress.yaml
 apiVersion: networking.k8s.io/v1
 kind: Ingress
@@ -1924,6 +2346,7 @@ metadata:
     helm.sh/chart: diagon-0.1.0
     team: search
   annotations:
+    nginx.ingress.kubernetes.io/backend-protocol: HTTPS
     nginx.ingress.kubernetes.io/proxy-body-size: 100m
     owner: search@example.com
 spec:
@@ -1942,7 +2365,7 @@ spec:
               service:
                 name: search-coordinator
                 port:
-                  name: http
+                  name: https
     - host: "api.example.com"
       http:
         paths:
@@ -1952,14 +2375,155 @@ spec:
               service:
                 name: search-coordinator
                 port:
-                  name: http
+                  name: https
           - path: /books/_search
             pathType: Exact
             backend:
               service:
                 name: search-coordinator
                 port:
-                  name: http
+                  name: https
+---
+# Source: diagon/templates/route.yaml
+apiVersion: gateway.networking.k8s.io/v1
+kind: BackendTLSPolicy
+metadata:
+  name: search-coordinator
+  namespace: books
+  labels:
+    app.kubernetes.io/component: coordinator
+    app.kubernetes.io/instance: search
+    app.kubernetes.io/managed-by: Helm
+    app.kubernetes.io/name: search
+    app.kubernetes.io/part-of: diagon
+    app.kubernetes.io/version: 0.1.0
+    helm.sh/chart: diagon-0.1.0
+    team: search
+  annotations:
+    owner: search@example.com
+spec:
+  targetRefs:
+    - {group: "", kind: Service, name: search-coordinator}
+  validation:
+    caCertificateRefs:
+    - group: ""
+      kind: Secret
+      name: search-coordinator-tls
+    hostname: search-coordinator.books.svc.k8s.example
+---
+# Source: diagon/templates/certificates.yaml
+apiVersion: cert-manager.io/v1
+kind: Certificate
+metadata:
+  name: search-ca
+  namespace: books
+  labels:
+    app.kubernetes.io/instance: search
+    app.kubernetes.io/managed-by: Helm
+    app.kubernetes.io/name: search
+    app.kubernetes.io/part-of: diagon
+    app.kubernetes.io/version: 0.1.0
+    helm.sh/chart: diagon-0.1.0
+    team: search
+  annotations:
+    owner: search@example.com
+spec:
+  secretName: search-ca
+  isCA: true
+  commonName: search-ca
+  duration: 87600h
+  # A renewed authority keeps its key, so nodes with old and new certificates accept each other.
+  privateKey: {algorithm: ECDSA, size: 256, rotationPolicy: Never}
+  issuerRef:
+    name: search-self-signed
+---
+# Source: diagon/templates/certificates.yaml
+apiVersion: cert-manager.io/v1
+kind: Certificate
+metadata:
+  name: search-coordinator-tls
+  namespace: books
+  labels:
+    app.kubernetes.io/component: coordinator
+    app.kubernetes.io/instance: search
+    app.kubernetes.io/managed-by: Helm
+    app.kubernetes.io/name: search
+    app.kubernetes.io/part-of: diagon
+    app.kubernetes.io/version: 0.1.0
+    helm.sh/chart: diagon-0.1.0
+    team: search
+  annotations:
+    owner: search@example.com
+spec:
+  secretName: search-coordinator-tls
+  commonName: coordinator
+  subject:
+    organizationalUnits: [diagon-coordinator]
+  dnsNames: ["localhost","search-coordinator","search-coordinator.books","search-coordinator.books.svc","search-coordinator.books.svc.k8s.example","search.example.com"]
+  ipAddresses: ["127.0.0.1","192.0.2.7"]
+  duration: 4320h
+  usages: [digital signature, server auth, client auth]
+  privateKey: {algorithm: ECDSA, size: 256, encoding: PKCS8, rotationPolicy: Always}
+  issuerRef:
+    name: search-ca
+---
+# Source: diagon/templates/certificates.yaml
+apiVersion: cert-manager.io/v1
+kind: Certificate
+metadata:
+  name: search-data-tls
+  namespace: books
+  labels:
+    app.kubernetes.io/component: data-node
+    app.kubernetes.io/instance: search
+    app.kubernetes.io/managed-by: Helm
+    app.kubernetes.io/name: search
+    app.kubernetes.io/part-of: diagon
+    app.kubernetes.io/version: 0.1.0
+    helm.sh/chart: diagon-0.1.0
+    team: search
+  annotations:
+    owner: search@example.com
+spec:
+  secretName: search-data-tls
+  commonName: data-node
+  subject:
+    organizationalUnits: [diagon-data-node]
+  dnsNames: [diagon-data-node]
+  duration: 4320h
+  usages: [digital signature, server auth, client auth]
+  privateKey: {algorithm: ECDSA, size: 256, encoding: PKCS8, rotationPolicy: Always}
+  issuerRef:
+    name: search-ca
+---
+# Source: diagon/templates/certificates.yaml
+apiVersion: cert-manager.io/v1
+kind: Certificate
+metadata:
+  name: search-master-tls
+  namespace: books
+  labels:
+    app.kubernetes.io/component: master
+    app.kubernetes.io/instance: search
+    app.kubernetes.io/managed-by: Helm
+    app.kubernetes.io/name: search
+    app.kubernetes.io/part-of: diagon
+    app.kubernetes.io/version: 0.1.0
+    helm.sh/chart: diagon-0.1.0
+    team: search
+  annotations:
+    owner: search@example.com
+spec:
+  secretName: search-master-tls
+  commonName: master
+  subject:
+    organizationalUnits: [diagon-master]
+  dnsNames: [diagon-master]
+  duration: 4320h
+  usages: [digital signature, server auth, client auth]
+  privateKey: {algorithm: ECDSA, size: 256, encoding: PKCS8, rotationPolicy: Always}
+  issuerRef:
+    name: search-ca
 ---
 # Source: diagon/templates/route.yaml
 apiVersion: gateway.networking.k8s.io/v1
@@ -2024,6 +2588,45 @@ spec:
       timeouts:
         request: 120s
 ---
+# Source: diagon/templates/certificates.yaml
+apiVersion: cert-manager.io/v1
+kind: Issuer
+metadata:
+  name: search-self-signed
+  namespace: books
+  labels:
+    app.kubernetes.io/instance: search
+    app.kubernetes.io/managed-by: Helm
+    app.kubernetes.io/name: search
+    app.kubernetes.io/part-of: diagon
+    app.kubernetes.io/version: 0.1.0
+    helm.sh/chart: diagon-0.1.0
+    team: search
+  annotations:
+    owner: search@example.com
+spec:
+  selfSigned: {}
+---
+# Source: diagon/templates/certificates.yaml
+apiVersion: cert-manager.io/v1
+kind: Issuer
+metadata:
+  name: search-ca
+  namespace: books
+  labels:
+    app.kubernetes.io/instance: search
+    app.kubernetes.io/managed-by: Helm
+    app.kubernetes.io/name: search
+    app.kubernetes.io/part-of: diagon
+    app.kubernetes.io/version: 0.1.0
+    helm.sh/chart: diagon-0.1.0
+    team: search
+  annotations:
+    owner: search@example.com
+spec:
+  ca:
+    secretName: search-ca
+---
 # Source: diagon/templates/monitoring-service-monitor.yaml
 apiVersion: monitoring.coreos.com/v1
 kind: ServiceMonitor
@@ -2080,6 +2683,10 @@ spec:
         - sourceLabels: [__meta_kubernetes_service_label_app_kubernetes_io_component]
           regex: coordinator|data-node
           action: keep
+        - sourceLabels: [__meta_kubernetes_service_label_app_kubernetes_io_component]
+          regex: coordinator
+          targetLabel: __metrics_path__
+          replacement: /actuator/opensearch
         - sourceLabels: [__meta_kubernetes_service_label_app_kubernetes_io_component]
           targetLabel: job
           replacement: diagon-$1-compatible

@@ -1,4 +1,118 @@
 ---
+# Source: diagon/templates/network-policy.yaml
+apiVersion: networking.k8s.io/v1
+kind: NetworkPolicy
+metadata:
+  name: search-diagon-master
+  namespace: books
+  labels:
+    app.kubernetes.io/component: master
+    app.kubernetes.io/instance: search
+    app.kubernetes.io/managed-by: Helm
+    app.kubernetes.io/name: diagon
+    app.kubernetes.io/part-of: diagon
+    app.kubernetes.io/version: 0.1.0
+    helm.sh/chart: diagon-0.1.0
+spec:
+  podSelector:
+    matchLabels:
+      app.kubernetes.io/name: "diagon"
+      app.kubernetes.io/instance: "search"
+      app.kubernetes.io/component: master
+  policyTypes:
+    - Ingress
+  ingress:
+    - from:
+        - podSelector:
+            matchLabels:
+              app.kubernetes.io/instance: search
+              app.kubernetes.io/name: diagon
+      ports:
+        - port: 9300
+          protocol: TCP
+        - port: 9301
+          protocol: TCP
+        - port: 9302
+          protocol: TCP
+    - ports:
+        - port: 9300
+          protocol: TCP
+---
+# Source: diagon/templates/network-policy.yaml
+apiVersion: networking.k8s.io/v1
+kind: NetworkPolicy
+metadata:
+  name: search-diagon-coordinator
+  namespace: books
+  labels:
+    app.kubernetes.io/component: coordinator
+    app.kubernetes.io/instance: search
+    app.kubernetes.io/managed-by: Helm
+    app.kubernetes.io/name: diagon
+    app.kubernetes.io/part-of: diagon
+    app.kubernetes.io/version: 0.1.0
+    helm.sh/chart: diagon-0.1.0
+spec:
+  podSelector:
+    matchLabels:
+      app.kubernetes.io/name: "diagon"
+      app.kubernetes.io/instance: "search"
+      app.kubernetes.io/component: coordinator
+  policyTypes:
+    - Ingress
+  ingress:
+    - from:
+        - podSelector:
+            matchLabels:
+              app.kubernetes.io/instance: search
+              app.kubernetes.io/name: diagon
+      ports:
+        - port: 9200
+          protocol: TCP
+    - ports:
+        - port: 9200
+          protocol: TCP
+    - ports:
+        - port: 9201
+          protocol: TCP
+---
+# Source: diagon/templates/network-policy.yaml
+apiVersion: networking.k8s.io/v1
+kind: NetworkPolicy
+metadata:
+  name: search-diagon-data
+  namespace: books
+  labels:
+    app.kubernetes.io/component: data-node
+    app.kubernetes.io/instance: search
+    app.kubernetes.io/managed-by: Helm
+    app.kubernetes.io/name: diagon
+    app.kubernetes.io/part-of: diagon
+    app.kubernetes.io/version: 0.1.0
+    helm.sh/chart: diagon-0.1.0
+spec:
+  podSelector:
+    matchLabels:
+      app.kubernetes.io/name: "diagon"
+      app.kubernetes.io/instance: "search"
+      app.kubernetes.io/component: data-node
+  policyTypes:
+    - Ingress
+  ingress:
+    - from:
+        - podSelector:
+            matchLabels:
+              app.kubernetes.io/instance: search
+              app.kubernetes.io/name: diagon
+      ports:
+        - port: 9400
+          protocol: TCP
+        - port: 9401
+          protocol: TCP
+    - ports:
+        - port: 9401
+          protocol: TCP
+---
 # Source: diagon/templates/disruption-budgets.yaml
 apiVersion: policy/v1
 kind: PodDisruptionBudget
@@ -119,6 +233,10 @@ data:
         election-timeout: 3s
         peers:
         - search-diagon-master-0@search-diagon-master-0.search-diagon-master-headless.books.svc.cluster.local:9302:9301
+      security:
+        enabled: true
+        transport:
+          directory: /etc/diagon-secrets/transport
     spring:
       cloud:
         kubernetes:
@@ -146,13 +264,26 @@ data:
     diagon:
       cluster:
         name: search-diagon
-      master-http:
-      - http://search-diagon-master-headless.books.svc.cluster.local:9300
       masters:
       - search-diagon-master-headless.books.svc.cluster.local:9301
       node:
         host: ${POD_IP}
         name: ${POD_NAME}
+      security:
+        admin:
+          password-file: /etc/diagon-secrets/admin/password
+          reset: false
+        audit:
+          requests: admin
+        enabled: true
+        http:
+          directory: /etc/diagon-secrets/http
+          tls: true
+        transport:
+          directory: /etc/diagon-secrets/transport
+    management:
+      server:
+        port: 9201
     spring:
       cloud:
         kubernetes:
@@ -190,6 +321,10 @@ data:
         name: ${POD_NAME}
       path:
         data: /var/lib/diagon/data
+      security:
+        enabled: true
+        transport:
+          directory: /etc/diagon-secrets/transport
       shutdown:
         grace: 5s
         timeout: 300s
@@ -228,6 +363,10 @@ data:
         name: ${POD_NAME}
       path:
         data: /var/lib/diagon/data
+      security:
+        enabled: true
+        transport:
+          directory: /etc/diagon-secrets/transport
       shutdown:
         grace: 5s
         timeout: 300s
@@ -275,38 +414,21 @@ metadata:
 data:
   smoke-test.sh: |
     #!/bin/bash
-    # Writes, searches, aggregates and deletes through the REST API at HOST and PORT, and checks the responses. Uses only bash, because the image has no curl.
+    # Logs in, writes, searches, aggregates and deletes through the REST API, and checks the responses. It connects to HOST instead of the host in URL, which
+    # is the name in the certificate. It uses the files `password` and `ca.crt` of its directory if they exist.
     set -euo pipefail
-    export LC_ALL=C
+    cd "$(dirname "$0")"
     index=${INDEX:-helm-test-$RANDOM$RANDOM}
+    options=(-sS --max-time 90 --connect-to "::$HOST:" -H 'Content-Type: application/json' -w '%{http_code}')
+    [ ! -s ca.crt ] || options+=(--cacert ca.crt)
+    login=
     
     fail() { echo "FAILED: $*" >&2; exit 1; }
     
-    read_chunks() { # prints a body with chunked transfer encoding
-      local line size part
-      while IFS= read -r line && size=$((16#${line%%[;$'\r']*})) && [ "$size" -gt 0 ]; do
-        while [ "$size" -gt 0 ]; do
-          IFS= read -r -d '' -N "$size" part || [ -n "$part" ] || return 1
-          printf '%s' "$part"
-          size=$((size - ${#part}))
-        done
-        IFS= read -r line # the end of the chunk
-      done
-    }
-    
-    call() { # METHOD PATH [BODY]: sends a request and sets status and body
-      local method=$1 path=$2 content=${3:-} line chunked=
-      exec 3<>"/dev/tcp/$HOST/$PORT" || fail "cannot connect to $HOST:$PORT"
-      printf '%s %s HTTP/1.1\r\nHost: %s:%s\r\nConnection: close\r\nContent-Type: application/json\r\nContent-Length: %d\r\n\r\n%s' \
-        "$method" "$path" "$HOST" "$PORT" "${#content}" "$content" >&3
-      IFS= read -r -t 60 line <&3 || fail "$method $path: no response within 60 s"
-      status=${line#* }
-      status=${status%% *}
-      while IFS= read -r line <&3 && [ "$line" != $'\r' ]; do
-        case ${line,,} in transfer-encoding:*chunked*) chunked=1 ;; esac
-      done
-      if [ -n "$chunked" ]; then body=$(read_chunks <&3); else body=$(cat <&3); fi
-      exec 3>&-
+    call() { # METHOD PATH [BODY]: sends a request and sets status and body. The password is not an argument, because other processes can read those
+      body=$(curl "${options[@]}" -H @<(echo "$login") -X "$1" "$URL$2" ${3:+--data-binary "$3"}) || fail "$1 $2: no response"
+      status=${body: -3}
+      body=${body%???}
     }
     
     expect() { # STATUS TEXT NAME: checks the last response
@@ -316,6 +438,14 @@ data:
         *) fail "$3: expected $2 in: $body" ;;
       esac
     }
+    
+    if [ -f password ]; then
+      call GET /
+      expect 401 '' "a request without a password is refused"
+      login="Authorization: Basic $(printf 'admin:%s' "$(<password)" | base64 -w0)"
+      call GET /_plugins/_security/authinfo
+      expect 200 '"user_name":"admin"' "admin logs in with the password of the Secret"
+    fi
     
     trap 'call DELETE "/$index" || true' EXIT
     
@@ -505,7 +635,6 @@ metadata:
     app.kubernetes.io/name: diagon
     app.kubernetes.io/part-of: diagon
     app.kubernetes.io/version: 0.1.0
-    diagon.io/metrics: "true"
     helm.sh/chart: diagon-0.1.0
 spec:
   type: ClusterIP
@@ -514,8 +643,37 @@ spec:
     app.kubernetes.io/instance: "search"
     app.kubernetes.io/component: coordinator
   ports:
-    - name: http
+    - name: https
+      appProtocol: https
       port: 9200
+      targetPort: 9200
+      protocol: TCP
+---
+# Source: diagon/templates/coordinator.yaml
+# Metrics need no login, so they are not in the service that a load balancer may publish.
+apiVersion: v1
+kind: Service
+metadata:
+  name: search-diagon-coordinator-metrics
+  namespace: books
+  labels:
+    app.kubernetes.io/component: coordinator
+    app.kubernetes.io/instance: search
+    app.kubernetes.io/managed-by: Helm
+    app.kubernetes.io/name: diagon
+    app.kubernetes.io/part-of: diagon
+    app.kubernetes.io/version: 0.1.0
+    diagon.io/metrics: "true"
+    helm.sh/chart: diagon-0.1.0
+spec:
+  clusterIP: None
+  selector:
+    app.kubernetes.io/name: "diagon"
+    app.kubernetes.io/instance: "search"
+    app.kubernetes.io/component: coordinator
+  ports:
+    - name: http
+      port: 9201
       targetPort: http
       protocol: TCP
 ---
@@ -618,15 +776,15 @@ spec:
       type: RuntimeDefault
   containers:
     - name: test
-      # The coordinator's image has bash, and the Kubernetes nodes can pull it.
+      # The coordinator's image has curl, and the Kubernetes nodes can pull it.
       image: "diagon-coordinator:0.1.0"
       imagePullPolicy: IfNotPresent
       command: [bash, /test/smoke-test.sh]
       env:
+        - name: URL
+          value: https://search.example.com:9200
         - name: HOST
           value: search-diagon-coordinator.books.svc.cluster.local
-        - name: PORT
-          value: "9200"
       securityContext:
         allowPrivilegeEscalation: false
         capabilities:
@@ -640,8 +798,18 @@ spec:
           readOnly: true
   volumes:
     - name: test
-      configMap:
-        name: search-diagon-test
+      projected:
+        sources:
+          - configMap:
+              name: search-diagon-test
+          - secret:
+              name: own-admin
+              items: [{key: "password", path: password}]
+          # A certificate of a public authority comes without ca.crt.
+          - secret:
+              name: own-rest
+              items: [{key: ca.crt, path: ca.crt}]
+              optional: true
 ---
 # Source: diagon/templates/coordinator.yaml
 apiVersion: apps/v1
@@ -679,7 +847,7 @@ spec:
         app.kubernetes.io/name: diagon
         app.kubernetes.io/part-of: diagon
       annotations:
-        checksum/config: 707d167e09c499bb39516bb642a911e51dcff193577aaf6aef4f7975bd99ed39
+        checksum/config: 693de15c4f38f0f7180364609af454fe4b7568670e3c67e7e4f513b5b147366d
         kubectl.kubernetes.io/default-container: coordinator
     spec:
       serviceAccountName: search-diagon-coordinator
@@ -740,6 +908,9 @@ spec:
                   fieldPath: metadata.namespace
           ports:
             - name: http
+              containerPort: 9201
+              protocol: TCP
+            - name: rest
               containerPort: 9200
               protocol: TCP
           startupProbe:
@@ -781,6 +952,15 @@ spec:
               readOnly: true
             - name: tmp
               mountPath: /tmp
+            - name: secret-admin
+              mountPath: /etc/diagon-secrets/admin
+              readOnly: true
+            - name: secret-http
+              mountPath: /etc/diagon-secrets/http
+              readOnly: true
+            - name: secret-transport
+              mountPath: /etc/diagon-secrets/transport
+              readOnly: true
       volumes:
         - name: config
           configMap:
@@ -788,6 +968,18 @@ spec:
         - name: tmp
           emptyDir:
             sizeLimit: 512Mi
+        - name: secret-admin
+          secret:
+            items:
+            - key: password
+              path: password
+            secretName: own-admin
+        - name: secret-http
+          secret:
+            secretName: own-rest
+        - name: secret-transport
+          secret:
+            secretName: own-coordinator
 ---
 # Source: diagon/templates/data-nodes.yaml
 apiVersion: apps/v1
@@ -827,7 +1019,7 @@ spec:
         app.kubernetes.io/part-of: diagon
         diagon.io/node-group: default
       annotations:
-        checksum/config: e9226d1d6d7e8dfeee01340599426fcf5e8b9744b639b759d69d6a6d130d5c0a
+        checksum/config: c866c8e8ce285e3c47647bc4f21b017fc9809c0061bb30029706befdadfe3673
         kubectl.kubernetes.io/default-container: data-node
     spec:
       serviceAccountName: search-diagon-data
@@ -918,12 +1110,14 @@ spec:
             timeoutSeconds: 5
           lifecycle:
             preStop:
-              httpGet:
-                httpHeaders:
-                - name: X-Diagon-Shutdown
-                  value: pre-stop
-                path: /shutdown
-                port: http
+              exec:
+                command:
+                - bash
+                - -c
+                - |-
+                  exec 3<>/dev/tcp/127.0.0.1/9401
+                  printf 'GET /shutdown HTTP/1.0\r\nX-Diagon-Shutdown: pre-stop\r\n\r\n' >&3
+                  read -r _ status _ <&3 && cat <&3 && [ "$status" = 200 ]
           resources:
             limits:
               memory: 1Gi
@@ -936,6 +1130,9 @@ spec:
               readOnly: true
             - name: tmp
               mountPath: /tmp
+            - name: secret-transport
+              mountPath: /etc/diagon-secrets/transport
+              readOnly: true
             - name: data
               mountPath: /var/lib/diagon
       volumes:
@@ -945,6 +1142,9 @@ spec:
         - name: tmp
           emptyDir:
             sizeLimit: 512Mi
+        - name: secret-transport
+          secret:
+            secretName: own-data
         - name: data
           persistentVolumeClaim:
             claimName: old-data-0
@@ -987,7 +1187,7 @@ spec:
         app.kubernetes.io/part-of: diagon
         diagon.io/node-group: second
       annotations:
-        checksum/config: e9226d1d6d7e8dfeee01340599426fcf5e8b9744b639b759d69d6a6d130d5c0a
+        checksum/config: c866c8e8ce285e3c47647bc4f21b017fc9809c0061bb30029706befdadfe3673
         kubectl.kubernetes.io/default-container: data-node
     spec:
       serviceAccountName: search-diagon-data
@@ -1078,12 +1278,14 @@ spec:
             timeoutSeconds: 5
           lifecycle:
             preStop:
-              httpGet:
-                httpHeaders:
-                - name: X-Diagon-Shutdown
-                  value: pre-stop
-                path: /shutdown
-                port: http
+              exec:
+                command:
+                - bash
+                - -c
+                - |-
+                  exec 3<>/dev/tcp/127.0.0.1/9401
+                  printf 'GET /shutdown HTTP/1.0\r\nX-Diagon-Shutdown: pre-stop\r\n\r\n' >&3
+                  read -r _ status _ <&3 && cat <&3 && [ "$status" = 200 ]
           resources:
             limits:
               memory: 1Gi
@@ -1096,6 +1298,9 @@ spec:
               readOnly: true
             - name: tmp
               mountPath: /tmp
+            - name: secret-transport
+              mountPath: /etc/diagon-secrets/transport
+              readOnly: true
             - name: data
               mountPath: /var/lib/diagon
       volumes:
@@ -1105,6 +1310,9 @@ spec:
         - name: tmp
           emptyDir:
             sizeLimit: 512Mi
+        - name: secret-transport
+          secret:
+            secretName: own-data
         - name: data
           persistentVolumeClaim:
             claimName: old-data-1
@@ -1144,7 +1352,7 @@ spec:
         app.kubernetes.io/name: diagon
         app.kubernetes.io/part-of: diagon
       annotations:
-        checksum/config: 621ec19d49e87df91e743ea44bbf7f67e8833fa2c14b8671c65f2ca9ea8692fd
+        checksum/config: 7fede295a949896e62485bda6838060a8392fa20069ec7c95cca56b016c3b88a
         kubectl.kubernetes.io/default-container: master
     spec:
       serviceAccountName: search-diagon-master
@@ -1246,6 +1454,9 @@ spec:
               readOnly: true
             - name: tmp
               mountPath: /tmp
+            - name: secret-transport
+              mountPath: /etc/diagon-secrets/transport
+              readOnly: true
             - name: data
               mountPath: /var/lib/diagon
       volumes:
@@ -1255,6 +1466,9 @@ spec:
         - name: tmp
           emptyDir:
             sizeLimit: 512Mi
+        - name: secret-transport
+          secret:
+            secretName: own-master
         - name: data
           persistentVolumeClaim:
             claimName: old-master

@@ -104,6 +104,9 @@ spec:
     - ports:
         - port: 9200
           protocol: TCP
+    - ports:
+        - port: 9201
+          protocol: TCP
 ---
 # Source: diagon/templates/network-policy.yaml
 apiVersion: networking.k8s.io/v1
@@ -257,6 +260,25 @@ metadata:
     helm.sh/chart: diagon-0.1.0
 automountServiceAccountToken: false
 ---
+# Source: diagon/templates/secrets-job.yaml
+apiVersion: v1
+kind: ServiceAccount
+metadata:
+  name: search-diagon-secrets
+  namespace: books
+  labels:
+    app.kubernetes.io/component: secrets
+    app.kubernetes.io/instance: search
+    app.kubernetes.io/managed-by: Helm
+    app.kubernetes.io/name: diagon
+    app.kubernetes.io/part-of: diagon
+    app.kubernetes.io/version: 0.1.0
+    helm.sh/chart: diagon-0.1.0
+  annotations:
+    was/hook: pre-install,pre-upgrade
+    was/hook-delete-policy: before-hook-creation,hook-succeeded
+automountServiceAccountToken: false
+---
 # Source: diagon/templates/config.yaml
 apiVersion: v1
 kind: ConfigMap
@@ -286,6 +308,10 @@ data:
         - search-diagon-master-0@search-diagon-master-0.search-diagon-master-headless.books.svc.cluster.local:9302:9301
         - search-diagon-master-1@search-diagon-master-1.search-diagon-master-headless.books.svc.cluster.local:9302:9301
         - search-diagon-master-2@search-diagon-master-2.search-diagon-master-headless.books.svc.cluster.local:9302:9301
+      security:
+        enabled: true
+        transport:
+          directory: /etc/diagon-secrets/transport
       settings:
         '[cluster.routing.allocation.awareness.attributes]': zone
     spring:
@@ -315,13 +341,25 @@ data:
     diagon:
       cluster:
         name: search-diagon
-      master-http:
-      - http://search-diagon-master-headless.books.svc.cluster.local:9300
       masters:
       - search-diagon-master-headless.books.svc.cluster.local:9301
       node:
         host: ${POD_IP}
         name: ${POD_NAME}
+      security:
+        admin:
+          password-file: /etc/diagon-secrets/admin/password
+          reset: false
+        audit:
+          requests: admin
+        enabled: true
+        http:
+          tls: true
+        transport:
+          directory: /etc/diagon-secrets/transport
+    management:
+      server:
+        port: 9201
     spring:
       cloud:
         kubernetes:
@@ -361,6 +399,10 @@ data:
         name: ${POD_NAME}
       path:
         data: /var/lib/diagon/data
+      security:
+        enabled: true
+        transport:
+          directory: /etc/diagon-secrets/transport
       shutdown:
         grace: 5s
         timeout: 300s
@@ -401,6 +443,10 @@ data:
         name: ${POD_NAME}
       path:
         data: /var/lib/diagon/data
+      security:
+        enabled: true
+        transport:
+          directory: /etc/diagon-secrets/transport
       shutdown:
         grace: 5s
         timeout: 300s
@@ -441,6 +487,10 @@ data:
         name: ${POD_NAME}
       path:
         data: /var/lib/diagon/data
+      security:
+        enabled: true
+        transport:
+          directory: /etc/diagon-secrets/transport
       shutdown:
         grace: 5s
         timeout: 300s
@@ -470,6 +520,148 @@ data:
   application.yaml: |
     {}
 ---
+# Source: diagon/templates/secrets-job.yaml
+apiVersion: v1
+kind: ConfigMap
+metadata:
+  name: search-diagon-secrets
+  namespace: books
+  labels:
+    app.kubernetes.io/component: secrets
+    app.kubernetes.io/instance: search
+    app.kubernetes.io/managed-by: Helm
+    app.kubernetes.io/name: diagon
+    app.kubernetes.io/part-of: diagon
+    app.kubernetes.io/version: 0.1.0
+    helm.sh/chart: diagon-0.1.0
+  annotations:
+    was/hook: pre-install,pre-upgrade
+    was/hook-delete-policy: before-hook-creation,hook-succeeded
+data:
+  certificates.sh: |
+    #!/bin/bash
+    # Creates the certificates of a cluster: certificates.sh DIR [NAME…]. Each NAME is a host name or an address of the REST API.
+    #
+    # DIR/ca has the authority. DIR/master, DIR/coordinator, DIR/data-node and DIR/standalone each get tls.key, tls.crt and ca.crt. An existing authority is
+    # kept, so a second run renews the certificates. Nodes trust the authorities in DIR/ca/ca.crt. DAYS is how long a certificate is valid.
+    set -euo pipefail
+    umask 077
+    dir=${1:?usage: certificates.sh DIR [NAME…]}
+    shift
+    
+    names=DNS:localhost,IP:127.0.0.1
+    for name in "$@"; do
+      if [[ $name =~ ^[0-9.]+$|: ]]; then names+=,IP:$name; else names+=,DNS:$name; fi
+    done
+    
+    issue() { # DIRECTORY SUBJECT OPTION…
+      mkdir -p "$1"
+      openssl genpkey -algorithm EC -pkeyopt ec_paramgen_curve:P-256 -out "$1/new.key"
+      openssl req -config /dev/null -x509 -new -key "$1/new.key" -out "$1/new.crt" -subj "$2" "${@:3}"
+      mv "$1/new.key" "$1/tls.key"
+      mv "$1/new.crt" "$1/tls.crt"
+    }
+    
+    if [ ! -f "$dir/ca/tls.key" ]; then
+      issue "$dir/ca" "/CN=Diagon Search CA $(openssl rand -hex 4)" -days 3650 \
+        -addext basicConstraints=critical,CA:TRUE,pathlen:0 -addext keyUsage=critical,keyCertSign
+      cat "$dir/ca/tls.crt" >>"$dir/ca/ca.crt"
+    fi
+    
+    for role in master coordinator data-node standalone; do
+      units=/OU=diagon-$role hosts=DNS:diagon-$role
+      case $role in
+        coordinator) hosts=$names ;;
+        standalone) hosts=$names units=/OU=diagon-master/OU=diagon-coordinator/OU=diagon-data-node ;;
+      esac
+      issue "$dir/$role" "$units/CN=$role" -days "${DAYS:-825}" -CA "$dir/ca/tls.crt" -CAkey "$dir/ca/tls.key" -addext "subjectAltName=$hosts" \
+        -addext basicConstraints=critical,CA:FALSE -addext keyUsage=critical,digitalSignature -addext extendedKeyUsage=serverAuth,clientAuth
+      cp "$dir/ca/ca.crt" "$dir/$role/new.crt"
+      mv "$dir/$role/new.crt" "$dir/$role/ca.crt"
+    done
+  secrets.sh: |
+    #!/bin/bash
+    # Creates the Secrets of a release that do not exist, and renews the certificates of the nodes. It never changes a password or an authority.
+    #
+    # API is the URL of the namespace's Secrets, PREFIX the start of their names, RELEASE their label. With PASSWORD_KEY, it creates the password of admin.
+    # With AUTHORITIES, it creates certificates for NAMES that are valid for DAYS. The first authority signs them, and the nodes trust all authorities.
+    set -euo pipefail
+    account=${ACCOUNT:-/var/run/secrets/kubernetes.io/serviceaccount}
+    certificates=$(cd "$(dirname "$0")" && pwd)/certificates.sh
+    work=$(mktemp -d)
+    trap 'rm -rf "$work"' EXIT
+    cd "$work"
+    
+    fail() { echo "FAILED: $*" >&2; exit 1; }
+    
+    call() { # METHOD PATH [OPTION…]: writes the file `response`. Returns 1 if a GET finds nothing
+      local status
+      status=$(curl -sS --max-time 30 --cacert "$account/ca.crt" -H @<(echo "Authorization: Bearer $(<"$account/token")") -X "$1" "$API$2" "${@:3}" \
+        -o response -w '%{http_code}') || fail "the Kubernetes API does not answer [$API]"
+      case $1$status in
+        GET404) return 1 ;;
+        *20[01]) ;;
+        *) fail "$1 $API$2: status $status: $(<response)" ;;
+      esac
+    }
+    
+    field() { sed -n "s|.*\"$1\": *\"\([^\"]*\)\".*|\1|p" response; }
+    
+    extract() { # DIRECTORY KEY…: writes keys of the Secret in the response to files
+      local key
+      mkdir -p "$1"
+      for key in "${@:2}"; do field "$key" | base64 -d >"$1/$key"; done
+    }
+    
+    save() { # POST|PATCH NAME TYPE DIRECTORY [ANNOTATIONS]: the files of the directory become the keys of the Secret
+      local file data=
+      for file in "$4"/*; do data+="${data:+,}\"${file##*/}\":\"$(base64 -w0 "$file")\""; done
+      echo "{\"metadata\":{\"name\":\"$2\",\"labels\":{\"app.kubernetes.io/instance\":\"$RELEASE\"},\"annotations\":{${5:-}}},\"type\":\"$3\",\"data\":{$data}}" >request
+      if [ "$1" = POST ]; then
+        call POST '' -H 'Content-Type: application/json' --data-binary @request
+      else
+        call PATCH "/$2" -H 'Content-Type: application/merge-patch+json' --data-binary @request
+      fi
+      echo "wrote $2"
+    }
+    
+    trusts() { openssl verify -no_check_time -partial_chain -CAfile "$1/ca.crt" "$2/tls.crt" >/dev/null 2>&1; }
+    
+    if [ -n "${PASSWORD_KEY:-}" ] && ! call GET "/$PREFIX-admin"; then
+      mkdir admin
+      openssl rand -hex 16 | tr -d '\n' >"admin/$PASSWORD_KEY"
+      save POST "$PREFIX-admin" Opaque admin
+    fi
+    [ -n "${AUTHORITIES:-}" ] || exit 0
+    
+    mkdir -p new/ca
+    for number in $AUTHORITIES; do
+      if call GET "/$PREFIX-ca-$number"; then
+        extract "$number/ca" tls.key tls.crt
+      else
+        bash "$certificates" "$number"
+        save POST "$PREFIX-ca-$number" kubernetes.io/tls "$number/ca"
+      fi
+      openssl x509 -in "$number/ca/tls.crt" >>new/ca/ca.crt
+    done
+    cp "${AUTHORITIES%% *}"/ca/tls.* new/ca
+    read -ra names <<<"$NAMES"
+    bash "$certificates" new "${names[@]}"
+    
+    checksum=$(echo "$NAMES $DAYS $REVISION" | cat - new/ca/ca.crt | sha256sum | cut -d' ' -f1)
+    for role in master coordinator data-node; do
+      name=$PREFIX-${role%-node}-tls method=POST
+      if call GET "/$name"; then
+        method=PATCH
+        extract old tls.crt ca.crt
+        if [ "$(field diagon.io/checksum)" = "$checksum" ] && openssl x509 -in old/tls.crt -checkend $((DAYS * 86400 / 3)) >/dev/null; then continue; fi
+        # Pods get the new files at different times, so nodes with the old and the new files must accept each other.
+        trusts old "new/$role" && trusts "new/$role" old ||
+          fail "nodes would refuse each other: change security.certificates.authorities in three steps, such as [1, 2], [2, 1], [2] [$AUTHORITIES]"
+      fi
+      save "$method" "$name" kubernetes.io/tls "new/$role" "\"diagon.io/checksum\":\"$checksum\""
+    done
+---
 # Source: diagon/templates/tests/smoke.yaml
 # Not a hook, because `helm test --logs` expects every hook to be a pod.
 apiVersion: v1
@@ -488,38 +680,21 @@ metadata:
 data:
   smoke-test.sh: |
     #!/bin/bash
-    # Writes, searches, aggregates and deletes through the REST API at HOST and PORT, and checks the responses. Uses only bash, because the image has no curl.
+    # Logs in, writes, searches, aggregates and deletes through the REST API, and checks the responses. It connects to HOST instead of the host in URL, which
+    # is the name in the certificate. It uses the files `password` and `ca.crt` of its directory if they exist.
     set -euo pipefail
-    export LC_ALL=C
+    cd "$(dirname "$0")"
     index=${INDEX:-helm-test-$RANDOM$RANDOM}
+    options=(-sS --max-time 90 --connect-to "::$HOST:" -H 'Content-Type: application/json' -w '%{http_code}')
+    [ ! -s ca.crt ] || options+=(--cacert ca.crt)
+    login=
     
     fail() { echo "FAILED: $*" >&2; exit 1; }
     
-    read_chunks() { # prints a body with chunked transfer encoding
-      local line size part
-      while IFS= read -r line && size=$((16#${line%%[;$'\r']*})) && [ "$size" -gt 0 ]; do
-        while [ "$size" -gt 0 ]; do
-          IFS= read -r -d '' -N "$size" part || [ -n "$part" ] || return 1
-          printf '%s' "$part"
-          size=$((size - ${#part}))
-        done
-        IFS= read -r line # the end of the chunk
-      done
-    }
-    
-    call() { # METHOD PATH [BODY]: sends a request and sets status and body
-      local method=$1 path=$2 content=${3:-} line chunked=
-      exec 3<>"/dev/tcp/$HOST/$PORT" || fail "cannot connect to $HOST:$PORT"
-      printf '%s %s HTTP/1.1\r\nHost: %s:%s\r\nConnection: close\r\nContent-Type: application/json\r\nContent-Length: %d\r\n\r\n%s' \
-        "$method" "$path" "$HOST" "$PORT" "${#content}" "$content" >&3
-      IFS= read -r -t 60 line <&3 || fail "$method $path: no response within 60 s"
-      status=${line#* }
-      status=${status%% *}
-      while IFS= read -r line <&3 && [ "$line" != $'\r' ]; do
-        case ${line,,} in transfer-encoding:*chunked*) chunked=1 ;; esac
-      done
-      if [ -n "$chunked" ]; then body=$(read_chunks <&3); else body=$(cat <&3); fi
-      exec 3>&-
+    call() { # METHOD PATH [BODY]: sends a request and sets status and body. The password is not an argument, because other processes can read those
+      body=$(curl "${options[@]}" -H @<(echo "$login") -X "$1" "$URL$2" ${3:+--data-binary "$3"}) || fail "$1 $2: no response"
+      status=${body: -3}
+      body=${body%???}
     }
     
     expect() { # STATUS TEXT NAME: checks the last response
@@ -529,6 +704,14 @@ data:
         *) fail "$3: expected $2 in: $body" ;;
       esac
     }
+    
+    if [ -f password ]; then
+      call GET /
+      expect 401 '' "a request without a password is refused"
+      login="Authorization: Basic $(printf 'admin:%s' "$(<password)" | base64 -w0)"
+      call GET /_plugins/_security/authinfo
+      expect 200 '"user_name":"admin"' "admin logs in with the password of the Secret"
+    fi
     
     trap 'call DELETE "/$index" || true' EXIT
     
@@ -636,6 +819,33 @@ rules:
     resourceNames: [search-diagon-dynamic]
     verbs: [get]
 ---
+# Source: diagon/templates/secrets-job.yaml
+apiVersion: rbac.authorization.k8s.io/v1
+kind: Role
+metadata:
+  name: search-diagon-secrets
+  namespace: books
+  labels:
+    app.kubernetes.io/component: secrets
+    app.kubernetes.io/instance: search
+    app.kubernetes.io/managed-by: Helm
+    app.kubernetes.io/name: diagon
+    app.kubernetes.io/part-of: diagon
+    app.kubernetes.io/version: 0.1.0
+    helm.sh/chart: diagon-0.1.0
+  annotations:
+    was/hook: pre-install,pre-upgrade
+    was/hook-delete-policy: before-hook-creation,hook-succeeded
+rules:
+  - apiGroups: [""]
+    resources: [secrets]
+    resourceNames: [search-diagon-admin, search-diagon-ca-1, search-diagon-master-tls, search-diagon-coordinator-tls, search-diagon-data-tls]
+    verbs: [get, patch]
+  # Kubernetes cannot restrict this verb to names.
+  - apiGroups: [""]
+    resources: [secrets]
+    verbs: [create]
+---
 # Source: diagon/templates/access.yaml
 apiVersion: rbac.authorization.k8s.io/v1
 kind: RoleBinding
@@ -705,6 +915,32 @@ subjects:
     name: search-diagon-master
     namespace: books
 ---
+# Source: diagon/templates/secrets-job.yaml
+apiVersion: rbac.authorization.k8s.io/v1
+kind: RoleBinding
+metadata:
+  name: search-diagon-secrets
+  namespace: books
+  labels:
+    app.kubernetes.io/component: secrets
+    app.kubernetes.io/instance: search
+    app.kubernetes.io/managed-by: Helm
+    app.kubernetes.io/name: diagon
+    app.kubernetes.io/part-of: diagon
+    app.kubernetes.io/version: 0.1.0
+    helm.sh/chart: diagon-0.1.0
+  annotations:
+    was/hook: pre-install,pre-upgrade
+    was/hook-delete-policy: before-hook-creation,hook-succeeded
+roleRef:
+  apiGroup: rbac.authorization.k8s.io
+  kind: Role
+  name: search-diagon-secrets
+subjects:
+  - kind: ServiceAccount
+    name: search-diagon-secrets
+    namespace: books
+---
 # Source: diagon/templates/coordinator.yaml
 apiVersion: v1
 kind: Service
@@ -718,7 +954,6 @@ metadata:
     app.kubernetes.io/name: diagon
     app.kubernetes.io/part-of: diagon
     app.kubernetes.io/version: 0.1.0
-    diagon.io/metrics: "true"
     helm.sh/chart: diagon-0.1.0
 spec:
   type: ClusterIP
@@ -728,8 +963,37 @@ spec:
     app.kubernetes.io/instance: "search"
     app.kubernetes.io/component: coordinator
   ports:
-    - name: http
+    - name: https
+      appProtocol: https
       port: 9200
+      targetPort: 9200
+      protocol: TCP
+---
+# Source: diagon/templates/coordinator.yaml
+# Metrics need no login, so they are not in the service that a load balancer may publish.
+apiVersion: v1
+kind: Service
+metadata:
+  name: search-diagon-coordinator-metrics
+  namespace: books
+  labels:
+    app.kubernetes.io/component: coordinator
+    app.kubernetes.io/instance: search
+    app.kubernetes.io/managed-by: Helm
+    app.kubernetes.io/name: diagon
+    app.kubernetes.io/part-of: diagon
+    app.kubernetes.io/version: 0.1.0
+    diagon.io/metrics: "true"
+    helm.sh/chart: diagon-0.1.0
+spec:
+  clusterIP: None
+  selector:
+    app.kubernetes.io/name: "diagon"
+    app.kubernetes.io/instance: "search"
+    app.kubernetes.io/component: coordinator
+  ports:
+    - name: http
+      port: 9201
       targetPort: http
       protocol: TCP
 ---
@@ -832,15 +1096,15 @@ spec:
       type: RuntimeDefault
   containers:
     - name: test
-      # The coordinator's image has bash, and the Kubernetes nodes can pull it.
+      # The coordinator's image has curl, and the Kubernetes nodes can pull it.
       image: "diagon-coordinator:0.1.0"
       imagePullPolicy: IfNotPresent
       command: [bash, /test/smoke-test.sh]
       env:
+        - name: URL
+          value: https://search-diagon-coordinator.books.svc.cluster.local:9200
         - name: HOST
           value: search-diagon-coordinator.books.svc.cluster.local
-        - name: PORT
-          value: "9200"
       securityContext:
         allowPrivilegeEscalation: false
         capabilities:
@@ -854,8 +1118,18 @@ spec:
           readOnly: true
   volumes:
     - name: test
-      configMap:
-        name: search-diagon-test
+      projected:
+        sources:
+          - configMap:
+              name: search-diagon-test
+          - secret:
+              name: search-diagon-admin
+              items: [{key: "password", path: password}]
+          # A certificate of a public authority comes without ca.crt.
+          - secret:
+              name: search-diagon-coordinator-tls
+              items: [{key: ca.crt, path: ca.crt}]
+              optional: true
 ---
 # Source: diagon/templates/coordinator.yaml
 apiVersion: apps/v1
@@ -892,7 +1166,7 @@ spec:
         app.kubernetes.io/name: diagon
         app.kubernetes.io/part-of: diagon
       annotations:
-        checksum/config: 707d167e09c499bb39516bb642a911e51dcff193577aaf6aef4f7975bd99ed39
+        checksum/config: b95c7211a504326b1fa5886c1c094a03ec0ecf7be17160fa81de7a554450cfd0
         kubectl.kubernetes.io/default-container: coordinator
     spec:
       serviceAccountName: search-diagon-coordinator
@@ -954,6 +1228,9 @@ spec:
                   fieldPath: metadata.namespace
           ports:
             - name: http
+              containerPort: 9201
+              protocol: TCP
+            - name: rest
               containerPort: 9200
               protocol: TCP
           startupProbe:
@@ -995,6 +1272,12 @@ spec:
               readOnly: true
             - name: tmp
               mountPath: /tmp
+            - name: secret-admin
+              mountPath: /etc/diagon-secrets/admin
+              readOnly: true
+            - name: secret-transport
+              mountPath: /etc/diagon-secrets/transport
+              readOnly: true
       volumes:
         - name: config
           configMap:
@@ -1002,6 +1285,15 @@ spec:
         - name: tmp
           emptyDir:
             sizeLimit: 512Mi
+        - name: secret-admin
+          secret:
+            items:
+            - key: password
+              path: password
+            secretName: search-diagon-admin
+        - name: secret-transport
+          secret:
+            secretName: search-diagon-coordinator-tls
 ---
 # Source: diagon/templates/coordinator.yaml
 apiVersion: autoscaling/v2
@@ -1074,7 +1366,7 @@ spec:
         diagon.io/node-group: a
         topology.kubernetes.io/zone: zone-a
       annotations:
-        checksum/config: d88b388ee27ea089fc507158c0eb79f35f5902716d86e1818f86baed9cbd143c
+        checksum/config: a8514683938a89d4ecc7f856b087fb7f20c8290de006a2e95bb2372f6c4399ea
         kubectl.kubernetes.io/default-container: data-node
     spec:
       serviceAccountName: search-diagon-data
@@ -1166,12 +1458,14 @@ spec:
             timeoutSeconds: 5
           lifecycle:
             preStop:
-              httpGet:
-                httpHeaders:
-                - name: X-Diagon-Shutdown
-                  value: pre-stop
-                path: /shutdown
-                port: http
+              exec:
+                command:
+                - bash
+                - -c
+                - |-
+                  exec 3<>/dev/tcp/127.0.0.1/9401
+                  printf 'GET /shutdown HTTP/1.0\r\nX-Diagon-Shutdown: pre-stop\r\n\r\n' >&3
+                  read -r _ status _ <&3 && cat <&3 && [ "$status" = 200 ]
           resources:
             limits:
               memory: 16Gi
@@ -1184,6 +1478,9 @@ spec:
               readOnly: true
             - name: tmp
               mountPath: /tmp
+            - name: secret-transport
+              mountPath: /etc/diagon-secrets/transport
+              readOnly: true
             - name: data
               mountPath: /var/lib/diagon
       volumes:
@@ -1193,6 +1490,9 @@ spec:
         - name: tmp
           emptyDir:
             sizeLimit: 512Mi
+        - name: secret-transport
+          secret:
+            secretName: search-diagon-data-tls
   persistentVolumeClaimRetentionPolicy:
     whenDeleted: Retain
     whenScaled: Retain
@@ -1250,7 +1550,7 @@ spec:
         diagon.io/node-group: b
         topology.kubernetes.io/zone: zone-b
       annotations:
-        checksum/config: f6989f2d1a1ca257d65045bddd7ef4b17f0bad6d08548a0c244c06b2a7691de1
+        checksum/config: 3b25b4e9da308c1c4fe42f65e507af1cb33e2233af3000803eb5d51d99fb514a
         kubectl.kubernetes.io/default-container: data-node
     spec:
       serviceAccountName: search-diagon-data
@@ -1342,12 +1642,14 @@ spec:
             timeoutSeconds: 5
           lifecycle:
             preStop:
-              httpGet:
-                httpHeaders:
-                - name: X-Diagon-Shutdown
-                  value: pre-stop
-                path: /shutdown
-                port: http
+              exec:
+                command:
+                - bash
+                - -c
+                - |-
+                  exec 3<>/dev/tcp/127.0.0.1/9401
+                  printf 'GET /shutdown HTTP/1.0\r\nX-Diagon-Shutdown: pre-stop\r\n\r\n' >&3
+                  read -r _ status _ <&3 && cat <&3 && [ "$status" = 200 ]
           resources:
             limits:
               memory: 16Gi
@@ -1360,6 +1662,9 @@ spec:
               readOnly: true
             - name: tmp
               mountPath: /tmp
+            - name: secret-transport
+              mountPath: /etc/diagon-secrets/transport
+              readOnly: true
             - name: data
               mountPath: /var/lib/diagon
       volumes:
@@ -1369,6 +1674,9 @@ spec:
         - name: tmp
           emptyDir:
             sizeLimit: 512Mi
+        - name: secret-transport
+          secret:
+            secretName: search-diagon-data-tls
   persistentVolumeClaimRetentionPolicy:
     whenDeleted: Retain
     whenScaled: Retain
@@ -1426,7 +1734,7 @@ spec:
         diagon.io/node-group: c
         topology.kubernetes.io/zone: zone-c
       annotations:
-        checksum/config: aa0382ac853ae44e13c95fd2f425dc2b0f6cc87354d1845bdcd48dcf6c019d0d
+        checksum/config: 9919dbf72c8a385bae83a3021fcf1364335b4ab363f6264ad1da4e67b7c41279
         kubectl.kubernetes.io/default-container: data-node
     spec:
       serviceAccountName: search-diagon-data
@@ -1518,12 +1826,14 @@ spec:
             timeoutSeconds: 5
           lifecycle:
             preStop:
-              httpGet:
-                httpHeaders:
-                - name: X-Diagon-Shutdown
-                  value: pre-stop
-                path: /shutdown
-                port: http
+              exec:
+                command:
+                - bash
+                - -c
+                - |-
+                  exec 3<>/dev/tcp/127.0.0.1/9401
+                  printf 'GET /shutdown HTTP/1.0\r\nX-Diagon-Shutdown: pre-stop\r\n\r\n' >&3
+                  read -r _ status _ <&3 && cat <&3 && [ "$status" = 200 ]
           resources:
             limits:
               memory: 16Gi
@@ -1536,6 +1846,9 @@ spec:
               readOnly: true
             - name: tmp
               mountPath: /tmp
+            - name: secret-transport
+              mountPath: /etc/diagon-secrets/transport
+              readOnly: true
             - name: data
               mountPath: /var/lib/diagon
       volumes:
@@ -1545,6 +1858,9 @@ spec:
         - name: tmp
           emptyDir:
             sizeLimit: 512Mi
+        - name: secret-transport
+          secret:
+            secretName: search-diagon-data-tls
   persistentVolumeClaimRetentionPolicy:
     whenDeleted: Retain
     whenScaled: Retain
@@ -1598,7 +1914,7 @@ spec:
         app.kubernetes.io/name: diagon
         app.kubernetes.io/part-of: diagon
       annotations:
-        checksum/config: 7daff42ce02e16a627f5080c4c46995adccb96a508b1239fb1fc3f1d3adb7c1b
+        checksum/config: cf7c9a48562fafcabb73287f1bffc963321335a0a744ec512fcce20f47163a58
         kubectl.kubernetes.io/default-container: master
     spec:
       serviceAccountName: search-diagon-master
@@ -1699,6 +2015,9 @@ spec:
               readOnly: true
             - name: tmp
               mountPath: /tmp
+            - name: secret-transport
+              mountPath: /etc/diagon-secrets/transport
+              readOnly: true
             - name: data
               mountPath: /var/lib/diagon
       volumes:
@@ -1708,6 +2027,9 @@ spec:
         - name: tmp
           emptyDir:
             sizeLimit: 512Mi
+        - name: secret-transport
+          secret:
+            secretName: search-diagon-master-tls
   persistentVolumeClaimRetentionPolicy:
     whenDeleted: Retain
     whenScaled: Retain
@@ -1724,6 +2046,100 @@ spec:
         resources:
           requests:
             storage: "10Gi"
+---
+# Source: diagon/templates/secrets-job.yaml
+apiVersion: batch/v1
+kind: Job
+metadata:
+  name: search-diagon-secrets
+  namespace: books
+  labels:
+    app.kubernetes.io/component: secrets
+    app.kubernetes.io/instance: search
+    app.kubernetes.io/managed-by: Helm
+    app.kubernetes.io/name: diagon
+    app.kubernetes.io/part-of: diagon
+    app.kubernetes.io/version: 0.1.0
+    helm.sh/chart: diagon-0.1.0
+  annotations:
+    was/hook: pre-install,pre-upgrade
+    was/hook-delete-policy: before-hook-creation,hook-succeeded
+    was/hook-weight: "1"
+spec:
+  backoffLimit: 1
+  ttlSecondsAfterFinished: 600
+  template:
+    metadata:
+      labels:
+        app.kubernetes.io/component: secrets
+        app.kubernetes.io/instance: search
+        app.kubernetes.io/managed-by: Helm
+        app.kubernetes.io/name: diagon
+        app.kubernetes.io/part-of: diagon
+        app.kubernetes.io/version: 0.1.0
+        helm.sh/chart: diagon-0.1.0
+    spec:
+      restartPolicy: Never
+      serviceAccountName: search-diagon-secrets
+      automountServiceAccountToken: true
+      enableServiceLinks: false
+      securityContext:
+        fsGroup: 10001
+        fsGroupChangePolicy: OnRootMismatch
+        runAsGroup: 10001
+        runAsNonRoot: true
+        runAsUser: 10001
+        seccompProfile:
+          type: RuntimeDefault
+      containers:
+        - name: secrets
+          # The coordinator's image has curl and openssl.
+          image: "diagon-coordinator:0.1.0"
+          imagePullPolicy: IfNotPresent
+          command: [bash, /scripts/secrets.sh]
+          env:
+            - name: API
+              value: "https://kubernetes.default.svc/api/v1/namespaces/books/secrets"
+            - name: AUTHORITIES
+              value: "1"
+            - name: DAYS
+              value: "825"
+            - name: NAMES
+              value: "search-diagon-coordinator search-diagon-coordinator.books search-diagon-coordinator.books.svc search-diagon-coordinator.books.svc.cluster.local"
+            - name: PASSWORD_KEY
+              value: "password"
+            - name: PREFIX
+              value: "search-diagon"
+            - name: RELEASE
+              value: "search"
+            - name: REVISION
+              value: "1"
+          securityContext:
+            allowPrivilegeEscalation: false
+            capabilities:
+              drop:
+              - ALL
+            readOnlyRootFilesystem: true
+            runAsNonRoot: true
+          resources:
+            limits:
+              memory: 64Mi
+            requests:
+              cpu: 50m
+              memory: 64Mi
+          volumeMounts:
+            - name: scripts
+              mountPath: /scripts
+              readOnly: true
+            - name: tmp
+              mountPath: /tmp
+      volumes:
+        - name: scripts
+          configMap:
+            name: search-diagon-secrets
+        - name: tmp
+          emptyDir:
+            medium: Memory
 ---
 # Source: diagon/templates/monitoring-service-monitor.yaml
 apiVersion: monitoring.coreos.com/v1

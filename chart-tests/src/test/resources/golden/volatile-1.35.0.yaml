@@ -26,6 +26,8 @@ data:
         election-timeout: 3s
         peers:
         - search-master-0@search-master-0.search-master-headless.books.svc.cluster.local:9302:9301
+      security:
+        allow-insecure-network: true
     spring:
       cloud:
         kubernetes:
@@ -60,6 +62,11 @@ data:
       node:
         host: ${POD_IP}
         name: ${POD_NAME}
+      security:
+        allow-insecure-network: true
+    management:
+      server:
+        port: 9201
     spring:
       cloud:
         kubernetes:
@@ -97,6 +104,8 @@ data:
         name: ${POD_NAME}
       path:
         data: /var/lib/diagon/data
+      security:
+        allow-insecure-network: true
       shutdown:
         grace: 5s
         timeout: 300s
@@ -139,7 +148,6 @@ metadata:
     app.kubernetes.io/name: diagon
     app.kubernetes.io/part-of: diagon
     app.kubernetes.io/version: 0.1.0
-    diagon.io/metrics: "true"
     helm.sh/chart: diagon-0.1.0
 spec:
   type: ClusterIP
@@ -149,7 +157,36 @@ spec:
     app.kubernetes.io/component: coordinator
   ports:
     - name: http
+      appProtocol: http
       port: 9200
+      targetPort: 9200
+      protocol: TCP
+---
+# Source: diagon/templates/coordinator.yaml
+# Metrics need no login, so they are not in the service that a load balancer may publish.
+apiVersion: v1
+kind: Service
+metadata:
+  name: search-coordinator-metrics
+  namespace: books
+  labels:
+    app.kubernetes.io/component: coordinator
+    app.kubernetes.io/instance: search
+    app.kubernetes.io/managed-by: Helm
+    app.kubernetes.io/name: diagon
+    app.kubernetes.io/part-of: diagon
+    app.kubernetes.io/version: 0.1.0
+    diagon.io/metrics: "true"
+    helm.sh/chart: diagon-0.1.0
+spec:
+  clusterIP: None
+  selector:
+    app.kubernetes.io/name: "diagon"
+    app.kubernetes.io/instance: "search"
+    app.kubernetes.io/component: coordinator
+  ports:
+    - name: http
+      port: 9201
       targetPort: http
       protocol: TCP
 ---
@@ -257,7 +294,7 @@ spec:
         app.kubernetes.io/name: diagon
         app.kubernetes.io/part-of: diagon
       annotations:
-        checksum/config: f06bf0a890cae63f7c642ce421ec4ea8a161c4230c3c8aa07c4e057c4a91a50b
+        checksum/config: 28254c4d4c6ab3e4720827c5057118f1f3b4ab816c1742e18ad03861217efbd5
         kubectl.kubernetes.io/default-container: coordinator
     spec:
       serviceAccountName: shared
@@ -315,6 +352,9 @@ spec:
                   fieldPath: metadata.namespace
           ports:
             - name: http
+              containerPort: 9201
+              protocol: TCP
+            - name: rest
               containerPort: 9200
               protocol: TCP
           startupProbe:
@@ -402,7 +442,7 @@ spec:
         app.kubernetes.io/part-of: diagon
         diagon.io/node-group: default
       annotations:
-        checksum/config: 6f5094e7446a9ce9525c7ca07bfd7a62efa1360d2f5def590a22d5a9d386d756
+        checksum/config: edc00b7be60c077f5b5324bb7d0398d4b75a17b031dd7e0f5b9188dd06b4f901
         kubectl.kubernetes.io/default-container: data-node
     spec:
       serviceAccountName: shared
@@ -493,12 +533,14 @@ spec:
             timeoutSeconds: 5
           lifecycle:
             preStop:
-              httpGet:
-                httpHeaders:
-                - name: X-Diagon-Shutdown
-                  value: pre-stop
-                path: /shutdown
-                port: http
+              exec:
+                command:
+                - bash
+                - -c
+                - |-
+                  exec 3<>/dev/tcp/127.0.0.1/9401
+                  printf 'GET /shutdown HTTP/1.0\r\nX-Diagon-Shutdown: pre-stop\r\n\r\n' >&3
+                  read -r _ status _ <&3 && cat <&3 && [ "$status" = 200 ]
           resources:
             limits:
               memory: 1Gi
@@ -558,7 +600,7 @@ spec:
         app.kubernetes.io/name: diagon
         app.kubernetes.io/part-of: diagon
       annotations:
-        checksum/config: e56f55b261567fa89870c3857c9e8a92abdfcffb57827f41dadc70376a74de69
+        checksum/config: 0057e8ef8fd80c8accd9be6d3984fe13142849209bb041700bfcc3db6750e4e5
         kubectl.kubernetes.io/default-container: master
     spec:
       serviceAccountName: default

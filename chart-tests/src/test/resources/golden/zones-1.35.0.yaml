@@ -1,4 +1,118 @@
 ---
+# Source: diagon/templates/network-policy.yaml
+apiVersion: networking.k8s.io/v1
+kind: NetworkPolicy
+metadata:
+  name: search-diagon-master
+  namespace: books
+  labels:
+    app.kubernetes.io/component: master
+    app.kubernetes.io/instance: search
+    app.kubernetes.io/managed-by: Helm
+    app.kubernetes.io/name: diagon
+    app.kubernetes.io/part-of: diagon
+    app.kubernetes.io/version: 0.1.0
+    helm.sh/chart: diagon-0.1.0
+spec:
+  podSelector:
+    matchLabels:
+      app.kubernetes.io/name: "diagon"
+      app.kubernetes.io/instance: "search"
+      app.kubernetes.io/component: master
+  policyTypes:
+    - Ingress
+  ingress:
+    - from:
+        - podSelector:
+            matchLabels:
+              app.kubernetes.io/instance: search
+              app.kubernetes.io/name: diagon
+      ports:
+        - port: 9300
+          protocol: TCP
+        - port: 9301
+          protocol: TCP
+        - port: 9302
+          protocol: TCP
+    - ports:
+        - port: 9300
+          protocol: TCP
+---
+# Source: diagon/templates/network-policy.yaml
+apiVersion: networking.k8s.io/v1
+kind: NetworkPolicy
+metadata:
+  name: search-diagon-coordinator
+  namespace: books
+  labels:
+    app.kubernetes.io/component: coordinator
+    app.kubernetes.io/instance: search
+    app.kubernetes.io/managed-by: Helm
+    app.kubernetes.io/name: diagon
+    app.kubernetes.io/part-of: diagon
+    app.kubernetes.io/version: 0.1.0
+    helm.sh/chart: diagon-0.1.0
+spec:
+  podSelector:
+    matchLabels:
+      app.kubernetes.io/name: "diagon"
+      app.kubernetes.io/instance: "search"
+      app.kubernetes.io/component: coordinator
+  policyTypes:
+    - Ingress
+  ingress:
+    - from:
+        - podSelector:
+            matchLabels:
+              app.kubernetes.io/instance: search
+              app.kubernetes.io/name: diagon
+      ports:
+        - port: 9200
+          protocol: TCP
+    - ports:
+        - port: 9200
+          protocol: TCP
+    - ports:
+        - port: 9201
+          protocol: TCP
+---
+# Source: diagon/templates/network-policy.yaml
+apiVersion: networking.k8s.io/v1
+kind: NetworkPolicy
+metadata:
+  name: search-diagon-data
+  namespace: books
+  labels:
+    app.kubernetes.io/component: data-node
+    app.kubernetes.io/instance: search
+    app.kubernetes.io/managed-by: Helm
+    app.kubernetes.io/name: diagon
+    app.kubernetes.io/part-of: diagon
+    app.kubernetes.io/version: 0.1.0
+    helm.sh/chart: diagon-0.1.0
+spec:
+  podSelector:
+    matchLabels:
+      app.kubernetes.io/name: "diagon"
+      app.kubernetes.io/instance: "search"
+      app.kubernetes.io/component: data-node
+  policyTypes:
+    - Ingress
+  ingress:
+    - from:
+        - podSelector:
+            matchLabels:
+              app.kubernetes.io/instance: search
+              app.kubernetes.io/name: diagon
+      ports:
+        - port: 9400
+          protocol: TCP
+        - port: 9401
+          protocol: TCP
+    - ports:
+        - port: 9401
+          protocol: TCP
+---
 # Source: diagon/templates/disruption-budgets.yaml
 apiVersion: policy/v1
 kind: PodDisruptionBudget
@@ -114,6 +228,25 @@ metadata:
     helm.sh/chart: diagon-0.1.0
 automountServiceAccountToken: false
 ---
+# Source: diagon/templates/secrets-job.yaml
+apiVersion: v1
+kind: ServiceAccount
+metadata:
+  name: search-diagon-secrets
+  namespace: books
+  labels:
+    app.kubernetes.io/component: secrets
+    app.kubernetes.io/instance: search
+    app.kubernetes.io/managed-by: Helm
+    app.kubernetes.io/name: diagon
+    app.kubernetes.io/part-of: diagon
+    app.kubernetes.io/version: 0.1.0
+    helm.sh/chart: diagon-0.1.0
+  annotations:
+    was/hook: pre-install,pre-upgrade
+    was/hook-delete-policy: before-hook-creation,hook-succeeded
+automountServiceAccountToken: false
+---
 # Source: diagon/templates/config.yaml
 apiVersion: v1
 kind: ConfigMap
@@ -143,6 +276,10 @@ data:
         - search-diagon-master-0@search-diagon-master-0.search-diagon-master-headless.books.svc.cluster.local:9302:9301
         - search-diagon-master-1@search-diagon-master-1.search-diagon-master-headless.books.svc.cluster.local:9302:9301
         - search-diagon-master-2@search-diagon-master-2.search-diagon-master-headless.books.svc.cluster.local:9302:9301
+      security:
+        enabled: true
+        transport:
+          directory: /etc/diagon-secrets/transport
       settings:
         '[cluster.routing.allocation.awareness.attributes]': zone
     spring:
@@ -172,13 +309,25 @@ data:
     diagon:
       cluster:
         name: search-diagon
-      master-http:
-      - http://search-diagon-master-headless.books.svc.cluster.local:9300
       masters:
       - search-diagon-master-headless.books.svc.cluster.local:9301
       node:
         host: ${POD_IP}
         name: ${POD_NAME}
+      security:
+        admin:
+          password-file: /etc/diagon-secrets/admin/password
+          reset: false
+        audit:
+          requests: admin
+        enabled: true
+        http:
+          tls: true
+        transport:
+          directory: /etc/diagon-secrets/transport
+    management:
+      server:
+        port: 9201
     spring:
       cloud:
         kubernetes:
@@ -218,6 +367,10 @@ data:
         name: ${POD_NAME}
       path:
         data: /var/lib/diagon/data
+      security:
+        enabled: true
+        transport:
+          directory: /etc/diagon-secrets/transport
       shutdown:
         grace: 5s
         timeout: 300s
@@ -258,6 +411,10 @@ data:
         name: ${POD_NAME}
       path:
         data: /var/lib/diagon/data
+      security:
+        enabled: true
+        transport:
+          directory: /etc/diagon-secrets/transport
       shutdown:
         grace: 5s
         timeout: 300s
@@ -299,6 +456,10 @@ data:
         name: ${POD_NAME}
       path:
         data: /var/lib/diagon/data
+      security:
+        enabled: true
+        transport:
+          directory: /etc/diagon-secrets/transport
       shutdown:
         grace: 5s
         timeout: 300s
@@ -328,6 +489,148 @@ data:
   application.yaml: |
     {}
 ---
+# Source: diagon/templates/secrets-job.yaml
+apiVersion: v1
+kind: ConfigMap
+metadata:
+  name: search-diagon-secrets
+  namespace: books
+  labels:
+    app.kubernetes.io/component: secrets
+    app.kubernetes.io/instance: search
+    app.kubernetes.io/managed-by: Helm
+    app.kubernetes.io/name: diagon
+    app.kubernetes.io/part-of: diagon
+    app.kubernetes.io/version: 0.1.0
+    helm.sh/chart: diagon-0.1.0
+  annotations:
+    was/hook: pre-install,pre-upgrade
+    was/hook-delete-policy: before-hook-creation,hook-succeeded
+data:
+  certificates.sh: |
+    #!/bin/bash
+    # Creates the certificates of a cluster: certificates.sh DIR [NAME…]. Each NAME is a host name or an address of the REST API.
+    #
+    # DIR/ca has the authority. DIR/master, DIR/coordinator, DIR/data-node and DIR/standalone each get tls.key, tls.crt and ca.crt. An existing authority is
+    # kept, so a second run renews the certificates. Nodes trust the authorities in DIR/ca/ca.crt. DAYS is how long a certificate is valid.
+    set -euo pipefail
+    umask 077
+    dir=${1:?usage: certificates.sh DIR [NAME…]}
+    shift
+    
+    names=DNS:localhost,IP:127.0.0.1
+    for name in "$@"; do
+      if [[ $name =~ ^[0-9.]+$|: ]]; then names+=,IP:$name; else names+=,DNS:$name; fi
+    done
+    
+    issue() { # DIRECTORY SUBJECT OPTION…
+      mkdir -p "$1"
+      openssl genpkey -algorithm EC -pkeyopt ec_paramgen_curve:P-256 -out "$1/new.key"
+      openssl req -config /dev/null -x509 -new -key "$1/new.key" -out "$1/new.crt" -subj "$2" "${@:3}"
+      mv "$1/new.key" "$1/tls.key"
+      mv "$1/new.crt" "$1/tls.crt"
+    }
+    
+    if [ ! -f "$dir/ca/tls.key" ]; then
+      issue "$dir/ca" "/CN=Diagon Search CA $(openssl rand -hex 4)" -days 3650 \
+        -addext basicConstraints=critical,CA:TRUE,pathlen:0 -addext keyUsage=critical,keyCertSign
+      cat "$dir/ca/tls.crt" >>"$dir/ca/ca.crt"
+    fi
+    
+    for role in master coordinator data-node standalone; do
+      units=/OU=diagon-$role hosts=DNS:diagon-$role
+      case $role in
+        coordinator) hosts=$names ;;
+        standalone) hosts=$names units=/OU=diagon-master/OU=diagon-coordinator/OU=diagon-data-node ;;
+      esac
+      issue "$dir/$role" "$units/CN=$role" -days "${DAYS:-825}" -CA "$dir/ca/tls.crt" -CAkey "$dir/ca/tls.key" -addext "subjectAltName=$hosts" \
+        -addext basicConstraints=critical,CA:FALSE -addext keyUsage=critical,digitalSignature -addext extendedKeyUsage=serverAuth,clientAuth
+      cp "$dir/ca/ca.crt" "$dir/$role/new.crt"
+      mv "$dir/$role/new.crt" "$dir/$role/ca.crt"
+    done
+  secrets.sh: |
+    #!/bin/bash
+    # Creates the Secrets of a release that do not exist, and renews the certificates of the nodes. It never changes a password or an authority.
+    #
+    # API is the URL of the namespace's Secrets, PREFIX the start of their names, RELEASE their label. With PASSWORD_KEY, it creates the password of admin.
+    # With AUTHORITIES, it creates certificates for NAMES that are valid for DAYS. The first authority signs them, and the nodes trust all authorities.
+    set -euo pipefail
+    account=${ACCOUNT:-/var/run/secrets/kubernetes.io/serviceaccount}
+    certificates=$(cd "$(dirname "$0")" && pwd)/certificates.sh
+    work=$(mktemp -d)
+    trap 'rm -rf "$work"' EXIT
+    cd "$work"
+    
+    fail() { echo "FAILED: $*" >&2; exit 1; }
+    
+    call() { # METHOD PATH [OPTION…]: writes the file `response`. Returns 1 if a GET finds nothing
+      local status
+      status=$(curl -sS --max-time 30 --cacert "$account/ca.crt" -H @<(echo "Authorization: Bearer $(<"$account/token")") -X "$1" "$API$2" "${@:3}" \
+        -o response -w '%{http_code}') || fail "the Kubernetes API does not answer [$API]"
+      case $1$status in
+        GET404) return 1 ;;
+        *20[01]) ;;
+        *) fail "$1 $API$2: status $status: $(<response)" ;;
+      esac
+    }
+    
+    field() { sed -n "s|.*\"$1\": *\"\([^\"]*\)\".*|\1|p" response; }
+    
+    extract() { # DIRECTORY KEY…: writes keys of the Secret in the response to files
+      local key
+      mkdir -p "$1"
+      for key in "${@:2}"; do field "$key" | base64 -d >"$1/$key"; done
+    }
+    
+    save() { # POST|PATCH NAME TYPE DIRECTORY [ANNOTATIONS]: the files of the directory become the keys of the Secret
+      local file data=
+      for file in "$4"/*; do data+="${data:+,}\"${file##*/}\":\"$(base64 -w0 "$file")\""; done
+      echo "{\"metadata\":{\"name\":\"$2\",\"labels\":{\"app.kubernetes.io/instance\":\"$RELEASE\"},\"annotations\":{${5:-}}},\"type\":\"$3\",\"data\":{$data}}" >request
+      if [ "$1" = POST ]; then
+        call POST '' -H 'Content-Type: application/json' --data-binary @request
+      else
+        call PATCH "/$2" -H 'Content-Type: application/merge-patch+json' --data-binary @request
+      fi
+      echo "wrote $2"
+    }
+    
+    trusts() { openssl verify -no_check_time -partial_chain -CAfile "$1/ca.crt" "$2/tls.crt" >/dev/null 2>&1; }
+    
+    if [ -n "${PASSWORD_KEY:-}" ] && ! call GET "/$PREFIX-admin"; then
+      mkdir admin
+      openssl rand -hex 16 | tr -d '\n' >"admin/$PASSWORD_KEY"
+      save POST "$PREFIX-admin" Opaque admin
+    fi
+    [ -n "${AUTHORITIES:-}" ] || exit 0
+    
+    mkdir -p new/ca
+    for number in $AUTHORITIES; do
+      if call GET "/$PREFIX-ca-$number"; then
+        extract "$number/ca" tls.key tls.crt
+      else
+        bash "$certificates" "$number"
+        save POST "$PREFIX-ca-$number" kubernetes.io/tls "$number/ca"
+      fi
+      openssl x509 -in "$number/ca/tls.crt" >>new/ca/ca.crt
+    done
+    cp "${AUTHORITIES%% *}"/ca/tls.* new/ca
+    read -ra names <<<"$NAMES"
+    bash "$certificates" new "${names[@]}"
+    
+    checksum=$(echo "$NAMES $DAYS $REVISION" | cat - new/ca/ca.crt | sha256sum | cut -d' ' -f1)
+    for role in master coordinator data-node; do
+      name=$PREFIX-${role%-node}-tls method=POST
+      if call GET "/$name"; then
+        method=PATCH
+        extract old tls.crt ca.crt
+        if [ "$(field diagon.io/checksum)" = "$checksum" ] && openssl x509 -in old/tls.crt -checkend $((DAYS * 86400 / 3)) >/dev/null; then continue; fi
+        # Pods get the new files at different times, so nodes with the old and the new files must accept each other.
+        trusts old "new/$role" && trusts "new/$role" old ||
+          fail "nodes would refuse each other: change security.certificates.authorities in three steps, such as [1, 2], [2, 1], [2] [$AUTHORITIES]"
+      fi
+      save "$method" "$name" kubernetes.io/tls "new/$role" "\"diagon.io/checksum\":\"$checksum\""
+    done
+---
 # Source: diagon/templates/tests/smoke.yaml
 # Not a hook, because `helm test --logs` expects every hook to be a pod.
 apiVersion: v1
@@ -346,38 +649,21 @@ metadata:
 data:
   smoke-test.sh: |
     #!/bin/bash
-    # Writes, searches, aggregates and deletes through the REST API at HOST and PORT, and checks the responses. Uses only bash, because the image has no curl.
+    # Logs in, writes, searches, aggregates and deletes through the REST API, and checks the responses. It connects to HOST instead of the host in URL, which
+    # is the name in the certificate. It uses the files `password` and `ca.crt` of its directory if they exist.
     set -euo pipefail
-    export LC_ALL=C
+    cd "$(dirname "$0")"
     index=${INDEX:-helm-test-$RANDOM$RANDOM}
+    options=(-sS --max-time 90 --connect-to "::$HOST:" -H 'Content-Type: application/json' -w '%{http_code}')
+    [ ! -s ca.crt ] || options+=(--cacert ca.crt)
+    login=
     
     fail() { echo "FAILED: $*" >&2; exit 1; }
     
-    read_chunks() { # prints a body with chunked transfer encoding
-      local line size part
-      while IFS= read -r line && size=$((16#${line%%[;$'\r']*})) && [ "$size" -gt 0 ]; do
-        while [ "$size" -gt 0 ]; do
-          IFS= read -r -d '' -N "$size" part || [ -n "$part" ] || return 1
-          printf '%s' "$part"
-          size=$((size - ${#part}))
-        done
-        IFS= read -r line # the end of the chunk
-      done
-    }
-    
-    call() { # METHOD PATH [BODY]: sends a request and sets status and body
-      local method=$1 path=$2 content=${3:-} line chunked=
-      exec 3<>"/dev/tcp/$HOST/$PORT" || fail "cannot connect to $HOST:$PORT"
-      printf '%s %s HTTP/1.1\r\nHost: %s:%s\r\nConnection: close\r\nContent-Type: application/json\r\nContent-Length: %d\r\n\r\n%s' \
-        "$method" "$path" "$HOST" "$PORT" "${#content}" "$content" >&3
-      IFS= read -r -t 60 line <&3 || fail "$method $path: no response within 60 s"
-      status=${line#* }
-      status=${status%% *}
-      while IFS= read -r line <&3 && [ "$line" != $'\r' ]; do
-        case ${line,,} in transfer-encoding:*chunked*) chunked=1 ;; esac
-      done
-      if [ -n "$chunked" ]; then body=$(read_chunks <&3); else body=$(cat <&3); fi
-      exec 3>&-
+    call() { # METHOD PATH [BODY]: sends a request and sets status and body. The password is not an argument, because other processes can read those
+      body=$(curl "${options[@]}" -H @<(echo "$login") -X "$1" "$URL$2" ${3:+--data-binary "$3"}) || fail "$1 $2: no response"
+      status=${body: -3}
+      body=${body%???}
     }
     
     expect() { # STATUS TEXT NAME: checks the last response
@@ -387,6 +673,14 @@ data:
         *) fail "$3: expected $2 in: $body" ;;
       esac
     }
+    
+    if [ -f password ]; then
+      call GET /
+      expect 401 '' "a request without a password is refused"
+      login="Authorization: Basic $(printf 'admin:%s' "$(<password)" | base64 -w0)"
+      call GET /_plugins/_security/authinfo
+      expect 200 '"user_name":"admin"' "admin logs in with the password of the Secret"
+    fi
     
     trap 'call DELETE "/$index" || true' EXIT
     
@@ -494,6 +788,33 @@ rules:
     resourceNames: [search-diagon-dynamic]
     verbs: [get]
 ---
+# Source: diagon/templates/secrets-job.yaml
+apiVersion: rbac.authorization.k8s.io/v1
+kind: Role
+metadata:
+  name: search-diagon-secrets
+  namespace: books
+  labels:
+    app.kubernetes.io/component: secrets
+    app.kubernetes.io/instance: search
+    app.kubernetes.io/managed-by: Helm
+    app.kubernetes.io/name: diagon
+    app.kubernetes.io/part-of: diagon
+    app.kubernetes.io/version: 0.1.0
+    helm.sh/chart: diagon-0.1.0
+  annotations:
+    was/hook: pre-install,pre-upgrade
+    was/hook-delete-policy: before-hook-creation,hook-succeeded
+rules:
+  - apiGroups: [""]
+    resources: [secrets]
+    resourceNames: [search-diagon-admin, search-diagon-ca-1, search-diagon-master-tls, search-diagon-coordinator-tls, search-diagon-data-tls]
+    verbs: [get, patch]
+  # Kubernetes cannot restrict this verb to names.
+  - apiGroups: [""]
+    resources: [secrets]
+    verbs: [create]
+---
 # Source: diagon/templates/access.yaml
 apiVersion: rbac.authorization.k8s.io/v1
 kind: RoleBinding
@@ -563,6 +884,32 @@ subjects:
     name: search-diagon-master
     namespace: books
 ---
+# Source: diagon/templates/secrets-job.yaml
+apiVersion: rbac.authorization.k8s.io/v1
+kind: RoleBinding
+metadata:
+  name: search-diagon-secrets
+  namespace: books
+  labels:
+    app.kubernetes.io/component: secrets
+    app.kubernetes.io/instance: search
+    app.kubernetes.io/managed-by: Helm
+    app.kubernetes.io/name: diagon
+    app.kubernetes.io/part-of: diagon
+    app.kubernetes.io/version: 0.1.0
+    helm.sh/chart: diagon-0.1.0
+  annotations:
+    was/hook: pre-install,pre-upgrade
+    was/hook-delete-policy: before-hook-creation,hook-succeeded
+roleRef:
+  apiGroup: rbac.authorization.k8s.io
+  kind: Role
+  name: search-diagon-secrets
+subjects:
+  - kind: ServiceAccount
+    name: search-diagon-secrets
+    namespace: books
+---
 # Source: diagon/templates/coordinator.yaml
 apiVersion: v1
 kind: Service
@@ -576,7 +923,6 @@ metadata:
     app.kubernetes.io/name: diagon
     app.kubernetes.io/part-of: diagon
     app.kubernetes.io/version: 0.1.0
-    diagon.io/metrics: "true"
     helm.sh/chart: diagon-0.1.0
 spec:
   type: ClusterIP
@@ -585,8 +931,37 @@ spec:
     app.kubernetes.io/instance: "search"
     app.kubernetes.io/component: coordinator
   ports:
-    - name: http
+    - name: https
+      appProtocol: https
       port: 9200
+      targetPort: 9200
+      protocol: TCP
+---
+# Source: diagon/templates/coordinator.yaml
+# Metrics need no login, so they are not in the service that a load balancer may publish.
+apiVersion: v1
+kind: Service
+metadata:
+  name: search-diagon-coordinator-metrics
+  namespace: books
+  labels:
+    app.kubernetes.io/component: coordinator
+    app.kubernetes.io/instance: search
+    app.kubernetes.io/managed-by: Helm
+    app.kubernetes.io/name: diagon
+    app.kubernetes.io/part-of: diagon
+    app.kubernetes.io/version: 0.1.0
+    diagon.io/metrics: "true"
+    helm.sh/chart: diagon-0.1.0
+spec:
+  clusterIP: None
+  selector:
+    app.kubernetes.io/name: "diagon"
+    app.kubernetes.io/instance: "search"
+    app.kubernetes.io/component: coordinator
+  ports:
+    - name: http
+      port: 9201
       targetPort: http
       protocol: TCP
 ---
@@ -689,15 +1064,15 @@ spec:
       type: RuntimeDefault
   containers:
     - name: test
-      # The coordinator's image has bash, and the Kubernetes nodes can pull it.
+      # The coordinator's image has curl, and the Kubernetes nodes can pull it.
       image: "diagon-coordinator:0.1.0"
       imagePullPolicy: IfNotPresent
       command: [bash, /test/smoke-test.sh]
       env:
+        - name: URL
+          value: https://search-diagon-coordinator.books.svc.cluster.local:9200
         - name: HOST
           value: search-diagon-coordinator.books.svc.cluster.local
-        - name: PORT
-          value: "9200"
       securityContext:
         allowPrivilegeEscalation: false
         capabilities:
@@ -711,8 +1086,18 @@ spec:
           readOnly: true
   volumes:
     - name: test
-      configMap:
-        name: search-diagon-test
+      projected:
+        sources:
+          - configMap:
+              name: search-diagon-test
+          - secret:
+              name: search-diagon-admin
+              items: [{key: "password", path: password}]
+          # A certificate of a public authority comes without ca.crt.
+          - secret:
+              name: search-diagon-coordinator-tls
+              items: [{key: ca.crt, path: ca.crt}]
+              optional: true
 ---
 # Source: diagon/templates/coordinator.yaml
 apiVersion: apps/v1
@@ -750,7 +1135,7 @@ spec:
         app.kubernetes.io/name: diagon
         app.kubernetes.io/part-of: diagon
       annotations:
-        checksum/config: 707d167e09c499bb39516bb642a911e51dcff193577aaf6aef4f7975bd99ed39
+        checksum/config: b95c7211a504326b1fa5886c1c094a03ec0ecf7be17160fa81de7a554450cfd0
         kubectl.kubernetes.io/default-container: coordinator
     spec:
       serviceAccountName: search-diagon-coordinator
@@ -811,6 +1196,9 @@ spec:
                   fieldPath: metadata.namespace
           ports:
             - name: http
+              containerPort: 9201
+              protocol: TCP
+            - name: rest
               containerPort: 9200
               protocol: TCP
           startupProbe:
@@ -852,6 +1240,12 @@ spec:
               readOnly: true
             - name: tmp
               mountPath: /tmp
+            - name: secret-admin
+              mountPath: /etc/diagon-secrets/admin
+              readOnly: true
+            - name: secret-transport
+              mountPath: /etc/diagon-secrets/transport
+              readOnly: true
       volumes:
         - name: config
           configMap:
@@ -859,6 +1253,15 @@ spec:
         - name: tmp
           emptyDir:
             sizeLimit: 512Mi
+        - name: secret-admin
+          secret:
+            items:
+            - key: password
+              path: password
+            secretName: search-diagon-admin
+        - name: secret-transport
+          secret:
+            secretName: search-diagon-coordinator-tls
 ---
 # Source: diagon/templates/data-nodes.yaml
 apiVersion: apps/v1
@@ -899,7 +1302,7 @@ spec:
         diagon.io/node-group: a
         topology.kubernetes.io/zone: a
       annotations:
-        checksum/config: d2bef38ce72bf51cacfb59dbd643c57b72df079f17903bb75a859d9927c2a6f5
+        checksum/config: 6d5749dda7f26bfcad9ba0c61cd5c9bf23bd379f73c47525994bb2a1ab19f18e
         kubectl.kubernetes.io/default-container: data-node
     spec:
       serviceAccountName: search-diagon-data
@@ -990,12 +1393,14 @@ spec:
             timeoutSeconds: 5
           lifecycle:
             preStop:
-              httpGet:
-                httpHeaders:
-                - name: X-Diagon-Shutdown
-                  value: pre-stop
-                path: /shutdown
-                port: http
+              exec:
+                command:
+                - bash
+                - -c
+                - |-
+                  exec 3<>/dev/tcp/127.0.0.1/9401
+                  printf 'GET /shutdown HTTP/1.0\r\nX-Diagon-Shutdown: pre-stop\r\n\r\n' >&3
+                  read -r _ status _ <&3 && cat <&3 && [ "$status" = 200 ]
           resources:
             limits:
               memory: 1Gi
@@ -1008,6 +1413,9 @@ spec:
               readOnly: true
             - name: tmp
               mountPath: /tmp
+            - name: secret-transport
+              mountPath: /etc/diagon-secrets/transport
+              readOnly: true
             - name: data
               mountPath: /var/lib/diagon
       volumes:
@@ -1017,6 +1425,9 @@ spec:
         - name: tmp
           emptyDir:
             sizeLimit: 512Mi
+        - name: secret-transport
+          secret:
+            secretName: search-diagon-data-tls
   persistentVolumeClaimRetentionPolicy:
     whenDeleted: Retain
     whenScaled: Retain
@@ -1074,7 +1485,7 @@ spec:
         diagon.io/node-group: b
         topology.kubernetes.io/zone: b
       annotations:
-        checksum/config: fabc100a31c3bfdc80258f7cc0028527d4cdb28c3fd48f4fe540e47e24616844
+        checksum/config: 9496577a88f76a0c770cde4f2bbc519f072dfc4d5226cd8d5dad3f68dc840d67
         kubectl.kubernetes.io/default-container: data-node
     spec:
       serviceAccountName: search-diagon-data
@@ -1165,12 +1576,14 @@ spec:
             timeoutSeconds: 5
           lifecycle:
             preStop:
-              httpGet:
-                httpHeaders:
-                - name: X-Diagon-Shutdown
-                  value: pre-stop
-                path: /shutdown
-                port: http
+              exec:
+                command:
+                - bash
+                - -c
+                - |-
+                  exec 3<>/dev/tcp/127.0.0.1/9401
+                  printf 'GET /shutdown HTTP/1.0\r\nX-Diagon-Shutdown: pre-stop\r\n\r\n' >&3
+                  read -r _ status _ <&3 && cat <&3 && [ "$status" = 200 ]
           resources:
             limits:
               memory: 1Gi
@@ -1183,6 +1596,9 @@ spec:
               readOnly: true
             - name: tmp
               mountPath: /tmp
+            - name: secret-transport
+              mountPath: /etc/diagon-secrets/transport
+              readOnly: true
             - name: data
               mountPath: /var/lib/diagon
       volumes:
@@ -1192,6 +1608,9 @@ spec:
         - name: tmp
           emptyDir:
             sizeLimit: 512Mi
+        - name: secret-transport
+          secret:
+            secretName: search-diagon-data-tls
   persistentVolumeClaimRetentionPolicy:
     whenDeleted: Retain
     whenScaled: Retain
@@ -1250,7 +1669,7 @@ spec:
         diagon.io/node-group: cold
         topology.kubernetes.io/zone: b
       annotations:
-        checksum/config: a6e2da04f482865b4db1f2d66eddbfd579ff31ad8c05172f4008589e398063cc
+        checksum/config: d344a77295d0b6e31aab89b9385016cc2e6c76c8a884b367d91721db6b8341bc
         kubectl.kubernetes.io/default-container: data-node
     spec:
       serviceAccountName: search-diagon-data
@@ -1332,12 +1751,14 @@ spec:
             timeoutSeconds: 5
           lifecycle:
             preStop:
-              httpGet:
-                httpHeaders:
-                - name: X-Diagon-Shutdown
-                  value: pre-stop
-                path: /shutdown
-                port: http
+              exec:
+                command:
+                - bash
+                - -c
+                - |-
+                  exec 3<>/dev/tcp/127.0.0.1/9401
+                  printf 'GET /shutdown HTTP/1.0\r\nX-Diagon-Shutdown: pre-stop\r\n\r\n' >&3
+                  read -r _ status _ <&3 && cat <&3 && [ "$status" = 200 ]
           resources:
             limits:
               memory: 1Gi
@@ -1350,6 +1771,9 @@ spec:
               readOnly: true
             - name: tmp
               mountPath: /tmp
+            - name: secret-transport
+              mountPath: /etc/diagon-secrets/transport
+              readOnly: true
             - name: data
               mountPath: /var/lib/diagon
       volumes:
@@ -1359,6 +1783,9 @@ spec:
         - name: tmp
           emptyDir:
             sizeLimit: 512Mi
+        - name: secret-transport
+          secret:
+            secretName: search-diagon-data-tls
   persistentVolumeClaimRetentionPolicy:
     whenDeleted: Retain
     whenScaled: Retain
@@ -1413,7 +1840,7 @@ spec:
         app.kubernetes.io/name: diagon
         app.kubernetes.io/part-of: diagon
       annotations:
-        checksum/config: 7daff42ce02e16a627f5080c4c46995adccb96a508b1239fb1fc3f1d3adb7c1b
+        checksum/config: cf7c9a48562fafcabb73287f1bffc963321335a0a744ec512fcce20f47163a58
         kubectl.kubernetes.io/default-container: master
     spec:
       serviceAccountName: search-diagon-master
@@ -1515,6 +1942,9 @@ spec:
               readOnly: true
             - name: tmp
               mountPath: /tmp
+            - name: secret-transport
+              mountPath: /etc/diagon-secrets/transport
+              readOnly: true
             - name: data
               mountPath: /var/lib/diagon
       volumes:
@@ -1524,6 +1954,9 @@ spec:
         - name: tmp
           emptyDir:
             sizeLimit: 512Mi
+        - name: secret-transport
+          secret:
+            secretName: search-diagon-master-tls
   persistentVolumeClaimRetentionPolicy:
     whenDeleted: Retain
     whenScaled: Retain
@@ -1540,3 +1973,97 @@ spec:
         resources:
           requests:
             storage: "4Gi"
+---
+# Source: diagon/templates/secrets-job.yaml
+apiVersion: batch/v1
+kind: Job
+metadata:
+  name: search-diagon-secrets
+  namespace: books
+  labels:
+    app.kubernetes.io/component: secrets
+    app.kubernetes.io/instance: search
+    app.kubernetes.io/managed-by: Helm
+    app.kubernetes.io/name: diagon
+    app.kubernetes.io/part-of: diagon
+    app.kubernetes.io/version: 0.1.0
+    helm.sh/chart: diagon-0.1.0
+  annotations:
+    was/hook: pre-install,pre-upgrade
+    was/hook-delete-policy: before-hook-creation,hook-succeeded
+    was/hook-weight: "1"
+spec:
+  backoffLimit: 1
+  ttlSecondsAfterFinished: 600
+  template:
+    metadata:
+      labels:
+        app.kubernetes.io/component: secrets
+        app.kubernetes.io/instance: search
+        app.kubernetes.io/managed-by: Helm
+        app.kubernetes.io/name: diagon
+        app.kubernetes.io/part-of: diagon
+        app.kubernetes.io/version: 0.1.0
+        helm.sh/chart: diagon-0.1.0
+    spec:
+      restartPolicy: Never
+      serviceAccountName: search-diagon-secrets
+      automountServiceAccountToken: true
+      enableServiceLinks: false
+      securityContext:
+        fsGroup: 10001
+        fsGroupChangePolicy: OnRootMismatch
+        runAsGroup: 10001
+        runAsNonRoot: true
+        runAsUser: 10001
+        seccompProfile:
+          type: RuntimeDefault
+      containers:
+        - name: secrets
+          # The coordinator's image has curl and openssl.
+          image: "diagon-coordinator:0.1.0"
+          imagePullPolicy: IfNotPresent
+          command: [bash, /scripts/secrets.sh]
+          env:
+            - name: API
+              value: "https://kubernetes.default.svc/api/v1/namespaces/books/secrets"
+            - name: AUTHORITIES
+              value: "1"
+            - name: DAYS
+              value: "825"
+            - name: NAMES
+              value: "search-diagon-coordinator search-diagon-coordinator.books search-diagon-coordinator.books.svc search-diagon-coordinator.books.svc.cluster.local"
+            - name: PASSWORD_KEY
+              value: "password"
+            - name: PREFIX
+              value: "search-diagon"
+            - name: RELEASE
+              value: "search"
+            - name: REVISION
+              value: "1"
+          securityContext:
+            allowPrivilegeEscalation: false
+            capabilities:
+              drop:
+              - ALL
+            readOnlyRootFilesystem: true
+            runAsNonRoot: true
+          resources:
+            limits:
+              memory: 64Mi
+            requests:
+              cpu: 50m
+              memory: 64Mi
+          volumeMounts:
+            - name: scripts
+              mountPath: /scripts
+              readOnly: true
+            - name: tmp
+              mountPath: /tmp
+      volumes:
+        - name: scripts
+          configMap:
+            name: search-diagon-secrets
+        - name: tmp
+          emptyDir:
+            medium: Memory

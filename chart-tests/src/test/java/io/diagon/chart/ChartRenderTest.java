@@ -95,7 +95,7 @@ class ChartRenderTest {
     @ParameterizedTest
     @CsvSource({"diagon.yaml,''", "diagon-small.yaml,values-small.yaml"})
     void plainManifestsMatchTheChart(String file, String values) {
-        TemplateCommand command = new Helm(Repository.CHART)
+        TemplateCommand command = new Helm(ChartCopy.WITHOUT_HOOKS)
                 .template()
                 .withName("diagon")
                 .withNamespace("diagon")
@@ -109,13 +109,17 @@ class ChartRenderTest {
                                 !document.isBlank() && !document.contains("app.kubernetes.io/component: test"))
                         .map(document -> "---\n" + plain(document))
                         .collect(Collectors.joining());
-        assertThat(Render.parse(manifests)).isNotEmpty();
-        assertThat(manifests).doesNotContain("helm.sh", "managed-by");
+        assertThat(Render.parse(manifests))
+                .extracting(KubernetesObject::kind)
+                .contains("Job")
+                .doesNotContain("Secret");
+        assertThat(manifests).doesNotContain("helm.sh", "was/hook", "managed-by");
         Repository.checkGenerated(Repository.ROOT.resolve("k8s").resolve(file), manifests);
     }
 
     private static String plain(String document) {
-        return document.lines()
+        return document.replaceAll("  annotations:\\n(    was/hook.*\\n)+", "")
+                .lines()
                 .filter(line -> !line.startsWith("# Source:"))
                 .filter(line -> !line.strip().startsWith("helm.sh/chart:"))
                 .filter(line -> !line.strip().startsWith("app.kubernetes.io/managed-by:"))

@@ -27,7 +27,10 @@ class NodeConfigurationTest {
         Render render = Render.with(NEWEST, "");
         assertThat(configuration(render, "search-diagon-coordinator", "diagon.masters"))
                 .isEqualTo(List.of(MASTERS + ":9301"));
-        assertThat(configuration(render, "search-diagon-coordinator", "diagon.master-http"))
+        assertThat(configuration(
+                        Render.with(NEWEST, "security: {enabled: false}"),
+                        "search-diagon-coordinator",
+                        "diagon.master-http"))
                 .isEqualTo(List.of("http://" + MASTERS + ":9300"));
         assertThat(configuration(render, "search-diagon-data-default", "diagon.masters"))
                 .isEqualTo(List.of(MASTERS + ":9301"));
@@ -136,20 +139,12 @@ class NodeConfigurationTest {
                 .contains("readOnlyRootFilesystem=false");
     }
 
-    @Test
-    void metricsOfCoordinatorsAreClosedIfTheRestApiIs() {
-        Render render = Render.with(
-                NEWEST, "networkPolicy: {enabled: true, clients: [{podSelector: {matchLabels: {app: shop}}}]}");
-        assertThat(render.one("NetworkPolicy", "search-diagon-coordinator").list("spec.ingress"))
-                .allSatisfy(rule -> assertThat(rule).containsKey("from"));
-    }
-
     private static Object checksum(Render render, String kind, String name) {
         return java.util.Objects.requireNonNull(
                 KubernetesObject.at(render.one(kind, name).pod(), "metadata.annotations.checksum/config"));
     }
 
-    private static @org.jspecify.annotations.Nullable Object configuration(Render render, String name, String path) {
+    static @org.jspecify.annotations.Nullable Object configuration(Render render, String name, String path) {
         Map<String, Object> data = render.one("ConfigMap", name).map("data");
         Map<String, Object> parsed = new Yaml().load(String.valueOf(data.get("application.yaml")));
         return KubernetesObject.at(parsed, path);

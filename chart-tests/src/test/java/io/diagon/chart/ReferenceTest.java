@@ -30,6 +30,7 @@ class ReferenceTest {
                 .orElse("");
         render.workloads()
                 .flatMap(workload -> references(workload).stream())
+                .filter(reference -> !createdLater(render).contains(reference.name()))
                 .filter(reference ->
                         !given.contains(reference.name()) && !reference.name().equals("default"))
                 .forEach(reference -> assertThat(render.ofKind(reference.kind()).map(KubernetesObject::name))
@@ -53,7 +54,7 @@ class ReferenceTest {
     @MethodSource("renders")
     void roleBindingsReferToExistingRolesAndAccounts(Render render) {
         List<@Nullable Object> accounts = new ArrayList<>();
-        render.ofKind("StatefulSet", "Deployment")
+        render.workloads()
                 .forEach(workload -> accounts.add(KubernetesObject.at(workload.pod(), "spec.serviceAccountName")));
         render.ofKind("RoleBinding", "ClusterRoleBinding").forEach(binding -> {
             assertThat(render.one(binding.text("roleRef.kind"), binding.text("roleRef.name")))
@@ -65,8 +66,9 @@ class ReferenceTest {
 
     @ParameterizedTest
     @MethodSource("renders")
-    void rolesAllowOnlyReading(Render render) {
+    void rolesOfNodesAllowOnlyReading(Render render) {
         render.ofKind("Role", "ClusterRole")
+                .filter(role -> !role.name().endsWith("-secrets"))
                 .flatMap(role -> role.list("rules").stream())
                 .forEach(rule -> {
                     assertThat(rule.get("verbs")).isEqualTo(List.of("get"));
@@ -82,6 +84,17 @@ class ReferenceTest {
                         assertThat(account.at("automountServiceAccountToken")).isEqualTo(false));
     }
 
+    /** The Secrets that the Job or cert-manager creates. */
+    private static List<Object> createdLater(Render render) {
+        List<Object> names = new ArrayList<>();
+        render.ofKind("Certificate").forEach(certificate -> names.add(certificate.text("spec.secretName")));
+        render.ofKind("Role")
+                .flatMap(role -> role.list("rules").stream())
+                .filter(rule -> List.of("secrets").equals(rule.get("resources")))
+                .forEach(rule -> names.addAll((List<?>) rule.getOrDefault("resourceNames", List.of())));
+        return names;
+    }
+
     private static List<Reference> references(KubernetesObject workload) {
         List<Reference> found = new ArrayList<>();
         Map<String, Object> pod = workload.pod();
@@ -91,6 +104,11 @@ class ReferenceTest {
             add(found, "ConfigMap", KubernetesObject.at(volume, "configMap.name"));
             add(found, "Secret", KubernetesObject.at(volume, "secret.secretName"));
             add(found, "PersistentVolumeClaim", KubernetesObject.at(volume, "persistentVolumeClaim.claimName"));
+            for (Map<String, Object> source :
+                    KubernetesObject.asList(KubernetesObject.at(volume, "projected.sources"))) {
+                add(found, "ConfigMap", KubernetesObject.at(source, "configMap.name"));
+                add(found, "Secret", KubernetesObject.at(source, "secret.name"));
+            }
         }
         for (Map<String, Object> container : workload.containers()) {
             for (Map<String, Object> source : KubernetesObject.asList(container.get("envFrom"))) {

@@ -33,6 +33,10 @@ class SchemaTest {
             dataNodeGroups: {hot: {attributes: {rack: 'a b'}}}            | attributes
             ingress: {hosts: [search.example.com]}                        | /ingress/hosts
             fullnameOverride: a-name-that-is-longer-than-thirty-characters | /fullnameOverride
+            security: {certificates: {source: vault}}                     | /security/certificates/source
+            security: {certificates: {authorities: []}}                   | /security/certificates/authorities
+            security: {certificates: {extraNames: ['a,DNS:b']}}           | /security/certificates/extraNames
+            security: {trustedProxies: [10.0.0.1]}                        | /security/trustedProxies
             image: {pullPolicy: Sometimes}                                | /image/pullPolicy
             defaults: {jvmOptions: -Xmx1g}                                | /defaults/jvmOptions
             defaults: {livenessProbe: {terminationGracePeriodSeconds: 1}} | terminationGracePeriodSeconds

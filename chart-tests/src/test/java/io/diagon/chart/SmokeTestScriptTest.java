@@ -7,12 +7,16 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -33,9 +37,12 @@ class SmokeTestScriptTest {
             "DELETE /index", "{\"acknowledged\":true}");
 
     private final List<String> calls = new CopyOnWriteArrayList<>();
-    private volatile boolean chunked;
     private volatile String brokenCall = "";
+    private volatile String login = "";
     private HttpServer server;
+
+    @TempDir
+    Path directory;
 
     private record Outcome(int code, String output) {}
 
@@ -47,15 +54,13 @@ class SmokeTestScriptTest {
                     exchange.getRequestMethod() + " " + exchange.getRequestURI().getPath();
             calls.add(call);
             exchange.getRequestBody().readAllBytes();
-            boolean broken = call.equals(brokenCall);
-            byte[] body =
-                    (broken ? "{\"error\":\"é\"}" : ANSWERS.getOrDefault(call, "{}")).getBytes(StandardCharsets.UTF_8);
-            exchange.sendResponseHeaders(200, chunked ? 0 : body.length);
+            String answer = call.endsWith("/authinfo") ? "{\"user_name\":\"admin\"}" : ANSWERS.getOrDefault(call, "{}");
+            byte[] body = (call.equals(brokenCall) ? "{\"error\":\"é\"}" : answer).getBytes(StandardCharsets.UTF_8);
+            boolean accepted =
+                    login.isEmpty() || login.equals(exchange.getRequestHeaders().getFirst("Authorization"));
+            exchange.sendResponseHeaders(accepted ? 200 : 401, body.length);
             try (var out = exchange.getResponseBody()) {
-                // Two chunks, so that a text is split between them.
-                out.write(body, 0, body.length / 2);
-                out.flush();
-                out.write(body, body.length / 2, body.length - body.length / 2);
+                out.write(body);
             }
         });
         server.start();
@@ -66,10 +71,8 @@ class SmokeTestScriptTest {
         server.stop(0);
     }
 
-    @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void passesWithCorrectResponses(boolean inChunks) throws Exception {
-        chunked = inChunks;
+    @Test
+    void passesWithCorrectResponses() throws Exception {
         Outcome outcome = run();
         assertThat(outcome.output()).endsWith("all checks passed\n");
         assertThat(outcome.code()).isZero();
@@ -90,11 +93,26 @@ class SmokeTestScriptTest {
             })
     void failsWithAWrongResponseAndDeletesItsIndex(String call) throws Exception {
         brokenCall = call;
-        chunked = true;
         Outcome outcome = run();
         assertThat(outcome.code()).isEqualTo(1);
         assertThat(outcome.output()).contains("FAILED: ").contains("{\"error\":\"é\"}");
         assertThat(calls).endsWith("DELETE /index");
+    }
+
+    @Test
+    void logsInWithThePasswordOfItsDirectory() throws Exception {
+        login = "Basic " + Base64.getEncoder().encodeToString("admin:a \"long\" one".getBytes(StandardCharsets.UTF_8));
+        Files.writeString(directory.resolve("password"), "a \"long\" one\n");
+        assertThat(run().output()).endsWith("all checks passed\n");
+
+        Files.writeString(directory.resolve("password"), "another one");
+        assertThat(run().output()).contains("FAILED: admin logs in");
+    }
+
+    @Test
+    void failsIfASecureClusterAnswersWithoutAPassword() throws Exception {
+        Files.writeString(directory.resolve("password"), "a password");
+        assertThat(run().output()).contains("FAILED: a request without a password is refused");
     }
 
     @Test
@@ -104,15 +122,15 @@ class SmokeTestScriptTest {
     }
 
     private Outcome run() throws IOException, InterruptedException {
-        ProcessBuilder script = new ProcessBuilder(
-                        "bash", Repository.CHART.resolve("files/smoke-test.sh").toString())
-                .redirectErrorStream(true);
+        Path file = directory.resolve("smoke-test.sh");
+        Files.writeString(file, Repository.read(Repository.CHART.resolve("files/smoke-test.sh")));
+        ProcessBuilder script = new ProcessBuilder("bash", file.toString()).redirectErrorStream(true);
         script.environment()
                 .putAll(Map.of(
                         "HOST",
                         server.getAddress().getHostString(),
-                        "PORT",
-                        String.valueOf(server.getAddress().getPort()),
+                        "URL",
+                        "http://search.example.com:" + server.getAddress().getPort(),
                         "INDEX",
                         "index"));
         Process process = script.start();

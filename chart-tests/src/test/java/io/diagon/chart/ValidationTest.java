@@ -16,7 +16,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 /** The chart rejects values that contradict each other, with a message that says what to do. */
 @NeedsHelm
 class ValidationTest {
-    /** The only message that needs an installed release, which a render without a cluster does not have. */
+    /** The messages that need an installed release, which a render without a cluster does not have. */
     private static final String NEEDS_CLUSTER = "but this cluster was created with";
 
     static Stream<Arguments> contradictions() {
@@ -54,6 +54,12 @@ class ValidationTest {
                 Arguments.of(
                         "monitoring: {serviceMonitor: {enabled: true}, podMonitor: {enabled: true}}",
                         "enable one of them"),
+                Arguments.of("security: {certificates: {source: existing}}", "needs a Secret for each role"),
+                Arguments.of("security: {certificates: {existingSecrets: {master: a}}}", "source to existing"),
+                Arguments.of("security: {certificates: {issuerRef: {name: a}}}", "source to cert-manager"),
+                Arguments.of("security: {http: {tls: false, existingSecret: a}}", "needs security.http.tls"),
+                Arguments.of("security: {http: {existingSecret: a}}", "set security.http.hostname"),
+                Arguments.of("rbac: {create: false}", "the Job that creates Secrets needs rbac.create"),
                 Arguments.of("image: {tag: latest}", "set a version"),
                 Arguments.of("nameOverride: a.b", "set fullnameOverride"),
                 Arguments.of("rbac: {create: false, readNodes: true}", "rbac.readNodes needs rbac.create"));
