@@ -152,9 +152,9 @@ class TermSelector {
     if (weights_.size() > kMaxClauses) weights_.resize(kMaxClauses);
     int count = static_cast<int>(weights_.size());
     int minimum = std::max(resolve_minimum_should_match(query_.minimum_should_match(), count), 1);
-    if (minimum > count) return match_none_weight();
     BoolClauses clauses;
     clauses.should = std::exchange(weights_, {});
+    if (minimum > count) return match_none_weight();
     clauses.minimum_should_match = static_cast<uint32_t>(minimum);
     return bool_weight(compiler_, std::move(clauses));
   }

@@ -126,6 +126,13 @@ class ScoringTest extends SharedClusterTest {
     }
 
     @Test
+    void theTermsOfLikedDocumentsDoNotCountForTheMinimumOfLikedTexts() throws Exception {
+        assertThat(hits(moreLike("[{\"doc\": {\"t\": \"1\"}}, \"quick 2\"], \"minimum_should_match\": 2")))
+                .startsWith("2=")
+                .doesNotContain(" ");
+    }
+
+    @Test
     void frequentTermsOnlyScoreWithACutoffFrequency() throws Exception {
         String match = "{\"query\": {\"match\": {\"t\": {\"query\": \"quick 3\", \"cutoff_frequency\": %s}}}}";
         assertThat(hits(match.formatted(0.5))).startsWith("3=").doesNotContain(" ");
