@@ -18,7 +18,10 @@ uint32_t edits_of(const v1::Fuzziness& fuzziness, const std::string& term) {
 
 WeightPtr fuzzy_weight(Compiler& compiler, const FieldDef& field, const std::string& term, const FuzzyOptions& options,
                        float boost) {
-  if (options.edits == 0) return term_weight(compiler, field, term, boost);
+  if (options.edits == 0) {
+    return options.rewrite == nullptr ? term_weight(compiler, field, term, boost)
+                                      : rewritten_weight(compiler, field, {{term, 1.0f}}, *options.rewrite, boost);
+  }
   size_t length = 0, prefix_end = 0;
   for (size_t at = 0; at < term.size(); ++length) {
     char32_t c;
