@@ -24,11 +24,13 @@ import io.grpc.StatusRuntimeException;
 import io.grpc.TlsChannelCredentials;
 import io.grpc.protobuf.ProtoUtils;
 import io.grpc.stub.ClientCalls;
+import io.grpc.util.AdvancedTlsX509KeyManager;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.security.GeneralSecurityException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -175,15 +177,16 @@ class MutualTlsTest {
         }
     }
 
+    /** Like that of a node, this key manager sends its certificate even if the server names other authorities. */
     private static ChannelCredentials identity(Path directory) {
         try {
-            return trusting()
-                    .keyManager(
-                            directory.resolve("tls.crt").toFile(),
-                            directory.resolve("tls.key").toFile())
-                    .build();
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
+            AdvancedTlsX509KeyManager keys = new AdvancedTlsX509KeyManager();
+            keys.updateIdentityCredentials(
+                    directory.resolve("tls.crt").toFile(),
+                    directory.resolve("tls.key").toFile());
+            return trusting().keyManager(keys).build();
+        } catch (IOException | GeneralSecurityException e) {
+            throw new IllegalStateException(e);
         }
     }
 
