@@ -134,8 +134,10 @@ class ScoringTest extends SharedClusterTest {
 
     @Test
     void rewriteDecidesHowTheTermsOfAQueryScore() throws Exception {
-        assertThat(hits("{\"query\": {\"fuzzy\": {\"t\": {\"value\": \"3\", \"rewrite\": \"constant_score\"}}}}")).isEqualTo("3=1.0");
-        assertThat(hits("{\"query\": {\"prefix\": {\"k\": {\"value\": \"a\", \"rewrite\": \"top_terms_boost_2\"}}}}")).isEqualTo("1=1.0 2=1.0");
+        assertThat(hits("{\"query\": {\"fuzzy\": {\"t\": {\"value\": \"3\", \"rewrite\": \"constant_score\"}}}}"))
+                .isEqualTo("3=1.0");
+        assertThat(hits("{\"query\": {\"prefix\": {\"k\": {\"value\": \"a\", \"rewrite\": \"top_terms_boost_2\"}}}}"))
+                .isEqualTo("1=1.0 2=1.0");
     }
 
     @Test
