@@ -24,7 +24,7 @@ struct TermPostings {
   uint32_t doc_freq = 0;
   uint64_t total_term_freq = 0;
   uint32_t list = 0;  // offset of the list
-  // What the list has besides, in documents that the user may not see.
+  // The counts of the hidden documents, which the list also contains.
   uint32_t hidden_docs = 0;
   uint64_t hidden_freq = 0;
 };

@@ -26,7 +26,7 @@ class RouteAuthorizationTest extends SecureClusterTest {
     private static final Pattern CHOICE = Pattern.compile("<([^<>]*)>");
     private static final Pattern VALUE = Pattern.compile("\\$(scroll|pit|task|token)");
 
-    /** What the requests of the table use, by the name of the block that creates it. */
+    /** The requests of each fixture, by its name. */
     private final Map<String, List<Request>> fixtures = new HashMap<>();
 
     /** The ids in the responses to fixtures, by their names. */

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  * A route: one HTTP method of one path.
  *
  * @param path a template such as {@code /{index}/_doc/{id}}; {@code **} as last element matches any number of elements
- * @param action what a role has to permit
+ * @param action the permission that the route needs
  * @param parameters the URL parameters of this route, without {@link #COMMON_PARAMETERS}
  * @param otherContentType what the body may be besides JSON; null: nothing
  * @param isNonBlocking whether the handler never blocks, so that it can run on an event loop

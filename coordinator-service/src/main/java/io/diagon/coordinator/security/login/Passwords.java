@@ -40,7 +40,7 @@ public final class Passwords implements AutoCloseable {
     /** bcrypt ignores the rest. */
     private static final int MAX_BYTES = 72;
 
-    /** So many different wrong passwords block a name at one address. A client that repeats one old password blocks nobody. */
+    /** This many different wrong passwords block a name at one address. A repeated password counts once. */
     static final int MAX_GUESSES = 10;
 
     private static final int FAILURES_OF_SUSPECT = 3;

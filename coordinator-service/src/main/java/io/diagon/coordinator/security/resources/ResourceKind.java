@@ -18,7 +18,7 @@ import tools.jackson.databind.json.JsonMapper;
  * A kind of resource, and its JSON.
  *
  * @param path its name in the security API and in the Raft log
- * @param builtIn the resources that every cluster has and nobody can change
+ * @param builtIn the read-only resources of every cluster
  */
 public record ResourceKind<T extends Resource>(String path, Class<T> type, Map<String, T> builtIn) {
     public static final ResourceKind<Resource.User> USERS =
