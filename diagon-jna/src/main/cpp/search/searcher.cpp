@@ -40,9 +40,10 @@ ShardSearcher::ShardSearcher(const QueryContext& context, const v1::ShardSearchR
   for (size_t i = 0; i < context.snapshot.segment_count(); ++i) max_doc += context.snapshot.segment(i).max_doc();
   uint32_t wanted = request.size();
   for (const auto& rescore : request.rescores()) {
-    if (request.size() > 0) rescorers_.emplace_back(context, rescore);
+    rescorers_.emplace_back(context, rescore);  // also without hits, so that an invalid query fails
     if (request.size() > 0) wanted = std::max(wanted, rescore.window_size());
   }
+  if (request.size() == 0) rescorers_.clear();
   uint32_t size = std::min(wanted, max_doc);
   context.memory->reserve(uint64_t{size} * (16 + 64 * static_cast<uint64_t>(request.sort_size())), "top hits");
   std::vector<std::unique_ptr<FieldComparator>> comparators;

@@ -83,7 +83,7 @@ class TermExtractor {
       case v1::Query::kMatchNone: return impossible();
       case v1::Query::kTerm:
         return query.term().case_insensitive() ? NeededTerms{} : value(field(query.term()), query.term().value());
-      case v1::Query::kTerms: return values(query.terms());
+      case v1::Query::kTerms: return query.terms().has_bitmap() ? NeededTerms{} : values(query.terms());
       case v1::Query::kTermsSet: return values(query.terms_set());
       case v1::Query::kMatch: return match(field(query.match()), query.match());
       case v1::Query::kMatchPhrase: return phrase(field(query.match_phrase()), query.match_phrase());

@@ -1,5 +1,6 @@
 #include <algorithm>
 #include <cmath>
+#include <map>
 #include <string>
 #include <unordered_map>
 #include <utility>
@@ -18,6 +19,7 @@ namespace {
 struct Match {
   uint32_t start, end;
   uint32_t term;
+  uint32_t source;  // the field whose analyzer found it
 };
 
 struct Passage {
@@ -28,29 +30,28 @@ struct Passage {
   float score = 0;
 };
 
-// Numbers the query terms and counts how often each one matches. All terms of one prefix or pattern are one.
+// Numbers the query terms and counts their matches in each source. All terms of one prefix or pattern are one.
 class MatchedTerms {
  public:
-  uint32_t of_term(const std::string& term) {
-    return count(numbers_.emplace("t" + term, numbers_.size()).first->second);
+  uint32_t of_term(uint32_t source, const std::string& term) {
+    return count(source, numbers_.emplace("t" + term, numbers_.size()).first->second);
   }
   // The query may have the same prefix twice. It then matches twice, but is one term with the frequency of one.
-  uint32_t of_expansion(size_t source, uint32_t expansion, uint32_t first_equal) {
+  uint32_t of_expansion(uint32_t source, uint32_t expansion, uint32_t first_equal) {
     std::string name = "e" + std::to_string(source) + "." + std::to_string(first_equal);
     size_t number = numbers_.emplace(std::move(name), numbers_.size()).first->second;
-    return expansion == first_equal ? count(number) : static_cast<uint32_t>(number);
+    return expansion == first_equal ? count(source, number) : static_cast<uint32_t>(number);
   }
-  uint32_t frequency(uint32_t term) const { return frequencies_[term]; }
+  uint32_t frequency(const Match& match) const { return frequencies_.at({match.source, match.term}); }
 
  private:
-  uint32_t count(size_t number) {
-    frequencies_.resize(std::max(frequencies_.size(), number + 1));
-    ++frequencies_[number];
+  uint32_t count(uint32_t source, size_t number) {
+    ++frequencies_[{source, number}];
     return static_cast<uint32_t>(number);
   }
 
   std::unordered_map<std::string, size_t> numbers_;
-  std::vector<uint32_t> frequencies_;
+  std::map<std::pair<uint32_t, size_t>, uint32_t> frequencies_;  // by source and term
 };
 
 // One value of the field.
@@ -66,7 +67,7 @@ struct Value {
   }
 };
 
-void add_matches(Value& value, const std::vector<HighlightSource>& sources, size_t number, uint32_t max_analyzed,
+void add_matches(Value& value, const std::vector<HighlightSource>& sources, uint32_t number, uint32_t max_analyzed,
                  MatchedTerms& numbers) {
   const auto& [analyzer, terms] = sources[number];
   if (terms.empty()) return;
@@ -87,9 +88,9 @@ void add_matches(Value& value, const std::vector<HighlightSource>& sources, size
     auto place = places.find(std::string(token.text));
     if (place == places.end()) continue;
     auto& matches = value.matches;
-    if (place->second.at(position)) matches.push_back({start, end, numbers.of_term(place->first)});
+    if (place->second.at(position)) matches.push_back({start, end, numbers.of_term(number, place->first), number});
     for (uint32_t each : place->second.expansions)
-      matches.push_back({start, end, numbers.of_expansion(number, each, first_equal[each])});
+      matches.push_back({start, end, numbers.of_expansion(number, each, first_equal[each]), number});
   }
 }
 
@@ -97,11 +98,11 @@ void add_matches(Value& value, const std::vector<HighlightSource>& sources, size
 // of Lucene.
 float score_of(const Passage& passage, uint32_t total_length, const MatchedTerms& terms) {
   constexpr float kK1 = 1.2f, kB = 0.75f, kAverageLength = 87;
-  std::vector<std::pair<uint32_t, int>> counts;  // in the order of the text, which decides how the sum is rounded
+  std::vector<std::pair<Match, int>> counts;  // in the order of the text, which decides how the sum is rounded
   for (const Match& match : passage.matches) {
-    auto counted = std::find_if(counts.begin(), counts.end(), [&](const auto& c) { return c.first == match.term; });
+    auto counted = std::find_if(counts.begin(), counts.end(), [&](const auto& c) { return c.first.term == match.term; });
     if (counted == counts.end())
-      counts.emplace_back(match.term, 1);
+      counts.emplace_back(match, 1);
     else
       ++counted->second;
   }
@@ -109,8 +110,8 @@ float score_of(const Passage& passage, uint32_t total_length, const MatchedTerms
   float length = static_cast<float>(passage.range.end - passage.range.start);
   float norm = kK1 * ((1 - kB) + kB * (length / kAverageLength));
   double score = 0;
-  for (const auto& [term, count] : counts) {
-    double weight = std::log(1 + (passages + 0.5) / (terms.frequency(term) + 0.5));
+  for (const auto& [first, count] : counts) {
+    double weight = std::log(1 + (passages + 0.5) / (terms.frequency(first) + 0.5));
     score += static_cast<float>(count) / (static_cast<float>(count) + norm) * ((kK1 + 1) * static_cast<float>(weight));
   }
   return static_cast<float>(
@@ -148,7 +149,7 @@ std::string format(const Passage& passage, const Value& value, const HighlightOp
   auto append = [&](uint32_t start, uint32_t end) { out += encode(value.part(start, end), options.html_encoder); };
   uint32_t written = passage.range.start;
   for (size_t i = 0; i < passage.matches.size(); ++i) {
-    auto [start, end, term] = passage.matches[i];
+    auto [start, end, term, source] = passage.matches[i];
     while (i + 1 < passage.matches.size() && passage.matches[i + 1].start < end) end = passage.matches[++i].end;
     end = std::min(end, passage.range.end);
     if (start < written || end < start) continue;
@@ -186,7 +187,7 @@ std::vector<std::string> highlight_unified(const std::vector<std::string>& texts
   const uint32_t total_length = offset == 0 ? 0 : offset - 1;
   MatchedTerms numbers;
   for (Value& value : values) {
-    for (size_t source = 0; source < sources.size(); ++source)
+    for (uint32_t source = 0; source < sources.size(); ++source)
       add_matches(value, sources, source, options.max_analyzed, numbers);
     std::stable_sort(value.matches.begin(), value.matches.end(), [](const Match& a, const Match& b) {
       return std::pair(a.start, a.end) < std::pair(b.start, b.end);

@@ -8,6 +8,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -113,6 +114,32 @@ class OpenSearchComparisonTest {
     void ofShardsThatAreFilteredAndReducedInBatches() throws IOException {
         String path = "/random3/_search?pre_filter_shard_size=1&batched_reduce_size=2";
         compare(path, "batches", SEARCHES / 4, new RandomSearches(random(path))::next);
+    }
+
+    /** A document may be in another slice than in OpenSearch, so the test compares all slices together. */
+    @Test
+    void ofSlices() {
+        for (String index : List.of("/random1", "/random3")) {
+            Random random = random(index);
+            RandomQueries queries = new RandomQueries(random);
+            for (int i = 0; i < SEARCHES / 50; i++) {
+                Map<String, Object> query = queries.query(0);
+                int max = random.nextInt(2, 8);
+                assertThat(idsOfSlices(servers.diagon(), index, query, max)).as("%d slices of %s", max, query)
+                        .isEqualTo(idsOfSlices(servers.baseline(), index, query, max));
+            }
+        }
+    }
+
+    private static List<String> idsOfSlices(SearchServer server, String index, Map<String, Object> query, int max) {
+        List<String> ids = new ArrayList<>();
+        for (int id = 0; id < max; id++) {
+            String body = JSON.writeValueAsString(Map.of("size", DOCUMENTS, "_source", false, "query", query, "slice", Map.of("id", id, "max", max)));
+            String answer = server.endpoint().exchange("POST", index + "/_search?scroll=1m", body).body();
+            ids.addAll(JSON.readTree(answer).findValuesAsString("_id"));
+        }
+        server.endpoint().exchange("DELETE", "/_search/scroll/_all", "");
+        return ids.stream().sorted().toList();
     }
 
     @Test

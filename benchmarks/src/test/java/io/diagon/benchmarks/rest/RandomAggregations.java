@@ -148,7 +148,12 @@ final class RandomAggregations extends RandomParts {
                                 Map.of("_key", "desc"),
                                 Map.of("_count", "asc"),
                                 List.of(Map.of("_count", "desc"), Map.of("_key", "desc"))))),
+                p("execution_hint", () -> one(List.of("map", "global_ordinals"))),
                 p("min_doc_count", () -> random.nextInt(1, 4)));
+        if (random.nextInt(5) == 0 && List.of("tag", "number", "name.raw", "at").contains(field)) {
+            terms.put("include", Map.of("partition", random.nextInt(2), "num_partitions", random.nextInt(2, 5)));
+            return terms;
+        }
         if (field.equals("tag")) {
             boolean isPattern = random.nextBoolean(); // both have to be of the same kind
             terms.putAll(some(

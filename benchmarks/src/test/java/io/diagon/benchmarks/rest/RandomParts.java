@@ -31,6 +31,10 @@ abstract class RandomParts {
         return all;
     }
 
+    static Map<String, Object> field(String kind, String field, Map<String, Object> parameters) {
+        return Map.of(kind, Map.of(field, parameters));
+    }
+
     final <T> T one(List<T> values) {
         return values.get(random.nextInt(values.size()));
     }

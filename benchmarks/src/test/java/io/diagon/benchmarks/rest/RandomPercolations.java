@@ -34,6 +34,7 @@ final class RandomPercolations extends RandomParts {
                 || text.contains("rank_feature")
                 || (text.contains("_index") && text.contains("\"missing\""))
                 || text.contains("random_score")
+                || text.contains("\"index\":")
                 || (text.contains("more_like_this") && text.contains("\"routing\""));
         return JSON.writeValueAsString(Map.of("query", differs ? Map.of("match_all", Map.of()) : query, "tag", tag));
     }

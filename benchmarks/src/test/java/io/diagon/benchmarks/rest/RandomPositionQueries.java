@@ -80,7 +80,8 @@ final class RandomPositionQueries extends RandomParts {
 
     private Map<String, Object> span(String field, int depth) {
         Supplier<Map<String, Object>> inner = () -> span(field, depth - 1);
-        return switch (depth > 0 ? random.nextInt(10) : 8 + random.nextInt(4)) {
+        return switch (depth > 0 ? random.nextInt(-1, 10) : 8 + random.nextInt(4)) {
+            case -1 -> Map.of("field_masking_span", Map.of("query", span(one(FIELDS), depth - 1), "field", field));
             case 0, 1, 2, 3 ->
                 Map.of(
                         "span_near",

@@ -37,6 +37,7 @@ final class RandomSearches extends RandomParts {
                 p("min_score", () -> random.nextInt(20) / 10.0),
                 p("docvalue_fields", this::docValues),
                 p("stored_fields", () -> one(List.of("_none_", "_source", "title", List.of("_routing", "number")))),
+                p("indices_boost", () -> List.of(Map.of(one(List.of("random1", "random*")), 1.5), Map.of("*", 0.5))),
                 p("version", () -> true),
                 p("seq_no_primary_term", () -> true),
                 p("track_scores", () -> true),
@@ -54,6 +55,7 @@ final class RandomSearches extends RandomParts {
                         "combined_fields",
                         "more_like_this",
                         "intervals",
+                        "field_masking_span",
                         "top_terms",
                         "range={at=")
                 .anyMatch(query::contains)) {
@@ -92,7 +94,8 @@ final class RandomSearches extends RandomParts {
 
     private Object sort() {
         Object first =
-                switch (random.nextInt(8)) {
+                switch (random.nextInt(9)) {
+                    case 8 -> Map.of("missing", Map.of("order", order(), "unmapped_type", one(List.of("long", "keyword", "double"))));
                     case 7 -> Map.of("_index", Map.of("order", order()));
                     // OpenSearch never answers if a shard sorts missing nanoseconds in descending order.
                     case 5 -> Map.of("precise", Map.of("order", "asc"));

@@ -67,6 +67,9 @@ final class SearchAfterParser {
             return parsed.setDoubleValue(value.asDouble()).build();
         }
         FieldType type = field.getNumericType().isEmpty() ? catalog.type(field.getField()) : null;
+        if (type == null && field.getUnmappedType().equals("keyword")) {
+            type = FieldType.KEYWORD; // a number in the request is a text
+        }
         return type == null ? withJsonType(value, parsed) : withFieldType(type, value, parsed);
     }
 
