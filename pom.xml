@@ -59,6 +59,9 @@
     <antlr.version>4.13.1</antlr.version>
     <asm.version>9.10.1</asm.version>
     <joda-time.version>2.12.7</joda-time.version>
+    <pcollections.version>5.0.0</pcollections.version>
+    <aws-sdk.version>2.59.7</aws-sdk.version>
+    <cron-utils.version>9.2.1</cron-utils.version>
     <uap-java.version>1.6.1</uap-java.version>
     <palantir-java-format.version>2.90.0</palantir-java-format.version>
 
@@ -147,6 +150,23 @@
         <groupId>io.diagon</groupId>
         <artifactId>datanode-service</artifactId>
         <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>software.amazon.awssdk</groupId>
+        <artifactId>bom</artifactId>
+        <version>${aws-sdk.version}</version>
+        <type>pom</type>
+        <scope>import</scope>
+      </dependency>
+      <dependency>
+        <groupId>org.pcollections</groupId>
+        <artifactId>pcollections</artifactId>
+        <version>${pcollections.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>com.cronutils</groupId>
+        <artifactId>cron-utils</artifactId>
+        <version>${cron-utils.version}</version>
       </dependency>
       <dependency>
         <groupId>org.hdrhistogram</groupId>

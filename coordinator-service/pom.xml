@@ -16,6 +16,10 @@
       <artifactId>search-protocol</artifactId>
     </dependency>
     <dependency>
+      <groupId>com.cronutils</groupId>
+      <artifactId>cron-utils</artifactId>
+    </dependency>
+    <dependency>
       <groupId>io.diagon</groupId>
       <artifactId>diagon-scripts</artifactId>
     </dependency>

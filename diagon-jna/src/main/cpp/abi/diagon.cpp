@@ -14,6 +14,7 @@
 #include "base/error.h"
 #include "base/memory.h"
 #include "index/analyze.h"
+#include "index/combine.h"
 #include "index/schema.h"
 #include "index/shard.h"
 #include "script/script.h"
@@ -168,6 +169,24 @@ int32_t diagon_shard_open(const uint8_t* path, int64_t path_length, const uint8_
                                                         decode<ShardConfig>(config, config_length)));
   });
 }
+
+int32_t diagon_combine(const uint8_t* request, int64_t request_length) noexcept {
+  return guarded([&] { diagon::combine(decode<CombineRequest>(request, request_length)); });
+}
+
+int32_t diagon_commit_files(const uint8_t* path, int64_t path_length, diagon_buffer* out) noexcept {
+  return guarded([&] {
+    FileNames files;
+    for (const std::string& name : diagon::commit_files(std::string(view(path, path_length)))) files.add_names(name);
+    write_response(files, out);
+  });
+}
+
+int32_t diagon_verify_file(const uint8_t* path, int64_t path_length) noexcept {
+  return guarded([&] { diagon::SectionFile::map(std::string(view(path, path_length))); });
+}
+
+void diagon_set_block_loader(diagon_block_loader loader) noexcept { diagon::SectionFile::set_loader(loader); }
 
 int32_t diagon_check_definition(const uint8_t* config, int64_t config_length) noexcept {
   return guarded([&] { diagon::check_definition(decode<ShardConfig>(config, config_length)); });

@@ -47,7 +47,7 @@ bool has_valid_numbers(const Commit& commit) {
   return true;
 }
 
-Commit read(const std::string& directory, bool required) {
+Commit read(const std::string& directory, bool required, bool remote) {
   Commit commit;
   std::string path = directory + "/" + kCommitFile;
   if (!file_exists(path)) {
@@ -63,7 +63,8 @@ Commit read(const std::string& directory, bool required) {
   commit.max_seq_no = head[3];
   for (const std::string& name : file->children("segment/")) {
     auto live_generation = file->array<uint64_t>("segment/" + name);
-    auto core = std::make_shared<const SegmentCore>(name, SectionFile::map(segment_path(directory, name)));
+    auto map = remote ? SectionFile::map_remote : SectionFile::map;
+    auto core = std::make_shared<const SegmentCore>(name, map(segment_path(directory, name)));
     core->verify();
     core->mark_committed();
     std::shared_ptr<const BitSet> live;
@@ -115,10 +116,21 @@ std::string merging_path(const std::string& directory, const std::string& name) 
   return directory + "/" + name + ".merging";
 }
 
-Commit read_commit(const std::string& directory, bool required) {
-  Commit commit = read(directory, required);
+Commit read_commit(const std::string& directory, bool required, bool remote) {
+  Commit commit = read(directory, required, remote);
   remove_others(directory, files_of(commit), {".seg", ".live", ".tmp", ".merging"});
   return commit;
+}
+
+std::vector<std::string> commit_files(const std::string& directory) {
+  auto file = SectionFile::map(directory + "/" + kCommitFile);
+  std::vector<std::string> files{kCommitFile};
+  for (const std::string& name : file->children("segment/")) {
+    files.push_back(segment_file(name));
+    auto live_generation = file->array<uint64_t>("segment/" + name);
+    if (live_generation.size() == 1 && live_generation[0] != 0) files.push_back(live_file(name, live_generation[0]));
+  }
+  return files;
 }
 
 void remove_unused(const std::string& directory, const Commit& commit, const std::vector<Segment>& segments) {
@@ -163,6 +175,6 @@ void write_commit(const std::string& directory, const Commit& commit) {
 }
 
 // Opening a section file verifies its checksum.
-void verify_commit(const std::string& directory, bool required) { read(directory, required); }
+void verify_commit(const std::string& directory, bool required) { read(directory, required, false); }
 
 }  // namespace diagon

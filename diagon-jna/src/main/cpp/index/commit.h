@@ -74,8 +74,11 @@ std::string merging_path(const std::string& directory, const std::string& name);
 
 // Reads the commit point of a directory, and removes the files that it does not name. Returns an empty commit if there
 // is none and `required` is false. Throws kCorruptIndex if the commit point, or a file that it names, is missing or
-// damaged.
-Commit read_commit(const std::string& directory, bool required);
+// damaged. The segments of a remote commit are sparse files, see SectionFile::map_remote.
+Commit read_commit(const std::string& directory, bool required, bool remote = false);
+
+// The names of the files of the last commit. Reads only the commit point.
+std::vector<std::string> commit_files(const std::string& directory);
 
 // Makes the commit durable. A crash at any point leaves either the old commit or the new one.
 void write_commit(const std::string& directory, const Commit& commit);

@@ -54,8 +54,32 @@ struct SegmentFields::Fielddata {
   TrackedMemory held{MemoryCategory::kOrdinals};
 };
 
+// The fields of a remote file. A field is null until its first use.
+struct SegmentFields::Remote {
+  std::shared_ptr<const SectionFile> file;
+  std::mutex mutex;
+  std::map<std::string, std::unique_ptr<const InvertedField>, std::less<>> inverted;
+  std::map<std::string, std::unique_ptr<const Column>, std::less<>> columns;
+
+  template <typename T, typename Open>
+  const T* get(std::map<std::string, std::unique_ptr<const T>, std::less<>>& fields, std::string_view name, Open open) {
+    std::lock_guard lock(mutex);
+    auto found = fields.find(name);
+    if (found == fields.end()) return nullptr;
+    if (found->second == nullptr) found->second = open(found->first);
+    return found->second.get();
+  }
+};
+
 SegmentFields::SegmentFields(const SectionFile& file, uint32_t max_doc)
     : max_doc_(max_doc), fielddata_(std::make_shared<Fielddata>()) {
+  if (file.is_remote()) {
+    remote_ = std::make_shared<Remote>();
+    remote_->file = file.with_prefix("");
+    for (const std::string& field : file.children("i/")) remote_->inverted.try_emplace(field);
+    for (const std::string& field : file.children("c/")) remote_->columns.try_emplace(field);
+    return;
+  }
   for (const std::string& field : file.children("i/"))
     inverted_[field] = require_field(open_inverted(file, field, max_doc), field);
   for (const std::string& field : file.children("c/"))
@@ -67,10 +91,22 @@ void SegmentFields::verify() const {
   for (const auto& [name, column] : columns_) verify_column(*column, name);
 }
 
-const InvertedField* SegmentFields::inverted(std::string_view field) const { return find_field(inverted_, field); }
+const InvertedField* SegmentFields::inverted(std::string_view field) const {
+  if (remote_ == nullptr) return find_field(inverted_, field);
+  return remote_->get(remote_->inverted, field, [this](const std::string& name) {
+    auto opened = require_field(open_inverted(*remote_->file, name, max_doc_), name);
+    opened->verify();
+    return opened;
+  });
+}
 
 const Column* SegmentFields::column(std::string_view field) const {
-  const Column* stored = find_field(columns_, field);
+  auto open = [this](const std::string& name) {
+    auto opened = require_field(open_column(*remote_->file, name, max_doc_), name);
+    verify_column(*opened, name);
+    return opened;
+  };
+  const Column* stored = remote_ == nullptr ? find_field(columns_, field) : remote_->get(remote_->columns, field, open);
   if (stored != nullptr || fielddata_ == nullptr || fielddata_->empty) return stored;
   std::lock_guard lock(fielddata_->mutex);
   auto loaded = fielddata_->fields.find(field);

@@ -19,7 +19,8 @@ namespace diagon {
 class SegmentFields {
  public:
   SegmentFields() = default;  // there are no documents
-  // The mapped file must outlive this.
+  // The mapped file must outlive this. The fields of a remote file are loaded and verified at their first use, and are
+  // missing in all_inverted() and all_columns().
   SegmentFields(const SectionFile& file, uint32_t max_doc);
 
   // Checks what the constructor does not, see SegmentCore.
@@ -45,6 +46,8 @@ class SegmentFields {
   uint32_t max_doc_ = 0;
   std::map<std::string, std::unique_ptr<const InvertedField>, std::less<>> inverted_;
   std::map<std::string, std::unique_ptr<const Column>, std::less<>> columns_;
+  struct Remote;
+  std::shared_ptr<Remote> remote_;  // null unless the file is remote
   struct Fielddata;
   std::shared_ptr<Fielddata> fielddata_;
 };

@@ -30,7 +30,7 @@ Shard::Shard(std::string directory, const v1::ShardConfig& config)
       max_merged_bytes_(config.max_merged_segment_bytes() == 0 ? uint64_t{5} << 30 : config.max_merged_segment_bytes()),
       schema_(schema_of(config)) {
   create_directories(directory_);
-  Commit commit = read_commit(directory_, config.committed());
+  Commit commit = read_commit(directory_, config.committed(), config.remote());
   segments_ = std::move(commit.segments);
   tombstones_ = std::move(commit.tombstones);
   next_segment_ = commit.next_segment;

@@ -132,9 +132,10 @@ void StoredFieldsWriter::finish(const BitSet* live) {
 
 StoredFieldsReader::StoredFieldsReader(const SectionFile& file)
     : number_(next_number()),
+      file_(file),
       ids_(file.section("s/id")),
       routings_(file.section("s/routing")),
-      sources_(file.section("s/source")),
+      sources_(file.unloaded_section("s/source")),
       id_offsets_(file.array<uint32_t>("s/id_offsets")),
       routing_offsets_(file.array<uint32_t>("s/routing_offsets")),
       source_offsets_(file.array<uint32_t>("s/source_offsets")),
@@ -221,11 +222,12 @@ void SourceCursor::load(size_t block) {
 
 std::shared_ptr<const char[]> SourceCursor::unpack(size_t block) const {
   const SourceBlock& chosen = reader_.blocks_[block];
-  if (ZSTD_getFrameContentSize(reader_.sources_.data() + chosen.offset, chosen.compressed) != chosen.size)
+  std::string_view frame = reader_.sources_.substr(chosen.offset, chosen.compressed);
+  reader_.file_.load(frame);
+  if (ZSTD_getFrameContentSize(frame.data(), frame.size()) != chosen.size)
     throw Error(ErrorCode::kCorruptIndex, "stored block has the wrong size [" + std::to_string(block) + "]");
   auto bytes = std::make_shared_for_overwrite<char[]>(chosen.size);
   thread_local std::unique_ptr<ZSTD_DCtx, size_t (*)(ZSTD_DCtx*)> context(ZSTD_createDCtx(), ZSTD_freeDCtx);
-  std::string_view frame = reader_.sources_.substr(chosen.offset, chosen.compressed);
   size_t size = reader_.dictionary_
                     ? ZSTD_decompress_usingDDict(context.get(), bytes.get(), chosen.size, frame.data(), frame.size(),
                                                  reader_.dictionary_.get())

@@ -107,6 +107,7 @@ class StoredFieldsReader {
 
   // Unique in this process.
   const uint64_t number_;
+  const SectionFile& file_;
   uint32_t max_doc_;
   std::string_view ids_, routings_, sources_;
   std::span<const uint32_t> id_offsets_, routing_offsets_, source_offsets_, table_;

@@ -66,6 +66,10 @@ void write_file(const std::string& path, std::string_view bytes) {
 
 void sync_file(const std::string& path) { Descriptor(path, O_RDONLY).sync(); }
 
+void link_file(const std::string& existing, const std::string& link) {
+  if (::link(existing.c_str(), link.c_str()) != 0) fail("link", existing);
+}
+
 void rename_file(const std::string& from, const std::string& to) {
   if (::rename(from.c_str(), to.c_str()) != 0) fail("rename", from);
 }

@@ -15,6 +15,7 @@ void write_all(int descriptor, const std::string& path, std::string_view bytes);
 // Writes the whole file, or removes it on failure. A power failure may lose the file until sync_file() is called.
 void write_file(const std::string& path, std::string_view bytes);
 void sync_file(const std::string& path);
+void link_file(const std::string& existing, const std::string& link);
 void rename_file(const std::string& from, const std::string& to);
 // Replaces the file atomically: writes a temporary file, syncs it, renames it and syncs the directory.
 void replace_file(const std::string& directory, const std::string& name, std::string_view bytes);

@@ -6,6 +6,7 @@
 #include <unistd.h>
 #include <xxhash.h>
 
+#include <atomic>
 #include <cerrno>
 #include <cstring>
 #include <set>
@@ -16,6 +17,8 @@ namespace diagon {
 namespace {
 
 constexpr size_t kFooter = 32;
+
+std::atomic<SectionFile::Loader> block_loader{nullptr};
 
 template <typename T>
 void append_value(std::string& out, T value) {
@@ -98,7 +101,7 @@ std::shared_ptr<const SectionFile> SectionFile::of_bytes(std::string bytes, cons
   return file;
 }
 
-std::shared_ptr<const SectionFile> SectionFile::map(const std::string& path) {
+std::shared_ptr<SectionFile> SectionFile::map_unopened(const std::string& path) {
   int descriptor = ::open(path.c_str(), O_RDONLY | O_CLOEXEC);
   if (descriptor < 0)
     throw Error(errno == ENOENT ? ErrorCode::kCorruptIndex : ErrorCode::kIo,
@@ -110,16 +113,37 @@ std::shared_ptr<const SectionFile> SectionFile::map(const std::string& path) {
   }
   ::close(descriptor);
   if (mapping == MAP_FAILED) throw Error(ErrorCode::kCorruptIndex, "cannot map file [" + path + "]");
-  // Opening a file verifies its checksum, which reads all of it: read-ahead lets the disk work during the computation.
-  // No advice is needed afterwards. The kernel's default read-ahead suits both merges, which read sequentially, and
-  // fetches, which read single pages.
-  ::madvise(mapping, static_cast<size_t>(status.st_size), MADV_WILLNEED);
   std::shared_ptr<SectionFile> file(new SectionFile);
   file->mapping_ = mapping;
   file->mapping_size_ = static_cast<size_t>(status.st_size);
   file->bytes_ = {static_cast<const char*>(mapping), file->mapping_size_};
+  return file;
+}
+
+std::shared_ptr<const SectionFile> SectionFile::map(const std::string& path) {
+  auto file = map_unopened(path);
+  // Opening a file verifies its checksum, which reads all of it: read-ahead lets the disk work during the computation.
+  // No advice is needed afterwards. The kernel's default read-ahead suits both merges, which read sequentially, and
+  // fetches, which read single pages.
+  ::madvise(file->mapping_, file->mapping_size_, MADV_WILLNEED);
   file->open(path);
   return file;
+}
+
+std::shared_ptr<const SectionFile> SectionFile::map_remote(const std::string& path) {
+  auto file = map_unopened(path);
+  file->remote_start_ = file->bytes_.data();
+  file->open(path);
+  return file;
+}
+
+void SectionFile::set_loader(Loader loader) noexcept { block_loader = loader; }
+
+void SectionFile::load(std::string_view part) const {
+  if (!is_remote() || part.empty()) return;
+  Loader loader = block_loader;
+  if (loader == nullptr || loader(what_.data(), std::ssize(what_), part.data() - remote_start_, std::ssize(part)) != 0)
+    throw std::runtime_error("blocks cannot be loaded [" + what_ + "]");
 }
 
 SectionFile::~SectionFile() {
@@ -130,16 +154,18 @@ void SectionFile::open(const std::string& what) {
   what_ = what;
   if (bytes_.size() < kFooter) corrupt("file is truncated", std::to_string(bytes_.size()));
   size_t footer = bytes_.size() - kFooter;
+  load(bytes_.substr(footer));
   if (read<uint32_t>(bytes_, footer + 28) != kSectionFileMagic) corrupt("file has no footer", "magic");
   uint32_t version = read<uint32_t>(bytes_, footer + 24);
   if (version > kSectionFileVersion)
     corrupt("file has a newer format version than this engine reads", std::to_string(version));
   if (version < kSectionFileVersion)
     corrupt("file has an older format version than this engine reads", std::to_string(version));
-  verify();
+  if (!is_remote()) verify();
   auto at = read<uint64_t>(bytes_, footer);
   auto size = read<uint64_t>(bytes_, footer + 8);
   if (at > footer || size != footer - at) corrupt("directory is out of bounds", std::to_string(at));
+  load(bytes_.substr(at, size));
   while (at < footer) {
     if (footer - at < 4) corrupt("directory is cut off", std::to_string(at));
     auto length = read<uint32_t>(bytes_, at);
@@ -161,6 +187,12 @@ void SectionFile::verify() const {
 }
 
 std::string_view SectionFile::section(std::string_view name) const {
+  std::string_view bytes = unloaded_section(name);
+  load(bytes);
+  return bytes;
+}
+
+std::string_view SectionFile::unloaded_section(std::string_view name) const {
   auto found = sections_.find(name);
   return found == sections_.end() ? std::string_view{} : found->second;
 }
@@ -185,6 +217,7 @@ uint64_t SectionFile::bytes_of(std::string_view prefix) const {
 std::shared_ptr<const SectionFile> SectionFile::with_prefix(std::string_view prefix) const {
   std::shared_ptr<SectionFile> part(new SectionFile);
   part->what_ = what_;
+  part->remote_start_ = remote_start_;
   for (auto at = sections_.lower_bound(prefix); at != sections_.end() && at->first.starts_with(prefix); ++at)
     part->sections_.emplace(at->first.substr(prefix.size()), at->second);
   return part;

@@ -75,12 +75,22 @@ class SectionFile {
   // Throws kCorruptIndex if the footer or the checksum is wrong. `what` names the file in the message.
   static std::shared_ptr<const SectionFile> of_bytes(std::string bytes, const std::string& what);
   static std::shared_ptr<const SectionFile> map(const std::string& path);
+  // Maps a sparse file, whose sections are loaded when they are asked for. The loader verifies the bytes that it writes.
+  static std::shared_ptr<const SectionFile> map_remote(const std::string& path);
+  // See diagon_block_loader.
+  using Loader = int32_t (*)(const char* path, int64_t path_length, int64_t offset, int64_t length);
+  static void set_loader(Loader loader) noexcept;
   ~SectionFile();
   SectionFile(const SectionFile&) = delete;
   SectionFile& operator=(const SectionFile&) = delete;
 
   // Returns an empty string if there is no such section.
   std::string_view section(std::string_view name) const;
+  // The same, but the caller has to load() each part of the section before it reads the part.
+  std::string_view unloaded_section(std::string_view name) const;
+  // Makes a part of a remote file readable. A failure is no Error, so that lenient queries do not ignore it.
+  void load(std::string_view part) const;
+  bool is_remote() const noexcept { return remote_start_ != nullptr; }
   bool has(std::string_view name) const { return sections_.contains(name); }
   // Throws kCorruptIndex if the size is not a multiple of sizeof(T).
   template <typename T>
@@ -104,6 +114,7 @@ class SectionFile {
 
  private:
   SectionFile() = default;
+  static std::shared_ptr<SectionFile> map_unopened(const std::string& path);
   void open(const std::string& what);
   [[noreturn]] void corrupt(std::string_view reason, std::string_view detail) const;
 
@@ -112,6 +123,7 @@ class SectionFile {
   void* mapping_ = nullptr;
   size_t mapping_size_ = 0;
   std::string_view bytes_;
+  const char* remote_start_ = nullptr;  // the first byte of a remote file
   std::map<std::string, std::string_view, std::less<>> sections_;
 };
 

@@ -17,7 +17,7 @@
 #define DIAGON_API __attribute__((visibility("default")))
 #define DIAGON_OK 0
 /* Changes whenever the signature or the meaning of a function changes. */
-#define DIAGON_ABI_VERSION 6
+#define DIAGON_ABI_VERSION 7
 
 #ifdef __cplusplus
 extern "C" {
@@ -85,6 +85,19 @@ DIAGON_API int32_t diagon_analyze(const uint8_t* request, int64_t request_length
 DIAGON_API int32_t diagon_shard_stats(diagon_shard shard, diagon_buffer* out) DIAGON_NOEXCEPT;
 /* Reads every file of the last commit, and verifies its checksum and that its content is consistent. */
 DIAGON_API int32_t diagon_shard_verify(diagon_shard shard) DIAGON_NOEXCEPT;
+
+/* request is a CombineRequest. No shard may be open in any of its directories. */
+DIAGON_API int32_t diagon_combine(const uint8_t* request, int64_t request_length) DIAGON_NOEXCEPT;
+/* The path of a directory -> FileNames of its commit */
+DIAGON_API int32_t diagon_commit_files(const uint8_t* path, int64_t path_length, diagon_buffer* out) DIAGON_NOEXCEPT;
+/* Verifies the checksum of one file of a commit. */
+DIAGON_API int32_t diagon_verify_file(const uint8_t* path, int64_t path_length) DIAGON_NOEXCEPT;
+
+/* Writes the bytes [offset, offset + length) of a sparse segment file, unless it has them. They must then stay while
+ * the shard or one of its searchers is open. Returns DIAGON_OK, or anything else to fail the call with INTERNAL. */
+typedef int32_t (*diagon_block_loader)(const char* path, int64_t path_length, int64_t offset, int64_t length);
+/* Sets the loader for all shards with ShardConfig.remote. It is called on the threads that call the engine. */
+DIAGON_API void diagon_set_block_loader(diagon_block_loader loader) DIAGON_NOEXCEPT;
 
 /* Opens a searcher on the current point in time. *generation is that of EngineStats.reader_generation. */
 DIAGON_API int32_t diagon_searcher_open(diagon_shard shard, diagon_searcher* out, uint64_t* generation) DIAGON_NOEXCEPT;

@@ -1,5 +1,14 @@
 package io.diagon.datanode;
 
+import io.diagon.datanode.snapshot.BlockCache;
+import java.util.Optional;
+import io.diagon.datanode.snapshot.RecoverySources;
+import io.diagon.datanode.repository.Repositories;
+import io.diagon.datanode.rpc.RepositoryGrpcService;
+import java.util.Set;
+import io.diagon.datanode.shard.ShardSource;
+import io.diagon.datanode.snapshot.SnapshotRunner;
+import io.diagon.datanode.split.Splits;
 import io.diagon.cluster.BuildVersion;
 import io.diagon.cluster.ClusterState;
 import io.diagon.cluster.LeaderClient;
@@ -114,6 +123,9 @@ public final class DataNode implements AutoCloseable {
     private final PrimaryGroups groups;
     private final MaintenanceScheduler maintenance;
     private final ShardAssignmentReconciler reconciler;
+    private final Repositories repositories;
+    private final SnapshotRunner snapshots;
+    private final Splits splits;
     private final ReplicationGrpcService replication;
     private final QueryPhase queryPhase;
     private final Scripts scripts;
@@ -130,7 +142,7 @@ public final class DataNode implements AutoCloseable {
 
     /** The gRPC services of the node. */
     public record Services(
-            BindableService search, BindableService write, BindableService replication, BindableService admin) {}
+            BindableService search, BindableService write, BindableService replication, BindableService admin, BindableService repository) {}
 
     /**
      * Locks the data directory. Everything else begins with {@link #start}.
@@ -171,6 +183,9 @@ public final class DataNode implements AutoCloseable {
         this.metrics = new NodeMetrics(meters);
         MasterGateway master = new GrpcMasterGateway(commands, state);
         DynamicMappingWriter writes = new DynamicMappingWriter(master::addFields);
+        this.repositories = new Repositories(settings.snapshots().directories());
+        this.snapshots = new SnapshotRunner(identity.id(), state, commands, shards, repositories, pools.snapshot()::execute);
+        ShardSource source = new RecoverySources(state::current, shards, repositories, engines, new BlockCache(settings.snapshots().cacheBytes()));
         this.reconciler = new ShardAssignmentReconciler(
                 identity.id(),
                 state,
@@ -178,11 +193,12 @@ public final class DataNode implements AutoCloseable {
                 shards,
                 commands,
                 pools.recovery()::execute,
-                new ShardAssignmentReconciler.Opening(engines, master, metrics),
+                new ShardAssignmentReconciler.Opening(source, master, metrics, pools.restore()::execute),
                 shard -> readers.size(shard) > 0);
         this.connections =
                 new GrpcReplicaConnections(address -> channels.apply(NodeRole.DATA, address), virtualThreads);
         this.groups = new PrimaryGroups(identity.id(), state::current, shards, connections, master);
+        this.splits = new Splits(state, commands, shards, groups, writes, pools.write());
         this.replication = new ReplicationGrpcService(
                 closed -> new ReplicaSession(shards, writes, pools.write(), diskSpace, closed), virtualThreads);
         IndexingPressure pressure = new IndexingPressure(settings.limits().writeBytes(), diskSpace);
@@ -261,7 +277,7 @@ public final class DataNode implements AutoCloseable {
                         statistics,
                         new NodeStatistics(sources),
                         pools.analyze(),
-                        pools.admin()::execute));
+                        pools.admin()::execute), new RepositoryGrpcService(repositories));
     }
 
     public Services services() {
@@ -279,7 +295,7 @@ public final class DataNode implements AutoCloseable {
         start(builder.addService(services.search())
                 .addService(services.write())
                 .addService(services.replication())
-                .addService(services.admin())
+                .addService(services.admin()).addService(services.repository())
                 .build()
                 .start());
     }
@@ -295,6 +311,7 @@ public final class DataNode implements AutoCloseable {
         reconciler.reconcile();
         membership.start();
         stateWatcher.start();
+        snapshots.start();
         periodic = List.of(
                 timer.scheduleWithFixedDelay(guarded(queryPhase::failExpired), 50, 50, TimeUnit.MILLISECONDS),
                 timer.scheduleWithFixedDelay(
@@ -314,12 +331,21 @@ public final class DataNode implements AutoCloseable {
                 .setDiskFreeBytes(diskSpace.freeBytes());
     }
 
-    private void applyState(ClusterState newest) {
+    private void applyState(ClusterState before, ClusterState newest) {
         long start = System.nanoTime();
         reconciler.confirm();
-        reconciler.reconcile();
         connections.retain(newest.nodes().values());
-        groups.reconcile();
+        // A primary needs the addresses of its copies, so a change of the nodes concerns all shards.
+        Optional<Set<String>> changed = newest.indicesChangedSince(before).filter(_ -> newest.nodes().equals(before.nodes()));
+        if (changed.isPresent()) {
+            Set<ShardKey> keys = ShardKey.allOf(changed.get().stream().flatMap(uuid -> newest.indexByUuid(uuid).or(() -> before.indexByUuid(uuid)).stream()).toList());
+            reconciler.reconcile(keys);
+            groups.reconcile(keys);
+        } else {
+            reconciler.reconcile();
+            groups.reconcile();
+        }
+        splits.reconcile();
         metrics.stateApplied(System.nanoTime() - start);
         stateFile.write(newest);
     }
@@ -327,6 +353,8 @@ public final class DataNode implements AutoCloseable {
     private void everySecond() {
         reconciler.reconcile();
         groups.reconcile();
+        splits.reconcile();
+        repositories.retain(state.current().snapshots().getRepositoriesMap());
         readers.closeExpired();
         leases.closeExpired();
         queryPhase.cancelExpensive();
@@ -425,11 +453,14 @@ public final class DataNode implements AutoCloseable {
         membership.close();
         stateWatcher.close();
         reconciler.stop();
+        snapshots.close();
+        repositories.close();
         stopServing();
         periodic.forEach(task -> task.cancel(false));
         timer.shutdown();
         groups.close();
         readers.closeAll();
+        pools.restore().close();
         pools.recovery().close(); // no shard opens after this
         shards.all().parallelStream().forEach(shard -> shard.close(true));
         pools.close();

@@ -1,5 +1,6 @@
 package io.diagon.datanode;
 
+import java.util.UUID;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.protocol.cluster.ClusterCommand;
@@ -265,7 +266,7 @@ final class FakeMaster extends MasterServiceGrpc.MasterServiceImplBase {
         CommandResponse.Builder answer = CommandResponse.newBuilder().setAcknowledged(true);
         synchronized (this) {
             switch (command.getKindCase()) {
-                case SHARD_STARTED -> started(command.getShardStarted());
+                case SHARDS_STARTED -> command.getShardsStarted().getShardsList().forEach(this::started);
                 case SHARD_FAILED -> failed(command.getShardFailed(), answer);
                 case PRIMARY_HANDOFF -> handOver(command.getPrimaryHandoff());
                 case NODE_SHUTDOWN -> leaving(command.getNodeShutdown(), answer);

@@ -8,7 +8,7 @@ import com.sun.jna.NativeLibrary;
  */
 final class DiagonLibrary {
     /** {@code DIAGON_ABI_VERSION} of the header that this class was written for. */
-    private static final int ABI_VERSION = 6;
+    private static final int ABI_VERSION = 7;
 
     static {
         Native.register(DiagonLibrary.class, NativeLibrary.getInstance("diagon"));
@@ -22,6 +22,14 @@ final class DiagonLibrary {
     private DiagonLibrary() {}
 
     static native int diagon_abi_version();
+
+    static native int diagon_combine(long request, long requestLength);
+
+    static native int diagon_commit_files(long path, long pathLength, long out);
+
+    static native int diagon_verify_file(long path, long pathLength);
+
+    static native void diagon_set_block_loader(long loader);
 
     static native long diagon_last_error(long message, long capacity);
 

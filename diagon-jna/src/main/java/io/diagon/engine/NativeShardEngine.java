@@ -1,5 +1,8 @@
 package io.diagon.engine;
 
+import io.diagon.protocol.shard.CombineRequest;
+import io.diagon.protocol.shard.FileNames;
+import java.util.List;
 import com.google.protobuf.MessageLite;
 import com.google.protobuf.Parser;
 import io.diagon.protocol.mapping.AnalysisSettings;
@@ -45,6 +48,32 @@ public final class NativeShardEngine implements ShardEngine {
         try (NativeCall call = new NativeCall()) {
             NativeCall.Argument argument = call.argument(config);
             call.check(DiagonLibrary.diagon_check_definition(argument.address(), argument.length()));
+        }
+    }
+
+    /** Makes a commit from the commits of other shards. */
+    public static void combine(CombineRequest request) {
+        try (NativeCall call = new NativeCall()) {
+            NativeCall.Argument argument = call.argument(request);
+            call.check(DiagonLibrary.diagon_combine(argument.address(), argument.length()));
+        }
+    }
+
+    /** The names of the files of the commit in the directory. */
+    public static List<String> commitFiles(Path directory) {
+        try (NativeCall call = new NativeCall()) {
+            NativeCall.Argument path = call.argument(directory.toAbsolutePath().toString());
+            NativeCall.Result out = call.answer();
+            call.check(DiagonLibrary.diagon_commit_files(path.address(), path.length(), out.address()));
+            return call.take(out, FileNames.parser()).getNamesList();
+        }
+    }
+
+    /** Fails with {@code CORRUPT_INDEX} if a file of a commit does not match its checksum. */
+    public static void verifyFile(Path file) {
+        try (NativeCall call = new NativeCall()) {
+            NativeCall.Argument path = call.argument(file.toAbsolutePath().toString());
+            call.check(DiagonLibrary.diagon_verify_file(path.address(), path.length()));
         }
     }
 

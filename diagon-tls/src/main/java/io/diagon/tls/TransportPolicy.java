@@ -1,5 +1,6 @@
 package io.diagon.tls;
 
+import io.diagon.protocol.repository.RepositoryServiceGrpc;
 import io.diagon.protocol.cluster.ClusterCommand;
 import io.diagon.protocol.cluster.HeartbeatRequest;
 import io.diagon.protocol.cluster.MasterServiceGrpc;
@@ -84,7 +85,7 @@ final class TransportPolicy extends ServerTransportFilter implements ServerInter
 
     private static boolean mayCall(Set<NodeRole> roles, String service, String method) {
         return switch (service) {
-            case ShardSearchServiceGrpc.SERVICE_NAME, ShardWriteServiceGrpc.SERVICE_NAME ->
+            case ShardSearchServiceGrpc.SERVICE_NAME, ShardWriteServiceGrpc.SERVICE_NAME, RepositoryServiceGrpc.SERVICE_NAME ->
                 roles.contains(NodeRole.COORDINATOR);
             case ReplicationServiceGrpc.SERVICE_NAME -> roles.contains(NodeRole.DATA);
             case ShardAdminServiceGrpc.SERVICE_NAME ->
@@ -109,8 +110,9 @@ final class TransportPolicy extends ServerTransportFilter implements ServerInter
             case WatchStateRequest watch -> isCoordinator || !watch.hasSecurityVersion();
             case ClusterCommand command ->
                 switch (command.getKindCase()) {
-                    case SHARD_STARTED, SHARD_FAILED, PRIMARY_HANDOFF -> roles.contains(NodeRole.DATA);
+                    case SHARDS_STARTED, SHARD_FAILED, PRIMARY_HANDOFF, REPORT_OPERATION -> roles.contains(NodeRole.DATA);
                     case NODE_SHUTDOWN -> true;
+ case REPORT_SPLIT -> roles.contains(NodeRole.DATA) || !command.getReportSplit().getFailure().isEmpty();
                     case PUT_MAPPING -> isCoordinator || command.getPutMapping().getDynamic();
                     default -> isCoordinator;
                 };

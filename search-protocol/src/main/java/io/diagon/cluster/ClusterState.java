@@ -1,5 +1,16 @@
 package io.diagon.cluster;
 
+import java.util.stream.Collectors;
+import java.util.Comparator;
+import io.diagon.protocol.cluster.NodeRole;
+import java.util.Objects;
+import io.diagon.protocol.lifecycle.Policy;
+import java.util.Set;
+import io.diagon.protocol.snapshot.SnapshotState;
+import io.diagon.protocol.cluster.StateChange;
+import java.util.stream.Stream;
+import org.pcollections.TreePMap;
+import io.diagon.protocol.cluster.WatchStateResponse;
 import com.google.protobuf.ByteString;
 import io.diagon.index.Wildcards;
 import io.diagon.protocol.cluster.ClusterStateMessage;
@@ -24,8 +35,7 @@ import org.jspecify.annotations.Nullable;
  * The cluster state: nodes, indices, routing, cluster settings, templates and the code of users. Immutable. States are ordered by (term, version).
  *
  * @param nodes by id
- * @param indices by name
- * @param routing by index uuid
+ * @param table the indices and their routing
  * @param templates by kind and name
  * @param storedCode by kind and id
  * @param votingConfigExclusions nodes that clients have excluded from elections
@@ -38,36 +48,19 @@ public record ClusterState(
         long version,
         String masterNodeId,
         SortedMap<String, Node> nodes,
-        SortedMap<String, IndexMetadata> indices,
-        Map<String, IndexRouting> routing,
-        SortedMap<String, String> persistentSettings,
+        IndexTable table,
+SortedMap<String, String> persistentSettings,
         SortedMap<String, String> transientSettings,
         SortedMap<TemplateKey, IndexTemplate> templates,
         SortedMap<CodeKey, StoredCode> storedCode,
         List<VotingConfigExclusion> votingConfigExclusions,
-        ByteString secret) {
+        SnapshotState snapshots, TreePMap<PolicyKey, Policy> policies, ByteString secret, StateHistory history) {
 
     /** The state of a node before it has received one from a master. */
-    public static final ClusterState UNKNOWN = new ClusterState(
-            "",
-            "",
-            0,
-            0,
-            "",
-            new TreeMap<>(),
-            new TreeMap<>(),
-            Map.of(),
-            new TreeMap<>(),
-            new TreeMap<>(),
-            new TreeMap<>(),
-            new TreeMap<>(),
-            List.of(),
-            ByteString.EMPTY);
+    public static final ClusterState UNKNOWN = of(ClusterStateMessage.getDefaultInstance());
 
-    public ClusterState {
+public ClusterState {
         nodes = Collections.unmodifiableSortedMap(new TreeMap<>(nodes));
-        indices = Collections.unmodifiableSortedMap(new TreeMap<>(indices));
-        routing = Map.copyOf(routing);
         persistentSettings = Collections.unmodifiableSortedMap(new TreeMap<>(persistentSettings));
         transientSettings = Collections.unmodifiableSortedMap(new TreeMap<>(transientSettings));
         templates = Collections.unmodifiableSortedMap(new TreeMap<>(templates));
@@ -83,14 +76,13 @@ public record ClusterState(
                 message.getVersion(),
                 message.getMasterNodeId(),
                 keyed(message.getNodesList(), Node::getId),
-                keyed(message.getIndicesList(), IndexMetadata::getName),
-                keyed(message.getRoutingList(), IndexRouting::getIndexUuid),
-                new TreeMap<>(message.getPersistentSettingsMap()),
+                IndexTable.of(message.getIndicesList(), message.getRoutingList()),
+new TreeMap<>(message.getPersistentSettingsMap()),
                 new TreeMap<>(message.getTransientSettingsMap()),
                 keyed(message.getTemplatesList(), TemplateKey::of),
                 keyed(message.getStoredCodeList(), CodeKey::of),
                 message.getVotingConfigExclusionsList(),
-                message.getSecret());
+                message.getSnapshots(), TreePMap.from(keyed(message.getPoliciesList(), PolicyKey::of)), message.getSecret(), StateHistory.NONE);
     }
 
     public ClusterStateMessage toMessage() {
@@ -101,36 +93,93 @@ public record ClusterState(
                 .setVersion(version)
                 .setMasterNodeId(masterNodeId)
                 .addAllNodes(nodes.values())
-                .addAllIndices(indices.values())
-                .addAllRouting(routing.values())
+                .addAllIndices(allIndices())
+                .addAllRouting(table.routing().values())
                 .putAllPersistentSettings(persistentSettings)
                 .putAllTransientSettings(transientSettings)
                 .addAllTemplates(templates.values())
                 .addAllStoredCode(storedCode.values())
                 .addAllVotingConfigExclusions(votingConfigExclusions)
-                .setSecret(secret)
+                .setSnapshots(snapshots).addAllPolicies(policies.values()).setSecret(secret)
                 .build();
     }
 
     /** The same state with only these indices. */
     public ClusterState withIndices(List<IndexMetadata> kept) {
-        Map<String, IndexRouting> keptRouting = new HashMap<>(routing);
-        keptRouting.keySet().retainAll(keyed(kept, IndexMetadata::getUuid).keySet());
-        return new ClusterState(
-                clusterName,
-                clusterUuid,
-                term,
-                version,
-                masterNodeId,
-                nodes,
-                keyed(kept, IndexMetadata::getName),
-                keptRouting,
-                persistentSettings,
-                transientSettings,
-                templates,
-                storedCode,
-                votingConfigExclusions,
-                secret);
+        List<IndexRouting> routing = kept.stream().flatMap(index -> Stream.ofNullable(table.routing().get(index.getUuid()))).toList();
+        return new ClusterState(clusterName, clusterUuid, term, version, masterNodeId, nodes, IndexTable.of(kept, routing), persistentSettings, transientSettings, templates, storedCode, votingConfigExclusions, snapshots, policies, secret, StateHistory.NONE);
+    }
+
+    /** The indices that requests can name, by name. */
+    public SortedMap<String, IndexMetadata> indices() {
+        return table.byName();
+    }
+
+    /** All indices that have shards, also those of splits that requests can not name. */
+    public List<IndexMetadata> allIndices() {
+        return Stream.concat(table.byName().values().stream(), table.unlisted().values().stream()).toList();
+    }
+
+    /** The indices of an alias or a data stream, by name; empty if there is no such alias or data stream. */
+    public List<IndexMetadata> members(String name) {
+        Set<String> names = table.members().get(name);
+        return names == null ? List.of() : names.stream().map(member -> Objects.requireNonNull(indices().get(member))).toList();
+    }
+
+    /** The index that gets the writes to an alias or a data stream; empty if it has none. */
+    public Optional<IndexMetadata> writeIndex(String name) {
+        List<IndexMetadata> members = members(name);
+        return members.stream().filter(index -> !index.containsAliases(name) || index.getAliasesOrThrow(name).getIsWriteIndex() || (members.size() == 1 && !index.getAliasesOrThrow(name).hasIsWriteIndex()))
+                .max(Comparator.comparingLong(index -> index.getBacking().getGeneration()));
+    }
+
+    /** The changes that make this state from an older one of the same cluster; empty if they are not known. */
+    public Optional<List<StateChange>> changesSince(long olderVersion) {
+        return history.since(olderVersion).map(entries -> entries.stream().map(StateHistory.Entry::change).toList());
+    }
+
+    /** The uuids of the indices that were created, changed or deleted since the older state; empty if they are not known. */
+    public Optional<Set<String>> indicesChangedSince(ClusterState older) {
+        return history.since(older.version).filter(_ -> clusterUuid.equals(older.clusterUuid))
+                .map(entries -> entries.stream().flatMap(entry -> entry.indices().stream()).collect(Collectors.toSet()));
+    }
+
+    /** The answer to a node that has an older state: the changes if possible, otherwise this state. */
+    public WatchStateResponse.Builder updateFor(String knownClusterUuid, long knownVersion) {
+        WatchStateResponse.Builder update = WatchStateResponse.newBuilder().setClusterUuid(clusterUuid);
+        return changesSince(knownVersion).filter(_ -> clusterUuid.equals(knownClusterUuid)).map(update::addAllChanges).orElseGet(() -> update.setState(toMessage()));
+    }
+
+    /** The state after the answer to a request that was made with this one; empty if there is no newer state. */
+    public Optional<ClusterState> updated(WatchStateResponse update) {
+        if (update.hasState()) {
+            return Optional.of(of(update.getState()));
+        }
+        ClusterState next = this;
+        for (StateChange change : update.getChangesList()) {
+            next = ClusterStateBuilder.apply(next, change);
+        }
+        return update.getChangesCount() == 0 ? Optional.empty() : Optional.of(next);
+    }
+
+    public record PolicyKey(Policy.Kind kind, String name) implements Comparable<PolicyKey> {
+        static PolicyKey of(Policy policy) {
+            return new PolicyKey(policy.getKind(), policy.getName());
+        }
+
+        @Override
+        public int compareTo(PolicyKey other) {
+            return kind == other.kind ? name.compareTo(other.name) : kind.compareTo(other.kind);
+        }
+    }
+
+    public @Nullable Policy policy(Policy.Kind kind, String name) {
+        return policies.get(new PolicyKey(kind, name));
+    }
+
+    /** In the order of their names. */
+    public List<Policy> policies(Policy.Kind kind) {
+        return policies.values().stream().filter(policy -> policy.getKind() == kind).toList();
     }
 
     /** Templates of different kinds can have the same name. */
@@ -151,6 +200,11 @@ public record ClusterState(
         return templates.values().stream()
                 .filter(template -> template.getKind() == kind)
                 .toList();
+    }
+
+    /** The node with this role that has been in the cluster for the longest time. It does the work that only one node should do. */
+    public Optional<Node> oldestNode(NodeRole role) {
+        return nodes.values().stream().filter(node -> node.getRolesList().contains(role)).min(Comparator.comparingLong(Node::getJoinedMillis));
     }
 
     public boolean known() {
@@ -174,14 +228,12 @@ public record ClusterState(
     }
 
     public Optional<IndexMetadata> indexByUuid(String uuid) {
-        return indices.values().stream()
-                .filter(index -> index.getUuid().equals(uuid))
-                .findFirst();
+        return Optional.ofNullable(table.byUuid().get(uuid));
     }
 
     /** All copies of all shards of the index, including relocation targets; empty if the index does not exist. */
     public List<ShardRouting> shards(String indexUuid) {
-        IndexRouting index = routing.get(indexUuid);
+        IndexRouting index = table.routing().get(indexUuid);
         return index == null ? List.of() : index.getShardsList();
     }
 

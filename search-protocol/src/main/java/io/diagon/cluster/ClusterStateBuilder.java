@@ -1,7 +1,15 @@
 package io.diagon.cluster;
 
+import java.util.HashSet;
+import com.google.protobuf.InvalidProtocolBufferException;
+import io.diagon.protocol.lifecycle.Policy;
+import java.util.Set;
+import io.diagon.protocol.snapshot.SnapshotState;
+import io.diagon.protocol.cluster.StateChange;
+import org.pcollections.TreePMap;
 import com.google.protobuf.ByteString;
 import io.diagon.cluster.ClusterState.CodeKey;
+import io.diagon.cluster.ClusterState.PolicyKey;
 import io.diagon.cluster.ClusterState.TemplateKey;
 import io.diagon.protocol.cluster.IndexMetadata;
 import io.diagon.protocol.cluster.IndexRouting;
@@ -17,32 +25,35 @@ import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/** Applies committed records to a cluster state. All masters derive every new state this way. */
+/** Applies committed records to a cluster state. All nodes derive every new state this way. */
 public final class ClusterStateBuilder {
-    private final long version;
+    
     private String clusterName;
     private String clusterUuid;
     private ByteString secret;
     private String masterNodeId;
     private final SortedMap<String, Node> nodes;
-    private final SortedMap<String, IndexMetadata> indices;
-    private final Map<String, IndexRouting> routing;
-    private SortedMap<String, String> persistentSettings;
+    private IndexTable table;
+ private final Set<String> changedIndices = new HashSet<>();
+ private SnapshotState snapshots;
+ private TreePMap<PolicyKey, Policy> policies;
+private SortedMap<String, String> persistentSettings;
     private SortedMap<String, String> transientSettings;
     private final SortedMap<TemplateKey, IndexTemplate> templates;
     private final SortedMap<CodeKey, StoredCode> storedCode;
     private List<VotingConfigExclusion> votingConfigExclusions;
 
     private ClusterStateBuilder(ClusterState state) {
-        version = state.version();
+        
         clusterName = state.clusterName();
         clusterUuid = state.clusterUuid();
         secret = state.secret();
         masterNodeId = state.masterNodeId();
         nodes = new TreeMap<>(state.nodes());
-        indices = new TreeMap<>(state.indices());
-        routing = new HashMap<>(state.routing());
-        persistentSettings = state.persistentSettings();
+        table = state.table();
+ snapshots = state.snapshots();
+ policies = state.policies();
+persistentSettings = state.persistentSettings();
         transientSettings = state.transientSettings();
         templates = new TreeMap<>(state.templates());
         storedCode = new TreeMap<>(state.storedCode());
@@ -51,23 +62,39 @@ public final class ClusterStateBuilder {
 
     /** The state after the records. Its version is one higher. */
     public static ClusterState apply(ClusterState state, RecordBatch batch, long term) {
+        List<ClusterRecord> published = batch.getRecordsList().stream().filter(record -> !record.hasSecurityChanged()).toList();
+        return apply(state, batch, StateChange.newBuilder().setTerm(term).setVersion(state.version() + 1)
+                .setRecords(RecordBatch.newBuilder().addAllRecords(published).build().toByteString()).build());
+    }
+
+    /** Repeats a change that a master has made. */
+    static ClusterState apply(ClusterState state, StateChange change) {
+        if (change.getVersion() != state.version() + 1) {
+            throw new IllegalArgumentException("change [" + change.getVersion() + "] does not follow version [" + state.version() + "]");
+        }
+        try {
+            return apply(state, RecordBatch.parseFrom(change.getRecords()), change);
+        } catch (InvalidProtocolBufferException malformed) {
+            throw new IllegalArgumentException("change is malformed [" + change.getVersion() + "]", malformed);
+        }
+    }
+
+    private static ClusterState apply(ClusterState state, RecordBatch batch, StateChange change) {
         ClusterStateBuilder builder = new ClusterStateBuilder(state);
         batch.getRecordsList().forEach(builder::apply);
         return new ClusterState(
                 builder.clusterName,
                 builder.clusterUuid,
-                term,
-                builder.version + 1,
+                change.getTerm(), change.getVersion(),
                 builder.masterNodeId,
                 builder.nodes,
-                builder.indices,
-                builder.routing,
+                builder.table,
                 builder.persistentSettings,
                 builder.transientSettings,
                 builder.templates,
                 builder.storedCode,
                 builder.votingConfigExclusions,
-                builder.secret);
+                builder.snapshots, builder.policies, builder.secret, state.history().with(new StateHistory.Entry(change, builder.changedIndices)));
     }
 
     private void apply(ClusterRecord record) {
@@ -79,12 +106,14 @@ public final class ClusterStateBuilder {
             }
             case NODE_PUT -> nodes.put(record.getNodePut().getId(), record.getNodePut());
             case NODE_REMOVED -> nodes.remove(record.getNodeRemoved());
-            case INDEX_PUT -> indices.put(record.getIndexPut().getName(), record.getIndexPut());
-            case INDEX_REMOVED -> {
-                indices.values().removeIf(index -> index.getUuid().equals(record.getIndexRemoved()));
-                routing.remove(record.getIndexRemoved());
+            case INDEX_PUT -> change(record.getIndexPut().getUuid(), table.with(record.getIndexPut()));
+            case INDEX_REMOVED -> change(record.getIndexRemoved(), table.without(record.getIndexRemoved()));
+            case ROUTING_PUT -> change(record.getRoutingPut().getIndexUuid(), table.with(record.getRoutingPut()));
+            case SNAPSHOTS_PUT -> snapshots = record.getSnapshotsPut();
+            case POLICY_PUT -> {
+                Policy policy = record.getPolicyPut();
+                policies = policy.getDefinition().isEmpty() ? policies.minus(PolicyKey.of(policy)) : policies.plus(PolicyKey.of(policy), policy);
             }
-            case ROUTING_PUT -> routing.put(record.getRoutingPut().getIndexUuid(), record.getRoutingPut());
             case SETTINGS_PUT -> {
                 persistentSettings = new TreeMap<>(record.getSettingsPut().getPersistentMap());
                 transientSettings = new TreeMap<>(record.getSettingsPut().getTransientMap());
@@ -102,5 +131,10 @@ public final class ClusterStateBuilder {
             case SECURITY_CHANGED -> {} // only the version changes, which wakes the coordinators
             case KIND_NOT_SET -> throw new IllegalStateException("unknown record, written by a newer version");
         }
+    }
+
+    private void change(String indexUuid, IndexTable next) {
+        changedIndices.add(indexUuid);
+        table = next;
     }
 }

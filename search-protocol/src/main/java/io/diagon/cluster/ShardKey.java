@@ -1,5 +1,9 @@
 package io.diagon.cluster;
 
+import java.util.Collection;
+import java.util.stream.IntStream;
+import java.util.LinkedHashSet;
+import java.util.Set;
 import io.diagon.protocol.cluster.IndexMetadata;
 import io.diagon.protocol.common.ShardId;
 
@@ -16,5 +20,11 @@ public record ShardKey(String indexUuid, int number) {
                 .setIndexUuid(index.getUuid())
                 .setNumber(number)
                 .build();
+    }
+
+    public static Set<ShardKey> allOf(Collection<IndexMetadata> indices) {
+        Set<ShardKey> keys = new LinkedHashSet<>();
+        indices.forEach(index -> IntStream.range(0, index.getNumberOfShards()).forEach(number -> keys.add(new ShardKey(index.getUuid(), number))));
+        return keys;
     }
 }

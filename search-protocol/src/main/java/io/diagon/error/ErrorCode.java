@@ -68,9 +68,21 @@ public enum ErrorCode {
     TOO_MANY_LOGINS(57, "security_exception", 429, false),
     X_CONTENT_PARSE(50, "x_content_parse_exception", 400, false),
     /** The request has crashed data nodes before. Its status 400 keeps clients from retrying it. */
-    REQUEST_BLOCKED(60, "request_blocked_exception", 400, false);
+    REQUEST_BLOCKED(60, "request_blocked_exception", 400, false),
+    /** A repository can not be read or written, or one of its blobs is damaged. */
+    REPOSITORY(61, "repository_exception", 500, false),
+    INVALID_REPOSITORY(62, "repository_exception", 400, false),
+    REPOSITORY_MISSING(63, "repository_missing_exception", 404, false),
+    REPOSITORY_VERIFICATION(64, "repository_verification_exception", 400, false),
+    SNAPSHOT_MISSING(65, "snapshot_missing_exception", 404, false),
+    INVALID_SNAPSHOT_NAME(66, "invalid_snapshot_name_exception", 400, false),
+    SNAPSHOT_IN_PROGRESS(67, "snapshot_in_progress_exception", 400, false),
+    SNAPSHOT_RESTORE(68, "snapshot_restore_exception", 400, false),
+    SNAPSHOT(69, "snapshot_exception", 409, false),
+    /** The state of an index does not allow the request. */
+    ILLEGAL_INDEX_STATE(70, "illegal_state_exception", 400, false);
 
-    private static final ErrorCode[] BY_NUMBER = new ErrorCode[64];
+    private static final ErrorCode[] BY_NUMBER = new ErrorCode[128];
 
     static {
         for (ErrorCode code : values()) {

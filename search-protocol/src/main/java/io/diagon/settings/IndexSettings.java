@@ -1,5 +1,7 @@
 package io.diagon.settings;
 
+import java.util.HashMap;
+import io.diagon.protocol.cluster.IndexMetadata;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import java.time.Duration;
@@ -56,6 +58,14 @@ public final class IndexSettings {
             Setting.dynamic("index.merge.policy.max_merged_segment", "5gb", ValueType.size("0"));
     public static final Setting<Boolean> MERGE_THROTTLE =
             Setting.fixed("index.merge.scheduler.auto_throttle", "true", ValueType.bool());
+    /** A shard runs one merge at a time, so it keeps to every value of these two limits. */
+    public static final Setting<Integer> MAX_MERGES = Setting.dynamic("index.merge.scheduler.max_merge_count", "1", ValueType.integer(1));
+
+    public static final Setting<Integer> MAX_MERGE_THREADS = Setting.dynamic("index.merge.scheduler.max_thread_count", "1", ValueType.integer(1));
+    /** The alias that the rollover action of a policy rolls over. */
+    public static final Setting<String> ROLLOVER_ALIAS = Setting.dynamic("index.plugins.index_state_management.rollover_alias", "", ValueType.text());
+
+    public static final Setting<Boolean> ROLLOVER_SKIP = Setting.dynamic("index.plugins.index_state_management.rollover_skip", "false", ValueType.bool());
     public static final Setting<Boolean> REORDER = Setting.fixed("index.reorder", "false", ValueType.bool());
     public static final Setting<String> CODEC =
             Setting.fixed("index.codec", "default", ValueType.choice("default", "lz4", "best_compression", "zlib"));
@@ -171,8 +181,7 @@ public final class IndexSettings {
                     TRANSLOG_FLUSH_THRESHOLD,
                     TRANSLOG_RETENTION,
                     MAX_MERGED_SEGMENT,
-                    MERGE_THROTTLE,
-                    REORDER,
+                    MERGE_THROTTLE, MAX_MERGES, MAX_MERGE_THREADS, ROLLOVER_ALIAS, ROLLOVER_SKIP, REORDER,
                     CODEC,
                     SIMILARITY,
                     SIMILARITY_K1,
@@ -277,6 +286,19 @@ public final class IndexSettings {
                     "invalid " + WAIT_FOR_ACTIVE_SHARDS.name() + "[" + wanted
                             + "]: cannot be greater than number of shard copies [" + copies + "]");
         }
+    }
+
+    /** The settings of a copy of the index. Those that describe its segments can not change, except the codec, which applies to new segments. */
+    public static Map<String, String> overridden(IndexMetadata index, Map<String, String> changed, List<String> removed) {
+        Map<String, String> checked = new HashMap<>(changed);
+        checked.entrySet().removeAll(index.getSettingsMap().entrySet());
+        checked.remove(CODEC.name());
+        checkUpdate(index.getName(), checked, removed, index.getSettingsMap());
+        Map<String, String> settings = new HashMap<>(index.getSettingsMap());
+        removed.forEach(settings::remove);
+        settings.putAll(changed);
+        requireActiveShards(settings);
+        return settings;
     }
 
     private static void checkDynamic(String index, String name) {

@@ -99,7 +99,8 @@ public final class StandaloneApplication implements AutoCloseable {
                             "diagon.shutdown.grace=0s",
                             "diagon.path.data="
                                     + defaultDirectory(System.getenv("XDG_DATA_HOME"), System.getProperty("user.home")),
-                            "diagon.raft.directory=${diagon.path.data}/master")
+                            "diagon.path.repo=${diagon.path.data}/repositories",
+"diagon.raft.directory=${diagon.path.data}/master")
                     .initializers(this::logDirectory, channels)
                     .registerShutdownHook(false) // the services' own hooks could stop the master first
                     .run(Stream.of(arguments).flatMap(this::argumentsFor).toArray(String[]::new));

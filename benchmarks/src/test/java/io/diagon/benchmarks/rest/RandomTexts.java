@@ -112,10 +112,15 @@ final class RandomTexts extends RandomParts {
             options.putAll(some(6, Map.of(), p("max_analyzer_offset", () -> random.nextInt(1, 300))));
         }
         Object query = query(field);
-        if (!type.equals("plain") && !field.equals("text.english") && random.nextInt(4) == 0) {
+        if (!type.equals("plain") && field.equals(type.equals("fvh") ? "text.vectors" : "text") && random.nextInt(3) == 0) {
             String other = type.equals("fvh") ? "text.stems" : "text.english";
             options.put("matched_fields", type.equals("fvh") ? List.of(field, other) : List.of(other));
             query = Map.of("bool", Map.of("should", List.of(query, query(other))));
+            // The choice of tags differs, and that of fragments for prefixes (docs/compatibility.md).
+            options.keySet().removeAll(List.of("pre_tags", "post_tags"));
+            if (List.of(query, options).toString().contains("prefix")) {
+                options.put("number_of_fragments", 0);
+            }
         }
         if (type.equals("plain") && List.of(query, options).toString().contains("match_phrase")) {
             options.put("fragmenter", "simple"); // the other one depends on earlier hits (docs/compatibility.md)

@@ -92,6 +92,11 @@ class PublishedRestTest {
 
     /** Deletes all that a test can leave behind. */
     private static void reset(RestClient rest) {
+        for (String repository : rest.ok("GET", "/_snapshot", "").propertyNames()) {
+            rest.send("DELETE", "/_snapshot/" + repository + "/*", "");
+            rest.ok("DELETE", "/_snapshot/" + repository, "");
+        }
+        rest.send("DELETE", "/_data_stream/*", "");
         if (rest.send("DELETE", "/*?expand_wildcards=all", "").status() == 403) {
             rest.ok(
                     "PUT",

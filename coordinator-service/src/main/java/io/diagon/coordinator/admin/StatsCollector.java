@@ -71,6 +71,11 @@ public final class StatsCollector {
         }
     }
 
+    /** The statistics of all copies of one index that have answered. */
+    public List<ShardStats> ofIndex(ClusterState state, IndexMetadata index) {
+        return ofIndices(state, List.of(index)).byIndex().getOrDefault(index.getUuid(), List.of());
+    }
+
     public Collected ofIndices(ClusterState state, List<IndexMetadata> indices) {
         Map<Node, NodeStatsRequest> requests = new LinkedHashMap<>();
         ShardBroadcast.shardsByNode(state, indices, false)
@@ -155,6 +160,11 @@ public final class StatsCollector {
                 .filter(ShardStats::getPrimary)
                 .mapToLong(shard -> shard.getEngine().getDocs())
                 .sum();
+    }
+
+    /** The size of the primaries. */
+    public static long bytes(List<ShardStats> shards) {
+        return primaries(shards).stream().mapToLong(shard -> shard.getEngine().getStoreBytes()).sum();
     }
 
     public static List<ShardStats> primaries(List<ShardStats> shards) {

@@ -1,5 +1,6 @@
 package io.diagon.coordinator.cluster;
 
+import io.diagon.protocol.cluster.WatchStateResponse;
 import io.diagon.cluster.ClusterState;
 import io.diagon.cluster.MasterAddresses;
 import io.diagon.protocol.cluster.ClusterStateMessage;
@@ -31,6 +32,9 @@ public final class MasterHttpSource implements ClusterStateWatcher.Source {
     private static final Logger LOG = LoggerFactory.getLogger(MasterHttpSource.class);
     /** Time for the response, in addition to the time that the master may hold the poll. */
     private static final Duration RESPONSE_TIME = Duration.ofSeconds(5);
+
+    /** The media type of the changes since the known state. */
+    private static final String UPDATE = "application/vnd.diagon.update+protobuf";
 
     private final MasterEndpoints masters;
     private final HttpClient client;
@@ -82,13 +86,15 @@ public final class MasterHttpSource implements ClusterStateWatcher.Source {
                 : "";
         HttpRequest.Builder request = HttpRequest.newBuilder(master.resolve("/cluster/state" + query))
                 .timeout(wait.plus(RESPONSE_TIME))
-                .header("Accept", "application/x-protobuf");
+                .header("Accept", UPDATE + ", application/x-protobuf");
         if (known.known()) {
             request.header("If-None-Match", etag(known));
         }
         HttpResponse<byte[]> response = client.send(request.GET().build(), HttpResponse.BodyHandlers.ofByteArray());
         return switch (response.statusCode()) {
-            case 200 -> Optional.of(ClusterState.of(ClusterStateMessage.parseFrom(response.body())));
+            case 200 -> response.headers().allValues("Content-Type").contains(UPDATE)
+                ? known.updated(WatchStateResponse.parseFrom(response.body()))
+                : Optional.of(ClusterState.of(ClusterStateMessage.parseFrom(response.body())));
             case 304 -> Optional.empty();
             default -> throw new IOException("master responded with status " + response.statusCode());
         };

@@ -1,5 +1,6 @@
 package io.diagon.coordinator.dsl;
 
+import java.util.Optional;
 import com.google.protobuf.ByteString;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
@@ -45,6 +46,8 @@ public record Json(Kind kind, Map<String, Json> members, List<Json> elements, St
             };
         }
     }
+
+    public static final Json EMPTY_OBJECT = new Json(Kind.OBJECT, Map.of(), List.of(), "", 0, 0);
 
     private static final JsonFactory FACTORY = new JsonFactory();
     private static final String INT_RANGE = "int (" + Integer.MIN_VALUE + " - " + Integer.MAX_VALUE + ")";
@@ -97,6 +100,17 @@ public record Json(Kind kind, Map<String, Json> members, List<Json> elements, St
             throw error(ErrorCode.ILLEGAL_ARGUMENT, "Required [" + name + "]");
         }
         return member;
+    }
+
+    /** Returns a boolean member of an object, or the default if it is missing. */
+    public boolean flag(String name, boolean otherwise) {
+        Json member = members.get(name);
+        return member == null ? otherwise : member.asBoolean();
+    }
+
+    /** Returns a member of an object; empty if it is missing or null. */
+    public Optional<Json> find(String name) {
+        return Optional.ofNullable(members.get(name)).filter(member -> !member.isNull());
     }
 
     /** Fails if the object has other members than these. */

@@ -26,7 +26,7 @@ public final class ConcreteIndices {
                 found.keySet().removeIf(name -> Wildcards.matches(part.substring(1), name));
             } else if (Wildcards.isPattern(pattern)) {
                 List<IndexMetadata> matches = state.indices().values().stream()
-                        .filter(index -> Wildcards.matches(pattern, index.getName()))
+                        .filter(index -> Wildcards.matches(pattern, index.getName()) && (!index.hasBacking() || pattern.startsWith(".")))
                         .toList();
                 if (matches.isEmpty() && !allowNone) {
                     throw SearchException.noSuchIndex(part);
@@ -47,6 +47,6 @@ public final class ConcreteIndices {
     }
 
     private static boolean isAlias(ClusterState state, String name) {
-        return state.indices().values().stream().anyMatch(index -> index.containsAliases(name));
+        return state.members(name).stream().anyMatch(index -> index.containsAliases(name));
     }
 }

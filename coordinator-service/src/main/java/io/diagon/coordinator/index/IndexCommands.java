@@ -1,5 +1,6 @@
 package io.diagon.coordinator.index;
 
+import java.util.function.Predicate;
 import io.diagon.cluster.ClusterState;
 import io.diagon.cluster.ShardCopies;
 import io.diagon.coordinator.cluster.ClusterStateWatcher;
@@ -55,15 +56,27 @@ public final class IndexCommands {
                     "index [" + command.getName() + "/"
                             + state.indices().get(command.getName()).getUuid() + "] already exists");
         }
-        for (IndexMetadata index : state.indices().values()) {
-            if (index.containsAliases(command.getName())) {
-                throw new SearchException(
-                        ErrorCode.INVALID_INDEX_NAME,
-                        "Invalid index name [" + command.getName() + "], already exists as alias");
-            }
-        }
         master.execute(ClusterCommand.newBuilder().setCreateIndex(command).build(), masterTimeout);
-        return watcher.await(next -> hasActiveCopies(next, command.getName(), activeCopies), timeout);
+        return awaitCopies(command.getName(), activeCopies, timeout);
+    }
+
+    /**
+     * Returns whether the copies started before the timeout.
+     *
+     * @param name of an index, or of the alias or data stream whose write index it is
+     */
+    public boolean awaitCopies(String name, int activeCopies, Duration timeout) {
+        return watcher.await(state -> hasActiveCopies(state, state.writeIndex(name).map(IndexMetadata::getName).orElse(name), activeCopies), timeout);
+    }
+
+    /** Returns when this coordinator has the resulting cluster state. */
+    public void execute(ClusterCommand.Builder command, Duration timeout) {
+        master.execute(command.build(), timeout);
+    }
+
+    /** Waits until the state satisfies the condition. Returns false if the timeout passes first. */
+    public boolean await(Predicate<ClusterState> condition, Duration timeout) {
+        return watcher.await(condition, timeout);
     }
 
     /** Returns whether every shard of the index has this number of started copies. */

@@ -1,5 +1,6 @@
 package io.diagon.coordinator.index;
 
+import io.diagon.cluster.Snapshots;
 import io.diagon.index.Wildcards;
 import io.diagon.protocol.cluster.IndexDefinition;
 import io.diagon.protocol.cluster.IndexMetadata;
@@ -36,7 +37,10 @@ public final class SettingsWriter {
         settings.put(IndexSettings.REPLICAS.name(), List.of(Integer.toString(index.getNumberOfReplicas())));
         settings.put("index.creation_date", List.of(Long.toString(index.getCreationMillis())));
         settings.put("index.uuid", List.of(index.getUuid()));
-        settings.put("index.provided_name", List.of(index.getName()));
+        settings.put("index.provided_name", List.of(index.getProvidedName().isEmpty() ? index.getName() : index.getProvidedName()));
+ if (Snapshots.isRemote(index)) {
+ settings.put("index.store.type", List.of("remote_snapshot"));
+ }
         settings.put("index.version.created", List.of(CREATED_VERSION));
         if (index.getState() == IndexMetadata.State.CLOSED) {
             settings.put("index.verified_before_close", List.of("true"));

@@ -61,7 +61,8 @@ public final class TemplateJson {
         } else if (name.equals("_meta") && !isLegacy) {
             template.setMeta(value.toBytes());
         } else if (name.equals("data_stream") && isComposable) {
-            throw value.error(ErrorCode.UNSUPPORTED_OPERATION, "[data_stream] is not supported in templates");
+            value.allowOnly("data_stream_template", "timestamp_field");
+            template.setTimestampField(value.valuesAt("timestamp_field.name").stream().map(Json::asText).filter(field -> !field.isEmpty()).findFirst().orElse("@timestamp"));
         } else {
             return false;
         }
@@ -109,6 +110,9 @@ public final class TemplateJson {
         }
         if (!isLegacy) {
             version(template, json);
+        }
+        if (!template.getTimestampField().isEmpty()) {
+            json.writeObjectPropertyStart("data_stream").writeObjectPropertyStart("timestamp_field").writeStringProperty("name", template.getTimestampField()).writeEndObject().writeEndObject();
         }
         if (!template.getMeta().isEmpty()) {
             json.writeName("_meta");

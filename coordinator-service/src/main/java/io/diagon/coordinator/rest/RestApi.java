@@ -44,7 +44,7 @@ enum RestApi {
             case "_mget" -> MGET;
             case "_analyze" -> ANALYZE;
             case "_cat" -> CAT;
-            case "_cluster", "_nodes", "_tasks" -> CLUSTER_ADMIN;
+            case "_cluster", "_nodes", "_tasks", "_snapshot" -> CLUSTER_ADMIN;
             case "_prometheus" -> OTHER;
             default -> INDEX_ADMIN;
         };

@@ -102,6 +102,11 @@ public record RestRequest(
         return !body.isEmpty();
     }
 
+    /** Parses the body; an empty object if there is none. */
+    public Json optionalJson() {
+        return hasBody() ? json() : Json.EMPTY_OBJECT;
+    }
+
     /** Parses the body. Fails if there is none. */
     public Json json() {
         if (!hasBody()) {

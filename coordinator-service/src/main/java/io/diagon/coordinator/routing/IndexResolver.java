@@ -15,7 +15,7 @@ import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** Resolves an index expression: names, aliases and patterns, separated by commas, and exclusions that begin with a minus. */
+/** Resolves an index expression: names, aliases, data streams and patterns, separated by commas, and exclusions that begin with a minus. */
 public final class IndexResolver {
     private IndexResolver() {}
 
@@ -26,7 +26,7 @@ public final class IndexResolver {
         for (String part : parts(expression)) {
             if (part.startsWith("-") && patternSeen) {
                 String excluded = part.substring(1);
-                resolved.keySet().removeIf(name -> Wildcards.matches(excluded, name));
+                resolved.values().removeIf(each -> Wildcards.matches(excluded, each.index.getName()) || (each.index.hasBacking() && Wildcards.matches(excluded, each.index.getBacking().getDataStream())));
             } else if (part.indexOf('*') >= 0) {
                 patternSeen = true;
                 addMatching(state, part, options, resolved);
@@ -78,7 +78,7 @@ public final class IndexResolver {
                 continue;
             }
             boolean hidden = IndexSettings.HIDDEN.in(index.getSettingsMap());
-            if (matches(pattern, index.getName(), hidden, options)) {
+            if (matches(pattern, index.getName(), hidden, options) || (index.hasBacking() && Wildcards.matches(pattern, index.getBacking().getDataStream()))) {
                 resolved.computeIfAbsent(index.getName(), name -> new Resolution(index))
                         .addWhole();
                 matched = true;
@@ -113,15 +113,9 @@ public final class IndexResolver {
             add(index, null, options, resolved);
             return;
         }
-        boolean matched = false;
-        for (IndexMetadata candidate : state.indices().values()) {
-            AliasMetadata alias = candidate.getAliasesMap().get(name);
-            if (alias != null) {
-                add(candidate, alias, options, resolved);
-                matched = true;
-            }
-        }
-        if (!matched && !options.ignoreUnavailable()) {
+        List<IndexMetadata> members = state.members(name);
+        members.forEach(member -> add(member, member.getAliasesMap().get(name), options, resolved));
+        if (members.isEmpty() && !options.ignoreUnavailable()) {
             throw notFound(name);
         }
     }

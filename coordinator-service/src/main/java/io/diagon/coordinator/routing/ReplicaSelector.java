@@ -1,5 +1,6 @@
 package io.diagon.coordinator.routing;
 
+import io.diagon.index.DocumentRouter;
 import io.diagon.cluster.ClusterState;
 import io.diagon.cluster.ShardCopies;
 import io.diagon.cluster.ShardKey;
@@ -135,3 +136,4 @@ public final class ReplicaSelector {
         }
     }
 }
+

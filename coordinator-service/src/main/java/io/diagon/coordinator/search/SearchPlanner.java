@@ -1,9 +1,11 @@
 package io.diagon.coordinator.search;
 
+import io.diagon.protocol.query.FunctionScoreQuery;
+import io.diagon.protocol.query.ScoreFunction;
 import com.google.protobuf.ByteString;
 import io.diagon.cluster.ClusterState;
 import io.diagon.cluster.ShardKey;
-import io.diagon.coordinator.routing.DocumentRouter;
+import io.diagon.index.DocumentRouter;
 import io.diagon.coordinator.routing.IndexBlocks;
 import io.diagon.coordinator.routing.Preference;
 import io.diagon.coordinator.routing.ReplicaSelector;
@@ -188,9 +190,9 @@ public final class SearchPlanner {
                 && !request.toByteString().toString(StandardCharsets.ISO_8859_1).contains("now");
     }
 
+    /** Multiplies the final score. A boost of the query would reach only the inner query of a {@code function_score}. */
     private static Query boosted(Query query, float boost) {
-        float own = query.hasBoost() ? query.getBoost() : 1;
-        return boost == 1 ? query : query.toBuilder().setBoost(own * boost).build();
+        return boost == 1 ? query : Query.newBuilder().setFunctionScore(FunctionScoreQuery.newBuilder().setQuery(query).addFunctions(ScoreFunction.newBuilder().setWeight(boost))).build();
     }
 
     private static Query filtered(Query query, List<Query> filters) {

@@ -98,6 +98,26 @@ public record Access(Identity user, Action action, Consumer<String> denials) {
         }
     }
 
+    /** Checks a restore or a resize. The copy has none of the rules of its source, so the user must be allowed to read all of the source. */
+    public void checkCopy(IndexMetadata source, String target) {
+        Privileges privileges = user.privileges();
+        if (!privileges.permits(Action.SEARCH, source) || !privileges.rules(source).equals(IndexRules.NONE)) {
+            throw to(Action.SEARCH).denied(source.getName());
+        }
+        if (!privileges.permits(Action.CREATE_INDEX, target)) {
+            throw to(Action.CREATE_INDEX).denied(target);
+        }
+    }
+
+    /** Policies run without a user, on any index. So their author needs what they do on all indices. */
+    public void requireEverywhere(Action... actions) {
+        for (Action each : actions) {
+            if (!user.privileges().permitsEverywhere(each)) {
+                throw to(each).denied("*");
+            }
+        }
+    }
+
     /** Checks a shard that is read, and returns the {@code ReadRestriction} for its requests; empty: none. */
     public ByteString restriction(ClusterState state, ShardId shard) {
         if (isUnrestricted()) {

@@ -57,6 +57,35 @@ public enum Action {
     RECOVERY(Scope.INDEX, "indices:monitor/recovery"),
     SHARD_STORES(Scope.INDEX, "indices:monitor/shard_stores"),
 
+    // The life of an index
+    ROLLOVER(Scope.INDEX, "indices:admin/rollover"),
+    RESIZE(Scope.INDEX, "indices:admin/resize"),
+    CREATE_DATA_STREAM(Scope.INDEX, "indices:admin/data_stream/create"),
+    GET_DATA_STREAM(Scope.INDEX, "indices:admin/data_stream/get"),
+    DELETE_DATA_STREAM(Scope.INDEX, "indices:admin/data_stream/delete"),
+    DATA_STREAM_STATS(Scope.INDEX, "indices:monitor/data_stream/stats"),
+    MANAGE_INDEX(Scope.INDEX, "indices:admin/opensearch/ism/managedindex"),
+    EXPLAIN_MANAGED_INDEX(Scope.CLUSTER, "cluster:admin/opendistro/ism/managedindex/explain"),
+    PUT_INDEX_POLICY(Scope.CLUSTER, "cluster:admin/opendistro/ism/policy/write"),
+    GET_INDEX_POLICY(Scope.CLUSTER, "cluster:admin/opendistro/ism/policy/get"),
+    DELETE_INDEX_POLICY(Scope.CLUSTER, "cluster:admin/opendistro/ism/policy/delete"),
+
+    // Snapshots
+    PUT_REPOSITORY(Scope.CLUSTER, "cluster:admin/repository/put"),
+    GET_REPOSITORY(Scope.CLUSTER, "cluster:admin/repository/get"),
+    DELETE_REPOSITORY(Scope.CLUSTER, "cluster:admin/repository/delete"),
+    VERIFY_REPOSITORY(Scope.CLUSTER, "cluster:admin/repository/verify"),
+    CLEAN_REPOSITORY(Scope.CLUSTER, "cluster:admin/repository/_cleanup"),
+    CREATE_SNAPSHOT(Scope.CLUSTER, "cluster:admin/snapshot/create"),
+    GET_SNAPSHOT(Scope.CLUSTER, "cluster:admin/snapshot/get"),
+    SNAPSHOT_STATUS(Scope.CLUSTER, "cluster:admin/snapshot/status"),
+    CLONE_SNAPSHOT(Scope.CLUSTER, "cluster:admin/snapshot/clone"),
+    DELETE_SNAPSHOT(Scope.CLUSTER, "cluster:admin/snapshot/delete"),
+    RESTORE_SNAPSHOT(Scope.CLUSTER, "cluster:admin/snapshot/restore"),
+    PUT_SNAPSHOT_POLICY(Scope.CLUSTER, "cluster:admin/opensearch/snapshot_management/policy/write"),
+    GET_SNAPSHOT_POLICY(Scope.CLUSTER, "cluster:admin/opensearch/snapshot_management/policy/get"),
+    DELETE_SNAPSHOT_POLICY(Scope.CLUSTER, "cluster:admin/opensearch/snapshot_management/policy/delete"),
+
     // The cluster
     MAIN(Scope.CLUSTER, "cluster:monitor/main"),
     HEALTH(Scope.CLUSTER, "cluster:monitor/health"),
@@ -158,10 +187,10 @@ public enum Action {
         };
     }
 
-    /** Whether the action could reveal or overwrite hidden data: by a script, a {@code copy_to}, a default pipeline or an alias. */
+    /** Whether the action could reveal or overwrite hidden data: by a script, a {@code copy_to}, a default pipeline, an alias or a copy of the index. */
     boolean needsWholeIndex() {
         return switch (this) {
-            case UPDATE, UPDATE_BY_QUERY, PUT_MAPPING, PUT_SETTINGS, CHANGE_ALIASES -> true;
+            case UPDATE, UPDATE_BY_QUERY, PUT_MAPPING, PUT_SETTINGS, CHANGE_ALIASES, RESIZE, ROLLOVER, MANAGE_INDEX -> true;
             default -> false;
         };
     }

@@ -27,11 +27,11 @@ public final class Privileges {
             List.of(new Grant(_ -> true, true, EnumSet.allOf(Action.class), IndexRules.NONE)),
             ByteString.EMPTY);
 
-    /** One entry of {@code index_permissions}. It applies to an index if a pattern matches its name or one of its aliases. */
+    /** One entry of {@code index_permissions}. It applies to an index if a pattern matches its name, one of its aliases or its data stream. */
     private record Grant(Predicate<String> names, boolean hasAllNames, Set<Action> actions, IndexRules rules) {
         boolean covers(IndexMetadata index) {
             return names.test(index.getName())
-                    || index.getAliasesMap().keySet().stream().anyMatch(names);
+                    || index.getAliasesMap().keySet().stream().anyMatch(names) || (index.hasBacking() && names.test(index.getBacking().getDataStream()));
         }
 
         /** An action of the cluster shows the indices on which the user has any permission. */

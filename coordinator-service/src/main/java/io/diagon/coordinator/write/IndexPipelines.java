@@ -1,5 +1,6 @@
 package io.diagon.coordinator.write;
 
+import java.util.stream.Stream;
 import io.diagon.cluster.ClusterState;
 import io.diagon.error.SearchException;
 import io.diagon.index.IndexTemplates;
@@ -30,9 +31,8 @@ final class IndexPipelines {
         this.state = state;
     }
 
-    /** Whether the settings of any index or template name a pipeline. If not, a write does not have to look up its index. */
-    static boolean areUsed(ClusterState state) {
-        return state.indices().values().stream().anyMatch(index -> isUsed(index.getSettingsMap()))
+    /** Whether the settings of any of the indices or of a template name a pipeline. If not, a write does not have to look up its index. */
+    static boolean areUsed(ClusterState state, Stream<IndexMetadata> indices) { return indices.anyMatch(index -> isUsed(index.getSettingsMap()))
                 || state.templates().values().stream()
                         .anyMatch(template -> isUsed(template.getDefinition().getSettingsMap()));
     }

@@ -61,7 +61,11 @@ final class IngestPhase {
     private boolean areUsed(ClusterState current) {
         Usage known = usage;
         if (known.state != current) {
-            known = new Usage(current, IndexPipelines.areUsed(current));
+            // After a change only the changed indices are looked at. So a removed pipeline may still count, which costs only a lookup.
+            boolean wasUsed = known.isUsed;
+            known = new Usage(current, current.indicesChangedSince(known.state)
+                    .map(uuids -> wasUsed || IndexPipelines.areUsed(current, uuids.stream().flatMap(uuid -> current.indexByUuid(uuid).stream())))
+                    .orElseGet(() -> IndexPipelines.areUsed(current, current.indices().values().stream())));
             usage = known;
         }
         return known.isUsed;

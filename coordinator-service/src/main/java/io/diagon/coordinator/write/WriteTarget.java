@@ -1,7 +1,7 @@
 package io.diagon.coordinator.write;
 
 import io.diagon.cluster.ClusterState;
-import io.diagon.coordinator.routing.DocumentRouter;
+import io.diagon.index.DocumentRouter;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.protocol.cluster.AliasMetadata;
@@ -25,41 +25,24 @@ public record WriteTarget(IndexMetadata index, String routing) {
             }
             return Optional.of(new WriteTarget(open(index), ""));
         }
-        List<IndexMetadata> members = new ArrayList<>();
-        Optional<IndexMetadata> written = Optional.empty();
-        for (IndexMetadata candidate : state.indices().values()) {
-            AliasMetadata alias = candidate.getAliasesMap().get(name);
-            if (alias != null) {
-                members.add(candidate);
-                if (alias.getIsWriteIndex()) {
-                    written = Optional.of(candidate);
-                }
-            }
-        }
-        if (members.isEmpty()) {
-            if (requireAlias) {
-                throw requiresAlias(name);
-            }
-            return Optional.empty();
-        }
-        IndexMetadata only = members.size() == 1 ? members.getFirst() : null;
-        if (written.isEmpty() && only != null && !only.getAliasesOrThrow(name).hasIsWriteIndex()) {
-            written = Optional.of(only);
-        }
-        IndexMetadata target = written.orElseThrow(() -> new SearchException(
+        List<IndexMetadata> members = state.members(name);
+if (requireAlias && (members.isEmpty() || !members.getFirst().containsAliases(name))) { throw requiresAlias(name); }
+ if (members.isEmpty()) { return Optional.empty(); }
+        IndexMetadata target = state.writeIndex(name).orElseThrow(() -> new SearchException(
                 ErrorCode.ILLEGAL_ARGUMENT,
                 "no write index is defined for alias [" + name + "]. The write index may be explicitly disabled using "
                         + "is_write_index=false or the alias points to multiple indices without one being designated as a "
                         + "write index"));
         return Optional.of(
-                new WriteTarget(open(target), target.getAliasesOrThrow(name).getIndexRouting()));
+                new WriteTarget(open(target), target.getAliasesOrDefault(name, AliasMetadata.getDefaultInstance()).getIndexRouting()));
     }
 
     /** The only index of the name, for reads. Unlike writes, they do not prefer the write index of an alias. */
     public static WriteTarget ofSingleIndex(ClusterState state, String name) {
-        List<IndexMetadata> members = state.indices().values().stream()
-                .filter(index -> index.containsAliases(name))
-                .toList();
+        List<IndexMetadata> members = state.members(name);
+        if (!members.isEmpty() && !members.getFirst().containsAliases(name)) {
+            throw SearchException.noSuchIndex(name); // ids are not unique in a data stream
+        }
         if (members.size() > 1) {
             throw new SearchException(
                     ErrorCode.ILLEGAL_ARGUMENT,

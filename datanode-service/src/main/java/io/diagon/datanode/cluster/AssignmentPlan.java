@@ -46,22 +46,25 @@ public final class AssignmentPlan {
         this.local = local;
     }
 
-    /** @param local the shards that are on the node */
-    public static List<ShardAction> of(ClusterState state, String nodeId, Map<ShardKey, LocalCopy> local) {
+    /**
+     * @param keys the shards to plan for
+     * @param local those of them that are on the node
+     */
+    public static List<ShardAction> of(ClusterState state, String nodeId, Set<ShardKey> keys, Map<ShardKey, LocalCopy> local) {
         if (!state.known()) {
             return List.of();
         }
         AssignmentPlan plan = new AssignmentPlan(state, nodeId, local);
-        state.indices().values().forEach(plan::planWanted);
+        keys.stream().map(ShardKey::indexUuid).distinct().flatMap(uuid -> state.indexByUuid(uuid).stream()).forEach(index -> plan.planWanted(index, keys));
         local.forEach(plan::planUnwanted);
         return plan.actions;
     }
 
-    private void planWanted(IndexMetadata index) {
+    private void planWanted(IndexMetadata index, Set<ShardKey> keys) {
         for (ShardRouting copy : state.shards(index.getUuid())) {
             boolean here = copy.getNodeId().equals(nodeId)
                     && (copy.getState() == ShardRouting.State.INITIALIZING || ShardCopies.isActive(copy));
-            if (here) {
+            if (here && keys.contains(new ShardKey(index.getUuid(), copy.getShard()))) {
                 planCopy(index, copy);
             }
         }

@@ -1,5 +1,6 @@
 package io.diagon.datanode.cluster;
 
+import java.util.function.BiConsumer;
 import io.diagon.cluster.ClusterState;
 import io.diagon.cluster.LeaderClient;
 import io.diagon.cluster.Membership;
@@ -27,16 +28,16 @@ public final class ClusterStateWatcher implements AutoCloseable {
     private final LeaderClient master;
     private final Membership membership;
     private final AppliedState state;
-    private final Consumer<ClusterState> onState;
+    private final BiConsumer<ClusterState, ClusterState> onState;
     private final CountDownLatch stop = new CountDownLatch(1);
     private volatile @Nullable Thread thread;
 
     /**
      * @param master a client of its own, so that polls and heartbeats find the leader independently
-     * @param onState called with every new state, by one thread
+     * @param onState called with the previous and each new state, by one thread
      */
     public ClusterStateWatcher(
-            LeaderClient master, Membership membership, AppliedState state, Consumer<ClusterState> onState) {
+            LeaderClient master, Membership membership, AppliedState state, BiConsumer<ClusterState, ClusterState> onState) {
         this.master = master;
         this.membership = membership;
         this.state = state;
@@ -76,18 +77,18 @@ public final class ClusterStateWatcher implements AutoCloseable {
                     .build();
             WatchStateResponse response =
                     master.call(POLL.plus(RESPONSE_TIME), Duration.ZERO, stub -> stub.watchState(request));
-            if (!response.hasState()) {
-                return Duration.ZERO;
-            }
-            ClusterState newest = ClusterState.of(response.getState());
-            if (known.known() && !known.clusterUuid().equals(newest.clusterUuid())) {
+            ClusterState newest = known.updated(response).orElse(null);
+ if (newest == null) {
+ return Duration.ZERO;
+ }
+if (known.known() && !known.clusterUuid().equals(newest.clusterUuid())) {
                 LOG.warn(
                         "master belongs to another cluster [{}], previous cluster [{}]",
                         newest.clusterUuid(),
                         known.clusterUuid());
             }
             if (state.offer(newest)) {
-                onState.accept(newest);
+                onState.accept(known, newest);
                 return Duration.ZERO;
             }
         } catch (SearchException e) {

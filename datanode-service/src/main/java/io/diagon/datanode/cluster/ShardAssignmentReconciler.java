@@ -1,5 +1,7 @@
 package io.diagon.datanode.cluster;
 
+import java.util.LinkedHashSet;
+import io.diagon.datanode.shard.ShardSource;
 import io.diagon.cluster.ClusterState;
 import io.diagon.cluster.LeaderClient;
 import io.diagon.cluster.ShardKey;
@@ -17,6 +19,7 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Gatherers;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.function.Predicate;
@@ -24,15 +27,20 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Opens, updates, closes and deletes the shards of this node as the cluster state asks. Runs after every new state and about once a second. A shard
+ * Opens, updates, closes and deletes the shards of this node as the cluster state asks. Runs for the changed shards after every new state, and for all shards about once a second. A shard
  * that is being opened, closed or deleted is skipped until the next run. A failing shard does not delay the others.
  */
 public final class ShardAssignmentReconciler implements IndexShard.FailureListener {
     private static final Logger LOG = LoggerFactory.getLogger(ShardAssignmentReconciler.class);
 
-    /** What a shard needs to open. */
-    public record Opening(EngineProvider engines, MasterGateway master, ShardObserver observer) {}
+    /**
+     * What a shard needs to open.
+     *
+     * @param filling opens the shards that get their files from a snapshot or from other shards, which takes long
+     */
+    public record Opening(ShardSource source, MasterGateway master, ShardObserver observer, Executor filling) {}
 
+    private static final int SHARDS_AT_A_TIME = 256;
     private static final long STAYS_OPEN_NANOS = Duration.ofSeconds(2).toNanos();
 
     private final String nodeId;
@@ -82,12 +90,20 @@ public final class ShardAssignmentReconciler implements IndexShard.FailureListen
         stopped = true;
     }
 
-    public synchronized void reconcile() {
+    /** Looks at all shards of the cluster state and of this node. */
+    public void reconcile() {
+        Set<ShardKey> keys = ShardKey.allOf(state.current().allIndices());
+        keys.addAll(store.records().keySet());
+        registry.all().forEach(shard -> keys.add(shard.key()));
+        // In parts, so that a new cluster state does not wait for all of them.
+        keys.stream().gather(Gatherers.windowFixed(SHARDS_AT_A_TIME)).forEach(part -> reconcile(new LinkedHashSet<>(part)));
+    }
+
+    public synchronized void reconcile(Set<ShardKey> keys) {
         if (stopped) {
             return;
         }
-        ClusterState wanted = state.current();
-        for (ShardAction action : AssignmentPlan.of(wanted, nodeId, local())) {
+        for (ShardAction action : AssignmentPlan.of(state.current(), nodeId, keys, local(keys))) {
             try {
                 execute(action);
             } catch (RuntimeException e) {
@@ -96,24 +112,16 @@ public final class ShardAssignmentReconciler implements IndexShard.FailureListen
         }
     }
 
-    private Map<ShardKey, AssignmentPlan.LocalCopy> local() {
+    private Map<ShardKey, AssignmentPlan.LocalCopy> local(Set<ShardKey> keys) {
         Map<ShardKey, AssignmentPlan.LocalCopy> views = new HashMap<>();
-        for (ShardRecord record : store.records().values()) {
-            views.put(
-                    ShardKey.of(record.getShard()),
-                    new AssignmentPlan.LocalCopy(
-                            ShardState.CLOSED, record.getAllocationId(), record.getClusterUuid(), false, 0, 0));
-        }
-        for (IndexShard shard : registry.all()) {
-            views.put(
-                    shard.key(),
-                    new AssignmentPlan.LocalCopy(
-                            shard.state(),
-                            shard.assignment().allocationId(),
-                            shard.assignment().clusterUuid(),
-                            shard.assignment().primary(),
-                            shard.replicationState().inSyncTerm(),
-                            shard.replicationState().reopenedTerm()));
+        for (ShardKey key : keys) {
+            IndexShard shard = registry.find(key);
+            ShardRecord record = store.record(key);
+            if (shard != null) {
+                views.put(key, new AssignmentPlan.LocalCopy(shard.state(), shard.assignment().allocationId(), shard.assignment().clusterUuid(), shard.assignment().primary(), shard.replicationState().inSyncTerm(), shard.replicationState().reopenedTerm()));
+            } else if (record != null) {
+                views.put(key, new AssignmentPlan.LocalCopy(ShardState.CLOSED, record.getAllocationId(), record.getClusterUuid(), false, 0, 0));
+            }
         }
         return views;
     }
@@ -156,12 +164,11 @@ public final class ShardAssignmentReconciler implements IndexShard.FailureListen
                         open.shard(), allocationId, open.assignment().primary());
         IndexShard shard = new IndexShard(open.shard(), store, open.index(), open.assignment(), recovery, this);
         registry.put(shard);
-        inBackground(key, () -> {
-            shard.open(
+        inBackground(key, open.index().hasRecoverySource() && open.assignment().primary() ? opening.filling() : executor, () -> { shard.open(
                     open.index(),
                     open.createEmpty(),
                     opening.master()::addFields,
-                    opening.engines(),
+                    opening.source(),
                     opening.observer());
             if (shard.state() == ShardState.STARTED) {
                 LOG.info(
@@ -177,7 +184,7 @@ public final class ShardAssignmentReconciler implements IndexShard.FailureListen
         IndexShard shard = registry.find(key);
         if (shard != null && !busy.contains(key) && !staysOpen(shard, close.served())) {
             registry.remove(shard);
-            inBackground(key, () -> {
+            inBackground(key, executor, () -> {
                 shard.close(state.current().indexByUuid(key.indexUuid()).isPresent());
                 LOG.info("shard closed [{}][{}]", shard.id().getIndexName(), key.number());
             });
@@ -196,7 +203,7 @@ public final class ShardAssignmentReconciler implements IndexShard.FailureListen
 
     private void delete(ShardKey key) {
         if (confirmed && !busy.contains(key) && registry.find(key) == null) {
-            inBackground(key, () -> {
+            inBackground(key, executor, () -> {
                 store.delete(key);
                 forgetDelay(key);
                 LOG.info("shard deleted [{}][{}]", key.indexUuid(), key.number());
@@ -208,17 +215,16 @@ public final class ShardAssignmentReconciler implements IndexShard.FailureListen
         delays.forget(key);
     }
 
-    private void inBackground(ShardKey key, Runnable work) {
+    private void inBackground(ShardKey key, Executor threads, Runnable work) {
         busy.add(key);
         try {
-            executor.execute(() -> {
+            threads.execute(() -> {
                 try {
                     work.run();
                 } catch (RuntimeException e) {
                     LOG.error("work on a shard failed [{}]", key, e);
                 } finally {
-                    busy.remove(key);
-                    reconcile();
+                    busy.remove(key); reconcile(Set.of(key));
                 }
             });
         } catch (RuntimeException e) {

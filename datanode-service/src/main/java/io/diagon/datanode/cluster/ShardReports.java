@@ -1,5 +1,7 @@
 package io.diagon.datanode.cluster;
 
+import java.util.List;
+import io.diagon.protocol.cluster.ShardsStartedCommand;
 import io.diagon.cluster.LeaderClient;
 import io.diagon.datanode.shard.ShardAssignment;
 import io.diagon.error.SearchException;
@@ -20,6 +22,10 @@ final class ShardReports {
     private static final Duration ATTEMPT = Duration.ofSeconds(10);
     private static final int MAX_REASON_LENGTH = 1000;
 
+    private static final int MAX_STARTED = 1000;
+    private static final String STARTED = "started";
+
+    private final Set<ShardStartedCommand> started = ConcurrentHashMap.newKeySet();
     private final LeaderClient master;
     private final String nodeId;
     private final Set<String> underWay = ConcurrentHashMap.newKeySet();
@@ -29,16 +35,26 @@ final class ShardReports {
         this.nodeId = nodeId;
     }
 
+    /** The shards that start while a report is under way go into the next one. So a restart does not need a change of the cluster state for each. */
     void started(ShardId shard, ShardAssignment assignment) {
-        send(
-                "started/" + assignment.allocationId(),
-                ClusterCommand.newBuilder()
-                        .setShardStarted(ShardStartedCommand.newBuilder()
-                                .setShard(shard)
-                                .setAllocationId(assignment.allocationId())
-                                .setNodeId(nodeId)
-                                .setPrimaryTerm(assignment.primaryTerm()))
-                        .build());
+        started.add(ShardStartedCommand.newBuilder().setShard(shard).setAllocationId(assignment.allocationId()).setNodeId(nodeId).setPrimaryTerm(assignment.primaryTerm()).build());
+        sendStarted();
+    }
+
+    private void sendStarted() {
+        if (started.isEmpty() || !underWay.add(STARTED)) {
+            return;
+        }
+        Thread.ofVirtual().name("diagon-shard-report").start(() -> {
+            List<ShardStartedCommand> shards = started.stream().limit(MAX_STARTED).toList();
+            try {
+                call(STARTED, ClusterCommand.newBuilder().setShardsStarted(ShardsStartedCommand.newBuilder().addAllShards(shards)).build());
+            } finally {
+                shards.forEach(started::remove);
+                underWay.remove(STARTED);
+                sendStarted();
+            }
+        });
     }
 
     void failed(ShardId shard, ShardAssignment assignment, Throwable cause) {
@@ -65,23 +81,25 @@ final class ShardReports {
     }
 
     private void send(String key, ClusterCommand command) {
-        if (!underWay.add(key)) {
-            return;
-        }
-        Thread.ofVirtual().name("diagon-shard-report").start(() -> {
-            try {
-                CommandResponse answer = master.call(ATTEMPT, Duration.ZERO, stub -> stub.execute(command));
-                if (answer.hasFailure()) {
-                    LOG.warn(
-                            "master refused the report [{}]: {}",
-                            key,
-                            answer.getFailure().getReason());
+        if (underWay.add(key)) {
+            Thread.ofVirtual().name("diagon-shard-report").start(() -> {
+                try {
+                    call(key, command);
+                } finally {
+                    underWay.remove(key);
                 }
-            } catch (SearchException e) {
-                LOG.debug("report was not delivered [{}]", key, e);
-            } finally {
-                underWay.remove(key);
+            });
+        }
+    }
+
+    private void call(String key, ClusterCommand command) {
+        try {
+            CommandResponse answer = master.call(ATTEMPT, Duration.ZERO, stub -> stub.execute(command));
+            if (answer.hasFailure()) {
+                LOG.warn("master refused the report [{}]: {}", key, answer.getFailure().getReason());
             }
-        });
+        } catch (SearchException e) {
+            LOG.debug("report was not delivered [{}]", key, e);
+        }
     }
 }

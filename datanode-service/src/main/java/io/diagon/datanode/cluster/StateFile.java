@@ -1,5 +1,9 @@
 package io.diagon.datanode.cluster;
 
+import java.nio.ByteBuffer;
+import java.util.zip.CRC32C;
+import java.nio.file.StandardOpenOption;
+import io.diagon.protocol.cluster.WatchStateResponse;
 import io.diagon.cluster.ClusterState;
 import io.diagon.datanode.disk.DurableFiles;
 import io.diagon.protocol.cluster.ClusterStateMessage;
@@ -9,34 +13,66 @@ import java.nio.file.Path;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Stores the last cluster state, so that a restarted node can serve its shards while no master answers. A damaged file is ignored. */
+/**
+ * Stores the last cluster state, so that a restarted node can serve its shards while no master answers. The file has a whole state, and then the
+ * changes since, each with its length and CRC-32C. It is written anew when the changes are larger than the state. Damaged records are ignored.
+ * Used by one thread at a time.
+ */
 public final class StateFile {
     private static final Logger LOG = LoggerFactory.getLogger(StateFile.class);
     private static final String NAME = "cluster-state";
 
     private final Path file;
+    private ClusterState written = ClusterState.UNKNOWN;
+    /** How many more bytes of changes the file may get. */
+    private long room;
 
     public StateFile(Path data) {
         this.file = data.resolve(NAME);
     }
 
     public ClusterState read() {
-        if (!Files.exists(file)) {
-            return ClusterState.UNKNOWN;
-        }
+        ClusterState state = ClusterState.UNKNOWN;
         try {
-            return ClusterState.of(ClusterStateMessage.parseFrom(Files.readAllBytes(file)));
-        } catch (IOException e) {
-            LOG.warn("stored cluster state can not be read, waiting for a master [{}]", file, e);
-            return ClusterState.UNKNOWN;
+            ByteBuffer records = ByteBuffer.wrap(Files.exists(file) ? Files.readAllBytes(file) : new byte[0]);
+            while (records.hasRemaining()) {
+                int length = records.getInt();
+                int checksum = records.getInt();
+                ByteBuffer content = records.slice(records.position(), length);
+                records.position(records.position() + length);
+                if (checksum != checksum(content.duplicate())) {
+                    throw new IOException("checksum does not match");
+                }
+                state = state.updated(WatchStateResponse.parseFrom(content)).orElse(state);
+            }
+        } catch (IOException | RuntimeException e) {
+            LOG.warn("stored cluster state is damaged after version [{}] [{}]: {}", state.version(), file, e.toString());
         }
+        return state;
     }
 
     public void write(ClusterState state) {
+        WatchStateResponse update = state.updateFor(room > 0 ? written.clusterUuid() : "", written.version()).build();
+        byte[] content = update.toByteArray();
+        byte[] record = ByteBuffer.allocate(2 * Integer.BYTES + content.length).putInt(content.length).putInt(checksum(ByteBuffer.wrap(content))).put(content).array();
         try {
-            DurableFiles.replace(file, state.toMessage().toByteArray());
+            if (update.hasState()) {
+                DurableFiles.replace(file, record);
+                room = record.length;
+            } else {
+                Files.write(file, record, StandardOpenOption.APPEND, StandardOpenOption.DSYNC);
+                room -= record.length;
+            }
+            written = state;
         } catch (IOException e) {
+            room = 0;
             LOG.warn("cluster state can not be stored [{}]", file, e);
         }
+    }
+
+    private static int checksum(ByteBuffer content) {
+        CRC32C crc = new CRC32C();
+        crc.update(content);
+        return (int) crc.getValue();
     }
 }

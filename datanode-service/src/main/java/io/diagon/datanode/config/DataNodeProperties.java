@@ -1,5 +1,6 @@
 package io.diagon.datanode.config;
 
+import org.springframework.util.unit.DataSize;
 import io.diagon.datanode.DataNodeSettings;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -40,8 +41,11 @@ public record DataNodeProperties(
         MEMORY
     }
 
-    /** @param data a directory that no other node uses */
-    public record Directories(@DefaultValue("data") String data) {}
+    /**
+     * @param data a directory that no other node uses
+     * @param repo directories that all data nodes share, for snapshot repositories
+     */
+    public record Directories(@DefaultValue("data") String data, @DefaultValue List<String> repo) {}
 
     /**
      * @param name a readable name; unset: {@code data-node-} and the gRPC port
@@ -71,12 +75,13 @@ public record DataNodeProperties(
     /**
      * @param openReaders open scrolls and points in time, counted per shard
      * @param requestCacheBytes size of the request cache
+     * @param snapshotCacheSize disk space for the blocks of remote snapshots
      */
     public record Search(
             @DefaultValue("0") int threads,
             @DefaultValue("0") int queueSize,
             @DefaultValue("0") int openReaders,
-            @DefaultValue("0") long requestCacheBytes) {}
+            @DefaultValue("0") long requestCacheBytes, @DefaultValue("10GB") DataSize snapshotCacheSize) {}
 
     /** @param maxBytes bytes of all write requests in memory */
     public record Write(
@@ -108,8 +113,7 @@ public record DataNodeProperties(
                 attributes,
                 masters,
                 shutdown.grace(),
-                shutdown.timeout(),
-                limits());
+                shutdown.timeout(), new DataNodeSettings.SnapshotStorage(path.repo().stream().map(Path::of).toList(), search.snapshotCacheSize().toBytes()), limits());
     }
 
     DataNodeSettings.Limits limits() {

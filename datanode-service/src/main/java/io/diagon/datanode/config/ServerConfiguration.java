@@ -39,6 +39,11 @@ class ServerConfiguration {
         return node.services().admin();
     }
 
+    @Bean
+    BindableService repositoryService(DataNode node) {
+        return node.services().repository();
+    }
+
     /** Services have no interceptors: each would cost time in every call. */
     @Bean
     GrpcServiceConfigurer plainServices() {

@@ -1,5 +1,7 @@
 package io.diagon.datanode.disk;
 
+import java.util.Comparator;
+import java.util.stream.Stream;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import java.io.IOException;
@@ -59,4 +61,17 @@ public final class DurableFiles {
     public static SearchException failure(String what, IOException e) {
         return new SearchException(isDiskFull(e) ? ErrorCode.DISK_FULL : ErrorCode.IO, what + ": " + e.getMessage(), e);
     }
+
+    /** Does nothing if there is no such file. */
+    public static void deleteTree(Path root) throws IOException {
+        if (!Files.exists(root)) {
+            return;
+        }
+        try (Stream<Path> tree = Files.walk(root)) {
+            for (Path path : tree.sorted(Comparator.reverseOrder()).toList()) {
+                Files.deleteIfExists(path);
+            }
+        }
+    }
+
 }

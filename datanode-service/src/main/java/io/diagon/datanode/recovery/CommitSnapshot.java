@@ -18,7 +18,7 @@ import java.util.stream.Stream;
 import java.util.zip.CRC32C;
 
 /**
- * Keeps the files of a commit while a copy recovers from them. The snapshot has hard links to the files. The engine replaces files and never changes
+ * Keeps the files of a commit while a copy recovers from them, or while they are uploaded. The snapshot has hard links to the files. The engine replaces files and never changes
  * them, so the links keep the content.
  */
 public final class CommitSnapshot implements Closeable {
@@ -61,6 +61,10 @@ public final class CommitSnapshot implements Closeable {
         } catch (IOException e) {
             throw new SearchException(ErrorCode.IO, "files can not be held [" + engine + "]", e);
         }
+    }
+
+    public Path directory() {
+        return directory;
     }
 
     public long committedSeqNo() {

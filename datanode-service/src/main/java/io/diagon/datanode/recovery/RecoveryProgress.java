@@ -67,14 +67,20 @@ public final class RecoveryProgress {
         }
     }
 
+    /** A primary starts to get its files from a snapshot or from other shards. */
+    public synchronized void filling(ShardRecovery.Type type, int files, long bytes) {
+        if (local()) {
+            content.setType(type).setFilesTotal(files).setBytesTotal(bytes);
+        }
+    }
+
     /** A primary has opened its commit and starts to replay its log. */
     public synchronized void replaying(int files, long bytes, long operations) {
         if (local()) {
-            content.setFilesTotal(files)
-                    .setFilesReused(files)
-                    .setBytesTotal(bytes)
-                    .setBytesReused(bytes)
-                    .setOperationsTotal(operations);
+            if (content.getType() != ShardRecovery.Type.SNAPSHOT) {
+                content.setFilesTotal(files).setFilesReused(files).setBytesTotal(bytes).setBytesReused(bytes);
+            }
+            content.setOperationsTotal(operations);
             stage(Stage.TRANSLOG);
         }
     }

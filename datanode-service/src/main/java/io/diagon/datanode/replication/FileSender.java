@@ -1,5 +1,6 @@
 package io.diagon.datanode.replication;
 
+import io.diagon.datanode.recovery.RateLimiter;
 import io.diagon.datanode.recovery.CommitSnapshot;
 import io.diagon.datanode.shard.IndexShard;
 import io.diagon.error.ErrorCode;
@@ -45,10 +46,7 @@ final class FileSender {
         }
         try {
             shard.maintenance().verify();
-            Path links = shard.store().directory(shard.key()).resolve("outgoing-" + allocationId);
-            try (CommitSnapshot held = shard.maintenance()
-                    .withCommit(
-                            committed -> CommitSnapshot.hold(shard.store().engine(shard.key()), links, committed))) {
+            try (CommitSnapshot held = shard.maintenance().holdCommit(allocationId)) {
                 send(held, stream, closed);
                 LOG.info("files sent to a copy [{}] [{}]", shard.key(), allocationId);
             }

@@ -170,8 +170,8 @@ public final class PrimaryGroup {
             try {
                 batch.run();
             } finally {
-                shard.maintenance().written();
                 position = log(batch);
+                shard.maintenance().written();
                 shard.replicationState().logged(lastSeqNo(batch));
                 sendToCopies(batch.applied());
             }
@@ -335,7 +335,7 @@ public final class PrimaryGroup {
     }
 
     /** Ends the term of this primary. It acknowledges no write any more. */
-    synchronized void stop(String reason) {
+    public synchronized void stop(String reason) {
         if (stopped == null) {
             SearchException cause = new SearchException(ErrorCode.STALE_PRIMARY, "primary has stopped: " + reason);
             stopped = cause;

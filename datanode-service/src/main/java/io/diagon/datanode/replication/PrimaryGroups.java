@@ -1,5 +1,12 @@
 package io.diagon.datanode.replication;
 
+import java.util.stream.Collectors;
+import java.util.LinkedHashSet;
+import io.diagon.datanode.recovery.RateLimiter;
+import java.util.Set;
+import io.diagon.cluster.ShardKey;
+import io.diagon.protocol.lifecycle.Split;
+import java.util.stream.Stream;
 import io.diagon.cluster.ClusterState;
 import io.diagon.cluster.ShardCopies;
 import io.diagon.datanode.cluster.MasterGateway;
@@ -29,7 +36,7 @@ public final class PrimaryGroups {
     private final ShardRegistry shards;
     private final PrimaryGroup.Context context;
     private final PrimaryHandoff handoff;
-    private final Map<IndexShard, PrimaryGroup> groups = new HashMap<>();
+    private final Map<ShardKey, PrimaryGroup> groups = new HashMap<>();
 
     /** @param state the newest known cluster state */
     public PrimaryGroups(
@@ -82,7 +89,7 @@ public final class PrimaryGroups {
         long end = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(millis);
         try {
             while (true) {
-                PrimaryGroup group = groups.get(shard);
+                PrimaryGroup group = groupOf(shard);
                 if (group != null && group.term() == shard.assignment().primaryTerm()) {
                     return group;
                 }
@@ -98,23 +105,27 @@ public final class PrimaryGroups {
         }
     }
 
-    /** Called after each new cluster state, and about once a second. */
+    /** Called about once a second. */
     public void reconcile() {
-        List<IndexShard> known;
+        List<ShardKey> known;
         synchronized (this) {
-            groups.entrySet().removeIf(entry -> {
-                boolean gone = entry.getKey().state() != ShardState.STARTED
-                        || shards.find(entry.getKey().key()) != entry.getKey();
-                if (gone) {
-                    entry.getValue().stop("shard is closed");
-                }
-                return gone;
-            });
             known = List.copyOf(groups.keySet());
         }
-        known.forEach(this::reconcile);
-        for (IndexShard shard : shards.all()) {
-            if (!known.contains(shard)) {
+        reconcile(Stream.concat(known.stream(), shards.all().stream().map(IndexShard::key)).collect(Collectors.toSet()));
+    }
+
+    /** Called with the changed shards after each new cluster state. */
+    public void reconcile(Set<ShardKey> keys) {
+        for (ShardKey key : keys) {
+            IndexShard shard = shards.find(key);
+            synchronized (this) {
+                PrimaryGroup group = groups.get(key);
+                if (group != null && (!group.shard().equals(shard) || group.shard().state() != ShardState.STARTED)) {
+                    groups.remove(key);
+                    group.stop("shard is closed");
+                }
+            }
+            if (shard != null) {
                 reconcile(shard);
             }
         }
@@ -134,8 +145,10 @@ public final class PrimaryGroups {
         if (index == null || number >= index.getPrimaryTermsCount() || index.getPrimaryTerms(number) != term) {
             return; // the shard or the state is outdated
         }
-        List<String> inSync =
-                number < index.getInSyncCount() ? index.getInSync(number).getAllocationIdsList() : List.of();
+        if (index.getSplit().getPhase() == Split.Phase.RETIRED) {
+            return; // its writes go to the index that has replaced it
+        }
+        List<String> inSync = number < index.getInSyncCount() ? index.getInSync(number).getAllocationIdsList() : List.of();
         if (!inSync.contains(shard.assignment().allocationId())) {
             return; // the master may still replace a copy that is not in its in-sync set by an empty one
         }
@@ -175,13 +188,19 @@ public final class PrimaryGroups {
         return all().stream().mapToLong(group -> group.recent().bytes()).sum();
     }
 
+    /** A reopened shard does not inherit the group of its earlier opening. */
+    private synchronized @Nullable PrimaryGroup groupOf(IndexShard shard) {
+        PrimaryGroup group = groups.get(shard.key());
+        return group != null && group.shard().equals(shard) ? group : null;
+    }
+
     private synchronized List<PrimaryGroup> all() {
         return List.copyOf(groups.values());
     }
 
     private @Nullable PrimaryGroup group(IndexShard shard, long term, List<String> inSync) {
         synchronized (this) {
-            PrimaryGroup known = groups.get(shard);
+            PrimaryGroup known = groupOf(shard);
             if (known != null && known.term() == term) {
                 return known;
             }
@@ -191,7 +210,7 @@ public final class PrimaryGroups {
         }
         try {
             synchronized (this) {
-                PrimaryGroup known = groups.get(shard);
+                PrimaryGroup known = groupOf(shard);
                 if (known != null && known.term() == term) {
                     return known;
                 }
@@ -199,11 +218,14 @@ public final class PrimaryGroups {
                     known.stop("its term is over");
                 }
                 if (shard.state() != ShardState.STARTED || shard.assignment().primaryTerm() != term) {
-                    groups.remove(shard);
+                    groups.remove(shard.key(), known);
                     return null;
                 }
                 PrimaryGroup group = new PrimaryGroup(shard, term, inSync, context);
-                groups.put(shard, group);
+                PrimaryGroup replaced = groups.put(shard.key(), group);
+                if (replaced != null) {
+                    replaced.stop("shard is closed");
+                }
                 notifyAll();
                 return group;
             }

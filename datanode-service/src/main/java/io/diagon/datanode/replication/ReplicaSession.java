@@ -190,8 +190,8 @@ public final class ReplicaSession {
                     operations,
                     copy.replicationState().history().lastTerm(),
                     part -> pool.call(() -> open.engine().write(part)));
-            open.maintenance().written();
             long position = open.translog().append(operations);
+            open.maintenance().written();
             copy.replicationState().logged(operations.get(operations.size() - 1).getSeqNo());
             open.maintenance().rollLogIfLarge();
             return position;

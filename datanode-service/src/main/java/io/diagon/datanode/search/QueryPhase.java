@@ -270,7 +270,7 @@ public final class QueryPhase {
                     readers.use(shard, target.getReaderId(), shared.request.getKeepAliveMillis())) {
                 // The first search on a reader prepares data for all others, so it may take longer.
                 long kind = ShortTasks.kind(shared.request.getShape(), lease.generation());
-                if (onCaller > 0 && !shortTasks.areShort(kind, onCaller)) {
+                if (onCaller > 0 && (shard.settings().isRemote() || !shortTasks.areShort(kind, onCaller))) {
                     return null;
                 }
                 ShardResult.Builder answer = result().setReaderGeneration(lease.generation());

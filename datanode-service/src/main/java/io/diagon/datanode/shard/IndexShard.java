@@ -47,6 +47,7 @@ public final class IndexShard {
     private final ReentrantLock writeLock = new ReentrantLock();
 
     private volatile ShardSettings settings;
+    private volatile IndexMetadata appliedIndex;
     private volatile @Nullable OpenedShard opened;
     /** Version of the mapping that {@link #update} last applied to the engine. */
     private volatile long appliedMappingVersion = -1;
@@ -68,6 +69,7 @@ public final class IndexShard {
         this.lifecycle = new ShardLifecycle(id, refreshListeners);
         this.replicationState = new ReplicationState(id, store, assignment);
         this.settings = ShardSettings.of(index);
+        this.appliedIndex = index;
         this.appliedAnalysis = index.getAnalysis();
         this.recovery = recovery;
         this.failureListener = failureListener;
@@ -83,21 +85,21 @@ public final class IndexShard {
             IndexMetadata index,
             boolean createEmpty,
             BiFunction<ShardId, IndexMapping, IndexMapping> mappings,
-            EngineProvider engines,
+            ShardSource source,
             ShardObserver watching) {
         if (!lifecycle.recover()) {
             return;
         }
         observer = watching;
         try {
-            ShardOpener opener = new ShardOpener(this, store, engines, new DynamicMappingWriter(mappings));
+            ShardOpener opener = new ShardOpener(this, store, source, new DynamicMappingWriter(mappings));
             ShardRecord known = opener.findCopy(createEmpty);
             if (known == null) {
                 recovery.empty();
             }
             recovery.stage(ShardRecovery.Stage.INDEX);
             replicationState.begin(known);
-            OpenedShard result = opener.open(index, replicationState.record());
+            OpenedShard result = opener.open(index, createEmpty, replicationState.record());
             writeLock.lock();
             try {
                 replicationState.opened(result.maxSeqNo());
@@ -118,7 +120,10 @@ public final class IndexShard {
 
     /** Applies the settings, the mapping and the assignment of the cluster state. */
     public void update(IndexMetadata index, ShardAssignment wanted) {
-        settings = ShardSettings.of(index);
+        if (!index.equals(appliedIndex)) {
+            settings = ShardSettings.of(index);
+            appliedIndex = index;
+        }
         if (!wanted.equals(assignment())) {
             assign(wanted);
         }

@@ -1,5 +1,10 @@
 package io.diagon.datanode.shard;
 
+import java.util.EnumMap;
+import java.util.HashMap;
+import org.jspecify.annotations.Nullable;
+import java.util.Objects;
+import java.util.function.Predicate;
 import io.diagon.error.SearchException;
 import java.time.Duration;
 import java.util.Map;
@@ -10,7 +15,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Starts the background maintenance of all open shards when it is due: refreshes at the interval of the index, commits when the log is long or the
- * shard is idle, syncs of logs that no write waits for, and merges. For each shard, one task of a kind runs at a time.
+ * shard is idle, syncs of logs that no write waits for, merges, and the closing of idle logs. For each shard, one task of a kind runs at a time.
  */
 public final class MaintenanceScheduler {
     private static final Logger LOG = LoggerFactory.getLogger(MaintenanceScheduler.class);
@@ -20,23 +25,25 @@ public final class MaintenanceScheduler {
     private static final Duration MERGE_INTERVAL = Duration.ofSeconds(1);
     private static final Duration STATS_INTERVAL = Duration.ofSeconds(1);
 
-    private enum Kind {
-        REFRESH,
-        FLUSH,
-        SYNC,
-        STATS,
-        MERGE
-    }
+    private static final Duration RELEASE_AFTER = Duration.ofSeconds(5);
 
-    private record Task(IndexShard shard, Kind kind) {}
+    private enum Kind { REFRESH, FLUSH, SYNC, STATS, MERGE, RELEASE }
+
+    /** The runs of one kind of task for one shard. */
+    private static final class Task {
+        private volatile boolean isRunning;
+        /** When the last run ended, in nanoseconds; null: there was none. */
+        private volatile @Nullable Long ended;
+        /** {@link ShardMaintenance#changes} at the start of the last successful run. */
+        private volatile long changes = -1;
+    }
 
     private final ShardRegistry registry;
     private final Executor maintenance;
     private final Executor merging;
-    /** When the last run of a task ended, in nanoseconds; {@link Long#MAX_VALUE}: it is running. */
-    private final Map<Task, Long> lastRuns = new ConcurrentHashMap<>();
+    private final Map<IndexShard, Map<Kind, Task>> tasks = new HashMap<>();
 
-    public MaintenanceScheduler(ShardRegistry registry, Executor maintenance, Executor merging) {
+public MaintenanceScheduler(ShardRegistry registry, Executor maintenance, Executor merging) {
         this.registry = registry;
         this.maintenance = maintenance;
         this.merging = merging;
@@ -44,10 +51,8 @@ public final class MaintenanceScheduler {
 
     /** Starts the tasks that are due. Called several times a second, by one thread. */
     public void tick(long nowNanos) {
-        lastRuns.keySet()
-                .removeIf(task -> task.shard().state() == ShardState.CLOSED
-                        || task.shard().state() == ShardState.FAILED);
-        for (IndexShard shard : registry.all()) {
+        tasks.keySet().removeIf(shard -> shard.state() == ShardState.CLOSED || shard.state() == ShardState.FAILED);
+for (IndexShard shard : registry.all()) {
             if (shard.state() == ShardState.STARTED) {
                 try {
                     tick(shard, nowNanos);
@@ -58,52 +63,65 @@ public final class MaintenanceScheduler {
         }
     }
 
+    /** An idle shard costs a few comparisons. */
     private void tick(IndexShard shard, long now) {
         ShardSettings settings = shard.settings();
         ShardMaintenance work = shard.maintenance();
-        boolean idle = work.nanosSinceLastWrite() > IDLE.toNanos();
-        if (work.flushDue() || (idle && work.uncommitted())) {
-            run(new Task(shard, Kind.FLUSH), now, Duration.ofSeconds(1), maintenance, () -> {
-                shard.counters().periodicFlushes.increment();
-                work.flush();
-            });
+        Map<Kind, Task> own = tasks.computeIfAbsent(shard, _ -> new EnumMap<>(Kind.class));
+        long changes = work.changes();
+        Predicate<Kind> isStale = kind -> own.computeIfAbsent(kind, _ -> new Task()).changes != changes;
+        if (isStale.test(Kind.FLUSH)) {
+            if (!work.uncommitted()) {
+                Objects.requireNonNull(own.get(Kind.FLUSH)).changes = changes;
+            } else if (work.flushDue() || work.nanosSinceLastWrite() > IDLE.toNanos()) {
+                run(shard, Kind.FLUSH, now, Duration.ofSeconds(1), () -> {
+                    shard.counters().periodicFlushes.increment();
+                    work.flush();
+                });
+            }
         }
         if (!settings.refreshInterval().isNegative() && work.refreshDue()) {
-            run(new Task(shard, Kind.REFRESH), now, settings.refreshInterval(), maintenance, work::refresh);
+            run(shard, Kind.REFRESH, now, settings.refreshInterval(), work::refresh);
         }
-        if (!settings.syncEveryRequest()) {
-            run(new Task(shard, Kind.SYNC), now, settings.syncInterval(), maintenance, work::syncLog);
+        if (!settings.syncEveryRequest() && isStale.test(Kind.SYNC)) {
+            run(shard, Kind.SYNC, now, settings.syncInterval(), work::syncLog);
         }
-        run(new Task(shard, Kind.STATS), now, STATS_INTERVAL, maintenance, shard::readStats);
-        run(new Task(shard, Kind.MERGE), now, MERGE_INTERVAL, merging, work::merge);
+        if (isStale.test(Kind.STATS)) {
+            run(shard, Kind.STATS, now, STATS_INTERVAL, shard::readStats);
+        }
+        if (isStale.test(Kind.MERGE)) {
+            run(shard, Kind.MERGE, now, MERGE_INTERVAL, work::merge);
+        }
+        if (isStale.test(Kind.RELEASE) && work.nanosSinceLastWrite() > RELEASE_AFTER.toNanos()) {
+            run(shard, Kind.RELEASE, now, RELEASE_AFTER, work::releaseLog);
+        }
     }
 
-    private void run(Task task, long now, Duration interval, Executor executor, Runnable work) {
-        Long last = lastRuns.get(task);
-        if (last != null && (last == Long.MAX_VALUE || now - last < interval.toNanos())) {
+    private void run(IndexShard shard, Kind kind, long now, Duration interval, Runnable work) {
+        Task task = Objects.requireNonNull(tasks.get(shard)).computeIfAbsent(kind, _ -> new Task());
+        Long ended = task.ended;
+        if (task.isRunning || (ended != null && now - ended < interval.toNanos())) {
             return;
         }
-        lastRuns.put(task, Long.MAX_VALUE);
+        long changes = shard.maintenance().changes();
+        task.isRunning = true;
         try {
-            executor.execute(() -> run(task, work));
+            (kind == Kind.MERGE ? merging : maintenance).execute(() -> {
+                try {
+                    work.run();
+                    task.changes = changes;
+                } catch (RuntimeException e) {
+                    if (shard.state() == ShardState.STARTED) {
+                        LOG.warn("maintenance failed [{}] [{}]", kind, shard.key(), e);
+                    }
+                } finally {
+                    task.ended = System.nanoTime();
+                    task.isRunning = false;
+                }
+            });
         } catch (SearchException queueIsFull) {
-            lastRuns.put(task, now);
-        }
-    }
-
-    private void run(Task task, Runnable work) {
-        try {
-            work.run();
-        } catch (RuntimeException e) {
-            if (task.shard().state() == ShardState.STARTED) {
-                LOG.warn(
-                        "maintenance failed [{}] [{}]",
-                        task.kind(),
-                        task.shard().key(),
-                        e);
-            }
-        } finally {
-            lastRuns.put(task, System.nanoTime());
+            task.ended = now;
+            task.isRunning = false;
         }
     }
 }

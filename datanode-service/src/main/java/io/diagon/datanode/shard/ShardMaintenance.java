@@ -1,5 +1,7 @@
 package io.diagon.datanode.shard;
 
+import java.util.concurrent.atomic.AtomicLong;
+import io.diagon.datanode.recovery.CommitSnapshot;
 import io.diagon.datanode.translog.Translog;
 import io.diagon.engine.ShardEngine;
 import io.diagon.error.ErrorCode;
@@ -23,6 +25,7 @@ public final class ShardMaintenance {
     private final Translog translog;
     private final ReentrantLock flushLock = new ReentrantLock();
     private final AtomicBoolean dirty = new AtomicBoolean();
+    private final AtomicLong changes = new AtomicLong();
     private volatile long lastWriteNanos = System.nanoTime();
     /** Whether the shard is about to close: no scheduled refresh comes any more. */
     private volatile boolean finishing;
@@ -33,10 +36,25 @@ public final class ShardMaintenance {
         this.translog = translog;
     }
 
-    /** Called after every write to the engine. */
+    /** Called after every write, when the engine and the log have it. */
     public void written() {
         dirty.set(true);
         lastWriteNanos = System.nanoTime();
+        changed();
+    }
+
+    private void changed() {
+        changes.incrementAndGet();
+    }
+
+    /** Grows with every write, refresh, commit and merge. */
+    long changes() {
+        return changes.get();
+    }
+
+    /** Closes the files of the log until the next write. */
+    void releaseLog() {
+        translog.releaseFiles();
     }
 
     /** Whether there are new writes, or writes that wait for a refresh. */
@@ -115,11 +133,13 @@ public final class ShardMaintenance {
         flush();
     }
 
-    /** Commits, and runs the work while no other commit can replace this one. */
-    public <T> T withCommit(LongFunction<T> work) {
-        flushLock.lock();
+    /** Commits, and keeps the files of the commit for the user until the result is closed. */
+ public CommitSnapshot holdCommit(String user) {
+flushLock.lock();
         try {
-            return work.apply(guarded(engine::flush));
+            long committed = guarded(engine::flush);
+            changed();
+            return CommitSnapshot.hold(shard.store().engine(shard.key()), shard.store().heldCommit(shard.key(), user), committed);
         } finally {
             flushLock.unlock();
         }
@@ -165,6 +185,7 @@ public final class ShardMaintenance {
                 return;
             }
             long took = System.nanoTime() - start;
+            changed();
             shard.counters().merge.record(took);
             shard.observer().merged(took);
         }
@@ -191,6 +212,7 @@ public final class ShardMaintenance {
         long start = System.nanoTime();
         var _ = guarded(work);
         long took = System.nanoTime() - start;
+        changed();
         operation.record(took);
         return took;
     }

@@ -30,13 +30,13 @@ final class ShardOpener {
 
     private final IndexShard shard;
     private final ShardStore store;
-    private final EngineProvider engines;
+    private final ShardSource source;
     private final DynamicMappingWriter writes;
 
-    ShardOpener(IndexShard shard, ShardStore store, EngineProvider engines, DynamicMappingWriter writes) {
+    ShardOpener(IndexShard shard, ShardStore store, ShardSource source, DynamicMappingWriter writes) {
         this.shard = shard;
         this.store = store;
-        this.engines = engines;
+        this.source = source;
         this.writes = writes;
     }
 
@@ -70,17 +70,17 @@ final class ShardOpener {
                 code, what + ": " + marker.getReason() + "; delete [" + marker.getPath() + "] to have it opened again");
     }
 
-    OpenedShard open(IndexMetadata index, ReplicationState.StoredRecord record) {
+    OpenedShard open(IndexMetadata index, boolean createEmpty, ReplicationState.StoredRecord record) {
         ShardKey key = shard.key();
         store.finishReplacing(key);
+        store.deleteHeldCommits(key);
         if (record.logged() && !Translog.exists(store.translog(key))) {
             throw new SearchException(ErrorCode.CORRUPT_INDEX, "translog is missing [" + store.translog(key) + "]");
         }
         Translog translog = store.openLog(key, shard.observer());
         ShardEngine engine = null;
         try {
-            engine = engines.open(
-                    store.engine(key),
+            engine = source.open(shard, index, createEmpty && !record.logged(),
                     ShardSettings.engineConfig(index, key.number()).toBuilder()
                             .setCommitted(record.committed())
                             .build());
@@ -89,6 +89,7 @@ final class ShardOpener {
             record.require(shard.assignment(), committed >= 0);
             replay(engine, translog, committed);
             refresh(engine);
+            translog.releaseFiles();
             return new OpenedShard(
                     engine,
                     translog,

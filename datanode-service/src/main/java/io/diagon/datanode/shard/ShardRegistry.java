@@ -49,4 +49,10 @@ public final class ShardRegistry {
     public Collection<IndexShard> all() {
         return List.copyOf(shards.values());
     }
+
+    /** Whether reads of the shard may wait for a repository. */
+    public boolean isRemote(ShardId id) {
+        IndexShard shard = shards.get(ShardKey.of(id));
+        return shard != null && shard.settings().isRemote();
+    }
 }

@@ -1,5 +1,7 @@
 package io.diagon.datanode.shard;
 
+import io.diagon.cluster.Snapshots;
+import io.diagon.protocol.lifecycle.Split;
 import io.diagon.index.IndexSortSettings;
 import io.diagon.protocol.cluster.IndexMetadata;
 import io.diagon.protocol.shard.ShardConfig;
@@ -20,6 +22,7 @@ import java.util.Set;
  * @param maxFields limit of fields that documents may add to the mapping
  * @param maxDepth limit of levels of objects in documents
  * @param maxNestedObjects limit of nested documents in one document
+ * @param isRemote whether reads may wait for a repository, so that no event loop may run them
  */
 public record ShardSettings(
         Duration refreshInterval,
@@ -32,10 +35,13 @@ public record ShardSettings(
         int minInSync,
         int maxFields,
         int maxDepth,
-        int maxNestedObjects) {
+        int maxNestedObjects, boolean isRemote) {
 
     /** The log starts a new file when the current one is larger than this. */
     static final long GENERATION_THRESHOLD_BYTES = 64L << 20;
+
+    /** A split fails if its new shards fall behind by more than this. */
+    private static final long SPLIT_RETENTION_BYTES = 8L << 30;
 
     private static final Set<String> DENSE = Set.of("best_compression", "zlib");
     /** Zstandard level for stored fields. The default is 3. */
@@ -50,11 +56,18 @@ public record ShardSettings(
                 IndexSettings.TRANSLOG_FLUSH_THRESHOLD.in(settings),
                 IndexSettings.REQUESTS_CACHE.in(settings),
                 IndexSettings.MAX_REFRESH_LISTENERS.in(settings),
-                index.getNumberOfReplicas() == 0 ? 0 : Math.max(0, IndexSettings.TRANSLOG_RETENTION.in(settings)),
+                retentionBytes(index),
                 IndexSettings.MIN_IN_SYNC.in(settings),
                 IndexSettings.TOTAL_FIELDS_LIMIT.in(settings),
                 IndexSettings.DEPTH_LIMIT.in(settings),
-                IndexSettings.NESTED_OBJECTS_LIMIT.in(settings));
+                IndexSettings.NESTED_OBJECTS_LIMIT.in(settings), Snapshots.isRemote(index));
+    }
+
+    private static long retentionBytes(IndexMetadata index) {
+        if (index.hasSplit() && index.getSplit().getPhase() == Split.Phase.FILLING) {
+            return SPLIT_RETENTION_BYTES;
+        }
+        return index.getNumberOfReplicas() == 0 ? 0 : Math.max(0, IndexSettings.TRANSLOG_RETENTION.in(index.getSettingsMap()));
     }
 
     /** Fails if a shard of the index could not be opened. The master has a data node check this before it stores the index. */

@@ -31,6 +31,7 @@ import org.slf4j.LoggerFactory;
 public final class ShardStore {
     private static final Logger LOG = LoggerFactory.getLogger(ShardStore.class);
     private static final String RECORD = "shard";
+    private static final String HELD = "outgoing-";
     private static final String CRASHES = "crashes";
     /** Directory for the files of a corrupt copy, until another copy has replaced it. */
     private static final String DAMAGED = "damaged";
@@ -186,8 +187,8 @@ public final class ShardStore {
         }
     }
 
-    /** Makes the record durable. */
-    synchronized void write(ShardRecord record) {
+    /** Makes the record durable. One thread at a time writes the record of a shard. */
+    void write(ShardRecord record) {
         ShardKey key = ShardKey.of(record.getShard());
         if (record.equals(records.get(key))) {
             return;
@@ -213,9 +214,9 @@ public final class ShardStore {
             markers.remove(key);
             if (Files.exists(directory)) {
                 Path doomed = directory.resolveSibling(key.number() + ".deleted");
-                deleteTree(doomed);
+                DurableFiles.deleteTree(doomed);
                 Files.move(directory, doomed, StandardCopyOption.ATOMIC_MOVE);
-                deleteTree(doomed);
+                DurableFiles.deleteTree(doomed);
             }
             if (list(indices.resolve(key.indexUuid())).isEmpty()) {
                 Files.deleteIfExists(indices.resolve(key.indexUuid()));
@@ -228,8 +229,8 @@ public final class ShardStore {
     /** Deletes the content of the shard. Its record stays. */
     public void wipe(ShardKey key) {
         try {
-            deleteTree(translog(key));
-            deleteTree(engine(key));
+            DurableFiles.deleteTree(translog(key));
+            DurableFiles.deleteTree(engine(key));
         } catch (IOException e) {
             throw new SearchException(ErrorCode.IO, "shard can not be wiped [" + directory(key) + "]", e);
         }
@@ -246,7 +247,7 @@ public final class ShardStore {
             for (Path damaged : List.of(engine(key), translog(key))) {
                 Path target = aside.resolve(damaged.getFileName());
                 if (Files.exists(target)) {
-                    deleteTree(damaged);
+                    DurableFiles.deleteTree(damaged);
                 } else if (Files.exists(damaged)) {
                     Files.move(damaged, target, StandardCopyOption.ATOMIC_MOVE);
                 }
@@ -265,7 +266,7 @@ public final class ShardStore {
     void deleteDamaged(ShardKey key) {
         Path aside = directory(key).resolve(DAMAGED);
         try {
-            deleteTree(aside);
+            DurableFiles.deleteTree(aside);
         } catch (IOException e) {
             LOG.warn("damaged files can not be removed [{}]", aside, e);
         }
@@ -274,6 +275,20 @@ public final class ShardStore {
     /** Directory for received files, until they replace those of the engine. */
     public Path incoming(ShardKey key) {
         return directory(key).resolve("incoming");
+    }
+
+    /** Directory for the links to the files of a commit that the user reads, such as a copy or a snapshot. */
+    public Path heldCommit(ShardKey key, String user) {
+        return directory(key).resolve(HELD + user);
+    }
+
+    /** Deletes the links that a crash has left. They would keep the space of old segments. */
+    void deleteHeldCommits(ShardKey key) {
+        for (Path held : list(directory(key))) {
+            if (held.getFileName().toString().startsWith(HELD)) {
+                try { DurableFiles.deleteTree(held); } catch (IOException e) { LOG.warn("held files can not be removed [{}]", held, e); }
+            }
+        }
     }
 
     /** Replaces the content of the shard by the received files. A crash meanwhile leaves an empty shard, or one without a log. */
@@ -292,7 +307,7 @@ public final class ShardStore {
     public void truncateLog(ShardKey key, long maxSeqNo) {
         Path cut = directory(key).resolve("translog.cut");
         try {
-            deleteTree(cut);
+            DurableFiles.deleteTree(cut);
             Translog.copy(translog(key), cut, maxSeqNo);
             Files.move(translog(key), directory(key).resolve("translog.old"), StandardCopyOption.ATOMIC_MOVE);
             finishReplacing(key);
@@ -310,21 +325,10 @@ public final class ShardStore {
                 Files.move(cut, translog(key), StandardCopyOption.ATOMIC_MOVE);
                 DurableFiles.sync(directory(key));
             }
-            deleteTree(old);
-            deleteTree(cut);
+            DurableFiles.deleteTree(old);
+            DurableFiles.deleteTree(cut);
         } catch (IOException e) {
             throw new SearchException(ErrorCode.IO, "translog can not be replaced [" + directory(key) + "]", e);
-        }
-    }
-
-    private static void deleteTree(Path root) throws IOException {
-        if (!Files.exists(root)) {
-            return;
-        }
-        try (Stream<Path> tree = Files.walk(root)) {
-            for (Path path : tree.sorted(Comparator.reverseOrder()).toList()) {
-                Files.deleteIfExists(path);
-            }
         }
     }
 }

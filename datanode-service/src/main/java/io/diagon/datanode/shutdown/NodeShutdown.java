@@ -220,7 +220,7 @@ public final class NodeShutdown {
     }
 
     private int countCopies(ClusterState known) {
-        return (int) known.routing().values().stream()
+        return (int) known.table().routing().values().stream()
                 .flatMap(index -> index.getShardsList().stream())
                 .filter(copy -> copy.getNodeId().equals(nodeId))
                 .count();

@@ -33,7 +33,6 @@ public final class Translog implements Closeable {
         void synced(long operations, long nanos);
     }
 
-    private static final int REWRITE_BYTES = 64 * 1024;
 
     private final LogFile.Opener opener;
     private final SyncListener listener;
@@ -55,16 +54,14 @@ public final class Translog implements Closeable {
     private volatile @Nullable Throwable failure;
     private volatile boolean closed;
 
-    private Translog(Path directory, LogFile.Opener opener, SyncListener listener, Recovered recovered) {
+    private Translog(Path directory, LogFile.Opener opener, SyncListener listener, OpenedLog opened) {
         this.directory = directory;
         this.opener = opener;
         this.listener = listener;
-        this.checkpointFile = recovered.checkpointFile();
-        this.generations = recovered.generations();
-        this.current = recovered.current();
+        this.checkpointFile = opened.checkpointFile();
+        this.generations = opened.generations();
+        this.current = opened.current();
     }
-
-    private record Recovered(LogFile checkpointFile, GenerationList generations, LogFile current) {}
 
     /**
      * Opens the log in the directory, or creates one. A torn end that was never synced is cut off.
@@ -76,14 +73,15 @@ public final class Translog implements Closeable {
         return open(directory, LogFile::open, listener);
     }
 
-    public static Translog open(Path directory, LogFile.Opener opener, SyncListener listener) {
+    public static Translog open(Path directory, LogFile.Opener files, SyncListener listener) {
+        LogFile.Opener opener = path -> new ReopeningFile(path, files);
         try {
             Files.createDirectories(directory);
             Path checkpointPath = directory.resolve(Checkpoint.FILE_NAME);
-            Recovered recovered = Files.exists(checkpointPath)
-                    ? recover(directory, opener, Checkpoint.read(checkpointPath))
-                    : create(directory, opener);
-            return new Translog(directory, opener, listener, recovered);
+            OpenedLog opened = Files.exists(checkpointPath)
+                    ? OpenedLog.recover(directory, opener, Checkpoint.read(checkpointPath))
+                    : OpenedLog.create(directory, opener);
+            return new Translog(directory, opener, listener, opened);
         } catch (IOException e) {
             throw DurableFiles.failure("translog can not be opened [" + directory + "]", e);
         }
@@ -107,61 +105,6 @@ public final class Translog implements Closeable {
         } catch (IOException e) {
             throw DurableFiles.failure("translog can not be copied [" + from + "]", e);
         }
-    }
-
-    private static Recovered create(Path directory, LogFile.Opener opener) throws IOException {
-        LogFile current = begin(directory, opener, 1);
-        // The checkpoint gets its name when its content is durable: after a loss of power, a checkpoint without
-        // content would be a damaged log, and not a new one.
-        Path complete = directory.resolve(Checkpoint.FILE_NAME);
-        Path fresh = directory.resolve(Checkpoint.FILE_NAME + ".new");
-        try (LogFile file = opener.open(fresh)) {
-            file.write(0, new Checkpoint(1, 1, RecordFormat.HEADER_BYTES).encode(), Checkpoint.BYTES);
-            file.sync();
-        }
-        Files.move(fresh, complete, StandardCopyOption.ATOMIC_MOVE);
-        DurableFiles.sync(directory);
-        LogFile checkpointFile = opener.open(complete);
-        return new Recovered(checkpointFile, new GenerationList(directory, 1), current);
-    }
-
-    private static Recovered recover(Path directory, LogFile.Opener opener, Checkpoint checkpoint) throws IOException {
-        GenerationList generations = GenerationList.read(directory, checkpoint);
-        Generation newest = generations.current();
-        LogFile current = opener.open(newest.path());
-        current.truncate(newest.bytes());
-        writeAgain(current, newest, checkpoint.syncedPosition());
-        current.sync();
-        LogFile checkpointFile = opener.open(directory.resolve(Checkpoint.FILE_NAME));
-        byte[] bytes = new Checkpoint(generations.oldest(), newest.number(), newest.bytes()).encode();
-        checkpointFile.write(0, bytes, bytes.length);
-        checkpointFile.sync();
-        DurableFiles.sync(directory);
-        return new Recovered(checkpointFile, generations, current);
-    }
-
-    /**
-     * Writes the end of the log again that was never synced for certain. It can be read, but need not be on the disk: the process may have been
-     * killed before the sync, and after a failed sync the system treats pages as clean that it could not write.
-     */
-    private static void writeAgain(LogFile file, Generation newest, long from) throws IOException {
-        try (InputStream input = Files.newInputStream(newest.path())) {
-            input.skipNBytes(from);
-            for (long position = from; position < newest.bytes(); position += REWRITE_BYTES) {
-                int length = (int) Math.min(REWRITE_BYTES, newest.bytes() - position);
-                file.write(position, input.readNBytes(length), length);
-            }
-        }
-    }
-
-    private static LogFile begin(Path directory, LogFile.Opener opener, long generation) throws IOException {
-        Path path = Generation.path(directory, generation);
-        Files.deleteIfExists(path);
-        LogFile file = opener.open(path);
-        file.write(0, RecordFormat.header(generation), RecordFormat.HEADER_BYTES);
-        file.sync();
-        DurableFiles.sync(directory);
-        return file;
     }
 
     /** Appends the operations in order. They are durable after a {@link #sync} with the returned position. */
@@ -287,7 +230,7 @@ public final class Translog implements Closeable {
     private LogFile beginNext(Generation full) throws IOException {
         LogFile next = null;
         try {
-            next = begin(directory, opener, full.number() + 1);
+            next = OpenedLog.begin(directory, opener, full.number() + 1);
             current.write(full.bytes(), RecordFormat.seal(full.operations()), RecordFormat.SEAL_BYTES);
             return next;
         } catch (IOException e) {
@@ -377,6 +320,22 @@ public final class Translog implements Closeable {
     private SearchException fail(IOException cause) {
         failure = cause;
         return new SearchException(ErrorCode.IO, "translog failed [" + directory + "]: " + cause.getMessage(), cause);
+    }
+
+    /** Syncs the log and closes its files. The next write opens them again. */
+    public void releaseFiles() {
+        syncLock.lock();
+        writeLock.lock();
+        try {
+            syncAll();
+            current.close();
+            checkpointFile.close();
+        } catch (IOException e) {
+            throw fail(e);
+        } finally {
+            writeLock.unlock();
+            syncLock.unlock();
+        }
     }
 
     /** Closes the log without a sync. */

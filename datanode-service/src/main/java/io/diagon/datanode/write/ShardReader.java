@@ -63,7 +63,7 @@ public final class ShardReader {
 
     private boolean isShort(ShardGet get) {
         GetRequest request = get.getRequest();
-        return request.getDocumentsCount() == 1 && !request.getRefresh() && shortTasks.areShort(kind(get), 1);
+        return request.getDocumentsCount() == 1 && !request.getRefresh() && shortTasks.areShort(kind(get), 1) && !shards.isRemote(get.getShard());
     }
 
     private static long kind(ShardGet get) {

@@ -1,5 +1,6 @@
 package io.diagon.datanode.cluster;
 
+import java.util.Set;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.diagon.cluster.ClusterState;
@@ -71,19 +72,19 @@ class AssignmentPlanTest {
 
     @Test
     void shardOfADeletedIndexIsClosedAndDeleted() {
-        assertThat(AssignmentPlan.of(state("cluster", List.of()), "me", Map.of(SHARD, view(ShardState.STARTED))))
+        assertThat(AssignmentPlan.of(state("cluster", List.of()), "me", Set.of(SHARD), Map.of(SHARD, view(ShardState.STARTED))))
                 .containsExactly(new ShardAction.Close(SHARD, false), new ShardAction.Delete(SHARD));
     }
 
     @Test
     void shardOfAnotherClusterIsNeverDeleted() {
-        assertThat(AssignmentPlan.of(state("other", List.of()), "me", Map.of(SHARD, view(ShardState.CLOSED))))
+        assertThat(AssignmentPlan.of(state("other", List.of()), "me", Set.of(SHARD), Map.of(SHARD, view(ShardState.CLOSED))))
                 .isEmpty();
     }
 
     @Test
     void unknownStateChangesNothing() {
-        assertThat(AssignmentPlan.of(ClusterState.UNKNOWN, "me", Map.of(SHARD, view(ShardState.CLOSED))))
+        assertThat(AssignmentPlan.of(ClusterState.UNKNOWN, "me", Set.of(SHARD), Map.of(SHARD, view(ShardState.CLOSED))))
                 .isEmpty();
     }
 
@@ -104,7 +105,7 @@ class AssignmentPlanTest {
     }
 
     private static List<ShardAction> plan(ShardRouting routing, Map<ShardKey, AssignmentPlan.LocalCopy> local) {
-        return AssignmentPlan.of(state("cluster", List.of(routing)), "me", local);
+        return AssignmentPlan.of(state("cluster", List.of(routing)), "me", Set.of(SHARD), local);
     }
 
     private static AssignmentPlan.LocalCopy view(ShardState state) {

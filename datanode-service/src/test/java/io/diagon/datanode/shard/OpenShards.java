@@ -45,32 +45,7 @@ public final class OpenShards {
                 new ShardAssignment("allocation", 1, "cluster", primary, false),
                 new RecoveryProgress(id, "allocation", primary),
                 (failed, cause) -> {});
-        shard.open(index, primary, (of, needed) -> needed, new Engines(engine), ShardObserver.NONE);
+        shard.open(index, primary, (of, needed) -> needed, (_, _, _, _) -> engine, ShardObserver.NONE);
         return shard;
-    }
-
-    private record Engines(ShardEngine engine) implements EngineProvider {
-        @Override
-        public ShardEngine open(Path directory, ShardConfig config) {
-            try {
-                Files.createDirectories(directory);
-            } catch (IOException e) {
-                throw new UncheckedIOException(e);
-            }
-            return engine;
-        }
-
-        @Override
-        public void check(ShardConfig config) {}
-
-        @Override
-        public AnalyzeResponse analyze(AnalyzeRequest request) {
-            return engine.analyze(request);
-        }
-
-        @Override
-        public long memoryBytes(MemoryCategory category) {
-            return 0;
-        }
     }
 }

@@ -19,7 +19,7 @@ final class AllocationDeciders {
             new MaxRetryDecider(),
             new EnableDecider(),
             new NodeShutdownDecider(),
-            new SameShardDecider(),
+            new SameShardDecider(), new ResizeDecider(),
             new FilterDecider(),
             new AwarenessDecider(),
             new ShardsLimitDecider(),

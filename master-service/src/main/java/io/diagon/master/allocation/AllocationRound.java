@@ -35,8 +35,8 @@ record AllocationRound(
         long nowMillis) {
     private static final Logger LOG = LoggerFactory.getLogger(AllocationRound.class);
 
-    static AllocationRound of(
-            ClusterState state,
+    /** @param selected all indices, or at least those with recoveries */
+static AllocationRound of(ClusterState state, List<IndexMetadata> selected,
             ClusterReports reports,
             AllocationSettings settings,
             Supplier<String> allocationIds,
@@ -47,11 +47,12 @@ record AllocationRound(
                 .toList();
         ShardCounts counts = new ShardCounts();
         Map<String, MutableIndexRouting> indices = new LinkedHashMap<>();
-        state.indices().values().stream()
+        selected.stream()
                 .sorted(Comparator.comparingInt(
                         (IndexMetadata index) -> -IndexSettings.PRIORITY.in(index.getSettingsMap())))
                 .forEach(index -> indices.put(
                         index.getUuid(), new MutableIndexRouting(index, state.shards(index.getUuid()), counts)));
+        counts.includeOthers(state.table().copiesByNode());
         return new AllocationRound(state, reports, settings, nodes, indices, counts, allocationIds, nowMillis);
     }
 

@@ -1,5 +1,8 @@
 package io.diagon.master.allocation;
 
+import io.diagon.protocol.cluster.NodeRole;
+import java.util.Set;
+import java.util.TreeSet;
 import io.diagon.cluster.ClusterState;
 import io.diagon.master.state.Decision;
 import io.diagon.protocol.cluster.ExplainAllocationRequest;
@@ -59,6 +62,19 @@ public final class Allocator {
         return changes(round);
     }
 
+    /** Only assigns unassigned copies. Its time does not depend on the number of indices whose copies have all started. */
+    public List<Change> allocateUnassigned(ClusterState state, ClusterReports reports, long nowMillis) {
+        Set<String> uuids = new TreeSet<>(state.table().recovering());
+        if (state.nodes().values().stream().filter(node -> node.getRolesList().contains(NodeRole.DATA)).count() > 1) {
+            uuids.addAll(state.table().lackingReplicas());
+        }
+        List<IndexMetadata> indices = uuids.stream().flatMap(uuid -> state.indexByUuid(uuid).stream()).toList();
+        AllocationRound round = AllocationRound.of(state, indices, reports, AllocationSettings.of(state, configured), allocationIds, nowMillis);
+        PrimaryShardAllocator.run(round);
+        ReplicaShardAllocator.run(round);
+        return changes(round);
+    }
+
     /** Runs the commands of the reroute API: all of them, or none. */
     public Rerouted reroute(ClusterState state, ClusterReports reports, RerouteCommand command, long nowMillis) {
         AllocationRound round = round(state, reports, nowMillis);
@@ -75,7 +91,7 @@ public final class Allocator {
     }
 
     private AllocationRound round(ClusterState state, ClusterReports reports, long nowMillis) {
-        return AllocationRound.of(state, reports, AllocationSettings.of(state, configured), allocationIds, nowMillis);
+        return AllocationRound.of(state, state.allIndices(), reports, AllocationSettings.of(state, configured), allocationIds, nowMillis);
     }
 
     private static List<Change> changes(AllocationRound round) {

@@ -1,5 +1,6 @@
 package io.diagon.master.allocation;
 
+import io.diagon.cluster.Snapshots;
 import io.diagon.protocol.cluster.IndexMetadata;
 import io.diagon.protocol.cluster.ShardRouting;
 import java.util.ArrayList;
@@ -52,9 +53,9 @@ final class MutableIndexRouting {
         return metadata.getInSync(number).getAllocationIdsList();
     }
 
-    /** Whether the copy is the primary of a shard that has never been started, and so holds no data. */
+    /** Whether the copy is the primary of a shard that has never been started, or whose data are in a repository. */
     boolean isNewPrimary(ShardRouting copy) {
-        return copy.getPrimary() && inSync(copy.getShard()).isEmpty();
+        return copy.getPrimary() && (inSync(copy.getShard()).isEmpty() || Snapshots.isRemote(metadataBefore));
     }
 
     void replace(ShardRouting copy, ShardRouting after) {
@@ -70,6 +71,11 @@ final class MutableIndexRouting {
     }
 
     void relocate(ShardRouting copy, String nodeId, String allocationId) {
+        if (Snapshots.isRemote(metadataBefore)) { // there are no files to copy
+            incrementPrimaryTerm(copy.getShard());
+            initialize(copy, nodeId, allocationId, true);
+            return;
+        }
         List<ShardRouting> after = new ArrayList<>(shards);
         RoutingChanges.startRelocation(after, copy, nodeId, allocationId);
         replaceAll(after);
@@ -90,6 +96,10 @@ final class MutableIndexRouting {
     /** Every new primary gets a new term, so that requests of the previous primary are rejected. */
     void incrementPrimaryTerm(int number) {
         metadata.setPrimaryTerms(number, metadata.getPrimaryTerms(number) + 1);
+    }
+
+    void removeFromRecoverySource(int number) {
+        RoutingChanges.removeFromRecoverySource(metadata, number);
     }
 
     void setInSync(int number, List<String> allocationIds) {

@@ -143,6 +143,7 @@ final class RerouteCommands {
     private List<AllocationDecision> allocateEmptyPrimary(Step step, MutableIndexRouting index, Node node) {
         ShardRouting primary = unassignedPrimary(step, index);
         index.setInSync(primary.getShard(), List.of());
+        index.removeFromRecoverySource(step.getShard().getNumber());
         PrimaryShardAllocator.createEmpty(round, index, primary, node.getId());
         return List.of(done(step, "all documents of the shard are lost"));
     }

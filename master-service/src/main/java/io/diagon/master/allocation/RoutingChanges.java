@@ -132,4 +132,14 @@ public final class RoutingChanges {
                         .toList())
                 .build();
     }
+
+    /** The shard does not need the snapshot or the source index any more. */
+    static void removeFromRecoverySource(IndexMetadata.Builder index, int shard) {
+        List<Integer> others = index.getRecoverySource().getShardsList().stream().filter(other -> other != shard).toList();
+        if (others.isEmpty() && !index.getRecoverySource().getSnapshot().getRemote()) {
+            index.clearRecoverySource();
+        } else {
+            index.getRecoverySourceBuilder().clearShards().addAllShards(others);
+        }
+    }
 }

@@ -36,6 +36,12 @@ final class ShardCounts {
         }
     }
 
+    /** Also counts the copies of the indices that were not added. They are on their nodes already. */
+    void includeOthers(Map<String, Integer> allByNode) {
+        byNode.putAll(allByNode);
+        total = allByNode.values().stream().mapToInt(Integer::intValue).sum();
+    }
+
     /** The number of copies that the node recovers from primaries on other nodes. */
     int incomingRecoveries(String node) {
         return incomingRecoveries.getOrDefault(node, 0);

@@ -1,5 +1,8 @@
 package io.diagon.master.allocation;
 
+import io.diagon.protocol.cluster.ShardsStartedCommand;
+import io.diagon.cluster.Snapshots;
+import java.util.stream.Stream;
 import io.diagon.cluster.ClusterState;
 import io.diagon.cluster.ShardCopies;
 import io.diagon.error.ErrorCode;
@@ -21,6 +24,15 @@ import java.util.Optional;
  */
 public final class ShardEvents {
     private ShardEvents() {}
+
+    public static Decision started(ClusterState state, ShardsStartedCommand command) {
+        Decision steps = Decision.inSequence(state, command.getShardsList().stream().<Decision.Decider>map(shard -> before -> started(before, shard)).toList());
+        // Only the last records of an index count, and those of an index with many shards are large.
+        ClusterState after = steps.applyTo(state);
+        return new Decision(steps.records().stream().filter(ClusterRecord::hasIndexPut).map(record -> record.getIndexPut().getUuid()).distinct()
+                .map(uuid -> after.indexByUuid(uuid).orElseThrow())
+                .flatMap(index -> Stream.of(Decision.put(index), Decision.put(RoutingChanges.routing(index, after.shards(index.getUuid()))))).toList());
+    }
 
     /** A replica joins the in-sync set only if the primary that recovered it is still the primary. */
     public static Decision started(ClusterState state, ShardStartedCommand command) {
@@ -54,8 +66,12 @@ public final class ShardEvents {
         if (after.equals(index.get().getInSync(number)) && routing.equals(shards)) {
             return Decision.NOTHING;
         }
+        IndexMetadata.Builder changed = index.get().toBuilder().setInSync(number, after);
+        if (!Snapshots.isRemote(index.get())) {
+            RoutingChanges.removeFromRecoverySource(changed, number);
+        }
         return new Decision(List.of(
-                Decision.put(index.get().toBuilder().setInSync(number, after).build()),
+                Decision.put(changed.build()),
                 Decision.put(RoutingChanges.routing(index.get(), routing))));
     }
 

@@ -167,7 +167,7 @@ public final class Membership {
     private static List<ClusterRecord> unassign(
             ClusterState state, String nodeId, String reason, boolean removeInSync, long nowMillis) {
         List<ClusterRecord> records = new ArrayList<>();
-        for (IndexMetadata index : state.indices().values()) {
+        for (IndexMetadata index : state.allIndices()) {
             List<ShardRouting> shards = state.shards(index.getUuid());
             List<ShardRouting> onNode = shards.stream()
                     .filter(shard -> shard.getNodeId().equals(nodeId))

@@ -1,5 +1,6 @@
 package io.diagon.master.discovery;
 
+import java.util.HashMap;
 import io.diagon.master.allocation.ClusterReports;
 import io.diagon.master.allocation.DiskUsage;
 import io.diagon.protocol.cluster.HeartbeatRequest;
@@ -20,6 +21,8 @@ import java.util.function.LongSupplier;
 public final class NodeRegistry {
     private final LongSupplier nanoTime;
     private final Map<String, Heartbeat> heartbeats = new ConcurrentHashMap<>();
+ private Map<String, Heartbeat> reported = Map.of();
+ private ClusterReports reports = reportsOf(Map.of());
 
     /**
      * How long a node may send no heartbeat before it is removed from the cluster. A process that ends closes its connections, so the timeout
@@ -108,8 +111,17 @@ public final class NodeRegistry {
         return oldest;
     }
 
-    /** The reports of all nodes that this leader has heard from. */
-    public ClusterReports reports() {
+    /** The reports of all nodes that this leader has heard from. They list every shard, so they are put together only after a new heartbeat. */
+    public synchronized ClusterReports reports() {
+        Map<String, Heartbeat> current = new HashMap<>(heartbeats);
+        if (!current.equals(reported)) {
+            reported = current;
+            reports = reportsOf(current);
+        }
+        return reports;
+    }
+
+    private static ClusterReports reportsOf(Map<String, Heartbeat> heartbeats) {
         ClusterReports.Builder reports = new ClusterReports.Builder();
         heartbeats.forEach((node, last) -> {
             if (!last.ephemeralId().isEmpty()) {

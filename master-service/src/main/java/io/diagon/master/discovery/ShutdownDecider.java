@@ -39,8 +39,8 @@ public final class ShutdownDecider {
         if (node.getLeaving()) {
             return Decision.NOTHING;
         }
-        for (IndexMetadata index : state.indices().values()) {
-            if (index.getNumberOfReplicas() == 0) {
+        for (IndexMetadata index : state.allIndices()) {
+            if (index.getNumberOfReplicas() == 0 || state.table().unlisted().containsKey(index.getUuid())) {
                 continue;
             }
             for (ShardRouting copy : state.shards(index.getUuid())) {
@@ -69,7 +69,7 @@ public final class ShutdownDecider {
     }
 
     private static Decision finishDrain(ClusterState state, Node node, long nowMillis) {
-        for (IndexMetadata index : state.indices().values()) {
+        for (IndexMetadata index : state.allIndices()) {
             Optional<ShardRouting> left = state.shards(index.getUuid()).stream()
                     .filter(copy -> copy.getNodeId().equals(node.getId()))
                     .findFirst();

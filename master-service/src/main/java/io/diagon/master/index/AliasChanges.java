@@ -1,5 +1,8 @@
 package io.diagon.master.index;
 
+import java.util.Collection;
+import io.diagon.index.DataStreams;
+import java.util.stream.Stream;
 import io.diagon.cluster.ClusterState;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
@@ -36,6 +39,10 @@ public final class AliasChanges {
             }
             switch (action.getType()) {
                 case ADD -> {
+                    checkNoDataStream(state, action.getAlias());
+                    if (index.hasBacking()) {
+                        throw new SearchException(ErrorCode.ILLEGAL_ARGUMENT, "The provided expressions [" + index.getName() + "] match a backing index belonging to data stream [" + index.getBacking().getDataStream() + "]. Data streams and their backing indices don't support aliases.");
+                    }
                     check(
                             indices.values().stream()
                                     .map(IndexMetadata::getName)
@@ -58,6 +65,8 @@ public final class AliasChanges {
                             index.toBuilder().removeAliases(action.getAlias()).build());
                 }
                 case REMOVE_INDEX -> {
+ DataStreamChanges.checkNotWriteIndex(state, index);
+ IndexCreation.checkNotInSnapshot(state, List.of(index), "delete");
                     indices.remove(index.getUuid());
                     records.add(ClusterRecord.newBuilder()
                             .setIndexRemoved(index.getUuid())
@@ -68,7 +77,7 @@ public final class AliasChanges {
         }
         for (IndexMetadata index : indices.values()) {
             if (!index.equals(state.indices().get(index.getName()))) {
-                index.getAliasesMap().keySet().forEach(alias -> checkOneWriteIndex(indices, alias));
+                index.getAliasesMap().keySet().forEach(alias -> checkOneWriteIndex(indices.values(), alias));
                 records.add(Decision.put(index.toBuilder()
                         .setAliasesVersion(index.getAliasesVersion() + 1)
                         .build()));
@@ -77,19 +86,35 @@ public final class AliasChanges {
         return new Decision(records);
     }
 
-    /** @param indices the names of all indices */
-    static void check(Set<String> indices, String alias, String index) {
-        IndexCreation.checkAliasName(alias);
-        if (indices.contains(alias) || alias.equals(index)) {
-            throw new SearchException(
-                    ErrorCode.INVALID_INDEX_NAME,
-                    "Invalid alias name [" + alias
-                            + "]: an index or data stream exists with the same name as the alias");
+    /** Checks an alias of a new index. */
+    static void checkNew(ClusterState state, String alias, AliasMetadata metadata, String index) {
+        check(state.indices().keySet(), alias, index);
+        checkNoDataStream(state, alias);
+        if (metadata.getIsWriteIndex()) {
+            IndexMetadata added = IndexMetadata.newBuilder().setName(index).putAliases(alias, metadata).build();
+            checkOneWriteIndex(Stream.concat(state.members(alias).stream(), Stream.of(added)).toList(), alias);
         }
     }
 
-    private static void checkOneWriteIndex(Map<String, IndexMetadata> indices, String alias) {
-        List<String> writers = indices.values().stream()
+    private static void checkNoDataStream(ClusterState state, String alias) {
+        if (!DataStreams.backingIndices(state, alias).isEmpty()) {
+            throw nameInUse(alias);
+        }
+    }
+
+    private static SearchException nameInUse(String alias) {
+        return new SearchException(ErrorCode.INVALID_INDEX_NAME, "Invalid alias name [" + alias + "]: an index or data stream exists with the same name as the alias");
+    }
+
+    /** @param indices the names of all indices */
+    private static void check(Set<String> indices, String alias, String index) {
+        IndexCreation.checkAliasName(alias);
+        if (indices.contains(alias) || alias.equals(index)) {
+ throw nameInUse(alias);
+ }
+ }
+
+private static void checkOneWriteIndex(Collection<IndexMetadata> indices, String alias) { List<String> writers = indices.stream()
                 .filter(index -> index.getAliasesOrDefault(alias, AliasMetadata.getDefaultInstance())
                         .getIsWriteIndex())
                 .map(IndexMetadata::getName)

@@ -1,5 +1,6 @@
 package io.diagon.master.index;
 
+import io.diagon.cluster.Snapshots;
 import io.diagon.cluster.ClusterState;
 import io.diagon.cluster.ShardCopies;
 import io.diagon.error.ErrorCode;
@@ -33,17 +34,17 @@ public final class IndexChanges {
     public static Decision putMapping(ClusterState state, PutMappingCommand command) {
         List<ClusterRecord> records = new ArrayList<>();
         for (String uuid : command.getIndexUuidsList()) {
-            IndexMetadata index = find(state, uuid);
+            IndexMetadata index = InPlaceSplit.listed(state, find(state, uuid));
             IndexMapping merged = MappingMerge.merge(
                     index.getMapping(), command.getMapping(), command.getDynamic(), index.getSettingsMap());
             if (merged.equals(index.getMapping())) {
                 continue;
             }
             long version = index.getMappingVersion() + 1;
-            records.add(Decision.put(index.toBuilder()
-                    .setMapping(merged.toBuilder().setVersion(version))
-                    .setMappingVersion(version)
-                    .build()));
+            // The new index of a split gets the same documents, so it needs the same fields.
+            for (IndexMetadata each : Stream.concat(Stream.of(index), InPlaceSplit.target(state, index).stream()).toList()) {
+                records.add(Decision.put(each.toBuilder().setMapping(merged.toBuilder().setVersion(version)).setMappingVersion(version).build()));
+            }
         }
         return new Decision(records);
     }
@@ -51,7 +52,7 @@ public final class IndexChanges {
     public static Decision updateSettings(ClusterState state, UpdateIndexSettingsCommand command, long nowMillis) {
         List<ClusterRecord> records = new ArrayList<>();
         for (String uuid : command.getIndexUuidsList()) {
-            IndexMetadata before = find(state, uuid);
+            IndexMetadata before = InPlaceSplit.listed(state, find(state, uuid));
             IndexMetadata index = command.hasAnalysis() ? withAnalysis(before, command.getAnalysis()) : before;
             IndexSettings.checkUpdate(
                     index.getName() + "/" + uuid,
@@ -98,6 +99,9 @@ public final class IndexChanges {
     static List<ClusterRecord> withSettings(
             ClusterState state, IndexMetadata index, Map<String, String> settings, long nowMillis) {
         int replicas = IndexSettings.REPLICAS.in(settings);
+        if (replicas > 0 && Snapshots.isRemote(index)) {
+            throw new SearchException(ErrorCode.ILLEGAL_ARGUMENT, "an index of a remote snapshot has no replicas [" + index.getName() + "]");
+        }
         IndexMetadata.Builder changed = index.toBuilder()
                 .clearSettings()
                 .putAllSettings(settings)
@@ -130,7 +134,7 @@ public final class IndexChanges {
     private static List<ClusterRecord> autoExpandReplicas(
             ClusterState state, IndexMetadata index, int otherNodes, long nowMillis) {
         ReplicaBounds bounds = IndexSettings.AUTO_EXPAND_REPLICAS.in(index.getSettingsMap());
-        if (!bounds.enabled() || bounds.replicas(otherNodes) == index.getNumberOfReplicas()) {
+        if (!bounds.enabled() || Snapshots.isRemote(index) || bounds.replicas(otherNodes) == index.getNumberOfReplicas()) {
             return List.of();
         }
         Map<String, String> settings = new HashMap<>(index.getSettingsMap());
@@ -139,8 +143,15 @@ public final class IndexChanges {
     }
 
     public static Decision changeState(ClusterState state, ChangeIndexStateCommand command) {
+        for (String uuid : command.getIndexUuidsList()) {
+            IndexMetadata index = find(state, uuid);
+            InPlaceSplit.checkNotRunning(index);
+            if (command.getState() == IndexMetadata.State.CLOSED) {
+                DataStreamChanges.checkNotWriteIndex(state, index);
+            }
+        }
         return new Decision(command.getIndexUuidsList().stream()
-                .map(uuid -> find(state, uuid))
+                .map(uuid -> InPlaceSplit.listed(state, find(state, uuid)))
                 .filter(index -> index.getState() != command.getState())
                 .map(index -> Decision.put(
                         index.toBuilder().setState(command.getState()).build()))

@@ -1,5 +1,11 @@
 package io.diagon.master.index;
 
+import java.util.ArrayList;
+import java.util.stream.Collectors;
+import io.diagon.index.DataStreams;
+import io.diagon.protocol.cluster.IndexTemplate;
+import java.util.Optional;
+import io.diagon.protocol.snapshot.Snapshot;
 import io.diagon.cluster.ClusterState;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
@@ -61,28 +67,39 @@ public final class IndexCreation {
     /** @param uuid the uuid of the new index */
     public static Decision create(ClusterState state, CreateIndexCommand command, String uuid, long nowMillis) {
         String name = command.getName();
+        if (command.getAutoCreate() && (state.indices().containsKey(name) || !state.members(name).isEmpty())) {
+            return Decision.NOTHING;
+        }
+        Optional<IndexTemplate> forStreams = DataStreams.template(state, name);
+        if (command.getDataStream() || (command.getAutoCreate() && forStreams.isPresent())) {
+            checkFreeName(state, name);
+            return DataStreamChanges.addIndex(state, name, uuid, nowMillis);
+        }
+        checkFreeName(state, name);
+        if (forStreams.isPresent()) {
+            throw new SearchException(ErrorCode.ILLEGAL_ARGUMENT, "cannot create index with name [" + name + "], because it matches with template [" + forStreams.get().getName() + "] that creates data streams only, use create data stream api instead");
+        }
+        return add(state, metadata(name, withTemplates(state, command), uuid, nowMillis).setProvidedName(command.getProvidedName()), "INDEX_CREATED", nowMillis);
+    }
+
+    public static void checkFreeName(ClusterState state, String name) {
         checkName(name);
         IndexMetadata existing = state.indices().get(name);
         if (existing != null) {
-            if (command.getAutoCreate()) {
-                return Decision.NOTHING;
-            }
-            throw new SearchException(
-                    ErrorCode.RESOURCE_ALREADY_EXISTS,
-                    "index [" + name + "/" + existing.getUuid() + "] already exists");
+            throw new SearchException(ErrorCode.RESOURCE_ALREADY_EXISTS, "index [" + name + "/" + existing.getUuid() + "] already exists");
         }
-        if (state.indices().values().stream().anyMatch(index -> index.containsAliases(name))) {
-            throw new SearchException(
-                    ErrorCode.INVALID_INDEX_NAME, "Invalid index name [" + name + "], already exists as alias");
+        if (!DataStreams.backingIndices(state, name).isEmpty()) {
+            throw new SearchException(ErrorCode.RESOURCE_ALREADY_EXISTS, "data_stream [" + name + "] already exists");
         }
-        IndexDefinition definition = withTemplates(state, command);
+        if (!state.members(name).isEmpty()) {
+            rejectName(name, "already exists as alias");
+        }
+    }
+
+    /** Checks the definition of a new index. */
+    static IndexMetadata.Builder metadata(String name, IndexDefinition definition, String uuid, long nowMillis) {
         Map<String, String> settings = definition.getSettingsMap();
         IndexSettings.checkNew(settings);
-        for (String alias : definition.getAliasesMap().keySet()) {
-            AliasChanges.check(state.indices().keySet(), alias, name);
-        }
-        int shards = IndexSettings.SHARDS.in(settings);
-        int replicas = IndexSettings.REPLICAS.in(settings);
         IndexMapping mapping =
                 MappingMerge.merge(IndexMapping.getDefaultInstance(), definition.getMapping(), false, settings)
                         .toBuilder()
@@ -93,13 +110,11 @@ public final class IndexCreation {
         IndexSettings.requireRoutingShards(settings);
         IndexSettings.requireActiveShards(settings);
         checkSort(settings, mapping);
-        IndexMetadata.Builder index = IndexMetadata.newBuilder()
+        return IndexMetadata.newBuilder()
                 .setName(name)
                 .setUuid(uuid)
                 .setCreationMillis(nowMillis)
                 .setState(IndexMetadata.State.OPEN)
-                .setNumberOfShards(shards)
-                .setNumberOfReplicas(replicas)
                 .putAllSettings(settings)
                 .setAnalysis(definition.getAnalysis())
                 .setMapping(mapping)
@@ -107,14 +122,20 @@ public final class IndexCreation {
                 .setMappingVersion(1)
                 .setSettingsVersion(1)
                 .setAliasesVersion(1);
-        IndexRouting.Builder routing = IndexRouting.newBuilder().setIndexUuid(uuid);
-        for (int shard = 0; shard < shards; shard++) {
+        }
+
+    /** Adds the index with unassigned shards. Its settings determine their numbers. */
+    public static Decision add(ClusterState state, IndexMetadata.Builder index, String reason, long nowMillis) {
+        index.getAliasesMap().forEach((alias, metadata) -> AliasChanges.checkNew(state, alias, metadata, index.getName()));
+        index.setNumberOfShards(IndexSettings.SHARDS.in(index.getSettingsMap())).setNumberOfReplicas(IndexSettings.REPLICAS.in(index.getSettingsMap())).clearPrimaryTerms().clearInSync();
+        IndexRouting.Builder routing = IndexRouting.newBuilder().setIndexUuid(index.getUuid());
+        for (int shard = 0; shard < index.getNumberOfShards(); shard++) {
             index.addPrimaryTerms(0).addInSync(InSyncCopies.getDefaultInstance());
-            for (int copy = 0; copy <= replicas; copy++) {
-                routing.addShards(unassigned(shard, copy == 0, "INDEX_CREATED", nowMillis));
+            for (int copy = 0; copy <= index.getNumberOfReplicas(); copy++) {
+                routing.addShards(unassigned(shard, copy == 0, reason, nowMillis));
             }
         }
-        return new Decision(List.of(Decision.put(index.build()), Decision.put(routing.build())));
+        return Decision.of(Decision.put(index.build()), Decision.put(routing.build()));
     }
 
     /** The definition of the command, over that of the templates that match the name. */
@@ -145,10 +166,21 @@ public final class IndexCreation {
     }
 
     public static Decision delete(ClusterState state, DeleteIndexCommand command) {
-        return new Decision(command.getIndexUuidsList().stream()
-                .filter(uuid -> state.indexByUuid(uuid).isPresent())
-                .map(uuid -> ClusterRecord.newBuilder().setIndexRemoved(uuid).build())
-                .toList());
+        List<IndexMetadata> indices = new ArrayList<>();
+        command.getIndexUuidsList().forEach(uuid -> state.indexByUuid(uuid).ifPresent(indices::add));
+        indices.forEach(index -> DataStreamChanges.checkNotWriteIndex(state, index));
+        command.getDataStreamsList().forEach(name -> indices.addAll(DataStreams.backingIndices(state, name)));
+        checkNotInSnapshot(state, indices, "delete");
+        return new Decision(indices.stream().map(Decision::remove).toList());
+    }
+
+    /** A snapshot takes the metadata of its indices when it ends. */
+    public static void checkNotInSnapshot(ClusterState state, List<IndexMetadata> indices, String verb) {
+        Set<String> uuids = state.snapshots().getOperationsList().stream().flatMap(operation -> operation.getCreate().getSnapshot().getIndicesList().stream()).map(Snapshot.Index::getUuid).collect(Collectors.toSet());
+        List<String> names = indices.stream().filter(index -> uuids.contains(index.getUuid())).map(IndexMetadata::getName).toList();
+        if (!names.isEmpty()) {
+            throw new SearchException(ErrorCode.SNAPSHOT_IN_PROGRESS, "Cannot " + verb + " indices that are being snapshotted: " + names + ". Try again after snapshot finishes or cancel the currently running snapshot.");
+        }
     }
 
     private static void checkName(String name) {
@@ -211,7 +243,7 @@ public final class IndexCreation {
         return new SearchException(ErrorCode.ILLEGAL_ARGUMENT, reason + ":[" + sort.getField() + "]");
     }
 
-    private static @Nullable FieldMapping findField(List<FieldMapping> fields, String path) {
+    static @Nullable FieldMapping findField(List<FieldMapping> fields, String path) {
         for (FieldMapping field : fields) {
             if (field.getName().equals(path)) {
                 return field;

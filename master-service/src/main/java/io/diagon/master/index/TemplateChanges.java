@@ -37,10 +37,9 @@ public final class TemplateChanges {
         IndexDefinition complete = IndexTemplates.compose(state, template);
         var _ = MappingMerge.merge(
                 IndexMapping.getDefaultInstance(), complete.getMapping(), false, complete.getSettingsMap());
-        return template.equals(known)
-                ? Decision.NOTHING
-                : new Decision(List.of(
-                        ClusterRecord.newBuilder().setTemplatePut(template).build()));
+        Decision decision = Decision.of(ClusterRecord.newBuilder().setTemplatePut(template).build());
+        DataStreamChanges.checkTemplates(state, decision.applyTo(state));
+        return template.equals(known) ? Decision.NOTHING : decision;
     }
 
     private static String text(Kind kind) {
@@ -127,11 +126,12 @@ public final class TemplateChanges {
         if (command.getKind() == Kind.COMPONENT) {
             checkUnused(state, removed.stream().map(IndexTemplate::getName).toList());
         }
-        return new Decision(removed.stream()
+        Decision decision = new Decision(removed.stream()
                 .map(template ->
                         IndexTemplate.newBuilder().setKind(template.getKind()).setName(template.getName()))
-                .map(key -> ClusterRecord.newBuilder().setTemplateRemoved(key).build())
-                .toList());
+                .map(key -> ClusterRecord.newBuilder().setTemplateRemoved(key).build()).toList());
+        DataStreamChanges.checkTemplates(state, decision.applyTo(state));
+        return decision;
     }
 
     private static void checkUnused(ClusterState state, List<String> components) {

@@ -1,5 +1,9 @@
 package io.diagon.master.leader;
 
+import java.util.concurrent.atomic.AtomicBoolean;
+import io.diagon.master.index.InPlaceSplit;
+import io.diagon.master.snapshot.RepositoryOperations;
+import java.util.function.Supplier;
 import io.diagon.cluster.ClusterState;
 import io.diagon.cluster.MasterAddresses;
 import io.diagon.error.SearchException;
@@ -40,6 +44,9 @@ import org.slf4j.LoggerFactory;
 public final class LeaderDuties implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(LeaderDuties.class);
     private static final Duration COMMAND_TIMEOUT = Duration.ofSeconds(15);
+    /** A full round looks at every index. The pause keeps its share of the time constant, but lets moves of shards begin later in a large cluster. */
+    private static final Duration PAUSE_PER_HUNDRED_INDICES = Duration.ofMillis(50);
+
     private static final long NOT_LEADER = -1;
 
     private final RaftNode raft;
@@ -59,6 +66,8 @@ public final class LeaderDuties implements AutoCloseable {
     private final Map<String, MasterAddresses> masterAddresses = new HashMap<>();
 
     private long leaderTerm = NOT_LEADER;
+    private long nextFullRound = System.nanoTime();
+    private final AtomicBoolean isWaking = new AtomicBoolean();
 
     /** @param clock milliseconds since the epoch */
     public LeaderDuties(
@@ -102,7 +111,12 @@ public final class LeaderDuties implements AutoCloseable {
 
     /** Runs the tasks soon, because something has changed that unassigned shards may wait for. */
     public void wake() {
-        timer.execute(() -> runSafely(this::runAll));
+        if (isWaking.compareAndSet(false, true)) {
+            timer.execute(() -> {
+                isWaking.set(false);
+                runSafely(this::runAll);
+            });
+        }
     }
 
     private void runAll() {
@@ -121,10 +135,22 @@ public final class LeaderDuties implements AutoCloseable {
         if (leads) {
             runSafely(this::updateMasters);
             runSafely(this::removeUnresponsiveNodes);
-            runSafely(() -> executeIfNeeded(state -> floodStage.decide(state, registry.reports())));
-            runSafely(() -> executeIfNeeded(state -> IndexChanges.autoExpandReplicas(state, clock.getAsLong())));
-            runSafely(() -> executeIfNeeded(this::allocate));
+            runSafely(() -> executeIfNeeded(state -> InPlaceSplit.advance(state, clock.getAsLong())));
+            runSafely(() -> executeIfNeeded(state -> RepositoryOperations.failLostShards(state, clock.getAsLong())));
+            if (System.nanoTime() - nextFullRound >= 0) {
+                runFullRound();
+            } else {
+                runSafely(() -> executeIfNeeded(state -> allocate(() -> allocator.allocateUnassigned(state, registry.reports(), clock.getAsLong()))));
+            }
         }
+    }
+
+    private void runFullRound() {
+        runSafely(() -> executeIfNeeded(state -> floodStage.decide(state, registry.reports())));
+        runSafely(() -> executeIfNeeded(state -> IndexChanges.autoExpandReplicas(state, clock.getAsLong())));
+        runSafely(() -> executeIfNeeded(state -> allocate(() -> allocator.allocate(state, registry.reports(), clock.getAsLong()))));
+        int hundreds = raft.stateMachine().current().indices().size() / 100;
+        nextFullRound = System.nanoTime() + PAUSE_PER_HUNDRED_INDICES.toNanos() * hundreds;
     }
 
     /** A task that fails does not stop the other tasks. */
@@ -184,12 +210,10 @@ public final class LeaderDuties implements AutoCloseable {
         }
     }
 
-    private Decision allocate(ClusterState state) {
+    private Decision allocate(Supplier<List<Allocator.Change>> round) {
         long start = System.nanoTime();
         List<ClusterRecord> records = new ArrayList<>();
-        allocator
-                .allocate(state, registry.reports(), clock.getAsLong())
-                .forEach(change -> records.addAll(change.records()));
+        round.get().forEach(change -> records.addAll(change.records()));
         allocationTimer.record(System.nanoTime() - start, TimeUnit.NANOSECONDS);
         return new Decision(records);
     }

@@ -1,5 +1,7 @@
 package io.diagon.master.rpc;
 
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.util.JsonFormat;
 import io.diagon.cluster.ClusterState;
@@ -20,7 +22,7 @@ import org.springframework.web.bind.annotation.RestController;
 /**
  * {@code GET /cluster/state} returns the whole cluster state; every master answers it. With {@code after=term.version} and {@code wait=30s} it
  * is a long poll: it answers when there is a newer state, or with 304 after the wait time. The body is a {@code ClusterStateMessage}, as
- * protobuf or as JSON.
+ * protobuf or as JSON. A client with an etag can ask for a {@code WatchStateResponse} instead, which has only the changes.
  *
  * <p>This port has no TLS. With security, it has only probes and metrics, and coordinators get the state by gRPC.
  */
@@ -28,6 +30,8 @@ import org.springframework.web.bind.annotation.RestController;
 @ConditionalOnBooleanProperty(name = NetworkSettings.SECURITY, havingValue = false, matchIfMissing = true)
 public final class ClusterStateController {
     private static final String PROTOBUF = "application/x-protobuf";
+    private static final String UPDATE = "application/vnd.diagon.update+protobuf";
+    private static final Pattern ETAG = Pattern.compile("\"(.*)-\\d+-(\\d{1,18})\"");
     private static final long MAX_WAIT_MILLIS = 60_000;
 
     private final ClusterStateMachine stateMachine;
@@ -68,6 +72,11 @@ public final class ClusterStateController {
         // clusters cannot be compared.
         if (ifNoneMatch == null ? unchanged : etag.equals(ifNoneMatch)) {
             return ResponseEntity.status(HttpStatus.NOT_MODIFIED).eTag(etag).build();
+        }
+        Matcher known = ETAG.matcher(ifNoneMatch == null ? "" : ifNoneMatch);
+        if (accept.contains(UPDATE) && known.matches()) {
+            return ResponseEntity.ok().eTag(etag).contentType(MediaType.parseMediaType(UPDATE))
+                    .body(state.updateFor(known.group(1), Long.parseLong(known.group(2))).build().toByteArray());
         }
         if (accept.contains(PROTOBUF)) {
             return ResponseEntity.ok()

@@ -1,5 +1,13 @@
 package io.diagon.master.rpc;
 
+import io.diagon.master.index.InPlaceSplit;
+import io.diagon.master.index.PolicyChanges;
+import io.diagon.master.snapshot.RepositoryChanges;
+import io.diagon.master.snapshot.RepositoryOperations;
+import io.diagon.master.index.Resize;
+import io.diagon.master.snapshot.Restore;
+import io.diagon.master.index.Rollover;
+import java.util.stream.Stream;
 import io.diagon.cluster.ClusterState;
 import io.diagon.cluster.ClusterStateBuilder;
 import io.diagon.error.ErrorCode;
@@ -143,7 +151,7 @@ public final class MasterGrpcService extends MasterServiceGrpc.MasterServiceImpl
                     || (state.term() == request.getTerm() && state.version() > request.getVersion());
             WatchStateResponse.Builder response = WatchStateResponse.newBuilder();
             if (newer || (otherCluster && state.known())) {
-                response.setState(state.toMessage());
+                response = state.updateFor(request.getClusterUuid(), request.getVersion());
                 publishedStates.increment();
                 SecurityState security = raft.stateMachine().security();
                 if (request.hasSecurityVersion()
@@ -190,11 +198,22 @@ public final class MasterGrpcService extends MasterServiceGrpc.MasterServiceImpl
     /** Random values and the time are chosen here, so that deciders are pure functions. */
     private Decider decider(ClusterCommand command) {
         long now = clock.getAsLong();
+        String uuid = randomUuid();
         return switch (command.getKindCase()) {
-            case CREATE_INDEX -> {
-                String uuid = randomUuid();
-                yield state -> IndexCreation.create(state, command.getCreateIndex(), uuid, now);
+            case CREATE_INDEX -> state -> IndexCreation.create(state, command.getCreateIndex(), uuid, now);
+            case ROLLOVER -> state -> Rollover.decide(state, command.getRollover(), uuid, now);
+            case RESIZE -> state -> Resize.decide(state, command.getResize(), uuid, now);
+            case REPORT_SPLIT -> state -> InPlaceSplit.report(state, command.getReportSplit(), now);
+            case PUT_REPOSITORY -> state -> RepositoryChanges.put(state, command.getPutRepository());
+            case DELETE_REPOSITORY -> state -> RepositoryChanges.delete(state, command.getDeleteRepository());
+            case START_OPERATION -> state -> RepositoryOperations.start(state, command.getStartOperation(), now);
+            case REPORT_OPERATION -> state -> RepositoryOperations.report(state, command.getReportOperation());
+            case RESTORE -> {
+                List<String> uuids = Stream.generate(MasterGrpcService::randomUuid).limit(command.getRestore().getIndicesCount()).toList();
+                yield state -> Restore.decide(state, command.getRestore(), uuids, now);
             }
+            case PUT_POLICY -> state -> PolicyChanges.put(state, command.getPutPolicy());
+            case MANAGE_INDEX -> state -> PolicyChanges.manage(state, command.getManageIndex());
             case DELETE_INDEX -> state -> IndexCreation.delete(state, command.getDeleteIndex());
             case PUT_MAPPING -> state -> IndexChanges.putMapping(state, command.getPutMapping());
             case UPDATE_INDEX_SETTINGS ->
@@ -203,7 +222,7 @@ public final class MasterGrpcService extends MasterServiceGrpc.MasterServiceImpl
             case UPDATE_CLUSTER_SETTINGS ->
                 state -> ClusterSettingsChange.update(state, command.getUpdateClusterSettings());
             case CHANGE_INDEX_STATE -> state -> IndexChanges.changeState(state, command.getChangeIndexState());
-            case SHARD_STARTED -> state -> ShardEvents.started(state, command.getShardStarted());
+            case SHARDS_STARTED -> state -> ShardEvents.started(state, command.getShardsStarted());
             case SHARD_FAILED -> state -> ShardEvents.failed(state, command.getShardFailed(), now);
             case NODE_SHUTDOWN -> state -> ShutdownDecider.decide(state, command.getNodeShutdown(), now);
             case PRIMARY_HANDOFF -> state -> HandoffDecider.decide(state, command.getPrimaryHandoff(), now);
@@ -238,14 +257,8 @@ public final class MasterGrpcService extends MasterServiceGrpc.MasterServiceImpl
         if (command.getDryRun()) {
             after = raft.stateMachine().current();
             Decision decision = decideReroute(after, command, answer);
-            answer.setState(ClusterStateBuilder.apply(
-                            after,
-                            RecordBatch.newBuilder()
-                                    .addAllRecords(decision.records())
-                                    .build(),
-                            after.term())
-                    .toMessage());
-        } else {
+            answer.setState(decision.applyTo(after).toMessage());
+} else {
             after = queue.execute(state -> decideReroute(state, command, answer), COMMAND_TIMEOUT);
         }
         return CommandResponse.newBuilder()

@@ -1,5 +1,7 @@
 package io.diagon.master.state;
 
+import io.diagon.cluster.ClusterStateBuilder;
+import io.diagon.protocol.record.RecordBatch;
 import io.diagon.cluster.ClusterState;
 import io.diagon.protocol.cluster.IndexMetadata;
 import io.diagon.protocol.cluster.IndexRouting;
@@ -34,11 +36,36 @@ public record Decision(List<ClusterRecord> records) {
         records = List.copyOf(records);
     }
 
+    /** Lets each decider decide on the state that the earlier ones leave. Their changes take effect together. */
+    public static Decision inSequence(ClusterState state, List<Decider> deciders) {
+        List<ClusterRecord> records = new ArrayList<>();
+        ClusterState next = state;
+        for (Decider decider : deciders) {
+            Decision step = decider.decide(next);
+            records.addAll(step.records);
+            next = step.applyTo(next);
+        }
+        return new Decision(records);
+    }
+
+    /** The state that this decision would make. */
+    public ClusterState applyTo(ClusterState state) {
+        return ClusterStateBuilder.apply(state, RecordBatch.newBuilder().addAllRecords(records).build(), state.term());
+    }
+
+    public static Decision of(ClusterRecord... records) {
+        return new Decision(List.of(records));
+    }
+
+    public static ClusterRecord remove(IndexMetadata index) {
+        return ClusterRecord.newBuilder().setIndexRemoved(index.getUuid()).build();
+    }
+
     /** Runs a step for each index. If it fails for an index, the failure is logged and the other indices go on. */
     public static Decision forEachIndex(
             String task, ClusterState state, Function<IndexMetadata, List<ClusterRecord>> step) {
         List<ClusterRecord> records = new ArrayList<>();
-        for (IndexMetadata index : state.indices().values()) {
+        for (IndexMetadata index : state.allIndices()) {
             try {
                 records.addAll(step.apply(index));
             } catch (RuntimeException failure) {

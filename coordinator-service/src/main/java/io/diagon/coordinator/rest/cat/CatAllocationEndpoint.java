@@ -62,7 +62,7 @@ final class CatAllocationEndpoint implements RestEndpoint {
     private RestResponse allocation(RestRequest request) {
         ClusterState state = watcher.current();
         Map<String, Integer> copies = new HashMap<>();
-        for (IndexRouting index : state.routing().values()) {
+        for (IndexRouting index : state.table().routing().values()) {
             for (ShardRouting copy : index.getShardsList()) {
                 copies.merge(copy.getNodeId(), 1, Integer::sum);
             }

@@ -12,7 +12,7 @@ import io.diagon.coordinator.rest.RestRequest;
 import io.diagon.coordinator.rest.RestResponse;
 import io.diagon.coordinator.rest.RestRoutes;
 import io.diagon.coordinator.rest.UnrecognizedNames;
-import io.diagon.coordinator.routing.DocumentRouter;
+import io.diagon.index.DocumentRouter;
 import io.diagon.coordinator.security.Action;
 import io.diagon.protocol.cluster.IndexMetadata;
 import io.diagon.protocol.cluster.Node;

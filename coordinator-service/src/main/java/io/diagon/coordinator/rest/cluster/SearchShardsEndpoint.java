@@ -14,7 +14,7 @@ import io.diagon.coordinator.rest.RestMethod;
 import io.diagon.coordinator.rest.RestRequest;
 import io.diagon.coordinator.rest.RestResponse;
 import io.diagon.coordinator.rest.RestRoutes;
-import io.diagon.coordinator.routing.DocumentRouter;
+import io.diagon.index.DocumentRouter;
 import io.diagon.coordinator.routing.IndexResolver;
 import io.diagon.coordinator.routing.Preference;
 import io.diagon.coordinator.routing.ResolvedIndex;

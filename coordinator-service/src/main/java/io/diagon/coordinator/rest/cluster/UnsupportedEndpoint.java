@@ -14,19 +14,8 @@ import org.springframework.stereotype.Component;
 /** Rejects the parts of the OpenSearch API that are not implemented. Without it, their paths would be read as index names. */
 @Component
 final class UnsupportedEndpoint implements RestEndpoint {
-    private static final List<String> APIS = List.of(
-            "_snapshot",
-            "_data_stream",
-            "_rank_eval",
-            "_plugins",
-            "_security",
-            "_shrink",
-            "_split",
-            "_clone",
-            "_rollover",
-            "_dangling");
-    private static final List<String> INDEX_APIS = List.of("_shrink", "_split", "_clone", "_rollover", "_rank_eval");
-    private static final List<RestMethod> METHODS = List.of(
+    private static final List<String> APIS = List.of("_rank_eval", "_plugins", "_security", "_dangling");
+private static final List<RestMethod> METHODS = List.of(
             RestMethod.GET, RestMethod.HEAD, RestMethod.POST, RestMethod.PUT, RestMethod.DELETE, RestMethod.PATCH);
 
     @Override
@@ -35,13 +24,9 @@ final class UnsupportedEndpoint implements RestEndpoint {
             refuse(routes, "/" + api, api);
         }
         refuse(routes, "/_plugins/_security/api/tenants", "tenants");
-        for (String api : INDEX_APIS) {
-            refuse(routes, "/{index}/" + api, api);
-        }
-        for (String table : List.of("repositories", "snapshots", "segment_replication")) {
-            refuse(routes, "/_cat/" + table, "_cat/" + table);
-        }
-        for (String name : List.of("routing", "decommission")) {
+        refuse(routes, "/{index}/_rank_eval", "_rank_eval");
+ refuse(routes, "/_cat/segment_replication", "_cat/segment_replication");
+for (String name : List.of("routing", "decommission")) {
             refuse(routes, "/_cluster/" + name, "_cluster/" + name);
         }
     }

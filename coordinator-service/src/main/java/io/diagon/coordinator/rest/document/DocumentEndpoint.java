@@ -43,7 +43,7 @@ final class DocumentEndpoint implements RestEndpoint {
     }
 
     private RestResponse index(RestRequest request) {
-        String type = request.parameter("op_type", "index");
+        String type = request.parameter("op_type", request.has("id") ? "index" : "create");
         return switch (type) {
             case "index" -> write(request, document(request, WriteOperation.Type.INDEX));
             case "create" -> write(request, document(request, WriteOperation.Type.CREATE));

@@ -1,5 +1,8 @@
 package io.diagon.coordinator.rest.index;
 
+import io.diagon.index.DataStreams;
+import java.nio.charset.StandardCharsets;
+import java.net.URLDecoder;
 import io.diagon.cluster.ClusterState;
 import io.diagon.coordinator.admin.ShardBroadcast;
 import io.diagon.coordinator.format.RawJson;
@@ -103,6 +106,10 @@ final class IndexEndpoint implements RestEndpoint {
         CreateIndexCommand command = request.hasBody()
                 ? CreateIndexParser.parse(name, request.json()).build()
                 : CreateIndexCommand.newBuilder().setName(name).build();
+        String provided = URLDecoder.decode(request.path().replace("+", "%2B"), StandardCharsets.UTF_8).substring(1);
+        if (provided.startsWith("<")) {
+            command = command.toBuilder().setProvidedName(provided).build();
+        }
         command.getAliasesMap()
                 .keySet()
                 .forEach(alias -> request.access()
@@ -211,6 +218,13 @@ final class IndexEndpoint implements RestEndpoint {
             });
             json.writeEndArray();
             json.writeArrayPropertyStart("data_streams");
+            ClusterState state = request.view(commands.state());
+            for (String name : DataStreams.matching(state, patterns)) {
+                List<IndexMetadata> backing = DataStreams.backingIndices(state, name);
+                json.writeStartObject().writeStringProperty("name", name);
+                texts("backing_indices", backing.stream().map(IndexMetadata::getName).toList(), json);
+                json.writeStringProperty("timestamp_field", backing.getLast().getBacking().getTimestampField()).writeEndObject();
+            }
             json.writeEndArray();
         });
     }
@@ -265,6 +279,9 @@ final class IndexEndpoint implements RestEndpoint {
             settings.put("index.version.created_string", List.of(SettingsWriter.API_VERSION));
         }
         SettingsWriter.write(settings, request.flag("flat_settings", false), json);
+        if (index.hasBacking()) {
+            json.writeStringProperty("data_stream", index.getBacking().getDataStream());
+        }
         json.writeEndObject();
     }
 

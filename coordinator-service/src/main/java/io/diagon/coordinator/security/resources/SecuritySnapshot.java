@@ -1,5 +1,6 @@
 package io.diagon.coordinator.security.resources;
 
+import io.diagon.protocol.security.SecurityResource;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.google.protobuf.ByteString;
@@ -29,18 +30,19 @@ public final class SecuritySnapshot {
     public static final String CONFIG = "config";
 
     private final long version;
+    private final List<SecurityResource> stored;
     private final ByteString secret;
     private final Map<String, SortedMap<String, Resource>> byKind = new HashMap<>();
 
     public SecuritySnapshot(SecurityState state) {
         version = state.getVersion();
+        this.stored = state.getResourcesList();
         secret = state.getSecret();
         for (ResourceKind<?> kind : ResourceKind.ALL) {
             SortedMap<String, Resource> resources = new TreeMap<>(kind.builtIn());
             state.getResourcesList().stream()
-                    .filter(stored -> stored.getKind().equals(kind.path()))
-                    .forEach(stored -> resources.put(
-                            stored.getName(), ResourceKind.JSON.readValue(stored.getDefinition(), kind.type())));
+                    .filter(one -> one.getKind().equals(kind.path()))
+                    .forEach(one -> resources.put(one.getName(), ResourceKind.JSON.readValue(one.getDefinition(), kind.type())));
             byKind.put(kind.path(), Collections.unmodifiableSortedMap(resources));
         }
     }
@@ -61,6 +63,11 @@ public final class SecuritySnapshot {
             throw new SearchException(ErrorCode.RESOURCE_NOT_FOUND, "Resource '" + name + "' not found.");
         }
         return resource;
+    }
+
+    /** All resources but the built-in ones. */
+    public List<SecurityResource> stored() {
+        return stored;
     }
 
     /** The roles that mappings give to a user. */

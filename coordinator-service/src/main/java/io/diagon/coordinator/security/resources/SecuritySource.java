@@ -55,9 +55,9 @@ public final class SecuritySource implements ClusterStateWatcher.Source, AutoClo
         }
         hasFailed.set(false);
         if (response.hasSecurity()) {
-            accept(response.getState().getClusterUuid(), response.getSecurity());
+            accept(response.getClusterUuid(), response.getSecurity());
         }
-        return response.hasState() ? Optional.of(ClusterState.of(response.getState())) : Optional.empty();
+        return known.updated(response);
     }
 
     /** A late response must not bring back a deleted user. */

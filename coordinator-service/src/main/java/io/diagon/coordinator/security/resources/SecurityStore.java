@@ -1,5 +1,7 @@
 package io.diagon.coordinator.security.resources;
 
+import tools.jackson.core.JacksonException;
+import io.diagon.protocol.security.SecurityState;
 import com.google.protobuf.ByteString;
 import io.diagon.coordinator.cluster.ClusterStateWatcher;
 import io.diagon.coordinator.cluster.MasterClient;
@@ -92,6 +94,25 @@ public final class SecurityStore {
                                 passwordHash.get(), List.of(), Map.of(), List.of(BuiltInResources.ALL_ACCESS), "")));
             }
             return initial;
+        });
+    }
+
+    /** Stores resources of a snapshot. Each is checked as in the API, with the others present. */
+    public void restore(List<SecurityResource> resources) {
+        change(known -> {
+            SecuritySnapshot after;
+            try {
+                after = new SecuritySnapshot(SecurityState.newBuilder().addAllResources(known.stored()).addAllResources(resources).build());
+            } catch (JacksonException malformed) {
+                throw ResourceRules.invalid("the snapshot has a malformed resource");
+            }
+            ResourceKind.ALL.forEach(kind -> resources.stream().filter(resource -> resource.getKind().equals(kind.path())).map(SecurityResource::getName).forEach(name -> {
+                if (kind.builtIn().containsKey(name)) {
+                    throw ResourceRules.invalid("Resource '" + name + "' is read-only.");
+                }
+                ResourceRules.check(name, after.require(kind, name), after);
+            }));
+            return resources;
         });
     }
 

@@ -1,29 +1,29 @@
-package io.diagon.datanode.replication;
+package io.diagon.datanode.recovery;
 
 import java.util.function.LongSupplier;
 
-/** Limits the rate at which this node sends files to all copies together. Thread-safe. */
-final class RateLimiter {
+/** Limits the rate at which this node transfers files, for all transfers together. Thread-safe. */
+public final class RateLimiter {
     private final LongSupplier bytesPerSecond;
     private final LongSupplier nanoClock;
     /** When the bytes sent so far are within the rate, on the clock. */
     private long freeAt;
 
     /** @param bytesPerSecond read for every chunk; 0: unlimited */
-    RateLimiter(LongSupplier bytesPerSecond, LongSupplier nanoClock) {
+    public RateLimiter(LongSupplier bytesPerSecond, LongSupplier nanoClock) {
         this.bytesPerSecond = bytesPerSecond;
         this.nanoClock = nanoClock;
         this.freeAt = nanoClock.getAsLong();
     }
 
     /** The size of the next chunk. It is sent in about a second at most, so that a new rate takes effect soon. */
-    int chunkBytes(int most) {
+    public int chunkBytes(int most) {
         long rate = bytesPerSecond.getAsLong();
         return rate <= 0 ? most : (int) Math.min(most, Math.max(1024, rate));
     }
 
     /** Counts sent bytes. Returns the nanoseconds to wait before the next chunk. */
-    synchronized long take(long bytes) {
+    public synchronized long take(long bytes) {
         long rate = bytesPerSecond.getAsLong();
         long now = nanoClock.getAsLong();
         if (rate <= 0) {

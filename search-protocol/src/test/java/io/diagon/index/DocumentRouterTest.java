@@ -1,4 +1,4 @@
-package io.diagon.coordinator.routing;
+package io.diagon.index;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -1,4 +1,4 @@
-package io.diagon.datanode.replication;
+package io.diagon.datanode.recovery;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -1,5 +1,7 @@
-package io.diagon.coordinator.routing;
+package io.diagon.index;
 
+import java.util.stream.IntStream;
+import java.util.List;
 import io.diagon.protocol.cluster.IndexMetadata;
 import io.diagon.settings.IndexSettings;
 import java.util.Set;
@@ -49,8 +51,14 @@ public final class DocumentRouter {
         return numberOfShards << Math.max(1, LOG2_MAX_SHARDS - log2);
     }
 
+    /** The shards of the other index that share routing shards with this shard. One index has a multiple of the shards of the other. */
+    public static List<Integer> overlapping(IndexMetadata index, int shard, IndexMetadata other) {
+        int first = shard * other.getNumberOfShards() / index.getNumberOfShards();
+        return IntStream.range(first, first + Math.max(1, other.getNumberOfShards() / index.getNumberOfShards())).boxed().toList();
+    }
+
     /** MurmurHash3_x86_32 with seed 0 of the UTF-16LE bytes. */
-    static int hash(String text) {
+    public static int hash(String text) {
         int hash = 0;
         int length = text.length();
         for (int i = 0; i + 1 < length; i += 2) {

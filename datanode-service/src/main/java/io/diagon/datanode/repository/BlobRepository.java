@@ -1,0 +1,210 @@
+package io.diagon.datanode.repository;
+
+import java.util.ArrayList;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.nio.ByteBuffer;
+import java.util.zip.CRC32C;
+import java.util.Comparator;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CountDownLatch;
+import io.diagon.error.ErrorCode;
+import java.util.zip.GZIPInputStream;
+import java.util.zip.GZIPOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.util.List;
+import java.util.Map;
+import com.google.protobuf.MessageLite;
+import java.nio.file.NoSuchFileException;
+import org.jspecify.annotations.Nullable;
+import java.io.OutputStream;
+import com.google.protobuf.Parser;
+import io.diagon.protocol.snapshot.Repository;
+import io.diagon.settings.RepositorySettings;
+import io.diagon.error.SearchException;
+import java.util.Set;
+import io.diagon.protocol.repository.ShardManifest;
+import io.diagon.protocol.snapshot.Snapshot;
+import io.diagon.protocol.repository.SnapshotMetadata;
+import java.util.concurrent.TimeUnit;
+import java.util.UUID;
+/**
+ * The snapshots in a repository. Thread-safe.
+ *
+ * <pre>
+ * snapshots/UUID                     a Snapshot; it is written last and deleted first, so it decides whether the snapshot exists
+ * metadata/UUID                      its SnapshotMetadata
+ * shards/INDEX/SHARD/manifest-RANDOM a ShardManifest
+ * shards/INDEX/SHARD/RANDOM          a file of a commit
+ * </pre>
+ *
+ * No blob ever changes, and no blob lists the snapshots. So a crash at any point leaves only blobs that no snapshot uses. A message is stored with
+ * a byte before it that tells whether it is compressed, and the CRC-32C of both after it.
+ */
+public final class BlobRepository {
+    static final String SNAPSHOTS = "snapshots";
+    static final String METADATA = "metadata";
+    static final String SHARDS = "shards";
+    private static final String TESTS = "tests";
+    private static final int READ_ATTEMPTS = 5;
+
+    private final Repository definition;
+    private final BlobStore store;
+    private final ShardFiles files;
+    private final Map<String, Snapshot> snapshots = new ConcurrentHashMap<>();
+    private final CountDownLatch closed = new CountDownLatch(1);
+
+    BlobRepository(Repository definition, BlobStore store) {
+        this.definition = definition;
+        this.store = store;
+        this.files = new ShardFiles(this, store, definition.getSettingsMap());
+    }
+
+    public ShardFiles files() {
+        return files;
+    }
+
+    @FunctionalInterface
+    interface StoreCall<T extends @Nullable Object> {
+        T call(BlobStore store) throws IOException;
+    }
+
+    <T extends @Nullable Object> T call(String name, StoreCall<T> call) {
+        try {
+            return call.call(store);
+        } catch (IOException e) {
+            throw failure(name, e);
+        }
+    }
+
+    SearchException failure(String name, IOException cause) {
+        return new SearchException(ErrorCode.REPOSITORY, "[" + definition.getName() + "] blob [" + name + "] " + (cause instanceof NoSuchFileException ? "is missing" : "failed: " + cause.getMessage()), cause);
+    }
+
+    /** Oldest first. A snapshot that can not be read has failed, and has its uuid as its name. */
+    public List<Snapshot> list() {
+        List<String> uuids = call(SNAPSHOTS, store -> store.list(SNAPSHOTS)).stream().map(blob -> blob.name().substring(SNAPSHOTS.length() + 1)).filter(uuid -> !uuid.contains(".")).toList();
+        snapshots.keySet().retainAll(Set.copyOf(uuids));
+        List<Snapshot> all = new ArrayList<>();
+        for (String uuid : uuids) {
+            try {
+                Snapshot known = snapshots.get(uuid);
+                all.add(known == null ? snapshot(uuid) : known);
+                snapshots.put(uuid, all.getLast());
+            } catch (SearchException failure) {
+                if (!(failure.getCause() instanceof NoSuchFileException)) { // otherwise it was deleted meanwhile
+                    all.add(Snapshot.newBuilder().setName(uuid).setUuid(uuid).setState(Snapshot.State.FAILED).setReason(failure.toFailure().getReason()).build());
+                }
+            }
+        }
+        all.sort(Comparator.comparingLong(Snapshot::getStartMillis).thenComparing(Snapshot::getName));
+        return all;
+    }
+
+    Snapshot snapshot(String uuid) {
+        return read(SNAPSHOTS + "/" + uuid, Snapshot.parser());
+    }
+
+    public SnapshotMetadata metadata(String uuid) {
+        return read(METADATA + "/" + uuid, SnapshotMetadata.parser());
+    }
+
+    public ShardManifest manifest(String name) {
+        return read(name, ShardManifest.parser());
+    }
+
+    /** Makes a snapshot exist, whose shards are in the repository. */
+    public void add(Snapshot snapshot, SnapshotMetadata metadata) {
+        write(METADATA + "/" + snapshot.getUuid(), metadata);
+        write(SNAPSHOTS + "/" + snapshot.getUuid(), snapshot);
+    }
+
+    /** Returns a token by which other nodes find the blob that this node has written. It is empty for a read-only repository. */
+    public String beginVerification() {
+        if (RepositorySettings.READONLY.in(definition.getSettingsMap())) {
+            call(SNAPSHOTS, store -> store.list(SNAPSHOTS));
+            return "";
+        }
+        String token = UUID.randomUUID().toString();
+        write(TESTS + "/" + token, Snapshot.getDefaultInstance());
+        return token;
+    }
+
+    public void verify(String token) {
+        read(TESTS + "/" + token, Snapshot.parser());
+    }
+
+    public void endVerification(String token) {
+        delete(List.of(new BlobStore.Blob(TESTS + "/" + token, 0, "")));
+    }
+
+    void delete(List<BlobStore.Blob> blobs) {
+        if (!blobs.isEmpty()) {
+            call(blobs.getFirst().name(), store -> {
+                store.delete(blobs);
+                return blobs;
+            });
+        }
+    }
+
+    void write(String name, MessageLite message) {
+        boolean compresses = RepositorySettings.COMPRESS.in(definition.getSettingsMap());
+        call(name, store -> {
+            ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+            bytes.write(compresses ? 1 : 0);
+            try (OutputStream out = compresses ? new GZIPOutputStream(bytes) : bytes) {
+                message.writeTo(out);
+            }
+            byte[] content = bytes.toByteArray();
+            store.write(name, ByteBuffer.allocate(content.length + Integer.BYTES).put(content).putInt(checksum(content, content.length)).array());
+            return name;
+        });
+    }
+
+    private <T> T read(String name, Parser<T> parser) {
+        for (int attempt = 1; ; attempt++) {
+            InputStream opened = call(name, store -> store.read(name, 0, Long.MAX_VALUE));
+            try (InputStream blob = opened) {
+                byte[] content = blob.readAllBytes();
+                int length = content.length - Integer.BYTES;
+                if (length < 1 || ByteBuffer.wrap(content).getInt(length) != checksum(content, length)) {
+                    throw new IOException("checksum does not match");
+                }
+                InputStream message = new ByteArrayInputStream(content, 1, length - 1);
+                return parser.parseFrom(content[0] == 1 ? new GZIPInputStream(message) : message);
+            } catch (IOException e) {
+                if (attempt == READ_ATTEMPTS) { // a broken connection looks like a damaged blob
+                    throw failure(name, e);
+                }
+            }
+        }
+    }
+
+    static int checksum(byte[] bytes, int length) {
+        CRC32C crc = new CRC32C();
+        crc.update(bytes, 0, length);
+        return (int) crc.getValue();
+    }
+
+    /** Waits, and fails if the repository is closed. */
+    void pause(long nanos) {
+        try {
+            if (closed.await(nanos, TimeUnit.NANOSECONDS)) {
+                throw stopping();
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw stopping();
+        }
+    }
+
+    static SearchException stopping() {
+        return new SearchException(ErrorCode.NODE_NOT_CONNECTED, "node is stopping");
+    }
+
+    void close() {
+        closed.countDown();
+        store.close();
+    }
+}

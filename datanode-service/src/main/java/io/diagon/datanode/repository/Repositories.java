@@ -1,0 +1,68 @@
+package io.diagon.datanode.repository;
+
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.nio.file.Path;
+import io.diagon.protocol.snapshot.Repository;
+import io.diagon.settings.RepositorySettings;
+import java.util.stream.Stream;
+/** The repositories that this node has opened. Thread-safe. */
+public final class Repositories implements AutoCloseable {
+    /** All blobs are below this directory, so that a cleanup never deletes the files of others. */
+    private static final String DIRECTORY = "diagon";
+
+    private static final Duration UNREGISTERED_LIFE = Duration.ofMinutes(10);
+
+    private record Open(BlobRepository repository, long nanos) {}
+
+    private final List<Path> directories;
+    private final Map<Repository, Open> open = new HashMap<>();
+    private boolean closed;
+
+    /** @param directories in which repositories of the type {@code fs} may be */
+    public Repositories(List<Path> directories) {
+        this.directories = directories.stream().map(directory -> directory.toAbsolutePath().normalize()).toList();
+    }
+
+    public synchronized BlobRepository get(Repository definition) {
+        if (closed) {
+            throw BlobRepository.stopping();
+        }
+        return open.computeIfAbsent(definition, _ -> new Open(new BlobRepository(definition, store(definition)), System.nanoTime())).repository();
+    }
+
+    private BlobStore store(Repository definition) {
+        RepositorySettings.check(definition);
+        try {
+            if (definition.getType().equals("s3")) {
+                return new S3BlobStore(definition.getSettingsMap(), DIRECTORY);
+            }
+            String location = RepositorySettings.LOCATION.in(definition.getSettingsMap());
+            return directories.stream().flatMap(directory -> Stream.of(directory.resolve(location).normalize()).filter(path -> path.startsWith(directory)))
+                    .map(path -> new FileBlobStore(path.resolve(DIRECTORY))).findFirst()
+                    .orElseThrow(() -> RepositorySettings.invalid(definition, "location [" + location + "] doesn't match any of the locations specified by diagon.path.repo"));
+        } catch (IllegalArgumentException malformed) {
+            throw RepositorySettings.invalid(definition, String.valueOf(malformed.getMessage()));
+        }
+    }
+
+    /** Closes the repositories that are not registered. A new one is verified before it is registered, so it stays open for a while. */
+    public synchronized void retain(Map<String, Repository> registered) {
+        open.entrySet().removeIf(entry -> {
+            boolean isGone = !registered.containsValue(entry.getKey()) && System.nanoTime() - entry.getValue().nanos() > UNREGISTERED_LIFE.toNanos();
+            if (isGone) {
+                entry.getValue().repository().close();
+            }
+            return isGone;
+        });
+    }
+
+    /** Running transfers fail at their next part. */
+    @Override
+    public synchronized void close() {
+        closed = true;
+        open.values().forEach(each -> each.repository().close());
+    }
+}

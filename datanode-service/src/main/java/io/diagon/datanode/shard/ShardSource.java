@@ -1,0 +1,11 @@
+package io.diagon.datanode.shard;
+
+import io.diagon.protocol.cluster.IndexMetadata;
+import io.diagon.protocol.shard.ShardConfig;
+import io.diagon.engine.ShardEngine;
+/** Opens the engine of a shard. A new primary of a restored or resized index gets its files first. */
+@FunctionalInterface
+public interface ShardSource {
+    /** @param isNew whether this is a new primary that has never been open */
+    ShardEngine open(IndexShard shard, IndexMetadata index, boolean isNew, ShardConfig config);
+}

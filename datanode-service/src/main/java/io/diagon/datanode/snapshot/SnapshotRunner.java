@@ -1,0 +1,227 @@
+package io.diagon.datanode.snapshot;
+
+import io.diagon.datanode.cluster.AppliedState;
+import java.util.concurrent.atomic.AtomicBoolean;
+import io.diagon.datanode.repository.BlobRepository;
+import io.diagon.protocol.cluster.ClusterCommand;
+import io.diagon.cluster.ClusterState;
+import io.diagon.protocol.cluster.CommandResponse;
+import io.diagon.datanode.recovery.CommitSnapshot;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.time.Duration;
+import io.diagon.error.ErrorCode;
+import java.util.concurrent.Executor;
+import io.diagon.error.GrpcFailures;
+import java.util.HashMap;
+import io.diagon.datanode.shard.IndexShard;
+import java.util.stream.IntStream;
+import io.diagon.cluster.LeaderClient;
+import java.util.List;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import java.util.Map;
+import io.diagon.engine.NativeShardEngine;
+import io.diagon.protocol.cluster.NodeRole;
+import org.jspecify.annotations.Nullable;
+import io.diagon.protocol.snapshot.OperationReport;
+import io.diagon.protocol.snapshot.OperationResult;
+import java.nio.file.Path;
+import java.util.Queue;
+import java.util.concurrent.locks.ReentrantLock;
+import io.diagon.datanode.repository.Repositories;
+import io.diagon.protocol.snapshot.Repository;
+import io.diagon.protocol.snapshot.RepositoryOperation;
+import io.diagon.error.SearchException;
+import java.util.Set;
+import io.diagon.cluster.ShardCopies;
+import io.diagon.cluster.ShardKey;
+import io.diagon.datanode.shard.ShardRegistry;
+import io.diagon.protocol.cluster.ShardRouting;
+import io.diagon.protocol.snapshot.ShardSnapshot;
+import io.diagon.datanode.shard.ShardState;
+import io.diagon.protocol.snapshot.Snapshot;
+import io.diagon.protocol.snapshot.SnapshotState;
+import io.diagon.cluster.Snapshots;
+/**
+ * Does this node's part of the running operations on repositories: it uploads its primaries, and the oldest data node also does the rest. The cluster
+ * state is the only memory, so after a failure the next primary or the next oldest node continues.
+ */
+public final class SnapshotRunner implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(SnapshotRunner.class);
+    private static final Duration PAUSE = Duration.ofMillis(500);
+    private static final Duration REPORT_TIMEOUT = Duration.ofSeconds(10);
+
+    private final String nodeId;
+    private final AppliedState state;
+    private final LeaderClient master;
+    private final ShardRegistry shards;
+    private final Repositories repositories;
+    private final Executor uploads;
+    /** By id. Used by the thread of this class only. */
+    private final Map<String, Progress> running = new HashMap<>();
+
+    private volatile boolean closed;
+
+    /** What this node has begun of one operation. */
+    private static final class Progress {
+        final Set<ShardKey> uploading = ConcurrentHashMap.newKeySet();
+        final Queue<OperationReport.Shard> unreported = new ConcurrentLinkedQueue<>();
+        final ReentrantLock reporting = new ReentrantLock();
+        final AtomicBoolean isFinishing = new AtomicBoolean();
+        private @Nullable Map<ShardKey, String> manifests;
+
+        /** The newest manifest of the shard in the repository; empty: there is none. */
+        synchronized String previousManifest(BlobRepository repository, ShardKey shard) {
+            if (manifests == null) {
+                Map<ShardKey, String> found = new HashMap<>();
+                repository.list().stream().flatMap(snapshot -> snapshot.getIndicesList().stream()).forEach(index -> IntStream.range(0, index.getShardsCount())
+                        .filter(number -> !index.getShards(number).getManifest().isEmpty())
+                        .forEach(number -> found.put(new ShardKey(index.getUuid(), number), index.getShards(number).getManifest())));
+                manifests = found;
+            }
+            return manifests.getOrDefault(shard, "");
+        }
+    }
+
+    /** @param uploads platform threads */
+    public SnapshotRunner(String nodeId, AppliedState state, LeaderClient master, ShardRegistry shards, Repositories repositories, Executor uploads) {
+        this.nodeId = nodeId;
+        this.state = state;
+        this.master = master;
+        this.shards = shards;
+        this.repositories = repositories;
+        this.uploads = uploads;
+    }
+
+    /** Call it when the state from the disk is the current one. That state may be old, so the first run waits for the next. */
+    public void start() {
+        ClusterState stored = state.current();
+        Thread.ofVirtual().name("diagon-snapshots").start(() -> {
+            SnapshotState seen = SnapshotState.getDefaultInstance();
+            while (!closed) {
+                try {
+                    SnapshotState before = seen;
+                    ClusterState current = state.await(next -> !next.snapshots().equals(before), PAUSE);
+                    seen = current.snapshots();
+                    if (current.version() != stored.version()) {
+                        run(current);
+                    }
+                } catch (InterruptedException e) {
+                    return;
+                } catch (RuntimeException e) {
+                    LOG.warn("operations on repositories can not be started", e);
+                }
+            }
+        });
+    }
+
+    private void run(ClusterState current) {
+        List<RepositoryOperation> operations = Snapshots.running(current);
+        running.keySet().retainAll(operations.stream().map(RepositoryOperation::getId).toList());
+        boolean isOldest = current.oldestNode(NodeRole.DATA).filter(node -> node.getId().equals(nodeId)).isPresent();
+        for (RepositoryOperation operation : operations) {
+            Progress progress = running.computeIfAbsent(operation.getId(), _ -> new Progress());
+            Repository repository = Snapshots.repository(current, operation.getRepository());
+            Snapshot snapshot = operation.getCreate().getSnapshot();
+            snapshot.getIndicesList().forEach(index -> startUploads(current, operation.getId(), repository, index, progress));
+            reportShards(operation.getId(), progress);
+            if (isOldest && Snapshots.shards(snapshot).allMatch(Snapshots::isDone) && progress.isFinishing.compareAndSet(false, true)) {
+                Thread.ofVirtual().name("diagon-snapshot-end").start(() -> finish(current, operation, repository, progress));
+            }
+        }
+    }
+
+    private void startUploads(ClusterState current, String id, Repository repository, Snapshot.Index index, Progress progress) {
+        for (ShardRouting copy : current.shards(index.getUuid())) {
+            ShardKey key = new ShardKey(index.getUuid(), copy.getShard());
+            IndexShard shard = shards.find(key);
+            if (copy.getPrimary() && ShardCopies.isActive(copy) && copy.getNodeId().equals(nodeId) && shard != null && shard.state() == ShardState.STARTED
+                    && !Snapshots.isDone(index.getShards(copy.getShard())) && progress.uploading.add(key)) {
+                try {
+                    uploads.execute(() -> upload(id, repository, shard, progress));
+                } catch (SearchException queueIsFull) {
+                    progress.uploading.remove(key);
+                }
+            }
+        }
+    }
+
+    /** The commit is made after the start of the snapshot, so it has every write that was acknowledged before. Writes go on meanwhile. */
+    private void upload(String id, Repository definition, IndexShard shard, Progress progress) {
+        long start = System.currentTimeMillis();
+        ShardSnapshot.Builder result;
+        try (CommitSnapshot commit = shard.maintenance().holdCommit(id)) {
+            BlobRepository repository = repositories.get(definition);
+            List<Path> files = NativeShardEngine.commitFiles(commit.directory()).stream().map(commit.directory()::resolve).toList();
+            result = repository.files().upload(shard.key(), files, progress.previousManifest(repository, shard.key()), NativeShardEngine::verifyFile, () -> checkRunning(id));
+        } catch (RuntimeException | LinkageError e) {
+            if (e instanceof SearchException known && known.code() == ErrorCode.CORRUPT_INDEX) {
+                shard.fail(e); // a replica takes over, and uploads its own files
+            }
+            if (closed || shard.state() != ShardState.STARTED) {
+                progress.uploading.remove(shard.key());
+                return;
+            }
+            LOG.warn("shard can not be uploaded [{}][{}]: {}", shard.id().getIndexName(), shard.id().getNumber(), e.getMessage());
+            result = ShardSnapshot.newBuilder().setFailure(GrpcFailures.toFailure(e).getReason());
+        }
+        result.setNodeId(nodeId).setStartMillis(start).setEndMillis(System.currentTimeMillis());
+        progress.unreported.add(OperationReport.Shard.newBuilder().setId(shard.id()).setSnapshot(result).build());
+        Thread.ofVirtual().name("diagon-snapshot-report").start(() -> reportShards(id, progress));
+    }
+
+    private void checkRunning(String id) {
+        if (closed || state.current().snapshots().getOperationsList().stream().noneMatch(operation -> operation.getId().equals(id))) {
+            throw new SearchException(ErrorCode.TASK_CANCELLED, "snapshot was aborted");
+        }
+    }
+
+    /** The shards that end during one report go into the next. A lost report is repeated by the next run. */
+    private void reportShards(String id, Progress progress) {
+        progress.reporting.lock();
+        try {
+            List<OperationReport.Shard> done = List.copyOf(progress.unreported);
+            if (!done.isEmpty()) {
+                report(OperationReport.newBuilder().setId(id).addAllShards(done));
+                done.forEach(_ -> progress.unreported.remove());
+            }
+        } catch (SearchException e) {
+            LOG.debug("shards of a snapshot were not reported [{}]", id, e);
+        } finally {
+            progress.reporting.unlock();
+        }
+    }
+
+    private void report(OperationReport.Builder report) {
+        ClusterCommand command = ClusterCommand.newBuilder().setReportOperation(report).build();
+        CommandResponse answer = master.call(REPORT_TIMEOUT, Duration.ZERO, stub -> stub.execute(command));
+        if (answer.hasFailure()) {
+            throw new SearchException(answer.getFailure());
+        }
+    }
+
+    private void finish(ClusterState current, RepositoryOperation operation, Repository definition, Progress progress) {
+        try {
+            OperationResult result;
+            try {
+                result = OperationEnd.run(current, operation, repositories.get(definition), () -> report(OperationReport.newBuilder().setId(operation.getId())));
+            } catch (RuntimeException e) {
+                if (closed || (e instanceof SearchException known && known.code().retryable())) {
+                    throw e;
+                }
+                LOG.warn("operation on repository failed [{}]: {}", definition.getName(), e.getMessage());
+                result = OperationResult.newBuilder().setFailure(GrpcFailures.toFailure(e)).build();
+            }
+            report(OperationReport.newBuilder().setId(operation.getId()).setResult(result));
+        } catch (RuntimeException e) {
+            LOG.debug("operation did not end, and is repeated [{}]", operation.getId(), e);
+            progress.isFinishing.set(false);
+        }
+    }
+
+    @Override
+    public void close() {
+        closed = true;
+    }
+}

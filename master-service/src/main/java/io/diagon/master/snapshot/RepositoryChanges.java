@@ -1,0 +1,60 @@
+package io.diagon.master.snapshot;
+
+import io.diagon.protocol.record.ClusterRecord;
+import io.diagon.cluster.ClusterState;
+import io.diagon.master.state.Decision;
+import io.diagon.error.ErrorCode;
+import io.diagon.protocol.cluster.IndexMetadata;
+import io.diagon.protocol.snapshot.Repository;
+import io.diagon.settings.RepositorySettings;
+import io.diagon.error.SearchException;
+import io.diagon.cluster.ShardCopies;
+import io.diagon.protocol.snapshot.SnapshotState;
+import io.diagon.cluster.Snapshots;
+import java.util.stream.Stream;
+import io.diagon.index.Wildcards;
+/** Decides the registration and removal of repositories. The blobs of a repository stay when it is removed. */
+public final class RepositoryChanges {
+    private RepositoryChanges() {}
+
+    public static Decision put(ClusterState state, Repository repository) {
+        RepositorySettings.check(repository);
+        Repository known = state.snapshots().getRepositoriesMap().get(repository.getName());
+        if (repository.equals(known)) {
+            return Decision.NOTHING;
+        }
+        checkUnused(state, repository.getName());
+        return decision(state.snapshots().toBuilder().putRepositories(repository.getName(), repository));
+    }
+
+    public static Decision delete(ClusterState state, String pattern) {
+        if (!Wildcards.isPattern(pattern)) {
+            var _ = Snapshots.repository(state, pattern);
+        }
+        SnapshotState.Builder next = state.snapshots().toBuilder();
+        for (String name : state.snapshots().getRepositoriesMap().keySet()) {
+            if (Wildcards.matches(pattern, name)) {
+                checkUnused(state, name);
+                next.removeRepositories(name);
+            }
+        }
+        return decision(next);
+    }
+
+    private static void checkUnused(ClusterState state, String name) {
+        if (state.snapshots().getOperationsList().stream().anyMatch(operation -> operation.getRepository().equals(name))
+                || readers(state).anyMatch(index -> index.getRecoverySource().getSnapshot().getRepository().equals(name))) {
+            throw new SearchException(ErrorCode.ILLEGAL_INDEX_STATE, "trying to modify or unregister repository that is currently used [" + name + "]");
+        }
+    }
+
+    /** The indices that are being restored, and those that search a snapshot. */
+    static Stream<IndexMetadata> readers(ClusterState state) {
+        return state.indices().values().stream().filter(index -> index.getRecoverySource().hasSnapshot())
+                .filter(index -> Snapshots.isRemote(index) || state.shards(index.getUuid()).stream().anyMatch(copy -> copy.getPrimary() && !ShardCopies.isActive(copy) && !Snapshots.hasFailedForGood(index, copy)));
+    }
+
+    static Decision decision(SnapshotState.Builder next) {
+        return Decision.of(ClusterRecord.newBuilder().setSnapshotsPut(next).build());
+    }
+}

@@ -1,0 +1,121 @@
+package io.diagon.cluster;
+
+import java.util.ArrayList;
+import org.pcollections.HashTreePMap;
+import io.diagon.protocol.cluster.IndexMetadata;
+import io.diagon.protocol.cluster.IndexRouting;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import org.pcollections.PMap;
+import io.diagon.protocol.cluster.ShardRouting;
+import io.diagon.protocol.lifecycle.Split;
+import org.pcollections.TreePMap;
+import org.pcollections.TreePSet;
+/**
+ * The indices of a cluster state with their routing. Immutable. A changed table shares its memory with the old one, so a change takes logarithmic time.
+ *
+ * @param byName the indices that requests can name
+ * @param unlisted by uuid: the targets of running splits, and the indices that splits have replaced
+ * @param members the names of the indices of each alias and data stream
+ * @param copiesByNode a relocating copy counts on its target
+ * @param recovering the uuids of indices with an initializing copy or an unassigned primary
+ * @param lackingReplicas the uuids of indices with an unassigned replica
+ */
+public record IndexTable(
+        TreePMap<String, IndexMetadata> byName,
+        TreePMap<String, IndexMetadata> unlisted,
+        PMap<String, IndexMetadata> byUuid,
+        PMap<String, IndexRouting> routing,
+        TreePMap<String, TreePSet<String>> members,
+        PMap<String, Integer> copiesByNode,
+        TreePSet<String> recovering,
+        TreePSet<String> lackingReplicas) {
+    static final IndexTable EMPTY = new IndexTable(TreePMap.empty(), TreePMap.empty(), HashTreePMap.empty(), HashTreePMap.empty(), TreePMap.empty(), HashTreePMap.empty(), TreePSet.empty(), TreePSet.empty());
+
+    static IndexTable of(Iterable<IndexMetadata> indices, Iterable<IndexRouting> routing) {
+        IndexTable table = EMPTY;
+        for (IndexMetadata index : indices) {
+            table = table.with(index);
+        }
+        for (IndexRouting one : routing) {
+            table = table.with(one);
+        }
+        return table;
+    }
+
+    IndexTable with(IndexMetadata index) {
+        String uuid = index.getUuid();
+        Split.Phase phase = index.getSplit().getPhase();
+        if (phase == Split.Phase.TARGET || phase == Split.Phase.RETIRED) {
+            return withoutNameOf(uuid).withMetadata(unlisted.plus(uuid, index), byUuid.plus(uuid, index));
+        }
+        return withName(index.getName(), index).withMetadata(unlisted.minus(uuid), byUuid.plus(uuid, index));
+    }
+
+    IndexTable with(IndexRouting shards) {
+        return withRouting(shards.getIndexUuid(), shards.getShardsList(), routing.plus(shards.getIndexUuid(), shards));
+    }
+
+    IndexTable without(String uuid) {
+        return withoutNameOf(uuid).withMetadata(unlisted.minus(uuid), byUuid.minus(uuid)).withRouting(uuid, List.of(), routing.minus(uuid));
+    }
+
+    private IndexTable withMetadata(TreePMap<String, IndexMetadata> nextUnlisted, PMap<String, IndexMetadata> nextByUuid) {
+        return new IndexTable(byName, nextUnlisted, nextByUuid, routing, members, copiesByNode, recovering, lackingReplicas);
+    }
+
+    private IndexTable withoutNameOf(String uuid) {
+        IndexMetadata known = byUuid.get(uuid);
+        IndexMetadata named = known == null ? null : byName.get(known.getName());
+        return named != null && named.getUuid().equals(uuid) ? withName(named.getName(), null) : this;
+    }
+
+    /** @param index null: the name is free */
+    private IndexTable withName(String name, @Nullable IndexMetadata index) {
+        TreePMap<String, TreePSet<String>> next = members;
+        for (String group : groups(byName.get(name))) {
+            TreePSet<String> others = next.getOrDefault(group, TreePSet.empty()).minus(name);
+            next = others.isEmpty() ? next.minus(group) : next.plus(group, others);
+        }
+        for (String group : groups(index)) {
+            next = next.plus(group, next.getOrDefault(group, TreePSet.empty()).plus(name));
+        }
+        return new IndexTable(index == null ? byName.minus(name) : byName.plus(name, index), unlisted, byUuid, routing, next, copiesByNode, recovering, lackingReplicas);
+    }
+
+    private static List<String> groups(@Nullable IndexMetadata index) {
+        List<String> groups = new ArrayList<>();
+        if (index != null) {
+            groups.addAll(index.getAliasesMap().keySet());
+            if (index.hasBacking()) {
+                groups.add(index.getBacking().getDataStream());
+            }
+        }
+        return groups;
+    }
+
+    private IndexTable withRouting(String uuid, List<ShardRouting> copies, PMap<String, IndexRouting> next) {
+        List<ShardRouting> before = routing.getOrDefault(uuid, IndexRouting.getDefaultInstance()).getShardsList();
+        boolean recovers = false;
+        boolean lacksReplicas = false;
+        for (ShardRouting copy : copies) {
+            boolean isUnassigned = copy.getState() == ShardRouting.State.UNASSIGNED;
+            recovers |= copy.getState() == ShardRouting.State.INITIALIZING || (isUnassigned && copy.getPrimary());
+            lacksReplicas |= isUnassigned && !copy.getPrimary();
+        }
+        return new IndexTable(byName, unlisted, byUuid, next, members, counted(counted(copiesByNode, before, -1), copies, 1),
+                recovers ? recovering.plus(uuid) : recovering.minus(uuid),
+                lacksReplicas ? lackingReplicas.plus(uuid) : lackingReplicas.minus(uuid));
+    }
+
+    private static PMap<String, Integer> counted(PMap<String, Integer> counts, List<ShardRouting> copies, int by) {
+        PMap<String, Integer> next = counts;
+        for (ShardRouting copy : copies) {
+            if (!copy.getNodeId().isEmpty() && copy.getState() != ShardRouting.State.RELOCATING) {
+                int count = next.getOrDefault(copy.getNodeId(), 0) + by;
+                next = count == 0 ? next.minus(copy.getNodeId()) : next.plus(copy.getNodeId(), count);
+            }
+        }
+        return next;
+    }
+}

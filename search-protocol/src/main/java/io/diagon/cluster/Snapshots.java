@@ -1,0 +1,70 @@
+package io.diagon.cluster;
+
+import io.diagon.error.ErrorCode;
+import java.util.HashSet;
+import io.diagon.protocol.cluster.IndexMetadata;
+import io.diagon.settings.IndexSettings;
+import java.util.List;
+import io.diagon.protocol.snapshot.Repository;
+import io.diagon.protocol.snapshot.RepositoryOperation;
+import io.diagon.settings.RepositorySettings;
+import io.diagon.error.SearchException;
+import java.util.Set;
+import io.diagon.protocol.cluster.ShardRouting;
+import io.diagon.protocol.snapshot.ShardSnapshot;
+import io.diagon.protocol.snapshot.Snapshot;
+import java.util.stream.Stream;
+/** Questions about the repositories and the running snapshots in a cluster state. */
+public final class Snapshots {
+    private Snapshots() {}
+
+    public static Repository repository(ClusterState state, String name) {
+        Repository repository = state.snapshots().getRepositoriesMap().get(name);
+        if (repository == null) {
+            throw new SearchException(ErrorCode.REPOSITORY_MISSING, "[" + name + "] missing");
+        }
+        return repository;
+    }
+
+    public static SearchException missing(String repository, String snapshot) {
+        return new SearchException(ErrorCode.SNAPSHOT_MISSING, "[" + repository + ":" + snapshot + "] is missing");
+    }
+
+    public static SearchException duplicate(String repository, String snapshot) {
+        return new SearchException(ErrorCode.INVALID_SNAPSHOT_NAME, "[" + repository + ":" + snapshot + "] Invalid snapshot name [" + snapshot + "], snapshot with the same name already exists");
+    }
+
+    /** The first operation of each location. Repositories with different names may have the same location. */
+    public static List<RepositoryOperation> running(ClusterState state) {
+        Set<List<String>> busy = new HashSet<>();
+        return state.snapshots().getOperationsList().stream().filter(operation -> busy.add(location(repository(state, operation.getRepository())))).toList();
+    }
+
+    private static List<String> location(Repository repository) {
+        return Stream.of(RepositorySettings.LOCATION, RepositorySettings.BUCKET, RepositorySettings.BASE_PATH).map(setting -> setting.in(repository.getSettingsMap())).toList();
+    }
+
+    /** The snapshots that are being made or wait for their turn. */
+    public static List<Snapshot> inProgress(ClusterState state, String repository) {
+        return state.snapshots().getOperationsList().stream().filter(operation -> operation.hasCreate() && operation.getRepository().equals(repository))
+                .map(operation -> operation.getCreate().getSnapshot()).toList();
+    }
+
+    public static boolean isDone(ShardSnapshot shard) {
+        return !shard.getManifest().isEmpty() || !shard.getFailure().isEmpty();
+    }
+
+    public static Stream<ShardSnapshot> shards(Snapshot snapshot) {
+        return snapshot.getIndicesList().stream().flatMap(index -> index.getShardsList().stream());
+    }
+
+    /** Whether the index searches a snapshot without restoring it. */
+    public static boolean isRemote(IndexMetadata index) {
+        return index.getRecoverySource().getSnapshot().getRemote();
+    }
+
+    /** Whether the master has stopped trying to allocate the copy. */
+    public static boolean hasFailedForGood(IndexMetadata index, ShardRouting copy) {
+        return copy.getState() == ShardRouting.State.UNASSIGNED && copy.getFailedAllocations() >= Math.max(1, IndexSettings.MAX_RETRIES.in(index.getSettingsMap()));
+    }
+}
