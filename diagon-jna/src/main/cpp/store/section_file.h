@@ -75,7 +75,8 @@ class SectionFile {
   // Throws kCorruptIndex if the footer or the checksum is wrong. `what` names the file in the message.
   static std::shared_ptr<const SectionFile> of_bytes(std::string bytes, const std::string& what);
   static std::shared_ptr<const SectionFile> map(const std::string& path);
-  // Maps a sparse file, whose sections are loaded when they are asked for. The loader verifies the bytes that it writes.
+  // Maps a sparse file, whose sections are loaded when they are asked for. The loader verifies the bytes that it
+  // writes.
   static std::shared_ptr<const SectionFile> map_remote(const std::string& path);
   // See diagon_block_loader.
   using Loader = int32_t (*)(const char* path, int64_t path_length, int64_t offset, int64_t length);

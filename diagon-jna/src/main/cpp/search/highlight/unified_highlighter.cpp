@@ -100,7 +100,8 @@ float score_of(const Passage& passage, uint32_t total_length, const MatchedTerms
   constexpr float kK1 = 1.2f, kB = 0.75f, kAverageLength = 87;
   std::vector<std::pair<Match, int>> counts;  // in the order of the text, which decides how the sum is rounded
   for (const Match& match : passage.matches) {
-    auto counted = std::find_if(counts.begin(), counts.end(), [&](const auto& c) { return c.first.term == match.term; });
+    auto counted =
+        std::find_if(counts.begin(), counts.end(), [&](const auto& c) { return c.first.term == match.term; });
     if (counted == counts.end())
       counts.emplace_back(match, 1);
     else

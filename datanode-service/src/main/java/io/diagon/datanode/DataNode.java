@@ -1,14 +1,5 @@
 package io.diagon.datanode;
 
-import io.diagon.datanode.snapshot.BlockCache;
-import java.util.Optional;
-import io.diagon.datanode.snapshot.RecoverySources;
-import io.diagon.datanode.repository.Repositories;
-import io.diagon.datanode.rpc.RepositoryGrpcService;
-import java.util.Set;
-import io.diagon.datanode.shard.ShardSource;
-import io.diagon.datanode.snapshot.SnapshotRunner;
-import io.diagon.datanode.split.Splits;
 import io.diagon.cluster.BuildVersion;
 import io.diagon.cluster.ClusterState;
 import io.diagon.cluster.LeaderClient;
@@ -39,9 +30,11 @@ import io.diagon.datanode.quarantine.CrashLoopDetector;
 import io.diagon.datanode.quarantine.JournaledEngines;
 import io.diagon.datanode.replication.PrimaryGroups;
 import io.diagon.datanode.replication.ReplicaSession;
+import io.diagon.datanode.repository.Repositories;
 import io.diagon.datanode.rpc.GrpcReplicaConnections;
 import io.diagon.datanode.rpc.HandlerExecutors;
 import io.diagon.datanode.rpc.ReplicationGrpcService;
+import io.diagon.datanode.rpc.RepositoryGrpcService;
 import io.diagon.datanode.rpc.ShardAdminGrpcService;
 import io.diagon.datanode.rpc.ShardSearchGrpcService;
 import io.diagon.datanode.rpc.ShardWriteGrpcService;
@@ -55,11 +48,16 @@ import io.diagon.datanode.shard.EngineProvider;
 import io.diagon.datanode.shard.IndexShard;
 import io.diagon.datanode.shard.MaintenanceScheduler;
 import io.diagon.datanode.shard.ShardRegistry;
+import io.diagon.datanode.shard.ShardSource;
 import io.diagon.datanode.shard.ShardState;
 import io.diagon.datanode.shard.ShardStore;
 import io.diagon.datanode.shutdown.NodeShutdown;
 import io.diagon.datanode.shutdown.ShutdownReason;
 import io.diagon.datanode.shutdown.ShutdownResult;
+import io.diagon.datanode.snapshot.BlockCache;
+import io.diagon.datanode.snapshot.RecoverySources;
+import io.diagon.datanode.snapshot.SnapshotRunner;
+import io.diagon.datanode.split.Splits;
 import io.diagon.datanode.write.PrimaryWriter;
 import io.diagon.datanode.write.ShardReader;
 import io.diagon.memory.BreakerLimit;
@@ -79,6 +77,8 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledFuture;
@@ -142,7 +142,11 @@ public final class DataNode implements AutoCloseable {
 
     /** The gRPC services of the node. */
     public record Services(
-            BindableService search, BindableService write, BindableService replication, BindableService admin, BindableService repository) {}
+            BindableService search,
+            BindableService write,
+            BindableService replication,
+            BindableService admin,
+            BindableService repository) {}
 
     /**
      * Locks the data directory. Everything else begins with {@link #start}.
@@ -184,8 +188,14 @@ public final class DataNode implements AutoCloseable {
         MasterGateway master = new GrpcMasterGateway(commands, state);
         DynamicMappingWriter writes = new DynamicMappingWriter(master::addFields);
         this.repositories = new Repositories(settings.snapshots().directories());
-        this.snapshots = new SnapshotRunner(identity.id(), state, commands, shards, repositories, pools.snapshot()::execute);
-        ShardSource source = new RecoverySources(state::current, shards, repositories, engines, new BlockCache(settings.snapshots().cacheBytes()));
+        this.snapshots =
+                new SnapshotRunner(identity.id(), state, commands, shards, repositories, pools.snapshot()::execute);
+        ShardSource source = new RecoverySources(
+                state::current,
+                shards,
+                repositories,
+                engines,
+                new BlockCache(settings.snapshots().cacheBytes()));
         this.reconciler = new ShardAssignmentReconciler(
                 identity.id(),
                 state,
@@ -277,7 +287,8 @@ public final class DataNode implements AutoCloseable {
                         statistics,
                         new NodeStatistics(sources),
                         pools.analyze(),
-                        pools.admin()::execute), new RepositoryGrpcService(repositories));
+                        pools.admin()::execute),
+                new RepositoryGrpcService(repositories));
     }
 
     public Services services() {
@@ -295,7 +306,8 @@ public final class DataNode implements AutoCloseable {
         start(builder.addService(services.search())
                 .addService(services.write())
                 .addService(services.replication())
-                .addService(services.admin()).addService(services.repository())
+                .addService(services.admin())
+                .addService(services.repository())
                 .build()
                 .start());
     }
@@ -336,9 +348,12 @@ public final class DataNode implements AutoCloseable {
         reconciler.confirm();
         connections.retain(newest.nodes().values());
         // A primary needs the addresses of its copies, so a change of the nodes concerns all shards.
-        Optional<Set<String>> changed = newest.indicesChangedSince(before).filter(_ -> newest.nodes().equals(before.nodes()));
+        Optional<Set<String>> changed =
+                newest.indicesChangedSince(before).filter(_ -> newest.nodes().equals(before.nodes()));
         if (changed.isPresent()) {
-            Set<ShardKey> keys = ShardKey.allOf(changed.get().stream().flatMap(uuid -> newest.indexByUuid(uuid).or(() -> before.indexByUuid(uuid)).stream()).toList());
+            Set<ShardKey> keys = ShardKey.allOf(changed.get().stream()
+                    .flatMap(uuid -> newest.indexByUuid(uuid).or(() -> before.indexByUuid(uuid)).stream())
+                    .toList());
             reconciler.reconcile(keys);
             groups.reconcile(keys);
         } else {

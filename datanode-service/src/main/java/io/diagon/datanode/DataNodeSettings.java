@@ -28,13 +28,15 @@ public record DataNodeSettings(
         Map<String, String> attributes,
         List<String> masters,
         Duration grace,
-        Duration shutdownTimeout, SnapshotStorage snapshots, Limits limits) {
+        Duration shutdownTimeout,
+        SnapshotStorage snapshots,
+        Limits limits) {
 
-/**
- * @param directories in which repositories of the type {@code fs} may be
- * @param cacheBytes disk space for the blocks of remote snapshots
- */
-public record SnapshotStorage(List<Path> directories, long cacheBytes) {}
+    /**
+     * @param directories in which repositories of the type {@code fs} may be
+     * @param cacheBytes disk space for the blocks of remote snapshots
+     */
+    public record SnapshotStorage(List<Path> directories, long cacheBytes) {}
 
     /**
      * Upper limits of what the node uses.

@@ -1,6 +1,5 @@
 package io.diagon.datanode;
 
-import java.util.UUID;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.protocol.cluster.ClusterCommand;
@@ -30,6 +29,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.UUID;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
@@ -266,7 +266,8 @@ final class FakeMaster extends MasterServiceGrpc.MasterServiceImplBase {
         CommandResponse.Builder answer = CommandResponse.newBuilder().setAcknowledged(true);
         synchronized (this) {
             switch (command.getKindCase()) {
-                case SHARDS_STARTED -> command.getShardsStarted().getShardsList().forEach(this::started);
+                case SHARDS_STARTED ->
+                    command.getShardsStarted().getShardsList().forEach(this::started);
                 case SHARD_FAILED -> failed(command.getShardFailed(), answer);
                 case PRIMARY_HANDOFF -> handOver(command.getPrimaryHandoff());
                 case NODE_SHUTDOWN -> leaving(command.getNodeShutdown(), answer);

@@ -124,7 +124,9 @@ abstract class ReplicatedShardFixture {
                 Map.of(),
                 List.of("master-" + run),
                 grace,
-                timeout, new DataNodeSettings.SnapshotStorage(List.of(), 0), new DataNodeSettings.Limits(2, 100, 2, 100, 10 << 20, 10, 1 << 20, 1 << 30));
+                timeout,
+                new DataNodeSettings.SnapshotStorage(List.of(), 0),
+                new DataNodeSettings.Limits(2, 100, 2, 100, 10 << 20, 10, 1 << 20, 1 << 30));
         DataNode node = new DataNode(
                 settings,
                 new NativeEngines(),

@@ -1,18 +1,19 @@
 package io.diagon.engine;
 
-import java.lang.foreign.Arena;
 import io.diagon.error.ErrorCode;
+import io.diagon.error.SearchException;
+import java.lang.foreign.Arena;
 import java.lang.foreign.FunctionDescriptor;
 import java.lang.foreign.Linker;
 import java.lang.foreign.MemorySegment;
+import java.lang.foreign.ValueLayout;
 import java.lang.invoke.MethodHandle;
 import java.lang.invoke.MethodHandles;
-import org.jspecify.annotations.Nullable;
-import java.nio.file.Path;
-import io.diagon.error.SearchException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.util.function.Supplier;
-import java.lang.foreign.ValueLayout;
+import org.jspecify.annotations.Nullable;
+
 /** Passes the engine's requests for parts of remote segments to the loader of the calling thread. */
 public final class NativeBlocks {
     /** Writes these bytes of a sparse segment file, unless it has them. */
@@ -24,10 +25,18 @@ public final class NativeBlocks {
     private static final ScopedValue<NativeBlocks> CURRENT = ScopedValue.newInstance();
 
     static {
-        FunctionDescriptor signature = FunctionDescriptor.of(ValueLayout.JAVA_INT, ValueLayout.JAVA_LONG, ValueLayout.JAVA_LONG, ValueLayout.JAVA_LONG, ValueLayout.JAVA_LONG);
+        FunctionDescriptor signature = FunctionDescriptor.of(
+                ValueLayout.JAVA_INT,
+                ValueLayout.JAVA_LONG,
+                ValueLayout.JAVA_LONG,
+                ValueLayout.JAVA_LONG,
+                ValueLayout.JAVA_LONG);
         try {
-            MethodHandle target = MethodHandles.lookup().findStatic(NativeBlocks.class, "onCall", signature.toMethodType());
-            DiagonLibrary.diagon_set_block_loader(Linker.nativeLinker().upcallStub(target, signature, Arena.global()).address());
+            MethodHandle target =
+                    MethodHandles.lookup().findStatic(NativeBlocks.class, "onCall", signature.toMethodType());
+            DiagonLibrary.diagon_set_block_loader(Linker.nativeLinker()
+                    .upcallStub(target, signature, Arena.global())
+                    .address());
         } catch (ReflectiveOperationException e) {
             throw new LinkageError("no upcall for blocks", e);
         }
@@ -49,7 +58,9 @@ public final class NativeBlocks {
             throw switch (blocks.failure) {
                 case null -> failed;
                 case SearchException known -> known;
-                default -> new SearchException(ErrorCode.INTERNAL, "blocks can not be loaded [" + blocks.failure + "]", blocks.failure);
+                default ->
+                    new SearchException(
+                            ErrorCode.INTERNAL, "blocks can not be loaded [" + blocks.failure + "]", blocks.failure);
             };
         }
     }

@@ -1,21 +1,21 @@
 package io.diagon.engine;
 
-import io.diagon.protocol.shard.CombineRequest;
-import io.diagon.protocol.shard.FileNames;
-import java.util.List;
 import com.google.protobuf.MessageLite;
 import com.google.protobuf.Parser;
 import io.diagon.protocol.mapping.AnalysisSettings;
 import io.diagon.protocol.mapping.IndexMapping;
 import io.diagon.protocol.shard.AnalyzeRequest;
 import io.diagon.protocol.shard.AnalyzeResponse;
+import io.diagon.protocol.shard.CombineRequest;
 import io.diagon.protocol.shard.EngineStats;
+import io.diagon.protocol.shard.FileNames;
 import io.diagon.protocol.shard.ShardConfig;
 import io.diagon.protocol.write.GetRequest;
 import io.diagon.protocol.write.GetResponse;
 import io.diagon.protocol.write.WriteBatch;
 import io.diagon.protocol.write.WriteBatchResult;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /** A shard in Diagon, the C++ engine, in this process. A batch, a search or a fetch is one native call. */

@@ -1,6 +1,5 @@
 package io.diagon.tls;
 
-import io.diagon.protocol.repository.RepositoryServiceGrpc;
 import io.diagon.protocol.cluster.ClusterCommand;
 import io.diagon.protocol.cluster.HeartbeatRequest;
 import io.diagon.protocol.cluster.MasterServiceGrpc;
@@ -10,6 +9,7 @@ import io.diagon.protocol.cluster.WatchStateRequest;
 import io.diagon.protocol.node.ShardSearchServiceGrpc;
 import io.diagon.protocol.node.ShardWriteServiceGrpc;
 import io.diagon.protocol.replication.ReplicationServiceGrpc;
+import io.diagon.protocol.repository.RepositoryServiceGrpc;
 import io.diagon.protocol.shard.ShardAdminServiceGrpc;
 import io.grpc.Attributes;
 import io.grpc.ForwardingServerCallListener;
@@ -85,8 +85,9 @@ final class TransportPolicy extends ServerTransportFilter implements ServerInter
 
     private static boolean mayCall(Set<NodeRole> roles, String service, String method) {
         return switch (service) {
-            case ShardSearchServiceGrpc.SERVICE_NAME, ShardWriteServiceGrpc.SERVICE_NAME, RepositoryServiceGrpc.SERVICE_NAME ->
-                roles.contains(NodeRole.COORDINATOR);
+            case ShardSearchServiceGrpc.SERVICE_NAME,
+                    ShardWriteServiceGrpc.SERVICE_NAME,
+                    RepositoryServiceGrpc.SERVICE_NAME -> roles.contains(NodeRole.COORDINATOR);
             case ReplicationServiceGrpc.SERVICE_NAME -> roles.contains(NodeRole.DATA);
             case ShardAdminServiceGrpc.SERVICE_NAME ->
                 roles.contains(
@@ -110,9 +111,12 @@ final class TransportPolicy extends ServerTransportFilter implements ServerInter
             case WatchStateRequest watch -> isCoordinator || !watch.hasSecurityVersion();
             case ClusterCommand command ->
                 switch (command.getKindCase()) {
-                    case SHARDS_STARTED, SHARD_FAILED, PRIMARY_HANDOFF, REPORT_OPERATION -> roles.contains(NodeRole.DATA);
+                    case SHARDS_STARTED, SHARD_FAILED, PRIMARY_HANDOFF, REPORT_OPERATION ->
+                        roles.contains(NodeRole.DATA);
                     case NODE_SHUTDOWN -> true;
- case REPORT_SPLIT -> roles.contains(NodeRole.DATA) || !command.getReportSplit().getFailure().isEmpty();
+                    case REPORT_SPLIT ->
+                        roles.contains(NodeRole.DATA)
+                                || !command.getReportSplit().getFailure().isEmpty();
                     case PUT_MAPPING -> isCoordinator || command.getPutMapping().getDynamic();
                     default -> isCoordinator;
                 };

@@ -1,16 +1,5 @@
 package io.diagon.cluster;
 
-import java.util.stream.Collectors;
-import java.util.Comparator;
-import io.diagon.protocol.cluster.NodeRole;
-import java.util.Objects;
-import io.diagon.protocol.lifecycle.Policy;
-import java.util.Set;
-import io.diagon.protocol.snapshot.SnapshotState;
-import io.diagon.protocol.cluster.StateChange;
-import java.util.stream.Stream;
-import org.pcollections.TreePMap;
-import io.diagon.protocol.cluster.WatchStateResponse;
 import com.google.protobuf.ByteString;
 import io.diagon.index.Wildcards;
 import io.diagon.protocol.cluster.ClusterStateMessage;
@@ -18,18 +7,29 @@ import io.diagon.protocol.cluster.IndexMetadata;
 import io.diagon.protocol.cluster.IndexRouting;
 import io.diagon.protocol.cluster.IndexTemplate;
 import io.diagon.protocol.cluster.Node;
+import io.diagon.protocol.cluster.NodeRole;
 import io.diagon.protocol.cluster.ShardRouting;
+import io.diagon.protocol.cluster.StateChange;
 import io.diagon.protocol.cluster.StoredCode;
 import io.diagon.protocol.cluster.VotingConfigExclusion;
+import io.diagon.protocol.cluster.WatchStateResponse;
+import io.diagon.protocol.lifecycle.Policy;
+import io.diagon.protocol.snapshot.SnapshotState;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.pcollections.TreePMap;
 
 /**
  * The cluster state: nodes, indices, routing, cluster settings, templates and the code of users. Immutable. States are ordered by (term, version).
@@ -49,17 +49,20 @@ public record ClusterState(
         String masterNodeId,
         SortedMap<String, Node> nodes,
         IndexTable table,
-SortedMap<String, String> persistentSettings,
+        SortedMap<String, String> persistentSettings,
         SortedMap<String, String> transientSettings,
         SortedMap<TemplateKey, IndexTemplate> templates,
         SortedMap<CodeKey, StoredCode> storedCode,
         List<VotingConfigExclusion> votingConfigExclusions,
-        SnapshotState snapshots, TreePMap<PolicyKey, Policy> policies, ByteString secret, StateHistory history) {
+        SnapshotState snapshots,
+        TreePMap<PolicyKey, Policy> policies,
+        ByteString secret,
+        StateHistory history) {
 
     /** The state of a node before it has received one from a master. */
     public static final ClusterState UNKNOWN = of(ClusterStateMessage.getDefaultInstance());
 
-public ClusterState {
+    public ClusterState {
         nodes = Collections.unmodifiableSortedMap(new TreeMap<>(nodes));
         persistentSettings = Collections.unmodifiableSortedMap(new TreeMap<>(persistentSettings));
         transientSettings = Collections.unmodifiableSortedMap(new TreeMap<>(transientSettings));
@@ -77,12 +80,15 @@ public ClusterState {
                 message.getMasterNodeId(),
                 keyed(message.getNodesList(), Node::getId),
                 IndexTable.of(message.getIndicesList(), message.getRoutingList()),
-new TreeMap<>(message.getPersistentSettingsMap()),
+                new TreeMap<>(message.getPersistentSettingsMap()),
                 new TreeMap<>(message.getTransientSettingsMap()),
                 keyed(message.getTemplatesList(), TemplateKey::of),
                 keyed(message.getStoredCodeList(), CodeKey::of),
                 message.getVotingConfigExclusionsList(),
-                message.getSnapshots(), TreePMap.from(keyed(message.getPoliciesList(), PolicyKey::of)), message.getSecret(), StateHistory.NONE);
+                message.getSnapshots(),
+                TreePMap.from(keyed(message.getPoliciesList(), PolicyKey::of)),
+                message.getSecret(),
+                StateHistory.NONE);
     }
 
     public ClusterStateMessage toMessage() {
@@ -100,14 +106,34 @@ new TreeMap<>(message.getPersistentSettingsMap()),
                 .addAllTemplates(templates.values())
                 .addAllStoredCode(storedCode.values())
                 .addAllVotingConfigExclusions(votingConfigExclusions)
-                .setSnapshots(snapshots).addAllPolicies(policies.values()).setSecret(secret)
+                .setSnapshots(snapshots)
+                .addAllPolicies(policies.values())
+                .setSecret(secret)
                 .build();
     }
 
     /** The same state with only these indices. */
     public ClusterState withIndices(List<IndexMetadata> kept) {
-        List<IndexRouting> routing = kept.stream().flatMap(index -> Stream.ofNullable(table.routing().get(index.getUuid()))).toList();
-        return new ClusterState(clusterName, clusterUuid, term, version, masterNodeId, nodes, IndexTable.of(kept, routing), persistentSettings, transientSettings, templates, storedCode, votingConfigExclusions, snapshots, policies, secret, StateHistory.NONE);
+        List<IndexRouting> routing = kept.stream()
+                .flatMap(index -> Stream.ofNullable(table.routing().get(index.getUuid())))
+                .toList();
+        return new ClusterState(
+                clusterName,
+                clusterUuid,
+                term,
+                version,
+                masterNodeId,
+                nodes,
+                IndexTable.of(kept, routing),
+                persistentSettings,
+                transientSettings,
+                templates,
+                storedCode,
+                votingConfigExclusions,
+                snapshots,
+                policies,
+                secret,
+                StateHistory.NONE);
     }
 
     /** The indices that requests can name, by name. */
@@ -117,37 +143,53 @@ new TreeMap<>(message.getPersistentSettingsMap()),
 
     /** All indices that have shards, also those of splits that requests can not name. */
     public List<IndexMetadata> allIndices() {
-        return Stream.concat(table.byName().values().stream(), table.unlisted().values().stream()).toList();
+        return Stream.concat(table.byName().values().stream(), table.unlisted().values().stream())
+                .toList();
     }
 
     /** The indices of an alias or a data stream, by name; empty if there is no such alias or data stream. */
     public List<IndexMetadata> members(String name) {
         Set<String> names = table.members().get(name);
-        return names == null ? List.of() : names.stream().map(member -> Objects.requireNonNull(indices().get(member))).toList();
+        return names == null
+                ? List.of()
+                : names.stream()
+                        .map(member -> Objects.requireNonNull(indices().get(member)))
+                        .toList();
     }
 
     /** The index that gets the writes to an alias or a data stream; empty if it has none. */
     public Optional<IndexMetadata> writeIndex(String name) {
         List<IndexMetadata> members = members(name);
-        return members.stream().filter(index -> !index.containsAliases(name) || index.getAliasesOrThrow(name).getIsWriteIndex() || (members.size() == 1 && !index.getAliasesOrThrow(name).hasIsWriteIndex()))
+        return members.stream()
+                .filter(index -> !index.containsAliases(name)
+                        || index.getAliasesOrThrow(name).getIsWriteIndex()
+                        || (members.size() == 1
+                                && !index.getAliasesOrThrow(name).hasIsWriteIndex()))
                 .max(Comparator.comparingLong(index -> index.getBacking().getGeneration()));
     }
 
     /** The changes that make this state from an older one of the same cluster; empty if they are not known. */
     public Optional<List<StateChange>> changesSince(long olderVersion) {
-        return history.since(olderVersion).map(entries -> entries.stream().map(StateHistory.Entry::change).toList());
+        return history.since(olderVersion)
+                .map(entries -> entries.stream().map(StateHistory.Entry::change).toList());
     }
 
     /** The uuids of the indices that were created, changed or deleted since the older state; empty if they are not known. */
     public Optional<Set<String>> indicesChangedSince(ClusterState older) {
-        return history.since(older.version).filter(_ -> clusterUuid.equals(older.clusterUuid))
-                .map(entries -> entries.stream().flatMap(entry -> entry.indices().stream()).collect(Collectors.toSet()));
+        return history.since(older.version)
+                .filter(_ -> clusterUuid.equals(older.clusterUuid))
+                .map(entries -> entries.stream()
+                        .flatMap(entry -> entry.indices().stream())
+                        .collect(Collectors.toSet()));
     }
 
     /** The answer to a node that has an older state: the changes if possible, otherwise this state. */
     public WatchStateResponse.Builder updateFor(String knownClusterUuid, long knownVersion) {
         WatchStateResponse.Builder update = WatchStateResponse.newBuilder().setClusterUuid(clusterUuid);
-        return changesSince(knownVersion).filter(_ -> clusterUuid.equals(knownClusterUuid)).map(update::addAllChanges).orElseGet(() -> update.setState(toMessage()));
+        return changesSince(knownVersion)
+                .filter(_ -> clusterUuid.equals(knownClusterUuid))
+                .map(update::addAllChanges)
+                .orElseGet(() -> update.setState(toMessage()));
     }
 
     /** The state after the answer to a request that was made with this one; empty if there is no newer state. */
@@ -179,7 +221,9 @@ new TreeMap<>(message.getPersistentSettingsMap()),
 
     /** In the order of their names. */
     public List<Policy> policies(Policy.Kind kind) {
-        return policies.values().stream().filter(policy -> policy.getKind() == kind).toList();
+        return policies.values().stream()
+                .filter(policy -> policy.getKind() == kind)
+                .toList();
     }
 
     /** Templates of different kinds can have the same name. */
@@ -204,7 +248,9 @@ new TreeMap<>(message.getPersistentSettingsMap()),
 
     /** The node with this role that has been in the cluster for the longest time. It does the work that only one node should do. */
     public Optional<Node> oldestNode(NodeRole role) {
-        return nodes.values().stream().filter(node -> node.getRolesList().contains(role)).min(Comparator.comparingLong(Node::getJoinedMillis));
+        return nodes.values().stream()
+                .filter(node -> node.getRolesList().contains(role))
+                .min(Comparator.comparingLong(Node::getJoinedMillis));
     }
 
     public boolean known() {

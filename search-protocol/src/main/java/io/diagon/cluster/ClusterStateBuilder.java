@@ -1,59 +1,55 @@
 package io.diagon.cluster;
 
-import java.util.HashSet;
-import com.google.protobuf.InvalidProtocolBufferException;
-import io.diagon.protocol.lifecycle.Policy;
-import java.util.Set;
-import io.diagon.protocol.snapshot.SnapshotState;
-import io.diagon.protocol.cluster.StateChange;
-import org.pcollections.TreePMap;
 import com.google.protobuf.ByteString;
+import com.google.protobuf.InvalidProtocolBufferException;
 import io.diagon.cluster.ClusterState.CodeKey;
 import io.diagon.cluster.ClusterState.PolicyKey;
 import io.diagon.cluster.ClusterState.TemplateKey;
-import io.diagon.protocol.cluster.IndexMetadata;
-import io.diagon.protocol.cluster.IndexRouting;
 import io.diagon.protocol.cluster.IndexTemplate;
 import io.diagon.protocol.cluster.Node;
+import io.diagon.protocol.cluster.StateChange;
 import io.diagon.protocol.cluster.StoredCode;
 import io.diagon.protocol.cluster.VotingConfigExclusion;
+import io.diagon.protocol.lifecycle.Policy;
 import io.diagon.protocol.record.ClusterRecord;
 import io.diagon.protocol.record.RecordBatch;
-import java.util.HashMap;
+import io.diagon.protocol.snapshot.SnapshotState;
+import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import org.pcollections.TreePMap;
 
 /** Applies committed records to a cluster state. All nodes derive every new state this way. */
 public final class ClusterStateBuilder {
-    
+
     private String clusterName;
     private String clusterUuid;
     private ByteString secret;
     private String masterNodeId;
     private final SortedMap<String, Node> nodes;
     private IndexTable table;
- private final Set<String> changedIndices = new HashSet<>();
- private SnapshotState snapshots;
- private TreePMap<PolicyKey, Policy> policies;
-private SortedMap<String, String> persistentSettings;
+    private final Set<String> changedIndices = new HashSet<>();
+    private SnapshotState snapshots;
+    private TreePMap<PolicyKey, Policy> policies;
+    private SortedMap<String, String> persistentSettings;
     private SortedMap<String, String> transientSettings;
     private final SortedMap<TemplateKey, IndexTemplate> templates;
     private final SortedMap<CodeKey, StoredCode> storedCode;
     private List<VotingConfigExclusion> votingConfigExclusions;
 
     private ClusterStateBuilder(ClusterState state) {
-        
+
         clusterName = state.clusterName();
         clusterUuid = state.clusterUuid();
         secret = state.secret();
         masterNodeId = state.masterNodeId();
         nodes = new TreeMap<>(state.nodes());
         table = state.table();
- snapshots = state.snapshots();
- policies = state.policies();
-persistentSettings = state.persistentSettings();
+        snapshots = state.snapshots();
+        policies = state.policies();
+        persistentSettings = state.persistentSettings();
         transientSettings = state.transientSettings();
         templates = new TreeMap<>(state.templates());
         storedCode = new TreeMap<>(state.storedCode());
@@ -62,15 +58,27 @@ persistentSettings = state.persistentSettings();
 
     /** The state after the records. Its version is one higher. */
     public static ClusterState apply(ClusterState state, RecordBatch batch, long term) {
-        List<ClusterRecord> published = batch.getRecordsList().stream().filter(record -> !record.hasSecurityChanged()).toList();
-        return apply(state, batch, StateChange.newBuilder().setTerm(term).setVersion(state.version() + 1)
-                .setRecords(RecordBatch.newBuilder().addAllRecords(published).build().toByteString()).build());
+        List<ClusterRecord> published = batch.getRecordsList().stream()
+                .filter(record -> !record.hasSecurityChanged())
+                .toList();
+        return apply(
+                state,
+                batch,
+                StateChange.newBuilder()
+                        .setTerm(term)
+                        .setVersion(state.version() + 1)
+                        .setRecords(RecordBatch.newBuilder()
+                                .addAllRecords(published)
+                                .build()
+                                .toByteString())
+                        .build());
     }
 
     /** Repeats a change that a master has made. */
     static ClusterState apply(ClusterState state, StateChange change) {
         if (change.getVersion() != state.version() + 1) {
-            throw new IllegalArgumentException("change [" + change.getVersion() + "] does not follow version [" + state.version() + "]");
+            throw new IllegalArgumentException(
+                    "change [" + change.getVersion() + "] does not follow version [" + state.version() + "]");
         }
         try {
             return apply(state, RecordBatch.parseFrom(change.getRecords()), change);
@@ -85,7 +93,8 @@ persistentSettings = state.persistentSettings();
         return new ClusterState(
                 builder.clusterName,
                 builder.clusterUuid,
-                change.getTerm(), change.getVersion(),
+                change.getTerm(),
+                change.getVersion(),
                 builder.masterNodeId,
                 builder.nodes,
                 builder.table,
@@ -94,7 +103,10 @@ persistentSettings = state.persistentSettings();
                 builder.templates,
                 builder.storedCode,
                 builder.votingConfigExclusions,
-                builder.snapshots, builder.policies, builder.secret, state.history().with(new StateHistory.Entry(change, builder.changedIndices)));
+                builder.snapshots,
+                builder.policies,
+                builder.secret,
+                state.history().with(new StateHistory.Entry(change, builder.changedIndices)));
     }
 
     private void apply(ClusterRecord record) {
@@ -112,7 +124,9 @@ persistentSettings = state.persistentSettings();
             case SNAPSHOTS_PUT -> snapshots = record.getSnapshotsPut();
             case POLICY_PUT -> {
                 Policy policy = record.getPolicyPut();
-                policies = policy.getDefinition().isEmpty() ? policies.minus(PolicyKey.of(policy)) : policies.plus(PolicyKey.of(policy), policy);
+                policies = policy.getDefinition().isEmpty()
+                        ? policies.minus(PolicyKey.of(policy))
+                        : policies.plus(PolicyKey.of(policy), policy);
             }
             case SETTINGS_PUT -> {
                 persistentSettings = new TreeMap<>(record.getSettingsPut().getPersistentMap());

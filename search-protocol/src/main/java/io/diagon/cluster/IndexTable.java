@@ -1,16 +1,17 @@
 package io.diagon.cluster;
 
-import java.util.ArrayList;
-import org.pcollections.HashTreePMap;
 import io.diagon.protocol.cluster.IndexMetadata;
 import io.diagon.protocol.cluster.IndexRouting;
-import java.util.List;
-import org.jspecify.annotations.Nullable;
-import org.pcollections.PMap;
 import io.diagon.protocol.cluster.ShardRouting;
 import io.diagon.protocol.lifecycle.Split;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import org.pcollections.HashTreePMap;
+import org.pcollections.PMap;
 import org.pcollections.TreePMap;
 import org.pcollections.TreePSet;
+
 /**
  * The indices of a cluster state with their routing. Immutable. A changed table shares its memory with the old one, so a change takes logarithmic time.
  *
@@ -30,7 +31,15 @@ public record IndexTable(
         PMap<String, Integer> copiesByNode,
         TreePSet<String> recovering,
         TreePSet<String> lackingReplicas) {
-    static final IndexTable EMPTY = new IndexTable(TreePMap.empty(), TreePMap.empty(), HashTreePMap.empty(), HashTreePMap.empty(), TreePMap.empty(), HashTreePMap.empty(), TreePSet.empty(), TreePSet.empty());
+    static final IndexTable EMPTY = new IndexTable(
+            TreePMap.empty(),
+            TreePMap.empty(),
+            HashTreePMap.empty(),
+            HashTreePMap.empty(),
+            TreePMap.empty(),
+            HashTreePMap.empty(),
+            TreePSet.empty(),
+            TreePSet.empty());
 
     static IndexTable of(Iterable<IndexMetadata> indices, Iterable<IndexRouting> routing) {
         IndexTable table = EMPTY;
@@ -57,11 +66,15 @@ public record IndexTable(
     }
 
     IndexTable without(String uuid) {
-        return withoutNameOf(uuid).withMetadata(unlisted.minus(uuid), byUuid.minus(uuid)).withRouting(uuid, List.of(), routing.minus(uuid));
+        return withoutNameOf(uuid)
+                .withMetadata(unlisted.minus(uuid), byUuid.minus(uuid))
+                .withRouting(uuid, List.of(), routing.minus(uuid));
     }
 
-    private IndexTable withMetadata(TreePMap<String, IndexMetadata> nextUnlisted, PMap<String, IndexMetadata> nextByUuid) {
-        return new IndexTable(byName, nextUnlisted, nextByUuid, routing, members, copiesByNode, recovering, lackingReplicas);
+    private IndexTable withMetadata(
+            TreePMap<String, IndexMetadata> nextUnlisted, PMap<String, IndexMetadata> nextByUuid) {
+        return new IndexTable(
+                byName, nextUnlisted, nextByUuid, routing, members, copiesByNode, recovering, lackingReplicas);
     }
 
     private IndexTable withoutNameOf(String uuid) {
@@ -80,7 +93,15 @@ public record IndexTable(
         for (String group : groups(index)) {
             next = next.plus(group, next.getOrDefault(group, TreePSet.empty()).plus(name));
         }
-        return new IndexTable(index == null ? byName.minus(name) : byName.plus(name, index), unlisted, byUuid, routing, next, copiesByNode, recovering, lackingReplicas);
+        return new IndexTable(
+                index == null ? byName.minus(name) : byName.plus(name, index),
+                unlisted,
+                byUuid,
+                routing,
+                next,
+                copiesByNode,
+                recovering,
+                lackingReplicas);
     }
 
     private static List<String> groups(@Nullable IndexMetadata index) {
@@ -95,7 +116,8 @@ public record IndexTable(
     }
 
     private IndexTable withRouting(String uuid, List<ShardRouting> copies, PMap<String, IndexRouting> next) {
-        List<ShardRouting> before = routing.getOrDefault(uuid, IndexRouting.getDefaultInstance()).getShardsList();
+        List<ShardRouting> before =
+                routing.getOrDefault(uuid, IndexRouting.getDefaultInstance()).getShardsList();
         boolean recovers = false;
         boolean lacksReplicas = false;
         for (ShardRouting copy : copies) {
@@ -103,7 +125,13 @@ public record IndexTable(
             recovers |= copy.getState() == ShardRouting.State.INITIALIZING || (isUnassigned && copy.getPrimary());
             lacksReplicas |= isUnassigned && !copy.getPrimary();
         }
-        return new IndexTable(byName, unlisted, byUuid, next, members, counted(counted(copiesByNode, before, -1), copies, 1),
+        return new IndexTable(
+                byName,
+                unlisted,
+                byUuid,
+                next,
+                members,
+                counted(counted(copiesByNode, before, -1), copies, 1),
                 recovers ? recovering.plus(uuid) : recovering.minus(uuid),
                 lacksReplicas ? lackingReplicas.plus(uuid) : lackingReplicas.minus(uuid));
     }

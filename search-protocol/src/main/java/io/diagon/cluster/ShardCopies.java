@@ -1,11 +1,11 @@
 package io.diagon.cluster;
 
-import java.util.HashSet;
-import java.util.Set;
 import io.diagon.protocol.cluster.IndexMetadata;
 import io.diagon.protocol.cluster.ShardRouting;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 
 /** Questions about the copies in a routing table. */
 public final class ShardCopies {
@@ -47,10 +47,14 @@ public final class ShardCopies {
     }
 
     /** The ids of the nodes that have an active copy of each of these shards. */
-    public static Set<String> nodesWithAll(ClusterState state, IndexMetadata index, List<Integer> shards, boolean onlyPrimaries) {
+    public static Set<String> nodesWithAll(
+            ClusterState state, IndexMetadata index, List<Integer> shards, boolean onlyPrimaries) {
         Set<String> nodes = new HashSet<>(state.nodes().keySet());
         for (int shard : shards) {
-            nodes.retainAll(state.shards(index.getUuid()).stream().filter(copy -> copy.getShard() == shard && isActive(copy) && (copy.getPrimary() || !onlyPrimaries)).map(ShardRouting::getNodeId).toList());
+            nodes.retainAll(state.shards(index.getUuid()).stream()
+                    .filter(copy -> copy.getShard() == shard && isActive(copy) && (copy.getPrimary() || !onlyPrimaries))
+                    .map(ShardRouting::getNodeId)
+                    .toList());
         }
         return nodes;
     }

@@ -1,11 +1,11 @@
 package io.diagon.cluster;
 
-import java.util.Collection;
-import java.util.stream.IntStream;
-import java.util.LinkedHashSet;
-import java.util.Set;
 import io.diagon.protocol.cluster.IndexMetadata;
 import io.diagon.protocol.common.ShardId;
+import java.util.Collection;
+import java.util.LinkedHashSet;
+import java.util.Set;
+import java.util.stream.IntStream;
 
 /** Identifies a shard. Unlike {@link ShardId} it has no index name, which is for display only. */
 public record ShardKey(String indexUuid, int number) {
@@ -24,7 +24,8 @@ public record ShardKey(String indexUuid, int number) {
 
     public static Set<ShardKey> allOf(Collection<IndexMetadata> indices) {
         Set<ShardKey> keys = new LinkedHashSet<>();
-        indices.forEach(index -> IntStream.range(0, index.getNumberOfShards()).forEach(number -> keys.add(new ShardKey(index.getUuid(), number))));
+        indices.forEach(index -> IntStream.range(0, index.getNumberOfShards())
+                .forEach(number -> keys.add(new ShardKey(index.getUuid(), number))));
         return keys;
     }
 }

@@ -1,19 +1,20 @@
 package io.diagon.cluster;
 
 import io.diagon.error.ErrorCode;
-import java.util.HashSet;
+import io.diagon.error.SearchException;
 import io.diagon.protocol.cluster.IndexMetadata;
-import io.diagon.settings.IndexSettings;
-import java.util.List;
+import io.diagon.protocol.cluster.ShardRouting;
 import io.diagon.protocol.snapshot.Repository;
 import io.diagon.protocol.snapshot.RepositoryOperation;
-import io.diagon.settings.RepositorySettings;
-import io.diagon.error.SearchException;
-import java.util.Set;
-import io.diagon.protocol.cluster.ShardRouting;
 import io.diagon.protocol.snapshot.ShardSnapshot;
 import io.diagon.protocol.snapshot.Snapshot;
+import io.diagon.settings.IndexSettings;
+import io.diagon.settings.RepositorySettings;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
 import java.util.stream.Stream;
+
 /** Questions about the repositories and the running snapshots in a cluster state. */
 public final class Snapshots {
     private Snapshots() {}
@@ -31,23 +32,33 @@ public final class Snapshots {
     }
 
     public static SearchException duplicate(String repository, String snapshot) {
-        return new SearchException(ErrorCode.INVALID_SNAPSHOT_NAME, "[" + repository + ":" + snapshot + "] Invalid snapshot name [" + snapshot + "], snapshot with the same name already exists");
+        return new SearchException(
+                ErrorCode.INVALID_SNAPSHOT_NAME,
+                "[" + repository + ":" + snapshot + "] Invalid snapshot name [" + snapshot
+                        + "], snapshot with the same name already exists");
     }
 
     /** The first operation of each location. Repositories with different names may have the same location. */
     public static List<RepositoryOperation> running(ClusterState state) {
         Set<List<String>> busy = new HashSet<>();
-        return state.snapshots().getOperationsList().stream().filter(operation -> busy.add(location(repository(state, operation.getRepository())))).toList();
+        return state.snapshots().getOperationsList().stream()
+                .filter(operation -> busy.add(location(repository(state, operation.getRepository()))))
+                .toList();
     }
 
     private static List<String> location(Repository repository) {
-        return Stream.of(RepositorySettings.LOCATION, RepositorySettings.BUCKET, RepositorySettings.BASE_PATH).map(setting -> setting.in(repository.getSettingsMap())).toList();
+        return Stream.of(RepositorySettings.LOCATION, RepositorySettings.BUCKET, RepositorySettings.BASE_PATH)
+                .map(setting -> setting.in(repository.getSettingsMap()))
+                .toList();
     }
 
     /** The snapshots that are being made or wait for their turn. */
     public static List<Snapshot> inProgress(ClusterState state, String repository) {
-        return state.snapshots().getOperationsList().stream().filter(operation -> operation.hasCreate() && operation.getRepository().equals(repository))
-                .map(operation -> operation.getCreate().getSnapshot()).toList();
+        return state.snapshots().getOperationsList().stream()
+                .filter(operation ->
+                        operation.hasCreate() && operation.getRepository().equals(repository))
+                .map(operation -> operation.getCreate().getSnapshot())
+                .toList();
     }
 
     public static boolean isDone(ShardSnapshot shard) {
@@ -65,6 +76,7 @@ public final class Snapshots {
 
     /** Whether the master has stopped trying to allocate the copy. */
     public static boolean hasFailedForGood(IndexMetadata index, ShardRouting copy) {
-        return copy.getState() == ShardRouting.State.UNASSIGNED && copy.getFailedAllocations() >= Math.max(1, IndexSettings.MAX_RETRIES.in(index.getSettingsMap()));
+        return copy.getState() == ShardRouting.State.UNASSIGNED
+                && copy.getFailedAllocations() >= Math.max(1, IndexSettings.MAX_RETRIES.in(index.getSettingsMap()));
     }
 }

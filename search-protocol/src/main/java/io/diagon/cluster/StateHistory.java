@@ -1,10 +1,11 @@
 package io.diagon.cluster;
 
+import io.diagon.protocol.cluster.StateChange;
 import java.util.Collection;
 import java.util.Optional;
 import java.util.Set;
-import io.diagon.protocol.cluster.StateChange;
 import org.pcollections.TreePMap;
+
 /** The last changes that led to a cluster state. With them, nodes send and apply a change without looking at the whole state. Immutable. */
 public final class StateHistory {
     static final StateHistory NONE = new StateHistory(TreePMap.empty(), 0);
@@ -35,6 +36,8 @@ public final class StateHistory {
 
     /** The entries after the version; empty if the next one is not here. */
     Optional<Collection<Entry>> since(long version) {
-        return byVersion.containsKey(version + 1) ? Optional.of(byVersion.tailMap(version, false).values()) : Optional.empty();
+        return byVersion.containsKey(version + 1)
+                ? Optional.of(byVersion.tailMap(version, false).values())
+                : Optional.empty();
     }
 }

@@ -1,12 +1,12 @@
 package io.diagon.index;
 
-import java.util.stream.IntStream;
-import java.util.List;
 import io.diagon.protocol.cluster.IndexMetadata;
 import io.diagon.settings.IndexSettings;
+import java.util.List;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import java.util.stream.IntStream;
 
 /**
  * Computes the shard of a document from its routing value, by default its id. The hash selects one of a fixed number of routing shards; each shard
@@ -54,7 +54,9 @@ public final class DocumentRouter {
     /** The shards of the other index that share routing shards with this shard. One index has a multiple of the shards of the other. */
     public static List<Integer> overlapping(IndexMetadata index, int shard, IndexMetadata other) {
         int first = shard * other.getNumberOfShards() / index.getNumberOfShards();
-        return IntStream.range(first, first + Math.max(1, other.getNumberOfShards() / index.getNumberOfShards())).boxed().toList();
+        return IntStream.range(first, first + Math.max(1, other.getNumberOfShards() / index.getNumberOfShards()))
+                .boxed()
+                .toList();
     }
 
     /** MurmurHash3_x86_32 with seed 0 of the UTF-16LE bytes. */

@@ -84,10 +84,13 @@ public final class ClusterSettings {
     public static final Setting<HeapLimit> REQUEST_MEMORY =
             Setting.dynamic("indices.breaker.request.limit", "60%", HeapLimit::parse);
 
-    public static final Setting<Boolean> ISM_ENABLED = Setting.dynamic("plugins.index_state_management.enabled", "true", ValueType.bool());
+    public static final Setting<Boolean> ISM_ENABLED =
+            Setting.dynamic("plugins.index_state_management.enabled", "true", ValueType.bool());
 
     /** How often the conditions of index policies are checked. A number without a unit is in minutes. */
-    public static final Setting<Duration> ISM_INTERVAL = Setting.dynamic("plugins.index_state_management.job_interval", "5",
+    public static final Setting<Duration> ISM_INTERVAL = Setting.dynamic(
+            "plugins.index_state_management.job_interval",
+            "5",
             (text, setting) -> ValueType.duration("1s").parse(text.matches("\\d+") ? text + "m" : text, setting));
 
     private static final SettingCatalogue CATALOGUE = new SettingCatalogue(
@@ -115,7 +118,10 @@ public final class ClusterSettings {
                                     POINT_IN_TIME_MAX_KEEP_ALIVE,
                                     ALLOW_EXPENSIVE_QUERIES,
                                     MAX_INGEST_PROCESSORS,
-                                    RECOVERY_BYTES_PER_SECOND, ISM_ENABLED, ISM_INTERVAL, REQUEST_MEMORY))
+                                    RECOVERY_BYTES_PER_SECOND,
+                                    ISM_ENABLED,
+                                    ISM_INTERVAL,
+                                    REQUEST_MEMORY))
                     .toList(),
             groups());
 

@@ -1,10 +1,10 @@
 package io.diagon.settings;
 
-import java.util.HashMap;
-import io.diagon.protocol.cluster.IndexMetadata;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
+import io.diagon.protocol.cluster.IndexMetadata;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -59,13 +59,17 @@ public final class IndexSettings {
     public static final Setting<Boolean> MERGE_THROTTLE =
             Setting.fixed("index.merge.scheduler.auto_throttle", "true", ValueType.bool());
     /** A shard runs one merge at a time, so it keeps to every value of these two limits. */
-    public static final Setting<Integer> MAX_MERGES = Setting.dynamic("index.merge.scheduler.max_merge_count", "1", ValueType.integer(1));
+    public static final Setting<Integer> MAX_MERGES =
+            Setting.dynamic("index.merge.scheduler.max_merge_count", "1", ValueType.integer(1));
 
-    public static final Setting<Integer> MAX_MERGE_THREADS = Setting.dynamic("index.merge.scheduler.max_thread_count", "1", ValueType.integer(1));
+    public static final Setting<Integer> MAX_MERGE_THREADS =
+            Setting.dynamic("index.merge.scheduler.max_thread_count", "1", ValueType.integer(1));
     /** The alias that the rollover action of a policy rolls over. */
-    public static final Setting<String> ROLLOVER_ALIAS = Setting.dynamic("index.plugins.index_state_management.rollover_alias", "", ValueType.text());
+    public static final Setting<String> ROLLOVER_ALIAS =
+            Setting.dynamic("index.plugins.index_state_management.rollover_alias", "", ValueType.text());
 
-    public static final Setting<Boolean> ROLLOVER_SKIP = Setting.dynamic("index.plugins.index_state_management.rollover_skip", "false", ValueType.bool());
+    public static final Setting<Boolean> ROLLOVER_SKIP =
+            Setting.dynamic("index.plugins.index_state_management.rollover_skip", "false", ValueType.bool());
     public static final Setting<Boolean> REORDER = Setting.fixed("index.reorder", "false", ValueType.bool());
     public static final Setting<String> CODEC =
             Setting.fixed("index.codec", "default", ValueType.choice("default", "lz4", "best_compression", "zlib"));
@@ -181,7 +185,12 @@ public final class IndexSettings {
                     TRANSLOG_FLUSH_THRESHOLD,
                     TRANSLOG_RETENTION,
                     MAX_MERGED_SEGMENT,
-                    MERGE_THROTTLE, MAX_MERGES, MAX_MERGE_THREADS, ROLLOVER_ALIAS, ROLLOVER_SKIP, REORDER,
+                    MERGE_THROTTLE,
+                    MAX_MERGES,
+                    MAX_MERGE_THREADS,
+                    ROLLOVER_ALIAS,
+                    ROLLOVER_SKIP,
+                    REORDER,
                     CODEC,
                     SIMILARITY,
                     SIMILARITY_K1,
@@ -289,7 +298,8 @@ public final class IndexSettings {
     }
 
     /** The settings of a copy of the index. Those that describe its segments can not change, except the codec, which applies to new segments. */
-    public static Map<String, String> overridden(IndexMetadata index, Map<String, String> changed, List<String> removed) {
+    public static Map<String, String> overridden(
+            IndexMetadata index, Map<String, String> changed, List<String> removed) {
         Map<String, String> checked = new HashMap<>(changed);
         checked.entrySet().removeAll(index.getSettingsMap().entrySet());
         checked.remove(CODEC.name());

@@ -1,19 +1,22 @@
 package io.diagon.settings;
 
-import java.time.Duration;
 import io.diagon.error.ErrorCode;
+import io.diagon.error.SearchException;
+import io.diagon.protocol.snapshot.Repository;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import io.diagon.protocol.snapshot.Repository;
-import io.diagon.error.SearchException;
 import java.util.stream.Stream;
+
 /** The settings of snapshot repositories. Credentials are no settings: data nodes take them from their environment. */
 public final class RepositorySettings {
     public static final Setting<Boolean> READONLY = Setting.fixed("readonly", "false", ValueType.bool());
     /** For each data node; 0 and -1: no limit. */
-    public static final Setting<Long> SNAPSHOT_RATE = Setting.fixed("max_snapshot_bytes_per_sec", "40mb", ValueType.size("-1"));
+    public static final Setting<Long> SNAPSHOT_RATE =
+            Setting.fixed("max_snapshot_bytes_per_sec", "40mb", ValueType.size("-1"));
 
-    public static final Setting<Long> RESTORE_RATE = Setting.fixed("max_restore_bytes_per_sec", "0", ValueType.size("-1"));
+    public static final Setting<Long> RESTORE_RATE =
+            Setting.fixed("max_restore_bytes_per_sec", "0", ValueType.size("-1"));
     /** Whether metadata blobs are compressed. Segments are compressed by the engine. */
     public static final Setting<Boolean> COMPRESS = Setting.fixed("compress", "false", ValueType.bool());
 
@@ -26,13 +29,16 @@ public final class RepositorySettings {
     public static final Setting<String> STORAGE_CLASS = text("storage_class");
     public static final Setting<String> KMS_KEY = text("server_side_encryption_kms_key_id");
     /** Applies to an endpoint without a scheme. */
-    public static final Setting<String> PROTOCOL = Setting.fixed("protocol", "https", ValueType.choice("http", "https"));
+    public static final Setting<String> PROTOCOL =
+            Setting.fixed("protocol", "https", ValueType.choice("http", "https"));
 
     public static final Setting<Boolean> PATH_STYLE = Setting.fixed("path_style_access", "false", ValueType.bool());
     /** The same as the type {@code AES256}. */
-    public static final Setting<Boolean> ENCRYPTION = Setting.fixed("server_side_encryption", "false", ValueType.bool());
+    public static final Setting<Boolean> ENCRYPTION =
+            Setting.fixed("server_side_encryption", "false", ValueType.bool());
 
-    public static final Setting<String> ENCRYPTION_TYPE = Setting.fixed("server_side_encryption_type", "bucket_default", ValueType.choice("bucket_default", "AES256", "aws:kms"));
+    public static final Setting<String> ENCRYPTION_TYPE = Setting.fixed(
+            "server_side_encryption_type", "bucket_default", ValueType.choice("bucket_default", "AES256", "aws:kms"));
     /** The size of the parts of an upload. */
     public static final Setting<Long> PART_BYTES = Setting.fixed("buffer_size", "16mb", ValueType.size("5mb"));
 
@@ -41,8 +47,24 @@ public final class RepositorySettings {
 
     private static final List<Setting<?>> COMMON = List.of(READONLY, SNAPSHOT_RATE, RESTORE_RATE, COMPRESS);
     /** The first setting of a type is required. */
-    private static final Map<String, List<Setting<?>>> BY_TYPE = Map.of("fs", List.of(LOCATION), "s3",
-            List.of(BUCKET, BASE_PATH, ENDPOINT, REGION, STORAGE_CLASS, KMS_KEY, PROTOCOL, PATH_STYLE, ENCRYPTION, ENCRYPTION_TYPE, PART_BYTES, MAX_RETRIES, READ_TIMEOUT));
+    private static final Map<String, List<Setting<?>>> BY_TYPE = Map.of(
+            "fs",
+            List.of(LOCATION),
+            "s3",
+            List.of(
+                    BUCKET,
+                    BASE_PATH,
+                    ENDPOINT,
+                    REGION,
+                    STORAGE_CLASS,
+                    KMS_KEY,
+                    PROTOCOL,
+                    PATH_STYLE,
+                    ENCRYPTION,
+                    ENCRYPTION_TYPE,
+                    PART_BYTES,
+                    MAX_RETRIES,
+                    READ_TIMEOUT));
 
     private RepositorySettings() {}
 
@@ -58,11 +80,13 @@ public final class RepositorySettings {
         if (repository.getSettingsOrDefault(own.getFirst().name(), "").isEmpty()) {
             throw invalid(repository, "missing " + own.getFirst().name());
         }
-        repository.getSettingsMap().forEach((name, value) -> Stream.concat(own.stream(), COMMON.stream())
-                .filter(setting -> setting.name().equals(name))
-                .findFirst()
-                .orElseThrow(() -> invalid(repository, "unknown setting [" + name + "]"))
-                .parse(value));
+        repository
+                .getSettingsMap()
+                .forEach((name, value) -> Stream.concat(own.stream(), COMMON.stream())
+                        .filter(setting -> setting.name().equals(name))
+                        .findFirst()
+                        .orElseThrow(() -> invalid(repository, "unknown setting [" + name + "]"))
+                        .parse(value));
     }
 
     public static SearchException invalid(Repository repository, String reason) {

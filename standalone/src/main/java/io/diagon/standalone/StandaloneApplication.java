@@ -100,7 +100,7 @@ public final class StandaloneApplication implements AutoCloseable {
                             "diagon.path.data="
                                     + defaultDirectory(System.getenv("XDG_DATA_HOME"), System.getProperty("user.home")),
                             "diagon.path.repo=${diagon.path.data}/repositories",
-"diagon.raft.directory=${diagon.path.data}/master")
+                            "diagon.raft.directory=${diagon.path.data}/master")
                     .initializers(this::logDirectory, channels)
                     .registerShutdownHook(false) // the services' own hooks could stop the master first
                     .run(Stream.of(arguments).flatMap(this::argumentsFor).toArray(String[]::new));

@@ -125,7 +125,8 @@ class OpenSearchComparisonTest {
             for (int i = 0; i < SEARCHES / 50; i++) {
                 Map<String, Object> query = queries.query(0);
                 int max = random.nextInt(2, 8);
-                assertThat(idsOfSlices(servers.diagon(), index, query, max)).as("%d slices of %s", max, query)
+                assertThat(idsOfSlices(servers.diagon(), index, query, max))
+                        .as("%d slices of %s", max, query)
                         .isEqualTo(idsOfSlices(servers.baseline(), index, query, max));
             }
         }
@@ -134,8 +135,11 @@ class OpenSearchComparisonTest {
     private static List<String> idsOfSlices(SearchServer server, String index, Map<String, Object> query, int max) {
         List<String> ids = new ArrayList<>();
         for (int id = 0; id < max; id++) {
-            String body = JSON.writeValueAsString(Map.of("size", DOCUMENTS, "_source", false, "query", query, "slice", Map.of("id", id, "max", max)));
-            String answer = server.endpoint().exchange("POST", index + "/_search?scroll=1m", body).body();
+            String body = JSON.writeValueAsString(
+                    Map.of("size", DOCUMENTS, "_source", false, "query", query, "slice", Map.of("id", id, "max", max)));
+            String answer = server.endpoint()
+                    .exchange("POST", index + "/_search?scroll=1m", body)
+                    .body();
             ids.addAll(JSON.readTree(answer).findValuesAsString("_id"));
         }
         server.endpoint().exchange("DELETE", "/_search/scroll/_all", "");

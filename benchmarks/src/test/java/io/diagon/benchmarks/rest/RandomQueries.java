@@ -110,7 +110,9 @@ final class RandomQueries extends RandomParts {
                                                 "re{1,2}d.*",
                                                 "~(.*o.*)",
                                                 "@&.*e.*"))),
-                                random.nextBoolean() ? p("flags", () -> one(List.of("ALL", "NONE", "COMPLEMENT|INTERVAL"))) : p("flags_value", () -> one(List.of(0, 1, 9, 255, 65535))),
+                                random.nextBoolean()
+                                        ? p("flags", () -> one(List.of("ALL", "NONE", "COMPLEMENT|INTERVAL")))
+                                        : p("flags_value", () -> one(List.of(0, 1, 9, 255, 65535))),
                                 p("case_insensitive", random::nextBoolean)));
             case 15 ->
                 field(
@@ -152,7 +154,12 @@ final class RandomQueries extends RandomParts {
                         Map.of("positive", query(depth - 1), "negative", query(depth - 1), "negative_boost", 0.25));
             case 23 -> scores.functionScore(depth);
             case 24, 25 -> nested();
-            case 26 -> Map.of("wrapper", Map.of("query", JsonMapper.shared().writeValueAsBytes(random.nextBoolean() ? match() : values.term())));
+            case 26 ->
+                Map.of(
+                        "wrapper",
+                        Map.of(
+                                "query",
+                                JsonMapper.shared().writeValueAsBytes(random.nextBoolean() ? match() : values.term())));
             default -> bool(depth);
         };
     }

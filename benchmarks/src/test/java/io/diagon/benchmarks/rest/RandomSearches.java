@@ -95,7 +95,10 @@ final class RandomSearches extends RandomParts {
     private Object sort() {
         Object first =
                 switch (random.nextInt(9)) {
-                    case 8 -> Map.of("missing", Map.of("order", order(), "unmapped_type", one(List.of("long", "keyword", "double"))));
+                    case 8 ->
+                        Map.of(
+                                "missing",
+                                Map.of("order", order(), "unmapped_type", one(List.of("long", "keyword", "double"))));
                     case 7 -> Map.of("_index", Map.of("order", order()));
                     // OpenSearch never answers if a shard sorts missing nanoseconds in descending order.
                     case 5 -> Map.of("precise", Map.of("order", "asc"));

@@ -75,17 +75,22 @@ final class RandomTexts extends RandomParts {
     }
 
     String next() {
-        return JSON.writeValueAsString(switch (random.nextInt(7)) {
-            case 0 -> synonyms();
-            case 1, 2 -> suggest();
-            default -> highlight();
-        });
+        return JSON.writeValueAsString(
+                switch (random.nextInt(7)) {
+                    case 0 -> synonyms();
+                    case 1, 2 -> suggest();
+                    default -> highlight();
+                });
     }
 
     private Map<String, Object> synonyms() {
-        String text = words(random.nextInt(2)) + one(List.of(" fox ", " lazy dog ", " letter ")) + words(random.nextInt(2));
-        Map<String, Object> match = some(2, Map.of("query", text, "analyzer", "synonyms"),
-                p("auto_generate_synonyms_phrase_query", random::nextBoolean), p("operator", () -> "and"));
+        String text =
+                words(random.nextInt(2)) + one(List.of(" fox ", " lazy dog ", " letter ")) + words(random.nextInt(2));
+        Map<String, Object> match = some(
+                2,
+                Map.of("query", text, "analyzer", "synonyms"),
+                p("auto_generate_synonyms_phrase_query", random::nextBoolean),
+                p("operator", () -> "and"));
         return Map.of("_source", false, "query", field("match", "text", match));
     }
 
@@ -103,16 +108,22 @@ final class RandomTexts extends RandomParts {
         if (random.nextInt(4) == 0) {
             options.putAll(Map.of("pre_tags", List.of("<a>", "<b>", "<c>"), "post_tags", List.of("</a>", "</b>")));
         }
-        options.putAll(some(6, Map.of(), p("highlight_query", () -> query(field)), switch (type) {
-            case "fvh" -> p("boundary_scanner", () -> one(List.of("chars", "word", "sentence")));
-            case "unified" -> p("boundary_scanner", () -> one(List.of("word", "sentence")));
-            default -> p("fragmenter", () -> one(List.of("simple", "span")));
-        }));
+        options.putAll(some(
+                6,
+                Map.of(),
+                p("highlight_query", () -> query(field)),
+                switch (type) {
+                    case "fvh" -> p("boundary_scanner", () -> one(List.of("chars", "word", "sentence")));
+                    case "unified" -> p("boundary_scanner", () -> one(List.of("word", "sentence")));
+                    default -> p("fragmenter", () -> one(List.of("simple", "span")));
+                }));
         if (!field.equals("text.vectors")) {
             options.putAll(some(6, Map.of(), p("max_analyzer_offset", () -> random.nextInt(1, 300))));
         }
         Object query = query(field);
-        if (!type.equals("plain") && field.equals(type.equals("fvh") ? "text.vectors" : "text") && random.nextInt(3) == 0) {
+        if (!type.equals("plain")
+                && field.equals(type.equals("fvh") ? "text.vectors" : "text")
+                && random.nextInt(3) == 0) {
             String other = type.equals("fvh") ? "text.stems" : "text.english";
             options.put("matched_fields", type.equals("fvh") ? List.of(field, other) : List.of(other));
             query = Map.of("bool", Map.of("should", List.of(query, query(other))));

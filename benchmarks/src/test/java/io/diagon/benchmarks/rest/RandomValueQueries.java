@@ -20,23 +20,45 @@ final class RandomValueQueries extends RandomParts {
     }
 
     Map<String, Object> terms() {
-        return Map.of("terms", switch (random.nextInt(4)) {
-            case 0 -> {
-                String field = one(List.of("tag", "number"));
-                int id = random.nextInt(410); // the last ones do not exist
-                yield Map.of(field, Map.of("index", "random1", "id", "" + id, "routing", "" + RandomDocuments.routing(id), "path", field));
-            }
-            case 1 -> Map.of("number", List.of(bitmap()), "value_type", "bitmap");
-            default -> Map.of("tag", Stream.generate(this::tag).limit(1 + random.nextInt(3)).toList());
-        });
+        return Map.of(
+                "terms",
+                switch (random.nextInt(4)) {
+                    case 0 -> {
+                        String field = one(List.of("tag", "number"));
+                        int id = random.nextInt(410); // the last ones do not exist
+                        yield Map.of(
+                                field,
+                                Map.of(
+                                        "index",
+                                        "random1",
+                                        "id",
+                                        "" + id,
+                                        "routing",
+                                        "" + RandomDocuments.routing(id),
+                                        "path",
+                                        field));
+                    }
+                    case 1 -> Map.of("number", List.of(bitmap()), "value_type", "bitmap");
+                    default ->
+                        Map.of(
+                                "tag",
+                                Stream.generate(this::tag)
+                                        .limit(1 + random.nextInt(3))
+                                        .toList());
+                });
     }
 
     /** A roaring bitmap with one array container, in base64. */
     private String bitmap() {
-        int[] numbers = random.ints(1 + random.nextInt(20), 0, 100).distinct().sorted().toArray();
+        int[] numbers =
+                random.ints(1 + random.nextInt(20), 0, 100).distinct().sorted().toArray();
         ByteBuffer bytes = ByteBuffer.allocate(16 + 2 * numbers.length).order(ByteOrder.LITTLE_ENDIAN);
         // The cookie, the number of containers, then the key, cardinality and offset of the container.
-        bytes.putInt(12_346).putInt(1).putShort((short) 0).putShort((short) (numbers.length - 1)).putInt(16);
+        bytes.putInt(12_346)
+                .putInt(1)
+                .putShort((short) 0)
+                .putShort((short) (numbers.length - 1))
+                .putInt(16);
         for (int number : numbers) {
             bytes.putShort((short) number);
         }
@@ -151,7 +173,16 @@ final class RandomValueQueries extends RandomParts {
         double height = 1 + random.nextInt(20);
         double width = 1 + random.nextInt(30);
         return switch (random.nextInt(7)) {
-            case 6 -> field("geo_polygon", "place", Map.of("points", List.of(List.of(lon + 0.1, lat + 0.1), List.of(lon + width, lat + 0.3), List.of(lon + width / 3, lat + height + 0.2))));
+            case 6 ->
+                field(
+                        "geo_polygon",
+                        "place",
+                        Map.of(
+                                "points",
+                                List.of(
+                                        List.of(lon + 0.1, lat + 0.1),
+                                        List.of(lon + width, lat + 0.3),
+                                        List.of(lon + width / 3, lat + height + 0.2))));
             case 3, 4, 5 ->
                 field(
                         "geo_shape",

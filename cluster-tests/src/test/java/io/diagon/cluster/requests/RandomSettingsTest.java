@@ -216,7 +216,13 @@ class RandomSettingsTest {
                 new ShardAssignment("allocation", 1, "cluster", true, false),
                 new RecoveryProgress(id, "allocation", true),
                 (failed, cause) -> failure.set(cause));
-        shard.open(index, true, (of, needed) -> needed, (opening, _, _, config) -> new NativeEngines().open(opening.store().engine(opening.key()), config), ShardObserver.NONE);
+        shard.open(
+                index,
+                true,
+                (of, needed) -> needed,
+                (opening, _, _, config) ->
+                        new NativeEngines().open(opening.store().engine(opening.key()), config),
+                ShardObserver.NONE);
         assertThat(failure.get())
                 .as("%s, seed %d", index.getSettingsMap(), seed)
                 .isNull();

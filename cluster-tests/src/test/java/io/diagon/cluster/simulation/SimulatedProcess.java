@@ -170,7 +170,8 @@ final class SimulatedProcess implements VirtualTime.Place {
     }
 
     private void reconcile() {
-        AssignmentPlan.of(state, id(), ShardKey.allOf(state.allIndices()), local()).forEach(this::execute);
+        AssignmentPlan.of(state, id(), ShardKey.allOf(state.allIndices()), local())
+                .forEach(this::execute);
     }
 
     private Map<ShardKey, AssignmentPlan.LocalCopy> local() {

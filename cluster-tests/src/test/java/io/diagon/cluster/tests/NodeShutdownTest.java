@@ -119,7 +119,8 @@ class NodeShutdownTest {
                 List.of("127.0.0.1:" + cluster.grpcPort("master-0")),
                 Duration.ofSeconds(1),
                 Duration.ofSeconds(3),
-                new DataNodeSettings.SnapshotStorage(List.of(), 0), DataNodeSettings.Limits.byMachine());
+                new DataNodeSettings.SnapshotStorage(List.of(), 0),
+                DataNodeSettings.Limits.byMachine());
         return new DataNode(
                 settings,
                 new NativeEngines(),

@@ -164,7 +164,9 @@ public final class StatsCollector {
 
     /** The size of the primaries. */
     public static long bytes(List<ShardStats> shards) {
-        return primaries(shards).stream().mapToLong(shard -> shard.getEngine().getStoreBytes()).sum();
+        return primaries(shards).stream()
+                .mapToLong(shard -> shard.getEngine().getStoreBytes())
+                .sum();
     }
 
     public static List<ShardStats> primaries(List<ShardStats> shards) {

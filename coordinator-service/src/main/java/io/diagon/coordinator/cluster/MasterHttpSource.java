@@ -1,9 +1,9 @@
 package io.diagon.coordinator.cluster;
 
-import io.diagon.protocol.cluster.WatchStateResponse;
 import io.diagon.cluster.ClusterState;
 import io.diagon.cluster.MasterAddresses;
 import io.diagon.protocol.cluster.ClusterStateMessage;
+import io.diagon.protocol.cluster.WatchStateResponse;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -92,9 +92,10 @@ public final class MasterHttpSource implements ClusterStateWatcher.Source {
         }
         HttpResponse<byte[]> response = client.send(request.GET().build(), HttpResponse.BodyHandlers.ofByteArray());
         return switch (response.statusCode()) {
-            case 200 -> response.headers().allValues("Content-Type").contains(UPDATE)
-                ? known.updated(WatchStateResponse.parseFrom(response.body()))
-                : Optional.of(ClusterState.of(ClusterStateMessage.parseFrom(response.body())));
+            case 200 ->
+                response.headers().allValues("Content-Type").contains(UPDATE)
+                        ? known.updated(WatchStateResponse.parseFrom(response.body()))
+                        : Optional.of(ClusterState.of(ClusterStateMessage.parseFrom(response.body())));
             case 304 -> Optional.empty();
             default -> throw new IOException("master responded with status " + response.statusCode());
         };

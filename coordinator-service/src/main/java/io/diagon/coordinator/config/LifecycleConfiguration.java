@@ -1,33 +1,34 @@
 package io.diagon.coordinator.config;
 
-import org.springframework.context.annotation.Bean;
-import org.springframework.context.annotation.Configuration;
-import org.springframework.boot.context.properties.ConfigurationProperties;
-import org.springframework.boot.context.properties.bind.DefaultValue;
-import java.time.Duration;
-import org.springframework.boot.context.properties.EnableConfigurationProperties;
-import io.diagon.coordinator.lifecycle.IndexAction;
-import io.diagon.coordinator.index.IndexCommands;
-import io.diagon.coordinator.dsl.Json;
-import io.diagon.coordinator.lifecycle.ManagedIndices;
-import io.micrometer.core.instrument.MeterRegistry;
+import io.diagon.coordinator.admin.ShardBroadcast;
+import io.diagon.coordinator.admin.StatsCollector;
 import io.diagon.coordinator.cluster.NodeClient;
-import org.jspecify.annotations.Nullable;
-import java.util.Optional;
-import io.diagon.coordinator.lifecycle.Policies;
-import io.diagon.protocol.lifecycle.Policy;
-import io.diagon.coordinator.lifecycle.PolicyScheduler;
 import io.diagon.coordinator.cluster.Registration;
-import io.diagon.protocol.snapshot.Repository;
+import io.diagon.coordinator.dsl.Json;
+import io.diagon.coordinator.index.IndexCommands;
+import io.diagon.coordinator.lifecycle.IndexAction;
+import io.diagon.coordinator.lifecycle.ManagedIndices;
+import io.diagon.coordinator.lifecycle.Policies;
+import io.diagon.coordinator.lifecycle.PolicyScheduler;
+import io.diagon.coordinator.lifecycle.Rollovers;
+import io.diagon.coordinator.lifecycle.SnapshotPolicy;
+import io.diagon.coordinator.security.resources.SecurityStore;
 import io.diagon.coordinator.snapshot.RepositoryClient;
 import io.diagon.coordinator.snapshot.Restores;
-import io.diagon.coordinator.lifecycle.Rollovers;
-import io.diagon.coordinator.security.resources.SecurityStore;
-import io.diagon.coordinator.admin.ShardBroadcast;
 import io.diagon.coordinator.snapshot.SnapshotCommands;
-import io.diagon.coordinator.lifecycle.SnapshotPolicy;
+import io.diagon.protocol.lifecycle.Policy;
+import io.diagon.protocol.snapshot.Repository;
+import io.micrometer.core.instrument.MeterRegistry;
 import java.nio.charset.StandardCharsets;
-import io.diagon.coordinator.admin.StatsCollector;
+import java.time.Duration;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+import org.springframework.boot.context.properties.ConfigurationProperties;
+import org.springframework.boot.context.properties.EnableConfigurationProperties;
+import org.springframework.boot.context.properties.bind.DefaultValue;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Configuration;
+
 /** The components of snapshots, rollovers and policies. */
 @Configuration(proxyBeanMethods = false)
 @EnableConfigurationProperties(LifecycleConfiguration.SnapshotProperties.class)
@@ -40,7 +41,10 @@ class LifecycleConfiguration {
      * @param policy the JSON body of the policy; empty: none
      */
     @ConfigurationProperties("diagon.snapshots")
-    record SnapshotProperties(@DefaultValue("backup") String name, @DefaultValue("") String repository, @DefaultValue("") String policy) {}
+    record SnapshotProperties(
+            @DefaultValue("backup") String name,
+            @DefaultValue("") String repository,
+            @DefaultValue("") String policy) {}
 
     @Bean
     RepositoryClient repositoryClient(IndexCommands commands, NodeClient client) {
@@ -48,7 +52,8 @@ class LifecycleConfiguration {
     }
 
     @Bean
-    SnapshotCommands snapshotCommands(IndexCommands commands, RepositoryClient repositories, @Nullable SecurityStore security) {
+    SnapshotCommands snapshotCommands(
+            IndexCommands commands, RepositoryClient repositories, @Nullable SecurityStore security) {
         return new SnapshotCommands(commands, repositories, security);
     }
 
@@ -68,7 +73,13 @@ class LifecycleConfiguration {
     }
 
     @Bean
-    IndexAction.Clients policyClients(IndexCommands commands, StatsCollector stats, ShardBroadcast broadcast, Rollovers rollovers, RepositoryClient repositories, SnapshotCommands snapshots) {
+    IndexAction.Clients policyClients(
+            IndexCommands commands,
+            StatsCollector stats,
+            ShardBroadcast broadcast,
+            Rollovers rollovers,
+            RepositoryClient repositories,
+            SnapshotCommands snapshots) {
         return new IndexAction.Clients(commands, stats, broadcast, rollovers, repositories, snapshots);
     }
 
@@ -79,19 +90,26 @@ class LifecycleConfiguration {
 
     /** Invalid properties stop the start. */
     @Bean
-    PolicyScheduler policyScheduler(IndexAction.Clients cluster, ManagedIndices indices, Policies policies, Registration registration, SnapshotProperties properties, MeterRegistry meters) {
+    PolicyScheduler policyScheduler(
+            IndexAction.Clients cluster,
+            ManagedIndices indices,
+            Policies policies,
+            Registration registration,
+            SnapshotProperties properties,
+            MeterRegistry meters) {
         String name = properties.name();
         Optional<Repository> repository = json(properties.repository()).map(body -> RepositoryClient.parse(name, body));
         Optional<Json> policy = json(properties.policy());
         policy.ifPresent(body -> SnapshotPolicy.parse(name, body));
         PolicyScheduler scheduler = new PolicyScheduler(cluster, indices, registration.id(), meters);
         scheduler.start(() -> {
-            policy.ifPresent(body -> { // first, so that a repository which never works raises the alert about old snapshots
-                Policy known = cluster.commands().state().policy(Policy.Kind.SNAPSHOT, name);
-                if (known == null || !known.getDefinition().equals(body.toBytes())) {
-                    policies.put(Policy.Kind.SNAPSHOT, name, body, known == null ? -1 : known.getSeqNo());
-                }
-            });
+            policy.ifPresent(
+                    body -> { // first, so that a repository which never works raises the alert about old snapshots
+                        Policy known = cluster.commands().state().policy(Policy.Kind.SNAPSHOT, name);
+                        if (known == null || !known.getDefinition().equals(body.toBytes())) {
+                            policies.put(Policy.Kind.SNAPSHOT, name, body, known == null ? -1 : known.getSeqNo());
+                        }
+                    });
             repository.ifPresent(definition -> cluster.repositories().put(definition, true, Duration.ofSeconds(30)));
         });
         return scheduler;

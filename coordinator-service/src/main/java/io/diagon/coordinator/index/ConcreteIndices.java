@@ -26,7 +26,8 @@ public final class ConcreteIndices {
                 found.keySet().removeIf(name -> Wildcards.matches(part.substring(1), name));
             } else if (Wildcards.isPattern(pattern)) {
                 List<IndexMetadata> matches = state.indices().values().stream()
-                        .filter(index -> Wildcards.matches(pattern, index.getName()) && (!index.hasBacking() || pattern.startsWith(".")))
+                        .filter(index -> Wildcards.matches(pattern, index.getName())
+                                && (!index.hasBacking() || pattern.startsWith(".")))
                         .toList();
                 if (matches.isEmpty() && !allowNone) {
                     throw SearchException.noSuchIndex(part);

@@ -1,6 +1,5 @@
 package io.diagon.coordinator.index;
 
-import java.util.function.Predicate;
 import io.diagon.cluster.ClusterState;
 import io.diagon.cluster.ShardCopies;
 import io.diagon.coordinator.cluster.ClusterStateWatcher;
@@ -25,6 +24,7 @@ import io.diagon.protocol.cluster.UpdateIndexSettingsCommand;
 import io.diagon.protocol.mapping.IndexMapping;
 import java.time.Duration;
 import java.util.List;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /** Sends commands to the master that create, change and delete indices, templates and ingest pipelines. */
@@ -66,7 +66,12 @@ public final class IndexCommands {
      * @param name of an index, or of the alias or data stream whose write index it is
      */
     public boolean awaitCopies(String name, int activeCopies, Duration timeout) {
-        return watcher.await(state -> hasActiveCopies(state, state.writeIndex(name).map(IndexMetadata::getName).orElse(name), activeCopies), timeout);
+        return watcher.await(
+                state -> hasActiveCopies(
+                        state,
+                        state.writeIndex(name).map(IndexMetadata::getName).orElse(name),
+                        activeCopies),
+                timeout);
     }
 
     /** Returns when this coordinator has the resulting cluster state. */

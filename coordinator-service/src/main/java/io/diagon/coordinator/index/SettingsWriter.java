@@ -37,10 +37,12 @@ public final class SettingsWriter {
         settings.put(IndexSettings.REPLICAS.name(), List.of(Integer.toString(index.getNumberOfReplicas())));
         settings.put("index.creation_date", List.of(Long.toString(index.getCreationMillis())));
         settings.put("index.uuid", List.of(index.getUuid()));
-        settings.put("index.provided_name", List.of(index.getProvidedName().isEmpty() ? index.getName() : index.getProvidedName()));
- if (Snapshots.isRemote(index)) {
- settings.put("index.store.type", List.of("remote_snapshot"));
- }
+        settings.put(
+                "index.provided_name",
+                List.of(index.getProvidedName().isEmpty() ? index.getName() : index.getProvidedName()));
+        if (Snapshots.isRemote(index)) {
+            settings.put("index.store.type", List.of("remote_snapshot"));
+        }
         settings.put("index.version.created", List.of(CREATED_VERSION));
         if (index.getState() == IndexMetadata.State.CLOSED) {
             settings.put("index.verified_before_close", List.of("true"));

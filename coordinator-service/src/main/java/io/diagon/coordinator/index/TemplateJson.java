@@ -62,7 +62,11 @@ public final class TemplateJson {
             template.setMeta(value.toBytes());
         } else if (name.equals("data_stream") && isComposable) {
             value.allowOnly("data_stream_template", "timestamp_field");
-            template.setTimestampField(value.valuesAt("timestamp_field.name").stream().map(Json::asText).filter(field -> !field.isEmpty()).findFirst().orElse("@timestamp"));
+            template.setTimestampField(value.valuesAt("timestamp_field.name").stream()
+                    .map(Json::asText)
+                    .filter(field -> !field.isEmpty())
+                    .findFirst()
+                    .orElse("@timestamp"));
         } else {
             return false;
         }
@@ -112,7 +116,11 @@ public final class TemplateJson {
             version(template, json);
         }
         if (!template.getTimestampField().isEmpty()) {
-            json.writeObjectPropertyStart("data_stream").writeObjectPropertyStart("timestamp_field").writeStringProperty("name", template.getTimestampField()).writeEndObject().writeEndObject();
+            json.writeObjectPropertyStart("data_stream")
+                    .writeObjectPropertyStart("timestamp_field")
+                    .writeStringProperty("name", template.getTimestampField())
+                    .writeEndObject()
+                    .writeEndObject();
         }
         if (!template.getMeta().isEmpty()) {
             json.writeName("_meta");

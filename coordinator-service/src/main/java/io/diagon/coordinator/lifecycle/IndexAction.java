@@ -1,11 +1,12 @@
 package io.diagon.coordinator.lifecycle;
 
-import io.diagon.coordinator.index.IndexCommands;
-import io.diagon.protocol.cluster.IndexMetadata;
-import io.diagon.coordinator.snapshot.RepositoryClient;
 import io.diagon.coordinator.admin.ShardBroadcast;
-import io.diagon.coordinator.snapshot.SnapshotCommands;
 import io.diagon.coordinator.admin.StatsCollector;
+import io.diagon.coordinator.index.IndexCommands;
+import io.diagon.coordinator.snapshot.RepositoryClient;
+import io.diagon.coordinator.snapshot.SnapshotCommands;
+import io.diagon.protocol.cluster.IndexMetadata;
+
 /** An action of an {@link IndexPolicy}. It runs again until it is done, also on another coordinator, so a repetition must do no harm. */
 @FunctionalInterface
 public interface IndexAction {
@@ -13,5 +14,11 @@ public interface IndexAction {
     boolean run(IndexMetadata index, Clients cluster);
 
     /** What actions and policies use to read and change the cluster. */
-    record Clients(IndexCommands commands, StatsCollector stats, ShardBroadcast broadcast, Rollovers rollovers, RepositoryClient repositories, SnapshotCommands snapshots) {}
+    record Clients(
+            IndexCommands commands,
+            StatsCollector stats,
+            ShardBroadcast broadcast,
+            Rollovers rollovers,
+            RepositoryClient repositories,
+            SnapshotCommands snapshots) {}
 }

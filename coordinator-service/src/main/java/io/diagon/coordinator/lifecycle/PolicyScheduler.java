@@ -1,24 +1,24 @@
 package io.diagon.coordinator.lifecycle;
 
-import java.util.concurrent.atomic.AtomicBoolean;
-import io.diagon.settings.ClusterSettings;
 import io.diagon.cluster.ClusterState;
-import java.util.concurrent.ConcurrentHashMap;
 import io.diagon.error.ErrorCode;
-import java.util.concurrent.Executors;
-import java.util.List;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
-import io.micrometer.core.instrument.MeterRegistry;
-import io.micrometer.core.instrument.MultiGauge;
+import io.diagon.error.SearchException;
 import io.diagon.protocol.cluster.NodeRole;
 import io.diagon.protocol.lifecycle.Policy;
-import java.util.concurrent.ScheduledExecutorService;
-import io.diagon.error.SearchException;
-import java.util.concurrent.Semaphore;
-import java.util.Set;
+import io.diagon.settings.ClusterSettings;
+import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.MultiGauge;
 import io.micrometer.core.instrument.Tags;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 
 /** Starts the work of all policies when it is due. Only the oldest coordinator does so; the next one continues when it leaves. */
@@ -34,7 +34,8 @@ public final class PolicyScheduler implements AutoCloseable {
     private final MultiGauge ages;
     private final Semaphore permits = new Semaphore(INDICES_AT_A_TIME);
     private final Set<String> running = ConcurrentHashMap.newKeySet();
-    private final ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor(Thread.ofVirtual().name("policies").factory());
+    private final ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor(
+            Thread.ofVirtual().name("policies").factory());
     private long lastIndexRun;
     private volatile long attachedVersion;
 
@@ -43,49 +44,75 @@ public final class PolicyScheduler implements AutoCloseable {
         this.indices = indices;
         this.snapshots = new SnapshotJobs(cluster);
         this.nodeId = nodeId;
-        this.ages = MultiGauge.builder("diagon.snapshot.policy.age").baseUnit("seconds").description("time since the last successful snapshot of an enabled policy began, or since the policy was stored").register(meters);
+        this.ages = MultiGauge.builder("diagon.snapshot.policy.age")
+                .baseUnit("seconds")
+                .description(
+                        "time since the last successful snapshot of an enabled policy began, or since the policy was stored")
+                .register(meters);
     }
 
     /** @param configure stores the repository and the policy of this node's configuration; repeated until it succeeds */
     public void start(Runnable configure) {
         AtomicBoolean isConfigured = new AtomicBoolean();
         var _ = timer.scheduleWithFixedDelay(() -> inBackground("schedule", this::tick), 1, 1, TimeUnit.SECONDS);
-        var _ = timer.scheduleWithFixedDelay(() -> inBackground("configuration", () -> {
-            if (!isConfigured.get() && cluster.commands().state().oldestNode(NodeRole.DATA).isPresent()) {
-                configure.run();
-                isConfigured.set(true);
-            }
-        }), 1, 5, TimeUnit.SECONDS);
+        var _ = timer.scheduleWithFixedDelay(
+                () -> inBackground("configuration", () -> {
+                    if (!isConfigured.get()
+                            && cluster.commands()
+                                    .state()
+                                    .oldestNode(NodeRole.DATA)
+                                    .isPresent()) {
+                        configure.run();
+                        isConfigured.set(true);
+                    }
+                }),
+                1,
+                5,
+                TimeUnit.SECONDS);
     }
 
     private void tick() {
         ClusterState state = cluster.commands().state();
         long now = System.currentTimeMillis();
         List<Policy> snapshotPolicies = state.policies(Policy.Kind.SNAPSHOT);
-        ages.register(snapshotPolicies.stream().filter(policy -> SnapshotPolicy.of(policy).isEnabled()).map(policy -> {
-            long since = policy.getCreation().getSuccessMillis() > 0 ? policy.getCreation().getSuccessMillis() : policy.getUpdatedMillis();
-            return MultiGauge.Row.of(Tags.of("policy", policy.getName()), (now - since) / 1000.0);
-        }).toList(), true);
-        if (state.oldestNode(NodeRole.COORDINATOR).filter(node -> node.getId().equals(nodeId)).isEmpty()) {
+        ages.register(
+                snapshotPolicies.stream()
+                        .filter(policy -> SnapshotPolicy.of(policy).isEnabled())
+                        .map(policy -> {
+                            long since = policy.getCreation().getSuccessMillis() > 0
+                                    ? policy.getCreation().getSuccessMillis()
+                                    : policy.getUpdatedMillis();
+                            return MultiGauge.Row.of(Tags.of("policy", policy.getName()), (now - since) / 1000.0);
+                        })
+                        .toList(),
+                true);
+        if (state.oldestNode(NodeRole.COORDINATOR)
+                .filter(node -> node.getId().equals(nodeId))
+                .isEmpty()) {
             return;
         }
-        snapshotPolicies.forEach(policy -> inBackground("snapshot policy " + policy.getName(), () -> snapshots.run(policy)));
+        snapshotPolicies.forEach(
+                policy -> inBackground("snapshot policy " + policy.getName(), () -> snapshots.run(policy)));
         if (state.version() != attachedVersion) {
             inBackground("templates", () -> {
                 indices.attachPolicies(state);
                 attachedVersion = state.version();
             });
         }
-        if (ClusterSettings.ISM_ENABLED.in(state.settings()) && now - lastIndexRun >= ClusterSettings.ISM_INTERVAL.in(state.settings()).toMillis()) {
+        if (ClusterSettings.ISM_ENABLED.in(state.settings())
+                && now - lastIndexRun
+                        >= ClusterSettings.ISM_INTERVAL.in(state.settings()).toMillis()) {
             lastIndexRun = now;
-            state.indices().values().stream().filter(ManagedIndices::isRunning).forEach(index -> inBackground("index " + index.getName(), () -> {
-                permits.acquireUninterruptibly();
-                try {
-                    indices.run(index.getUuid());
-                } finally {
-                    permits.release();
-                }
-            }));
+            state.indices().values().stream()
+                    .filter(ManagedIndices::isRunning)
+                    .forEach(index -> inBackground("index " + index.getName(), () -> {
+                        permits.acquireUninterruptibly();
+                        try {
+                            indices.run(index.getUuid());
+                        } finally {
+                            permits.release();
+                        }
+                    }));
         }
     }
 
@@ -96,7 +123,11 @@ public final class PolicyScheduler implements AutoCloseable {
                 try {
                     work.run();
                 } catch (SearchException failure) {
-                    LOG.atLevel(failure.code().retryable() || failure.code() == ErrorCode.VERSION_CONFLICT ? Level.DEBUG : Level.WARN).log("work of policies failed [{}]: {}", name, failure.getMessage());
+                    LOG.atLevel(
+                                    failure.code().retryable() || failure.code() == ErrorCode.VERSION_CONFLICT
+                                            ? Level.DEBUG
+                                            : Level.WARN)
+                            .log("work of policies failed [{}]: {}", name, failure.getMessage());
                 } catch (RuntimeException failure) {
                     LOG.error("work of policies failed [{}]", name, failure);
                 } finally {

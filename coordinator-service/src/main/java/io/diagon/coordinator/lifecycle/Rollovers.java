@@ -1,30 +1,38 @@
 package io.diagon.coordinator.lifecycle;
 
 import io.diagon.cluster.ClusterState;
-import io.diagon.coordinator.index.CreateIndexParser;
-import io.diagon.index.DataStreams;
-import io.diagon.coordinator.format.DateMathNames;
-import io.diagon.error.ErrorCode;
-import io.diagon.coordinator.routing.IndexBlocks;
-import io.diagon.coordinator.index.IndexCommands;
-import io.diagon.protocol.cluster.IndexMetadata;
-import io.diagon.index.IndexTemplates;
+import io.diagon.coordinator.admin.StatsCollector;
 import io.diagon.coordinator.dsl.Json;
+import io.diagon.coordinator.format.DateMathNames;
+import io.diagon.coordinator.index.CreateIndexParser;
+import io.diagon.coordinator.index.IndexCommands;
+import io.diagon.coordinator.routing.IndexBlocks;
+import io.diagon.error.ErrorCode;
+import io.diagon.error.SearchException;
+import io.diagon.index.DataStreams;
+import io.diagon.index.IndexTemplates;
+import io.diagon.protocol.cluster.IndexMetadata;
+import io.diagon.protocol.cluster.RolloverCommand;
+import io.diagon.protocol.shard.ShardStats;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import io.diagon.protocol.cluster.RolloverCommand;
-import io.diagon.error.SearchException;
-import io.diagon.protocol.shard.ShardStats;
-import io.diagon.coordinator.admin.StatsCollector;
+
 /** Checks the conditions of a rollover, names the new index, and asks the master. Thread-safe. */
 public final class Rollovers {
     private static final Pattern NUMBERED = Pattern.compile("(.*-)(\\d{1,18})(>?)");
-    private static final Map<String, IndexCondition.Measure> CONDITIONS = Map.of("max_age", IndexCondition.Measure.INDEX_AGE, "max_docs", IndexCondition.Measure.DOCUMENTS,
-            "max_size", IndexCondition.Measure.SIZE, "max_primary_shard_size", IndexCondition.Measure.PRIMARY_SHARD_SIZE);
+    private static final Map<String, IndexCondition.Measure> CONDITIONS = Map.of(
+            "max_age",
+            IndexCondition.Measure.INDEX_AGE,
+            "max_docs",
+            IndexCondition.Measure.DOCUMENTS,
+            "max_size",
+            IndexCondition.Measure.SIZE,
+            "max_primary_shard_size",
+            IndexCondition.Measure.PRIMARY_SHARD_SIZE);
 
     private final IndexCommands commands;
     private final StatsCollector stats;
@@ -39,7 +47,8 @@ public final class Rollovers {
      *
      * @param conditions whether each is met, by its text
      */
-    public record Plan(RolloverCommand command, IndexMetadata oldIndex, String newIndex, Map<String, Boolean> conditions) {
+    public record Plan(
+            RolloverCommand command, IndexMetadata oldIndex, String newIndex, Map<String, Boolean> conditions) {
         public boolean isDue() {
             return conditions.isEmpty() || conditions.containsValue(true);
         }
@@ -56,24 +65,34 @@ public final class Rollovers {
     public Plan plan(String target, String newName, List<IndexCondition> conditions, Json definition) {
         ClusterState state = commands.state();
         if (state.members(target).isEmpty()) {
-            throw invalid(state.indices().containsKey(target) ? "rollover target is a [concrete index] but one of [alias,data_stream] was expected" : "rollover target [" + target + "] does not exist");
+            throw invalid(
+                    state.indices().containsKey(target)
+                            ? "rollover target is a [concrete index] but one of [alias,data_stream] was expected"
+                            : "rollover target [" + target + "] does not exist");
         }
-        IndexMetadata old = state.writeIndex(target).orElseThrow(() -> invalid("rollover target [" + target + "] does not point to a write index"));
+        IndexMetadata old = state.writeIndex(target)
+                .orElseThrow(() -> invalid("rollover target [" + target + "] does not point to a write index"));
         IndexBlocks.check(old, IndexBlocks.Level.METADATA);
-        RolloverCommand.Builder command = RolloverCommand.newBuilder().setName(target).setOldIndexUuid(old.getUuid());
+        RolloverCommand.Builder command =
+                RolloverCommand.newBuilder().setName(target).setOldIndexUuid(old.getUuid());
         long now = System.currentTimeMillis();
         String name;
         if (DataStreams.isOf(old, target)) {
             if (!newName.isEmpty() || !definition.members().isEmpty()) {
-                throw invalid("a new index name, aliases, mappings, and index settings may not be specified when rolling over a data stream");
+                throw invalid(
+                        "a new index name, aliases, mappings, and index settings may not be specified when rolling over a data stream");
             }
             name = DataStreams.indexName(target, old.getBacking().getGeneration() + 1);
         } else {
-            String provided = newName.isEmpty() ? next(old.getProvidedName().isEmpty() ? old.getName() : old.getProvidedName()) : newName;
+            String provided = newName.isEmpty()
+                    ? next(old.getProvidedName().isEmpty() ? old.getName() : old.getProvidedName())
+                    : newName;
             name = DateMathNames.resolve(provided, now);
-            command.setIndex(CreateIndexParser.parse(name, definition).setProvidedName(provided.equals(name) ? "" : provided));
+            command.setIndex(
+                    CreateIndexParser.parse(name, definition).setProvidedName(provided.equals(name) ? "" : provided));
             if (IndexTemplates.forIndex(state, name, false).containsAliases(target)) {
-                throw invalid("Rollover alias [" + target + "] can point to multiple indices, found duplicated alias in an index template");
+                throw invalid("Rollover alias [" + target
+                        + "] can point to multiple indices, found duplicated alias in an index template");
             }
         }
         if (state.indices().containsKey(name)) {
@@ -90,7 +109,8 @@ public final class Rollovers {
         if (!numbered.matches()) {
             throw invalid("index name [" + name + "] does not match pattern '^.*-\\d+$'");
         }
-        return String.format(Locale.ROOT, "%s%06d%s", numbered.group(1), Long.parseLong(numbered.group(2)) + 1, numbered.group(3));
+        return String.format(
+                Locale.ROOT, "%s%06d%s", numbered.group(1), Long.parseLong(numbered.group(2)) + 1, numbered.group(3));
     }
 
     private static SearchException invalid(String reason) {

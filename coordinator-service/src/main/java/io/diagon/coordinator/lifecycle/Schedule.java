@@ -1,17 +1,17 @@
 package io.diagon.coordinator.lifecycle;
 
-import java.time.temporal.ChronoUnit;
-import java.time.DateTimeException;
-import java.time.Duration;
-import io.diagon.error.ErrorCode;
-import java.time.Instant;
-import io.diagon.coordinator.dsl.Json;
-import java.util.Locale;
-import java.time.ZoneId;
 import com.cronutils.model.CronType;
 import com.cronutils.model.definition.CronDefinitionBuilder;
 import com.cronutils.model.time.ExecutionTime;
 import com.cronutils.parser.CronParser;
+import io.diagon.coordinator.dsl.Json;
+import io.diagon.error.ErrorCode;
+import java.time.DateTimeException;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.ZoneId;
+import java.time.temporal.ChronoUnit;
+import java.util.Locale;
 
 /** When a job runs: by a Unix cron expression in a time zone, or at an interval. */
 @FunctionalInterface
@@ -31,13 +31,20 @@ public interface Schedule {
     private static Schedule cron(Json cron) {
         cron.allowOnly("cron", "expression", "timezone");
         ZoneId zone = ZoneId.of(cron.find("timezone").map(Json::asText).orElse("UTC"));
-        ExecutionTime times = ExecutionTime.forCron(new CronParser(CronDefinitionBuilder.instanceDefinitionFor(CronType.UNIX)).parse(cron.required("expression").asText()));
-        return after -> times.nextExecution(Instant.ofEpochMilli(after).atZone(zone)).map(next -> next.toInstant().toEpochMilli()).orElse(Long.MAX_VALUE);
+        ExecutionTime times =
+                ExecutionTime.forCron(new CronParser(CronDefinitionBuilder.instanceDefinitionFor(CronType.UNIX))
+                        .parse(cron.required("expression").asText()));
+        return after -> times.nextExecution(Instant.ofEpochMilli(after).atZone(zone))
+                .map(next -> next.toInstant().toEpochMilli())
+                .orElse(Long.MAX_VALUE);
     }
 
     private static Schedule interval(Json interval) {
         interval.allowOnly("interval", "period", "unit", "start_time");
-        long millis = Duration.of(interval.required("period").asInt(), ChronoUnit.valueOf(interval.required("unit").asText().toUpperCase(Locale.ROOT))).toMillis();
+        long millis = Duration.of(
+                        interval.required("period").asInt(),
+                        ChronoUnit.valueOf(interval.required("unit").asText().toUpperCase(Locale.ROOT)))
+                .toMillis();
         long start = interval.find("start_time").map(Json::asLong).orElse(0L);
         if (millis < 1000) {
             throw new IllegalArgumentException("the interval is shorter than a second");

@@ -1,22 +1,23 @@
 package io.diagon.coordinator.lifecycle;
 
-import java.util.ArrayList;
-import java.time.DateTimeException;
-import java.time.format.DateTimeFormatter;
-import io.diagon.error.ErrorCode;
-import java.time.Instant;
 import io.diagon.coordinator.dsl.Json;
-import java.util.List;
-import java.util.Locale;
-import org.jspecify.annotations.Nullable;
-import java.util.Optional;
+import io.diagon.coordinator.snapshot.SnapshotCommands;
+import io.diagon.coordinator.snapshot.SnapshotOptions;
+import io.diagon.error.ErrorCode;
 import io.diagon.protocol.lifecycle.Policy;
 import io.diagon.protocol.lifecycle.PolicyRun;
 import io.diagon.protocol.snapshot.Snapshot;
-import io.diagon.coordinator.snapshot.SnapshotCommands;
-import io.diagon.coordinator.snapshot.SnapshotOptions;
 import io.diagon.settings.TimeValues;
+import java.time.DateTimeException;
+import java.time.Instant;
 import java.time.ZoneId;
+import java.time.format.DateTimeFormatter;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
 /**
  * A policy of snapshot management: when to create snapshots, and which to delete.
  *
@@ -24,7 +25,14 @@ import java.time.ZoneId;
  * @param options their metadata has the name of the policy, by which it finds its snapshots
  * @param times for the names of the snapshots
  */
-public record SnapshotPolicy(boolean isEnabled, Job creation, @Nullable Job deletion, Retention retention, String repository, SnapshotOptions options, DateTimeFormatter times) {
+public record SnapshotPolicy(
+        boolean isEnabled,
+        Job creation,
+        @Nullable Job deletion,
+        Retention retention,
+        String repository,
+        SnapshotOptions options,
+        DateTimeFormatter times) {
     private static final String OWNER = "sm_policy";
 
     public record Job(Schedule schedule, long limitMillis) {
@@ -59,7 +67,19 @@ public record SnapshotPolicy(boolean isEnabled, Job creation, @Nullable Job dele
     }
 
     public static SnapshotPolicy parse(String name, Json policy) {
-        policy.allowOnly("sm_policy", "name", "description", "enabled", "creation", "deletion", "snapshot_config", "notification", "schedule", "schema_version", "last_updated_time", "enabled_time");
+        policy.allowOnly(
+                "sm_policy",
+                "name",
+                "description",
+                "enabled",
+                "creation",
+                "deletion",
+                "snapshot_config",
+                "notification",
+                "schedule",
+                "schema_version",
+                "last_updated_time",
+                "enabled_time");
         if (policy.find("notification").isPresent()) {
             throw policy.error(ErrorCode.UNSUPPORTED_OPERATION, "[notification] is not supported");
         }
@@ -69,43 +89,81 @@ public record SnapshotPolicy(boolean isEnabled, Job creation, @Nullable Job dele
         Optional<Json> deletion = policy.find("deletion");
         deletion.ifPresent(given -> given.allowOnly("deletion", "schedule", "time_limit", "condition"));
         Json config = policy.required("snapshot_config");
-        Json metadata = config.find("metadata").orElse(Json.EMPTY_OBJECT).with(OWNER, Json.scalar(Json.Kind.STRING, name));
-        SnapshotPolicy parsed = new SnapshotPolicy(policy.flag("enabled", true), job(creation, schedule),
-                deletion.map(given -> job(given, given.find("schedule").map(Schedule::parse).orElse(schedule))).orElse(null),
-                deletion.map(given -> retention(given.required("condition"))).orElse(new Retention(1, Integer.MAX_VALUE, Long.MAX_VALUE)),
-                config.required("repository").asText(), SnapshotOptions.parse(config.with("metadata", metadata), "repository", "date_format", "timezone", "date_format_timezone"), times(config));
+        Json metadata =
+                config.find("metadata").orElse(Json.EMPTY_OBJECT).with(OWNER, Json.scalar(Json.Kind.STRING, name));
+        SnapshotPolicy parsed = new SnapshotPolicy(
+                policy.flag("enabled", true),
+                job(creation, schedule),
+                deletion.map(given -> job(
+                                given,
+                                given.find("schedule").map(Schedule::parse).orElse(schedule)))
+                        .orElse(null),
+                deletion.map(given -> retention(given.required("condition")))
+                        .orElse(new Retention(1, Integer.MAX_VALUE, Long.MAX_VALUE)),
+                config.required("repository").asText(),
+                SnapshotOptions.parse(
+                        config.with("metadata", metadata),
+                        "repository",
+                        "date_format",
+                        "timezone",
+                        "date_format_timezone"),
+                times(config));
         SnapshotCommands.checkName(parsed.repository, parsed.snapshotName(name, 0));
         return parsed;
     }
 
     private static Job job(Json job, Schedule schedule) {
-        return new Job(schedule, job.find("time_limit").map(limit -> TimeValues.millis(limit.asText(), "time_limit")).orElse(Long.MAX_VALUE));
+        return new Job(
+                schedule,
+                job.find("time_limit")
+                        .map(limit -> TimeValues.millis(limit.asText(), "time_limit"))
+                        .orElse(Long.MAX_VALUE));
     }
 
     private static Retention retention(Json condition) {
         condition.allowOnly("condition", "min_count", "max_count", "max_age");
-        Retention retention = new Retention(condition.find("min_count").map(Json::asInt).orElse(1), condition.find("max_count").map(Json::asInt).orElse(Integer.MAX_VALUE),
-                condition.find("max_age").map(age -> TimeValues.millis(age.asText(), "max_age")).orElse(Long.MAX_VALUE));
-        if (retention.minCount < 1 || retention.maxCount < retention.minCount || (condition.find("max_count").isEmpty() && condition.find("max_age").isEmpty())) {
-            throw condition.error(ErrorCode.ILLEGAL_ARGUMENT, "[condition] needs [max_age] or [max_count], and 1 <= [min_count] <= [max_count]");
+        Retention retention = new Retention(
+                condition.find("min_count").map(Json::asInt).orElse(1),
+                condition.find("max_count").map(Json::asInt).orElse(Integer.MAX_VALUE),
+                condition
+                        .find("max_age")
+                        .map(age -> TimeValues.millis(age.asText(), "max_age"))
+                        .orElse(Long.MAX_VALUE));
+        if (retention.minCount < 1
+                || retention.maxCount < retention.minCount
+                || (condition.find("max_count").isEmpty()
+                        && condition.find("max_age").isEmpty())) {
+            throw condition.error(
+                    ErrorCode.ILLEGAL_ARGUMENT,
+                    "[condition] needs [max_age] or [max_count], and 1 <= [min_count] <= [max_count]");
         }
         return retention;
     }
 
     private static DateTimeFormatter times(Json config) {
         try {
-            return DateTimeFormatter.ofPattern(config.find("date_format").map(Json::asText).orElse("yyyy-MM-dd'T'HH:mm:ss"), Locale.ROOT)
-                    .withZone(ZoneId.of(config.find("timezone").or(() -> config.find("date_format_timezone")).map(Json::asText).orElse("UTC")));
+            return DateTimeFormatter.ofPattern(
+                            config.find("date_format").map(Json::asText).orElse("yyyy-MM-dd'T'HH:mm:ss"), Locale.ROOT)
+                    .withZone(ZoneId.of(config.find("timezone")
+                            .or(() -> config.find("date_format_timezone"))
+                            .map(Json::asText)
+                            .orElse("UTC")));
         } catch (IllegalArgumentException | DateTimeException invalid) {
-            throw config.error(ErrorCode.ILLEGAL_ARGUMENT, "invalid [date_format] or [timezone]: " + invalid.getMessage());
+            throw config.error(
+                    ErrorCode.ILLEGAL_ARGUMENT, "invalid [date_format] or [timezone]: " + invalid.getMessage());
         }
     }
 
     String snapshotName(String policy, long millis) {
-        return policy + "-" + times.format(Instant.ofEpochMilli(millis)).toLowerCase(Locale.ROOT) + "-" + Long.toString(millis, Character.MAX_RADIX);
+        return policy + "-" + times.format(Instant.ofEpochMilli(millis)).toLowerCase(Locale.ROOT) + "-"
+                + Long.toString(millis, Character.MAX_RADIX);
     }
 
     static boolean hasMade(Policy policy, Snapshot snapshot) {
-        return !snapshot.getMetadata().isEmpty() && Json.parse(snapshot.getMetadata().toByteArray()).find(OWNER).filter(owner -> owner.text().equals(policy.getName())).isPresent();
+        return !snapshot.getMetadata().isEmpty()
+                && Json.parse(snapshot.getMetadata().toByteArray())
+                        .find(OWNER)
+                        .filter(owner -> owner.text().equals(policy.getName()))
+                        .isPresent();
     }
 }

@@ -66,7 +66,9 @@ public final class IndexBlocks {
     /** @throws SearchException DISK_FULL if only the flood-stage block forbids the operation, otherwise CLUSTER_BLOCK */
     public static void check(IndexMetadata index, Level level) {
         if (level == Level.WRITE && Snapshots.isRemote(index)) {
-            throw new SearchException(ErrorCode.CLUSTER_BLOCK, "index [" + index.getName() + "] blocked by: [FORBIDDEN/13/remote index is read-only];");
+            throw new SearchException(
+                    ErrorCode.CLUSTER_BLOCK,
+                    "index [" + index.getName() + "] blocked by: [FORBIDDEN/13/remote index is read-only];");
         }
         List<Block> blocks = Stream.of(Block.values())
                 .filter(block -> block.holds(index, level))

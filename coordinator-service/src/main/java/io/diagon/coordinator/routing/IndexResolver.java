@@ -26,7 +26,12 @@ public final class IndexResolver {
         for (String part : parts(expression)) {
             if (part.startsWith("-") && patternSeen) {
                 String excluded = part.substring(1);
-                resolved.values().removeIf(each -> Wildcards.matches(excluded, each.index.getName()) || (each.index.hasBacking() && Wildcards.matches(excluded, each.index.getBacking().getDataStream())));
+                resolved.values()
+                        .removeIf(each -> Wildcards.matches(excluded, each.index.getName())
+                                || (each.index.hasBacking()
+                                        && Wildcards.matches(
+                                                excluded,
+                                                each.index.getBacking().getDataStream())));
             } else if (part.indexOf('*') >= 0) {
                 patternSeen = true;
                 addMatching(state, part, options, resolved);
@@ -78,7 +83,9 @@ public final class IndexResolver {
                 continue;
             }
             boolean hidden = IndexSettings.HIDDEN.in(index.getSettingsMap());
-            if (matches(pattern, index.getName(), hidden, options) || (index.hasBacking() && Wildcards.matches(pattern, index.getBacking().getDataStream()))) {
+            if (matches(pattern, index.getName(), hidden, options)
+                    || (index.hasBacking()
+                            && Wildcards.matches(pattern, index.getBacking().getDataStream()))) {
                 resolved.computeIfAbsent(index.getName(), name -> new Resolution(index))
                         .addWhole();
                 matched = true;

@@ -1,9 +1,9 @@
 package io.diagon.coordinator.routing;
 
-import io.diagon.index.DocumentRouter;
 import io.diagon.cluster.ClusterState;
 import io.diagon.cluster.ShardCopies;
 import io.diagon.cluster.ShardKey;
+import io.diagon.index.DocumentRouter;
 import io.diagon.protocol.cluster.Node;
 import io.diagon.protocol.cluster.ShardRouting;
 import java.net.InetAddress;
@@ -136,4 +136,3 @@ public final class ReplicaSelector {
         }
     }
 }
-

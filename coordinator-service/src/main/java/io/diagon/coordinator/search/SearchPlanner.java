@@ -1,20 +1,20 @@
 package io.diagon.coordinator.search;
 
-import io.diagon.protocol.query.FunctionScoreQuery;
-import io.diagon.protocol.query.ScoreFunction;
 import com.google.protobuf.ByteString;
 import io.diagon.cluster.ClusterState;
 import io.diagon.cluster.ShardKey;
-import io.diagon.index.DocumentRouter;
 import io.diagon.coordinator.routing.IndexBlocks;
 import io.diagon.coordinator.routing.Preference;
 import io.diagon.coordinator.routing.ReplicaSelector;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
+import io.diagon.index.DocumentRouter;
 import io.diagon.protocol.cluster.Node;
 import io.diagon.protocol.common.ShardId;
 import io.diagon.protocol.query.BoolQuery;
+import io.diagon.protocol.query.FunctionScoreQuery;
 import io.diagon.protocol.query.Query;
+import io.diagon.protocol.query.ScoreFunction;
 import io.diagon.protocol.search.FetchSpec;
 import io.diagon.protocol.search.SearchBody;
 import io.diagon.protocol.search.ShardSearchRequest;
@@ -192,7 +192,13 @@ public final class SearchPlanner {
 
     /** Multiplies the final score. A boost of the query would reach only the inner query of a {@code function_score}. */
     private static Query boosted(Query query, float boost) {
-        return boost == 1 ? query : Query.newBuilder().setFunctionScore(FunctionScoreQuery.newBuilder().setQuery(query).addFunctions(ScoreFunction.newBuilder().setWeight(boost))).build();
+        return boost == 1
+                ? query
+                : Query.newBuilder()
+                        .setFunctionScore(FunctionScoreQuery.newBuilder()
+                                .setQuery(query)
+                                .addFunctions(ScoreFunction.newBuilder().setWeight(boost)))
+                        .build();
     }
 
     private static Query filtered(Query query, List<Query> filters) {

@@ -101,7 +101,8 @@ public record Access(Identity user, Action action, Consumer<String> denials) {
     /** Checks a restore or a resize. The copy has none of the rules of its source, so the user must be allowed to read all of the source. */
     public void checkCopy(IndexMetadata source, String target) {
         Privileges privileges = user.privileges();
-        if (!privileges.permits(Action.SEARCH, source) || !privileges.rules(source).equals(IndexRules.NONE)) {
+        if (!privileges.permits(Action.SEARCH, source)
+                || !privileges.rules(source).equals(IndexRules.NONE)) {
             throw to(Action.SEARCH).denied(source.getName());
         }
         if (!privileges.permits(Action.CREATE_INDEX, target)) {

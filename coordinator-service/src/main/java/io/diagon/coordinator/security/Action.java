@@ -190,7 +190,8 @@ public enum Action {
     /** Whether the action could reveal or overwrite hidden data: by a script, a {@code copy_to}, a default pipeline, an alias or a copy of the index. */
     boolean needsWholeIndex() {
         return switch (this) {
-            case UPDATE, UPDATE_BY_QUERY, PUT_MAPPING, PUT_SETTINGS, CHANGE_ALIASES, RESIZE, ROLLOVER, MANAGE_INDEX -> true;
+            case UPDATE, UPDATE_BY_QUERY, PUT_MAPPING, PUT_SETTINGS, CHANGE_ALIASES, RESIZE, ROLLOVER, MANAGE_INDEX ->
+                true;
             default -> false;
         };
     }

@@ -31,7 +31,8 @@ public final class Privileges {
     private record Grant(Predicate<String> names, boolean hasAllNames, Set<Action> actions, IndexRules rules) {
         boolean covers(IndexMetadata index) {
             return names.test(index.getName())
-                    || index.getAliasesMap().keySet().stream().anyMatch(names) || (index.hasBacking() && names.test(index.getBacking().getDataStream()));
+                    || index.getAliasesMap().keySet().stream().anyMatch(names)
+                    || (index.hasBacking() && names.test(index.getBacking().getDataStream()));
         }
 
         /** An action of the cluster shows the indices on which the user has any permission. */

@@ -1,31 +1,58 @@
 package io.diagon.coordinator.snapshot;
 
+import io.diagon.coordinator.dsl.Json;
 import io.diagon.coordinator.security.Access;
 import io.diagon.coordinator.security.Action;
+import io.diagon.coordinator.security.resources.SecurityStore;
 import io.diagon.error.ErrorCode;
+import io.diagon.error.SearchException;
+import io.diagon.index.Wildcards;
 import io.diagon.protocol.cluster.GlobalState;
+import io.diagon.protocol.lifecycle.Policy;
+import io.diagon.protocol.repository.SnapshotMetadata;
 import java.util.HashMap;
 import java.util.HashSet;
-import io.diagon.coordinator.dsl.Json;
 import java.util.List;
 import java.util.Map;
-import org.jspecify.annotations.Nullable;
 import java.util.Objects;
-import io.diagon.protocol.lifecycle.Policy;
-import io.diagon.error.SearchException;
-import io.diagon.coordinator.security.resources.SecurityStore;
 import java.util.Set;
-import io.diagon.protocol.repository.SnapshotMetadata;
 import java.util.stream.Stream;
-import io.diagon.index.Wildcards;
+import org.jspecify.annotations.Nullable;
+
 /** Selects what a restore takes from a snapshot besides indices: the whole global state, or resources by their kind and name. */
 final class NamedResources {
     /** By the path of the kind in the security API. API tokens and the authentication of one cluster do not fit another. */
-    static final Map<String, Action> SECURITY = Map.of("internalusers", Action.MANAGE_USERS, "roles", Action.MANAGE_ROLES, "rolesmapping", Action.MANAGE_ROLE_MAPPINGS, "actiongroups", Action.MANAGE_ACTION_GROUPS);
+    static final Map<String, Action> SECURITY = Map.of(
+            "internalusers",
+            Action.MANAGE_USERS,
+            "roles",
+            Action.MANAGE_ROLES,
+            "rolesmapping",
+            Action.MANAGE_ROLE_MAPPINGS,
+            "actiongroups",
+            Action.MANAGE_ACTION_GROUPS);
 
-    private static final Map<String, Action> GLOBAL = Map.of("cluster_settings", Action.PUT_CLUSTER_SETTINGS, "templates", Action.PUT_TEMPLATE, "index_templates", Action.PUT_INDEX_TEMPLATE,
-            "component_templates", Action.PUT_COMPONENT_TEMPLATE, "ingest_pipelines", Action.PUT_INGEST_PIPELINE, "search_pipelines", Action.PUT_SEARCH_PIPELINE, "scripts", Action.PUT_SCRIPT,
-            "functions", Action.PUT_UDF, "ism_policies", Action.PUT_INDEX_POLICY, "sm_policies", Action.PUT_SNAPSHOT_POLICY);
+    private static final Map<String, Action> GLOBAL = Map.of(
+            "cluster_settings",
+            Action.PUT_CLUSTER_SETTINGS,
+            "templates",
+            Action.PUT_TEMPLATE,
+            "index_templates",
+            Action.PUT_INDEX_TEMPLATE,
+            "component_templates",
+            Action.PUT_COMPONENT_TEMPLATE,
+            "ingest_pipelines",
+            Action.PUT_INGEST_PIPELINE,
+            "search_pipelines",
+            Action.PUT_SEARCH_PIPELINE,
+            "scripts",
+            Action.PUT_SCRIPT,
+            "functions",
+            Action.PUT_UDF,
+            "ism_policies",
+            Action.PUT_INDEX_POLICY,
+            "sm_policies",
+            Action.PUT_SNAPSHOT_POLICY);
 
     private final Access access;
     /** Patterns of names, by kind. */
@@ -39,13 +66,19 @@ final class NamedResources {
             GLOBAL.keySet().forEach(kind -> patterns.put(kind, List.of("*")));
         }
         body.find("resources").ifPresent(resources -> {
-            resources.allowOnly("resources", Stream.concat(GLOBAL.keySet().stream(), SECURITY.keySet().stream()).toArray(String[]::new));
+            resources.allowOnly(
+                    "resources",
+                    Stream.concat(GLOBAL.keySet().stream(), SECURITY.keySet().stream())
+                            .toArray(String[]::new));
             resources.members().forEach((kind, names) -> {
                 patterns.put(kind, names.asTexts());
-                names.asTexts().stream().filter(name -> !Wildcards.isPattern(name)).forEach(name -> missing.add(List.of(kind, name)));
+                names.asTexts().stream()
+                        .filter(name -> !Wildcards.isPattern(name))
+                        .forEach(name -> missing.add(List.of(kind, name)));
             });
         });
-        patterns.keySet().forEach(kind -> access.require(Objects.requireNonNull(GLOBAL.getOrDefault(kind, SECURITY.get(kind)))));
+        patterns.keySet()
+                .forEach(kind -> access.require(Objects.requireNonNull(GLOBAL.getOrDefault(kind, SECURITY.get(kind)))));
     }
 
     /** The selected part of the metadata, without indices. Fails if a resource is missing, or if the user may not change it. */
@@ -56,20 +89,36 @@ final class NamedResources {
     private SnapshotMetadata select(SnapshotMetadata all) {
         SnapshotMetadata.Builder selected = SnapshotMetadata.newBuilder();
         GlobalState.Builder global = selected.getGlobalBuilder();
-        all.getGlobal().getPersistentSettingsMap().entrySet().stream().filter(setting -> takes("cluster_settings", setting.getKey())).forEach(setting -> global.putPersistentSettings(setting.getKey(), setting.getValue()));
-        all.getGlobal().getTemplatesList().stream().filter(template -> takes(switch (template.getKind()) {
-            case COMPOSABLE -> "index_templates";
-            case COMPONENT -> "component_templates";
-            case LEGACY, UNRECOGNIZED -> "templates";
-        }, template.getName())).forEach(global::addTemplates);
-        all.getGlobal().getStoredCodeList().stream().filter(code -> takes(switch (code.getKind()) {
-            case INGEST_PIPELINE -> "ingest_pipelines";
-            case SEARCH_PIPELINE -> "search_pipelines";
-            case UDF -> "functions";
-            case SCRIPT, UNRECOGNIZED -> "scripts";
-        }, code.getId())).forEach(global::addStoredCode);
-        all.getGlobal().getPoliciesList().stream().filter(policy -> takes(policy.getKind() == Policy.Kind.INDEX ? "ism_policies" : "sm_policies", policy.getName())).forEach(global::addPolicies);
-        all.getSecurityList().stream().filter(resource -> SECURITY.containsKey(resource.getKind()) && takes(resource.getKind(), resource.getName())).forEach(selected::addSecurity);
+        all.getGlobal().getPersistentSettingsMap().entrySet().stream()
+                .filter(setting -> takes("cluster_settings", setting.getKey()))
+                .forEach(setting -> global.putPersistentSettings(setting.getKey(), setting.getValue()));
+        all.getGlobal().getTemplatesList().stream()
+                .filter(template -> takes(
+                        switch (template.getKind()) {
+                            case COMPOSABLE -> "index_templates";
+                            case COMPONENT -> "component_templates";
+                            case LEGACY, UNRECOGNIZED -> "templates";
+                        },
+                        template.getName()))
+                .forEach(global::addTemplates);
+        all.getGlobal().getStoredCodeList().stream()
+                .filter(code -> takes(
+                        switch (code.getKind()) {
+                            case INGEST_PIPELINE -> "ingest_pipelines";
+                            case SEARCH_PIPELINE -> "search_pipelines";
+                            case UDF -> "functions";
+                            case SCRIPT, UNRECOGNIZED -> "scripts";
+                        },
+                        code.getId()))
+                .forEach(global::addStoredCode);
+        all.getGlobal().getPoliciesList().stream()
+                .filter(policy ->
+                        takes(policy.getKind() == Policy.Kind.INDEX ? "ism_policies" : "sm_policies", policy.getName()))
+                .forEach(global::addPolicies);
+        all.getSecurityList().stream()
+                .filter(resource ->
+                        SECURITY.containsKey(resource.getKind()) && takes(resource.getKind(), resource.getName()))
+                .forEach(selected::addSecurity);
         if (!missing.isEmpty()) {
             throw new SearchException(ErrorCode.RESOURCE_NOT_FOUND, "the snapshot does not have " + missing);
         }
@@ -86,7 +135,8 @@ final class NamedResources {
 
     static SecurityStore require(@Nullable SecurityStore security) {
         if (security == null) {
-            throw new SearchException(ErrorCode.ILLEGAL_ARGUMENT, "security is not enabled, so there are no users and roles");
+            throw new SearchException(
+                    ErrorCode.ILLEGAL_ARGUMENT, "security is not enabled, so there are no users and roles");
         }
         return security;
     }

@@ -1,34 +1,35 @@
 package io.diagon.coordinator.snapshot;
 
-import java.util.ArrayList;
-import io.diagon.protocol.cluster.ClusterCommand;
-import java.util.stream.Collectors;
-import java.util.Comparator;
-import java.time.Duration;
-import io.diagon.error.ErrorCode;
-import io.diagon.coordinator.index.IndexCommands;
-import io.diagon.protocol.repository.IntegrityResponse;
+import io.diagon.cluster.Snapshots;
+import io.diagon.coordinator.cluster.NodeClient;
 import io.diagon.coordinator.dsl.Json;
+import io.diagon.coordinator.index.IndexCommands;
+import io.diagon.coordinator.index.SettingsParser;
+import io.diagon.error.ErrorCode;
+import io.diagon.error.SearchException;
+import io.diagon.index.Wildcards;
+import io.diagon.protocol.cluster.ClusterCommand;
+import io.diagon.protocol.cluster.Node;
+import io.diagon.protocol.cluster.NodeRole;
+import io.diagon.protocol.repository.IntegrityResponse;
+import io.diagon.protocol.repository.ReadMetadataRequest;
+import io.diagon.protocol.repository.RepositoryServiceGrpc;
+import io.diagon.protocol.repository.SnapshotMetadata;
+import io.diagon.protocol.repository.VerifyRequest;
+import io.diagon.protocol.repository.VerifyResponse;
+import io.diagon.protocol.snapshot.Repository;
+import io.diagon.protocol.snapshot.Snapshot;
+import io.diagon.settings.RepositorySettings;
+import io.grpc.MethodDescriptor;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import io.grpc.MethodDescriptor;
-import io.diagon.protocol.cluster.Node;
-import io.diagon.coordinator.cluster.NodeClient;
-import io.diagon.protocol.cluster.NodeRole;
-import io.diagon.protocol.repository.ReadMetadataRequest;
-import io.diagon.protocol.snapshot.Repository;
-import io.diagon.protocol.repository.RepositoryServiceGrpc;
-import io.diagon.settings.RepositorySettings;
-import io.diagon.error.SearchException;
-import io.diagon.coordinator.index.SettingsParser;
-import io.diagon.protocol.snapshot.Snapshot;
-import io.diagon.protocol.repository.SnapshotMetadata;
-import io.diagon.cluster.Snapshots;
 import java.util.TreeMap;
-import io.diagon.protocol.repository.VerifyRequest;
-import io.diagon.protocol.repository.VerifyResponse;
-import io.diagon.index.Wildcards;
+import java.util.stream.Collectors;
+
 /** Registers repositories, and reads them through data nodes. Thread-safe. */
 public final class RepositoryClient {
     private static final Duration TIMEOUT = Duration.ofMinutes(5);
@@ -45,12 +46,15 @@ public final class RepositoryClient {
 
     public static Repository parse(String name, Json body) {
         body.allowOnly("repository", "type", "settings");
-        Repository.Builder repository = Repository.newBuilder().setName(name).setType(body.required("type").asText());
+        Repository.Builder repository = Repository.newBuilder()
+                .setName(name)
+                .setType(body.required("type").asText());
         if (!name.matches("[^_\\s\\\\/*?\"<>|,#][^\\s\\\\/*?\"<>|,#]{0,254}")) {
             throw RepositorySettings.invalid(repository.build(), "Invalid repository name");
         }
         if (body.members().containsKey("settings")) {
-            SettingsParser.parseClusterSettings(body.required("settings")).forEach((key, value) -> repository.putSettings(key, value.asText()));
+            SettingsParser.parseClusterSettings(body.required("settings"))
+                    .forEach((key, value) -> repository.putSettings(key, value.asText()));
         }
         RepositorySettings.check(repository.build());
         return repository.build();
@@ -70,14 +74,22 @@ public final class RepositoryClient {
         List<Node> nodes = dataNodes();
         List<String> failures = new ArrayList<>();
         try {
-            request.setToken(call(RepositoryServiceGrpc.getVerifyMethod(), request.build(), VERIFY_TIMEOUT).getToken());
-            client.callAll(nodes.stream().collect(Collectors.toMap(node -> node, _ -> request.build())), RepositoryServiceGrpc.getVerifyMethod(), VERIFY_TIMEOUT).forEach((node, outcome) -> {
-                if (outcome instanceof NodeClient.Failed<VerifyResponse>(SearchException failure)) {
-                    failures.add("[" + node.getName() + "] " + failure.getMessage());
-                }
-            });
+            request.setToken(call(RepositoryServiceGrpc.getVerifyMethod(), request.build(), VERIFY_TIMEOUT)
+                    .getToken());
+            client.callAll(
+                            nodes.stream().collect(Collectors.toMap(node -> node, _ -> request.build())),
+                            RepositoryServiceGrpc.getVerifyMethod(),
+                            VERIFY_TIMEOUT)
+                    .forEach((node, outcome) -> {
+                        if (outcome instanceof NodeClient.Failed<VerifyResponse>(SearchException failure)) {
+                            failures.add("[" + node.getName() + "] " + failure.getMessage());
+                        }
+                    });
             if (!request.getToken().isEmpty()) {
-                call(RepositoryServiceGrpc.getVerifyMethod(), request.setDelete(true).build(), VERIFY_TIMEOUT);
+                call(
+                        RepositoryServiceGrpc.getVerifyMethod(),
+                        request.setDelete(true).build(),
+                        VERIFY_TIMEOUT);
             }
         } catch (SearchException failure) {
             if (failure.code() != ErrorCode.REPOSITORY) {
@@ -86,7 +98,9 @@ public final class RepositoryClient {
             failures.add(failure.getMessage());
         }
         if (!failures.isEmpty()) {
-            throw new SearchException(ErrorCode.REPOSITORY_VERIFICATION, "[" + repository.getName() + "] is not accessible on all data nodes " + failures);
+            throw new SearchException(
+                    ErrorCode.REPOSITORY_VERIFICATION,
+                    "[" + repository.getName() + "] is not accessible on all data nodes " + failures);
         }
         return nodes;
     }
@@ -97,9 +111,16 @@ public final class RepositoryClient {
 
     /** @param patterns of names; none: all */
     public List<Repository> matching(List<String> patterns) {
-        patterns.stream().filter(pattern -> !Wildcards.isPattern(pattern) && !pattern.equals("_all")).forEach(this::get);
-        return new TreeMap<>(commands.state().snapshots().getRepositoriesMap()).values().stream()
-                .filter(repository -> patterns.isEmpty() || patterns.stream().anyMatch(pattern -> pattern.equals("_all") || Wildcards.matches(pattern, repository.getName()))).toList();
+        patterns.stream()
+                .filter(pattern -> !Wildcards.isPattern(pattern) && !pattern.equals("_all"))
+                .forEach(this::get);
+        return new TreeMap<>(commands.state().snapshots().getRepositoriesMap())
+                .values().stream()
+                        .filter(repository -> patterns.isEmpty()
+                                || patterns.stream()
+                                        .anyMatch(pattern -> pattern.equals("_all")
+                                                || Wildcards.matches(pattern, repository.getName())))
+                        .toList();
     }
 
     public IntegrityResponse verifyIntegrity(String name) {
@@ -111,7 +132,9 @@ public final class RepositoryClient {
         // A snapshot leaves the cluster state after it has entered the repository, so this order misses none.
         List<Snapshot> running = Snapshots.inProgress(commands.state(), repository);
         Map<String, Snapshot> byUuid = new LinkedHashMap<>();
-        call(RepositoryServiceGrpc.getListSnapshotsMethod(), get(repository), TIMEOUT).getSnapshotsList().forEach(snapshot -> byUuid.put(snapshot.getUuid(), snapshot));
+        call(RepositoryServiceGrpc.getListSnapshotsMethod(), get(repository), TIMEOUT)
+                .getSnapshotsList()
+                .forEach(snapshot -> byUuid.put(snapshot.getUuid(), snapshot));
         running.forEach(snapshot -> byUuid.put(snapshot.getUuid(), snapshot));
         return List.copyOf(byUuid.values());
     }
@@ -120,34 +143,57 @@ public final class RepositoryClient {
     public List<Snapshot> snapshots(String repository, List<String> patterns, boolean ignoreUnavailable) {
         List<Snapshot> all = snapshots(repository);
         for (String pattern : patterns) {
-            if (!ignoreUnavailable && !Wildcards.isPattern(pattern) && !pattern.startsWith("_") && all.stream().noneMatch(snapshot -> snapshot.getName().equals(pattern))) {
+            if (!ignoreUnavailable
+                    && !Wildcards.isPattern(pattern)
+                    && !pattern.startsWith("_")
+                    && all.stream().noneMatch(snapshot -> snapshot.getName().equals(pattern))) {
                 throw Snapshots.missing(repository, pattern);
             }
         }
-        return all.stream().filter(snapshot -> patterns.stream().anyMatch(pattern -> pattern.equals("_all") || Wildcards.matches(pattern, snapshot.getName())
-                || (pattern.equals("_current") && snapshot.getState() == Snapshot.State.IN_PROGRESS))).toList();
+        return all.stream()
+                .filter(snapshot -> patterns.stream()
+                        .anyMatch(pattern -> pattern.equals("_all")
+                                || Wildcards.matches(pattern, snapshot.getName())
+                                || (pattern.equals("_current") && snapshot.getState() == Snapshot.State.IN_PROGRESS)))
+                .toList();
     }
 
     /** A snapshot that has ended and can be read. */
     public Snapshot readable(String repository, String name) {
-        Snapshot snapshot = snapshots(repository).stream().filter(other -> other.getName().equals(name)).findFirst().orElseThrow(() -> Snapshots.missing(repository, name));
+        Snapshot snapshot = snapshots(repository).stream()
+                .filter(other -> other.getName().equals(name))
+                .findFirst()
+                .orElseThrow(() -> Snapshots.missing(repository, name));
         if (snapshot.getState() == Snapshot.State.IN_PROGRESS || snapshot.getState() == Snapshot.State.FAILED) {
-            throw new SearchException(ErrorCode.SNAPSHOT, "[" + repository + ":" + name + "] has the state [" + snapshot.getState() + "] " + snapshot.getReason());
+            throw new SearchException(
+                    ErrorCode.SNAPSHOT,
+                    "[" + repository + ":" + name + "] has the state [" + snapshot.getState() + "] "
+                            + snapshot.getReason());
         }
         return snapshot;
     }
 
     SnapshotMetadata metadata(String repository, Snapshot snapshot) {
-        return call(RepositoryServiceGrpc.getReadMetadataMethod(), ReadMetadataRequest.newBuilder().setRepository(get(repository)).setSnapshotUuid(snapshot.getUuid()).build(), TIMEOUT);
+        return call(
+                RepositoryServiceGrpc.getReadMetadataMethod(),
+                ReadMetadataRequest.newBuilder()
+                        .setRepository(get(repository))
+                        .setSnapshotUuid(snapshot.getUuid())
+                        .build(),
+                TIMEOUT);
     }
 
     /** The oldest first: it has read the snapshots before. */
     private List<Node> dataNodes() {
-        return commands.state().nodes().values().stream().filter(node -> node.getRolesList().contains(NodeRole.DATA)).sorted(Comparator.comparingLong(Node::getJoinedMillis)).toList();
+        return commands.state().nodes().values().stream()
+                .filter(node -> node.getRolesList().contains(NodeRole.DATA))
+                .sorted(Comparator.comparingLong(Node::getJoinedMillis))
+                .toList();
     }
 
     private <Q, R> R call(MethodDescriptor<Q, R> method, Q request, Duration timeout) {
-        SearchException last = new SearchException(ErrorCode.NODE_NOT_CONNECTED, "no data node can read the repository");
+        SearchException last =
+                new SearchException(ErrorCode.NODE_NOT_CONNECTED, "no data node can read the repository");
         for (Node node : dataNodes()) {
             try {
                 return client.call(node, method, request, timeout);

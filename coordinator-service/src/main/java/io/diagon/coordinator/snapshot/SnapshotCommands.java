@@ -1,27 +1,28 @@
 package io.diagon.coordinator.snapshot;
 
-import io.diagon.protocol.cluster.ClusterCommand;
 import io.diagon.cluster.ClusterState;
-import java.time.Duration;
-import io.diagon.error.ErrorCode;
+import io.diagon.cluster.Snapshots;
+import io.diagon.coordinator.dsl.Json;
 import io.diagon.coordinator.index.IndexCommands;
 import io.diagon.coordinator.routing.IndexResolver;
-import io.diagon.coordinator.dsl.Json;
-import java.util.List;
-import java.util.Locale;
-import org.jspecify.annotations.Nullable;
-import io.diagon.protocol.snapshot.OperationResult;
-import java.util.function.Predicate;
-import io.diagon.protocol.snapshot.RepositoryOperation;
 import io.diagon.coordinator.routing.ResolvedIndex;
-import io.diagon.error.SearchException;
 import io.diagon.coordinator.security.resources.SecurityStore;
+import io.diagon.error.ErrorCode;
+import io.diagon.error.SearchException;
+import io.diagon.protocol.cluster.ClusterCommand;
+import io.diagon.protocol.snapshot.OperationResult;
+import io.diagon.protocol.snapshot.RepositoryOperation;
 import io.diagon.protocol.snapshot.Snapshot;
 import io.diagon.protocol.snapshot.SnapshotClone;
 import io.diagon.protocol.snapshot.SnapshotCreation;
 import io.diagon.protocol.snapshot.SnapshotDeletion;
-import io.diagon.cluster.Snapshots;
+import java.time.Duration;
+import java.util.List;
+import java.util.Locale;
 import java.util.UUID;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
 /** Starts operations on repositories and waits for them. An operation goes on if this coordinator fails. Thread-safe. */
 public final class SnapshotCommands {
     private static final Duration LONGEST_WAIT = Duration.ofDays(1);
@@ -45,15 +46,19 @@ public final class SnapshotCommands {
     public String create(String repository, String name, SnapshotOptions options, ClusterState view, Duration timeout) {
         checkNewName(repository, name);
         SnapshotCreation.Builder creation = SnapshotCreation.newBuilder().setPartial(options.partial());
-        Snapshot.Builder snapshot = creation.getSnapshotBuilder().setName(name).setIncludeGlobalState(options.includeGlobalState());
+        Snapshot.Builder snapshot =
+                creation.getSnapshotBuilder().setName(name).setIncludeGlobalState(options.includeGlobalState());
         if (options.metadata() != null) {
             snapshot.setMetadata(options.metadata().toBytes());
         }
-        IndexResolver.resolve(view, options.indices(), options.options()).stream().map(ResolvedIndex::index)
+        IndexResolver.resolve(view, options.indices(), options.options()).stream()
+                .map(ResolvedIndex::index)
                 .filter(index -> !Snapshots.isRemote(index)) // it is in a snapshot already
                 .forEach(index -> snapshot.addIndicesBuilder().setName(index.getName()));
         if (options.includeSecurity()) {
-            creation.addAllSecurity(NamedResources.require(security).current().stored().stream().filter(resource -> NamedResources.SECURITY.containsKey(resource.getKind())).toList());
+            creation.addAllSecurity(NamedResources.require(security).current().stored().stream()
+                    .filter(resource -> NamedResources.SECURITY.containsKey(resource.getKind()))
+                    .toList());
         }
         return start(RepositoryOperation.newBuilder().setRepository(repository).setCreate(creation), timeout);
     }
@@ -65,27 +70,46 @@ public final class SnapshotCommands {
         }
         checkNewName(repository, name);
         Snapshot snapshot = repositories.readable(repository, source);
-        SnapshotClone.Builder clone = SnapshotClone.newBuilder().setSourceUuid(snapshot.getUuid()).setName(name);
-        Restores.select(repositories.metadata(repository, snapshot), body).forEach(index -> clone.addIndices(index.getName()));
+        SnapshotClone.Builder clone =
+                SnapshotClone.newBuilder().setSourceUuid(snapshot.getUuid()).setName(name);
+        Restores.select(repositories.metadata(repository, snapshot), body)
+                .forEach(index -> clone.addIndices(index.getName()));
         await(start(RepositoryOperation.newBuilder().setRepository(repository).setClone(clone), timeout));
     }
 
     /** Starts to delete the snapshots and all unused blobs, and returns the id of the operation. Running snapshots are aborted. */
     public String delete(String repository, List<Snapshot> snapshots, Duration timeout) {
-        return start(RepositoryOperation.newBuilder().setRepository(repository).setDelete(SnapshotDeletion.newBuilder().addAllUuids(snapshots.stream().map(Snapshot::getUuid).toList())), timeout);
+        return start(
+                RepositoryOperation.newBuilder()
+                        .setRepository(repository)
+                        .setDelete(SnapshotDeletion.newBuilder()
+                                .addAllUuids(snapshots.stream()
+                                        .map(Snapshot::getUuid)
+                                        .toList())),
+                timeout);
     }
 
     private String start(RepositoryOperation.Builder operation, Duration timeout) {
-        commands.execute(ClusterCommand.newBuilder().setStartOperation(operation.setId(UUID.randomUUID().toString())), timeout);
+        commands.execute(
+                ClusterCommand.newBuilder()
+                        .setStartOperation(operation.setId(UUID.randomUUID().toString())),
+                timeout);
         return operation.getId();
     }
 
     /** Waits for the end of the operation, and throws its failure. */
     public OperationResult await(String id) {
-        Predicate<ClusterState> hasEnded = state -> state.snapshots().getOperationsList().stream().noneMatch(operation -> operation.getId().equals(id));
-        OperationResult result = commands.await(hasEnded, LONGEST_WAIT) ? commands.state().snapshots().getResultsList().stream().filter(other -> other.getId().equals(id)).findFirst().orElse(null) : null;
+        Predicate<ClusterState> hasEnded = state -> state.snapshots().getOperationsList().stream()
+                .noneMatch(operation -> operation.getId().equals(id));
+        OperationResult result = commands.await(hasEnded, LONGEST_WAIT)
+                ? commands.state().snapshots().getResultsList().stream()
+                        .filter(other -> other.getId().equals(id))
+                        .findFirst()
+                        .orElse(null)
+                : null;
         if (result == null) {
-            throw new SearchException(ErrorCode.PROCESS_CLUSTER_EVENT_TIMEOUT, "the result of the operation is not known [" + id + "]");
+            throw new SearchException(
+                    ErrorCode.PROCESS_CLUSTER_EVENT_TIMEOUT, "the result of the operation is not known [" + id + "]");
         }
         if (result.hasFailure()) {
             throw new SearchException(result.getFailure());
@@ -94,14 +118,19 @@ public final class SnapshotCommands {
     }
 
     public static void checkName(String repository, String name) {
-        if (!name.matches("[^_\\s\\\\/*?\"<>|,#][^\\s\\\\/*?\"<>|,#]{0,254}") || !name.equals(name.toLowerCase(Locale.ROOT))) {
-            throw new SearchException(ErrorCode.INVALID_SNAPSHOT_NAME, "[" + repository + ":" + name + "] Invalid snapshot name [" + name + "], must be lowercase, must not start with '_', and must not contain spaces or any of [\\/*?\"<>|,#]");
+        if (!name.matches("[^_\\s\\\\/*?\"<>|,#][^\\s\\\\/*?\"<>|,#]{0,254}")
+                || !name.equals(name.toLowerCase(Locale.ROOT))) {
+            throw new SearchException(
+                    ErrorCode.INVALID_SNAPSHOT_NAME,
+                    "[" + repository + ":" + name + "] Invalid snapshot name [" + name
+                            + "], must be lowercase, must not start with '_', and must not contain spaces or any of [\\/*?\"<>|,#]");
         }
     }
 
     private void checkNewName(String repository, String name) {
         checkName(repository, name);
-        if (repositories.snapshots(repository).stream().anyMatch(snapshot -> snapshot.getName().equals(name))) {
+        if (repositories.snapshots(repository).stream()
+                .anyMatch(snapshot -> snapshot.getName().equals(name))) {
             throw Snapshots.duplicate(repository, name);
         }
     }

@@ -1,12 +1,13 @@
 package io.diagon.coordinator.snapshot;
 
-import io.diagon.coordinator.security.Access;
-import io.diagon.coordinator.routing.IndexOptions;
 import io.diagon.coordinator.dsl.Json;
-import java.util.List;
-import org.jspecify.annotations.Nullable;
+import io.diagon.coordinator.routing.IndexOptions;
+import io.diagon.coordinator.security.Access;
 import io.diagon.error.SearchException;
+import java.util.List;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
 /**
  * What a snapshot is to contain.
  *
@@ -15,28 +16,62 @@ import java.util.stream.Stream;
  * @param includeSecurity whether it has users, roles and their password hashes
  * @param metadata a JSON object; null: none
  */
-public record SnapshotOptions(String indices, IndexOptions options, boolean includeGlobalState, boolean partial, boolean includeSecurity, @Nullable Json metadata) {
-    
+public record SnapshotOptions(
+        String indices,
+        IndexOptions options,
+        boolean includeGlobalState,
+        boolean partial,
+        boolean includeSecurity,
+        @Nullable Json metadata) {
 
     private static final int MAX_METADATA_BYTES = 1024;
 
     /** @param others further members that the body may have */
     public static SnapshotOptions parse(Json body, String... others) {
-        body.allowOnly("snapshot", Stream.concat(Stream.of(others), Stream.of("indices", "ignore_unavailable", "allow_no_indices", "expand_wildcards", "include_global_state", "partial", "include_security", "metadata")).toArray(String[]::new));
+        body.allowOnly(
+                "snapshot",
+                Stream.concat(
+                                Stream.of(others),
+                                Stream.of(
+                                        "indices",
+                                        "ignore_unavailable",
+                                        "allow_no_indices",
+                                        "expand_wildcards",
+                                        "include_global_state",
+                                        "partial",
+                                        "include_security",
+                                        "metadata"))
+                        .toArray(String[]::new));
         Json metadata = body.members().get("metadata");
         if (metadata != null && (!metadata.isObject() || metadata.toBytes().size() > MAX_METADATA_BYTES)) {
-            throw SearchException.validation(List.of("metadata must be an object of at most " + MAX_METADATA_BYTES + " bytes"));
+            throw SearchException.validation(
+                    List.of("metadata must be an object of at most " + MAX_METADATA_BYTES + " bytes"));
         }
-        return new SnapshotOptions(indices(body), options(body), body.flag("include_global_state", true), body.flag("partial", false), body.flag("include_security", false), metadata);
+        return new SnapshotOptions(
+                indices(body),
+                options(body),
+                body.flag("include_global_state", true),
+                body.flag("partial", false),
+                body.flag("include_security", false),
+                metadata);
     }
 
     static String indices(Json body) {
-        return body.members().containsKey("indices") ? String.join(",", body.required("indices").asTexts()) : "*";
+        return body.members().containsKey("indices")
+                ? String.join(",", body.required("indices").asTexts())
+                : "*";
     }
 
     static IndexOptions options(Json body) {
-        String expand = body.members().containsKey("expand_wildcards") ? String.join(",", body.required("expand_wildcards").asTexts()).replace("all", "open,closed,hidden") : "open,hidden";
-        return new IndexOptions(body.flag("ignore_unavailable", false), body.flag("allow_no_indices", true), expand.contains("open"), expand.contains("closed"), expand.contains("hidden"));
+        String expand = body.members().containsKey("expand_wildcards")
+                ? String.join(",", body.required("expand_wildcards").asTexts()).replace("all", "open,closed,hidden")
+                : "open,hidden";
+        return new IndexOptions(
+                body.flag("ignore_unavailable", false),
+                body.flag("allow_no_indices", true),
+                expand.contains("open"),
+                expand.contains("closed"),
+                expand.contains("hidden"));
     }
 
     /** Fails unless the user may see everything that the snapshot has besides indices. */

@@ -124,7 +124,10 @@ public final class BulkExecutor {
             ClusterState state = watcher.current();
             Duration timeout = Duration.ofNanos(Math.max(0, end - System.nanoTime()));
             BulkAttempt attempt = new BulkAttempt(client, crashes, state, options, timeout, responses);
-            List<RoutedItem> toRetry = attempt.run(state.table().unlisted().isEmpty() ? pending : pending.stream().map(item -> item.after(state)).toList());
+            List<RoutedItem> toRetry = attempt.run(
+                    state.table().unlisted().isEmpty()
+                            ? pending
+                            : pending.stream().map(item -> item.after(state)).toList());
             awaitState(attempt);
             long remaining = end - System.nanoTime();
             if (!toRetry.isEmpty() && remaining <= 0) {
@@ -243,7 +246,12 @@ public final class BulkExecutor {
                 .build();
         master.execute(ClusterCommand.newBuilder().setCreateIndex(command).build(), limit);
         // A search that follows the write asks all shards, also those that the write does not need.
-        var _ = watcher.await(state -> IndexCommands.hasActiveCopies(state, state.writeIndex(index).map(IndexMetadata::getName).orElse(index), 1), limit);
+        var _ = watcher.await(
+                state -> IndexCommands.hasActiveCopies(
+                        state,
+                        state.writeIndex(index).map(IndexMetadata::getName).orElse(index),
+                        1),
+                limit);
     }
 
     private static BulkItemResponse unavailable(RoutedItem item, ClusterState state, BulkOptions options) {

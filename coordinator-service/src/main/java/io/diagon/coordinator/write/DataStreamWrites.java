@@ -3,13 +3,14 @@ package io.diagon.coordinator.write;
 import com.google.protobuf.ByteString;
 import io.diagon.coordinator.format.DocumentJson;
 import io.diagon.error.ErrorCode;
+import io.diagon.error.SearchException;
 import io.diagon.protocol.cluster.IndexMetadata;
+import io.diagon.protocol.write.WriteOperation;
 import tools.jackson.core.JacksonException;
 import tools.jackson.core.JsonParser;
 import tools.jackson.core.JsonToken;
 import tools.jackson.core.ObjectReadContext;
-import io.diagon.error.SearchException;
-import io.diagon.protocol.write.WriteOperation;
+
 /** Checks writes to data streams and their backing indices. A data stream only gets new documents, each with a timestamp. */
 final class DataStreamWrites {
     private DataStreamWrites() {}
@@ -22,14 +23,22 @@ final class DataStreamWrites {
                 throw invalid("only write ops with an op_type of create are allowed in data streams");
             }
             if (!operation.getRouting().isEmpty()) {
-                throw invalid("index request targeting data stream [" + name + "] specifies a custom routing. target the backing indices directly or remove the custom routing.");
+                throw invalid(
+                        "index request targeting data stream [" + name
+                                + "] specifies a custom routing. target the backing indices directly or remove the custom routing.");
             }
-        } else if (type == WriteOperation.Type.CREATE || (type == WriteOperation.Type.INDEX && !operation.hasIfSeqNo())) {
-            throw invalid("index request with op_type=create, or without if_primary_term and if_seq_no, targeting backing indices is not allowed, target corresponding data stream [" + index.getBacking().getDataStream() + "] instead");
+        } else if (type == WriteOperation.Type.CREATE
+                || (type == WriteOperation.Type.INDEX && !operation.hasIfSeqNo())) {
+            throw invalid(
+                    "index request with op_type=create, or without if_primary_term and if_seq_no, targeting backing indices is not allowed, target corresponding data stream ["
+                            + index.getBacking().getDataStream() + "] instead");
         }
         String field = index.getBacking().getTimestampField();
         if (!operation.getSource().isEmpty() && lacks(operation.getSource(), field)) {
-            throw SearchException.causedBy(invalid("documents must contain a single-valued timestamp field '" + field + "' of date type"), ErrorCode.MAPPER_PARSING, "failed to parse");
+            throw SearchException.causedBy(
+                    invalid("documents must contain a single-valued timestamp field '" + field + "' of date type"),
+                    ErrorCode.MAPPER_PARSING,
+                    "failed to parse");
         }
     }
 
@@ -48,7 +57,9 @@ final class DataStreamWrites {
             if (path.equals(name)) {
                 return value.isScalarValue() && value != JsonToken.VALUE_NULL;
             }
-            if (value == JsonToken.START_OBJECT && path.startsWith(name + ".") && has(object, path.substring(name.length() + 1))) {
+            if (value == JsonToken.START_OBJECT
+                    && path.startsWith(name + ".")
+                    && has(object, path.substring(name.length() + 1))) {
                 return true;
             }
             object.skipChildren();

@@ -1,6 +1,5 @@
 package io.diagon.coordinator.write;
 
-import java.util.stream.Stream;
 import io.diagon.cluster.ClusterState;
 import io.diagon.error.SearchException;
 import io.diagon.index.IndexTemplates;
@@ -9,6 +8,7 @@ import io.diagon.settings.IndexSettings;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /** Finds the pipelines that the settings of indices name. Used by one thread, for one request. */
 final class IndexPipelines {
@@ -32,7 +32,8 @@ final class IndexPipelines {
     }
 
     /** Whether the settings of any of the indices or of a template name a pipeline. If not, a write does not have to look up its index. */
-    static boolean areUsed(ClusterState state, Stream<IndexMetadata> indices) { return indices.anyMatch(index -> isUsed(index.getSettingsMap()))
+    static boolean areUsed(ClusterState state, Stream<IndexMetadata> indices) {
+        return indices.anyMatch(index -> isUsed(index.getSettingsMap()))
                 || state.templates().values().stream()
                         .anyMatch(template -> isUsed(template.getDefinition().getSettingsMap()));
     }

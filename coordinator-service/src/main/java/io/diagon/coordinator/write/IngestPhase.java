@@ -61,11 +61,17 @@ final class IngestPhase {
     private boolean areUsed(ClusterState current) {
         Usage known = usage;
         if (known.state != current) {
-            // After a change only the changed indices are looked at. So a removed pipeline may still count, which costs only a lookup.
+            // After a change only the changed indices are looked at. So a removed pipeline may still count, which costs
+            // only a lookup.
             boolean wasUsed = known.isUsed;
-            known = new Usage(current, current.indicesChangedSince(known.state)
-                    .map(uuids -> wasUsed || IndexPipelines.areUsed(current, uuids.stream().flatMap(uuid -> current.indexByUuid(uuid).stream())))
-                    .orElseGet(() -> IndexPipelines.areUsed(current, current.indices().values().stream())));
+            known = new Usage(
+                    current,
+                    current.indicesChangedSince(known.state)
+                            .map(uuids -> wasUsed
+                                    || IndexPipelines.areUsed(
+                                            current,
+                                            uuids.stream().flatMap(uuid -> current.indexByUuid(uuid).stream())))
+                            .orElseGet(() -> IndexPipelines.areUsed(current, current.indices().values().stream())));
             usage = known;
         }
         return known.isUsed;

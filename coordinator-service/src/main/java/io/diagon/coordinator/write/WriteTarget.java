@@ -1,12 +1,11 @@
 package io.diagon.coordinator.write;
 
 import io.diagon.cluster.ClusterState;
-import io.diagon.index.DocumentRouter;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
+import io.diagon.index.DocumentRouter;
 import io.diagon.protocol.cluster.AliasMetadata;
 import io.diagon.protocol.cluster.IndexMetadata;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
@@ -26,15 +25,23 @@ public record WriteTarget(IndexMetadata index, String routing) {
             return Optional.of(new WriteTarget(open(index), ""));
         }
         List<IndexMetadata> members = state.members(name);
-if (requireAlias && (members.isEmpty() || !members.getFirst().containsAliases(name))) { throw requiresAlias(name); }
- if (members.isEmpty()) { return Optional.empty(); }
-        IndexMetadata target = state.writeIndex(name).orElseThrow(() -> new SearchException(
-                ErrorCode.ILLEGAL_ARGUMENT,
-                "no write index is defined for alias [" + name + "]. The write index may be explicitly disabled using "
-                        + "is_write_index=false or the alias points to multiple indices without one being designated as a "
-                        + "write index"));
-        return Optional.of(
-                new WriteTarget(open(target), target.getAliasesOrDefault(name, AliasMetadata.getDefaultInstance()).getIndexRouting()));
+        if (requireAlias && (members.isEmpty() || !members.getFirst().containsAliases(name))) {
+            throw requiresAlias(name);
+        }
+        if (members.isEmpty()) {
+            return Optional.empty();
+        }
+        IndexMetadata target = state.writeIndex(name)
+                .orElseThrow(() -> new SearchException(
+                        ErrorCode.ILLEGAL_ARGUMENT,
+                        "no write index is defined for alias [" + name
+                                + "]. The write index may be explicitly disabled using "
+                                + "is_write_index=false or the alias points to multiple indices without one being designated as a "
+                                + "write index"));
+        return Optional.of(new WriteTarget(
+                open(target),
+                target.getAliasesOrDefault(name, AliasMetadata.getDefaultInstance())
+                        .getIndexRouting()));
     }
 
     /** The only index of the name, for reads. Unlike writes, they do not prefer the write index of an alias. */

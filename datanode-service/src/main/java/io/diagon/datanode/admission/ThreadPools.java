@@ -10,7 +10,9 @@ public record ThreadPools(
         WorkerPool get,
         WorkerPool maintenance,
         WorkerPool merge,
-        WorkerPool recovery, WorkerPool snapshot, WorkerPool restore,
+        WorkerPool recovery,
+        WorkerPool snapshot,
+        WorkerPool restore,
         WorkerPool analyze,
         WorkerPool admin,
         WorkerPool searchScript,
@@ -28,7 +30,9 @@ public record ThreadPools(
                 new WorkerPool("get", processors, 1000),
                 new WorkerPool("maintenance", Math.max(2, processors / 2), SHARD_TASKS),
                 new WorkerPool("merge", Math.max(1, processors / 2), SHARD_TASKS),
-                new WorkerPool("recovery", 4, SHARD_TASKS), new WorkerPool("snapshot", 4, SHARD_TASKS), new WorkerPool("restore", 4, SHARD_TASKS),
+                new WorkerPool("recovery", 4, SHARD_TASKS),
+                new WorkerPool("snapshot", 4, SHARD_TASKS),
+                new WorkerPool("restore", 4, SHARD_TASKS),
                 new WorkerPool("analyze", processors, 1000),
                 new WorkerPool("admin", 4, 1000),
                 WorkerPool.sandboxed("search_script", processors, SCRIPT_SEARCHES),
@@ -36,7 +40,19 @@ public record ThreadPools(
     }
 
     public List<WorkerPool> all() {
-        return List.of(search, write, get, maintenance, merge, recovery, snapshot, restore, analyze, admin, searchScript, updateScript);
+        return List.of(
+                search,
+                write,
+                get,
+                maintenance,
+                merge,
+                recovery,
+                snapshot,
+                restore,
+                analyze,
+                admin,
+                searchScript,
+                updateScript);
     }
 
     public void close() {

@@ -50,12 +50,17 @@ public final class AssignmentPlan {
      * @param keys the shards to plan for
      * @param local those of them that are on the node
      */
-    public static List<ShardAction> of(ClusterState state, String nodeId, Set<ShardKey> keys, Map<ShardKey, LocalCopy> local) {
+    public static List<ShardAction> of(
+            ClusterState state, String nodeId, Set<ShardKey> keys, Map<ShardKey, LocalCopy> local) {
         if (!state.known()) {
             return List.of();
         }
         AssignmentPlan plan = new AssignmentPlan(state, nodeId, local);
-        keys.stream().map(ShardKey::indexUuid).distinct().flatMap(uuid -> state.indexByUuid(uuid).stream()).forEach(index -> plan.planWanted(index, keys));
+        keys.stream()
+                .map(ShardKey::indexUuid)
+                .distinct()
+                .flatMap(uuid -> state.indexByUuid(uuid).stream())
+                .forEach(index -> plan.planWanted(index, keys));
         local.forEach(plan::planUnwanted);
         return plan.actions;
     }

@@ -1,6 +1,5 @@
 package io.diagon.datanode.cluster;
 
-import java.util.function.BiConsumer;
 import io.diagon.cluster.ClusterState;
 import io.diagon.cluster.LeaderClient;
 import io.diagon.cluster.Membership;
@@ -10,7 +9,7 @@ import io.diagon.protocol.cluster.WatchStateResponse;
 import java.time.Duration;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Consumer;
+import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -37,7 +36,10 @@ public final class ClusterStateWatcher implements AutoCloseable {
      * @param onState called with the previous and each new state, by one thread
      */
     public ClusterStateWatcher(
-            LeaderClient master, Membership membership, AppliedState state, BiConsumer<ClusterState, ClusterState> onState) {
+            LeaderClient master,
+            Membership membership,
+            AppliedState state,
+            BiConsumer<ClusterState, ClusterState> onState) {
         this.master = master;
         this.membership = membership;
         this.state = state;
@@ -78,10 +80,10 @@ public final class ClusterStateWatcher implements AutoCloseable {
             WatchStateResponse response =
                     master.call(POLL.plus(RESPONSE_TIME), Duration.ZERO, stub -> stub.watchState(request));
             ClusterState newest = known.updated(response).orElse(null);
- if (newest == null) {
- return Duration.ZERO;
- }
-if (known.known() && !known.clusterUuid().equals(newest.clusterUuid())) {
+            if (newest == null) {
+                return Duration.ZERO;
+            }
+            if (known.known() && !known.clusterUuid().equals(newest.clusterUuid())) {
                 LOG.warn(
                         "master belongs to another cluster [{}], previous cluster [{}]",
                         newest.clusterUuid(),

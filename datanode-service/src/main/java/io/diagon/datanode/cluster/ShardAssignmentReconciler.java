@@ -1,15 +1,12 @@
 package io.diagon.datanode.cluster;
 
-import java.util.LinkedHashSet;
-import io.diagon.datanode.shard.ShardSource;
-import io.diagon.cluster.ClusterState;
 import io.diagon.cluster.LeaderClient;
 import io.diagon.cluster.ShardKey;
 import io.diagon.datanode.recovery.RecoveryProgress;
-import io.diagon.datanode.shard.EngineProvider;
 import io.diagon.datanode.shard.IndexShard;
 import io.diagon.datanode.shard.ShardObserver;
 import io.diagon.datanode.shard.ShardRegistry;
+import io.diagon.datanode.shard.ShardSource;
 import io.diagon.datanode.shard.ShardState;
 import io.diagon.datanode.shard.ShardStore;
 import io.diagon.error.ErrorCode;
@@ -17,12 +14,13 @@ import io.diagon.error.SearchException;
 import io.diagon.protocol.shard.ShardRecord;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.Set;
-import java.util.stream.Gatherers;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.function.Predicate;
+import java.util.stream.Gatherers;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -96,7 +94,9 @@ public final class ShardAssignmentReconciler implements IndexShard.FailureListen
         keys.addAll(store.records().keySet());
         registry.all().forEach(shard -> keys.add(shard.key()));
         // In parts, so that a new cluster state does not wait for all of them.
-        keys.stream().gather(Gatherers.windowFixed(SHARDS_AT_A_TIME)).forEach(part -> reconcile(new LinkedHashSet<>(part)));
+        keys.stream()
+                .gather(Gatherers.windowFixed(SHARDS_AT_A_TIME))
+                .forEach(part -> reconcile(new LinkedHashSet<>(part)));
     }
 
     public synchronized void reconcile(Set<ShardKey> keys) {
@@ -118,9 +118,20 @@ public final class ShardAssignmentReconciler implements IndexShard.FailureListen
             IndexShard shard = registry.find(key);
             ShardRecord record = store.record(key);
             if (shard != null) {
-                views.put(key, new AssignmentPlan.LocalCopy(shard.state(), shard.assignment().allocationId(), shard.assignment().clusterUuid(), shard.assignment().primary(), shard.replicationState().inSyncTerm(), shard.replicationState().reopenedTerm()));
+                views.put(
+                        key,
+                        new AssignmentPlan.LocalCopy(
+                                shard.state(),
+                                shard.assignment().allocationId(),
+                                shard.assignment().clusterUuid(),
+                                shard.assignment().primary(),
+                                shard.replicationState().inSyncTerm(),
+                                shard.replicationState().reopenedTerm()));
             } else if (record != null) {
-                views.put(key, new AssignmentPlan.LocalCopy(ShardState.CLOSED, record.getAllocationId(), record.getClusterUuid(), false, 0, 0));
+                views.put(
+                        key,
+                        new AssignmentPlan.LocalCopy(
+                                ShardState.CLOSED, record.getAllocationId(), record.getClusterUuid(), false, 0, 0));
             }
         }
         return views;
@@ -164,19 +175,23 @@ public final class ShardAssignmentReconciler implements IndexShard.FailureListen
                         open.shard(), allocationId, open.assignment().primary());
         IndexShard shard = new IndexShard(open.shard(), store, open.index(), open.assignment(), recovery, this);
         registry.put(shard);
-        inBackground(key, open.index().hasRecoverySource() && open.assignment().primary() ? opening.filling() : executor, () -> { shard.open(
-                    open.index(),
-                    open.createEmpty(),
-                    opening.master()::addFields,
-                    opening.source(),
-                    opening.observer());
-            if (shard.state() == ShardState.STARTED) {
-                LOG.info(
-                        "shard started [{}][{}]",
-                        open.shard().getIndexName(),
-                        open.shard().getNumber());
-            }
-        });
+        inBackground(
+                key,
+                open.index().hasRecoverySource() && open.assignment().primary() ? opening.filling() : executor,
+                () -> {
+                    shard.open(
+                            open.index(),
+                            open.createEmpty(),
+                            opening.master()::addFields,
+                            opening.source(),
+                            opening.observer());
+                    if (shard.state() == ShardState.STARTED) {
+                        LOG.info(
+                                "shard started [{}][{}]",
+                                open.shard().getIndexName(),
+                                open.shard().getNumber());
+                    }
+                });
     }
 
     private void close(ShardAction.Close close) {
@@ -224,7 +239,8 @@ public final class ShardAssignmentReconciler implements IndexShard.FailureListen
                 } catch (RuntimeException e) {
                     LOG.error("work on a shard failed [{}]", key, e);
                 } finally {
-                    busy.remove(key); reconcile(Set.of(key));
+                    busy.remove(key);
+                    reconcile(Set.of(key));
                 }
             });
         } catch (RuntimeException e) {

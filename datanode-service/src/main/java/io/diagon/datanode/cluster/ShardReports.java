@@ -1,7 +1,5 @@
 package io.diagon.datanode.cluster;
 
-import java.util.List;
-import io.diagon.protocol.cluster.ShardsStartedCommand;
 import io.diagon.cluster.LeaderClient;
 import io.diagon.datanode.shard.ShardAssignment;
 import io.diagon.error.SearchException;
@@ -9,8 +7,10 @@ import io.diagon.protocol.cluster.ClusterCommand;
 import io.diagon.protocol.cluster.CommandResponse;
 import io.diagon.protocol.cluster.ShardFailedCommand;
 import io.diagon.protocol.cluster.ShardStartedCommand;
+import io.diagon.protocol.cluster.ShardsStartedCommand;
 import io.diagon.protocol.common.ShardId;
 import java.time.Duration;
+import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.slf4j.Logger;
@@ -37,7 +37,12 @@ final class ShardReports {
 
     /** The shards that start while a report is under way go into the next one. So a restart does not need a change of the cluster state for each. */
     void started(ShardId shard, ShardAssignment assignment) {
-        started.add(ShardStartedCommand.newBuilder().setShard(shard).setAllocationId(assignment.allocationId()).setNodeId(nodeId).setPrimaryTerm(assignment.primaryTerm()).build());
+        started.add(ShardStartedCommand.newBuilder()
+                .setShard(shard)
+                .setAllocationId(assignment.allocationId())
+                .setNodeId(nodeId)
+                .setPrimaryTerm(assignment.primaryTerm())
+                .build());
         sendStarted();
     }
 
@@ -46,9 +51,15 @@ final class ShardReports {
             return;
         }
         Thread.ofVirtual().name("diagon-shard-report").start(() -> {
-            List<ShardStartedCommand> shards = started.stream().limit(MAX_STARTED).toList();
+            List<ShardStartedCommand> shards =
+                    started.stream().limit(MAX_STARTED).toList();
             try {
-                call(STARTED, ClusterCommand.newBuilder().setShardsStarted(ShardsStartedCommand.newBuilder().addAllShards(shards)).build());
+                call(
+                        STARTED,
+                        ClusterCommand.newBuilder()
+                                .setShardsStarted(
+                                        ShardsStartedCommand.newBuilder().addAllShards(shards))
+                                .build());
             } finally {
                 shards.forEach(started::remove);
                 underWay.remove(STARTED);
@@ -96,7 +107,10 @@ final class ShardReports {
         try {
             CommandResponse answer = master.call(ATTEMPT, Duration.ZERO, stub -> stub.execute(command));
             if (answer.hasFailure()) {
-                LOG.warn("master refused the report [{}]: {}", key, answer.getFailure().getReason());
+                LOG.warn(
+                        "master refused the report [{}]: {}",
+                        key,
+                        answer.getFailure().getReason());
             }
         } catch (SearchException e) {
             LOG.debug("report was not delivered [{}]", key, e);

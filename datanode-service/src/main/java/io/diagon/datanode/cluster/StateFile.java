@@ -1,15 +1,14 @@
 package io.diagon.datanode.cluster;
 
-import java.nio.ByteBuffer;
-import java.util.zip.CRC32C;
-import java.nio.file.StandardOpenOption;
-import io.diagon.protocol.cluster.WatchStateResponse;
 import io.diagon.cluster.ClusterState;
 import io.diagon.datanode.disk.DurableFiles;
-import io.diagon.protocol.cluster.ClusterStateMessage;
+import io.diagon.protocol.cluster.WatchStateResponse;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.zip.CRC32C;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -46,15 +45,21 @@ public final class StateFile {
                 state = state.updated(WatchStateResponse.parseFrom(content)).orElse(state);
             }
         } catch (IOException | RuntimeException e) {
-            LOG.warn("stored cluster state is damaged after version [{}] [{}]: {}", state.version(), file, e.toString());
+            LOG.warn(
+                    "stored cluster state is damaged after version [{}] [{}]: {}", state.version(), file, e.toString());
         }
         return state;
     }
 
     public void write(ClusterState state) {
-        WatchStateResponse update = state.updateFor(room > 0 ? written.clusterUuid() : "", written.version()).build();
+        WatchStateResponse update = state.updateFor(room > 0 ? written.clusterUuid() : "", written.version())
+                .build();
         byte[] content = update.toByteArray();
-        byte[] record = ByteBuffer.allocate(2 * Integer.BYTES + content.length).putInt(content.length).putInt(checksum(ByteBuffer.wrap(content))).put(content).array();
+        byte[] record = ByteBuffer.allocate(2 * Integer.BYTES + content.length)
+                .putInt(content.length)
+                .putInt(checksum(ByteBuffer.wrap(content)))
+                .put(content)
+                .array();
         try {
             if (update.hasState()) {
                 DurableFiles.replace(file, record);

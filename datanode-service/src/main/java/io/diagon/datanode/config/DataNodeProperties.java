@@ -1,6 +1,5 @@
 package io.diagon.datanode.config;
 
-import org.springframework.util.unit.DataSize;
 import io.diagon.datanode.DataNodeSettings;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -11,6 +10,7 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.context.properties.bind.DefaultValue;
+import org.springframework.util.unit.DataSize;
 
 /**
  * The settings of a data node, under {@code diagon}.
@@ -45,7 +45,8 @@ public record DataNodeProperties(
      * @param data a directory that no other node uses
      * @param repo directories that all data nodes share, for snapshot repositories
      */
-    public record Directories(@DefaultValue("data") String data, @DefaultValue List<String> repo) {}
+    public record Directories(
+            @DefaultValue("data") String data, @DefaultValue List<String> repo) {}
 
     /**
      * @param name a readable name; unset: {@code data-node-} and the gRPC port
@@ -81,7 +82,8 @@ public record DataNodeProperties(
             @DefaultValue("0") int threads,
             @DefaultValue("0") int queueSize,
             @DefaultValue("0") int openReaders,
-            @DefaultValue("0") long requestCacheBytes, @DefaultValue("10GB") DataSize snapshotCacheSize) {}
+            @DefaultValue("0") long requestCacheBytes,
+            @DefaultValue("10GB") DataSize snapshotCacheSize) {}
 
     /** @param maxBytes bytes of all write requests in memory */
     public record Write(
@@ -113,7 +115,11 @@ public record DataNodeProperties(
                 attributes,
                 masters,
                 shutdown.grace(),
-                shutdown.timeout(), new DataNodeSettings.SnapshotStorage(path.repo().stream().map(Path::of).toList(), search.snapshotCacheSize().toBytes()), limits());
+                shutdown.timeout(),
+                new DataNodeSettings.SnapshotStorage(
+                        path.repo().stream().map(Path::of).toList(),
+                        search.snapshotCacheSize().toBytes()),
+                limits());
     }
 
     DataNodeSettings.Limits limits() {

@@ -1,7 +1,5 @@
 package io.diagon.datanode.disk;
 
-import java.util.Comparator;
-import java.util.stream.Stream;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import java.io.IOException;
@@ -11,6 +9,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
+import java.util.Comparator;
+import java.util.stream.Stream;
 
 /** File operations whose results survive a loss of power. */
 public final class DurableFiles {
@@ -73,5 +73,4 @@ public final class DurableFiles {
             }
         }
     }
-
 }

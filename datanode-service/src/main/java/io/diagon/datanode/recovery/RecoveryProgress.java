@@ -78,7 +78,10 @@ public final class RecoveryProgress {
     public synchronized void replaying(int files, long bytes, long operations) {
         if (local()) {
             if (content.getType() != ShardRecovery.Type.SNAPSHOT) {
-                content.setFilesTotal(files).setFilesReused(files).setBytesTotal(bytes).setBytesReused(bytes);
+                content.setFilesTotal(files)
+                        .setFilesReused(files)
+                        .setBytesTotal(bytes)
+                        .setBytesReused(bytes);
             }
             content.setOperationsTotal(operations);
             stage(Stage.TRANSLOG);

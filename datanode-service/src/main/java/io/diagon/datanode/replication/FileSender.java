@@ -1,7 +1,7 @@
 package io.diagon.datanode.replication;
 
-import io.diagon.datanode.recovery.RateLimiter;
 import io.diagon.datanode.recovery.CommitSnapshot;
+import io.diagon.datanode.recovery.RateLimiter;
 import io.diagon.datanode.shard.IndexShard;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
@@ -10,7 +10,6 @@ import io.diagon.protocol.replication.InstallFiles;
 import io.diagon.protocol.replication.OfferFiles;
 import io.diagon.protocol.replication.ReplicateRequest;
 import io.diagon.protocol.replication.StoredFile;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CountDownLatch;

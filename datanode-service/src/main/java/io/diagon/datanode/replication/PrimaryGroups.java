@@ -1,15 +1,10 @@
 package io.diagon.datanode.replication;
 
-import java.util.stream.Collectors;
-import java.util.LinkedHashSet;
-import io.diagon.datanode.recovery.RateLimiter;
-import java.util.Set;
-import io.diagon.cluster.ShardKey;
-import io.diagon.protocol.lifecycle.Split;
-import java.util.stream.Stream;
 import io.diagon.cluster.ClusterState;
 import io.diagon.cluster.ShardCopies;
+import io.diagon.cluster.ShardKey;
 import io.diagon.datanode.cluster.MasterGateway;
+import io.diagon.datanode.recovery.RateLimiter;
 import io.diagon.datanode.replication.PrimaryGroup.Follower;
 import io.diagon.datanode.shard.IndexShard;
 import io.diagon.datanode.shard.ShardRegistry;
@@ -18,14 +13,18 @@ import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.protocol.cluster.IndexMetadata;
 import io.diagon.protocol.cluster.ShardRouting;
+import io.diagon.protocol.lifecycle.Split;
 import io.diagon.settings.ClusterSettings;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The groups of the primaries on this node, one for each primary and term. Thread-safe. */
@@ -111,7 +110,8 @@ public final class PrimaryGroups {
         synchronized (this) {
             known = List.copyOf(groups.keySet());
         }
-        reconcile(Stream.concat(known.stream(), shards.all().stream().map(IndexShard::key)).collect(Collectors.toSet()));
+        reconcile(Stream.concat(known.stream(), shards.all().stream().map(IndexShard::key))
+                .collect(Collectors.toSet()));
     }
 
     /** Called with the changed shards after each new cluster state. */
@@ -120,7 +120,8 @@ public final class PrimaryGroups {
             IndexShard shard = shards.find(key);
             synchronized (this) {
                 PrimaryGroup group = groups.get(key);
-                if (group != null && (!group.shard().equals(shard) || group.shard().state() != ShardState.STARTED)) {
+                if (group != null
+                        && (!group.shard().equals(shard) || group.shard().state() != ShardState.STARTED)) {
                     groups.remove(key);
                     group.stop("shard is closed");
                 }
@@ -148,7 +149,8 @@ public final class PrimaryGroups {
         if (index.getSplit().getPhase() == Split.Phase.RETIRED) {
             return; // its writes go to the index that has replaced it
         }
-        List<String> inSync = number < index.getInSyncCount() ? index.getInSync(number).getAllocationIdsList() : List.of();
+        List<String> inSync =
+                number < index.getInSyncCount() ? index.getInSync(number).getAllocationIdsList() : List.of();
         if (!inSync.contains(shard.assignment().allocationId())) {
             return; // the master may still replace a copy that is not in its in-sync set by an empty one
         }

@@ -1,34 +1,35 @@
 package io.diagon.datanode.repository;
 
-import java.util.ArrayList;
+import com.google.protobuf.MessageLite;
+import com.google.protobuf.Parser;
+import io.diagon.error.ErrorCode;
+import io.diagon.error.SearchException;
+import io.diagon.protocol.repository.ShardManifest;
+import io.diagon.protocol.repository.SnapshotMetadata;
+import io.diagon.protocol.snapshot.Repository;
+import io.diagon.protocol.snapshot.Snapshot;
+import io.diagon.settings.RepositorySettings;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
-import java.nio.ByteBuffer;
-import java.util.zip.CRC32C;
-import java.util.Comparator;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.CountDownLatch;
-import io.diagon.error.ErrorCode;
-import java.util.zip.GZIPInputStream;
-import java.util.zip.GZIPOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.OutputStream;
+import java.nio.ByteBuffer;
+import java.nio.file.NoSuchFileException;
+import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
-import com.google.protobuf.MessageLite;
-import java.nio.file.NoSuchFileException;
-import org.jspecify.annotations.Nullable;
-import java.io.OutputStream;
-import com.google.protobuf.Parser;
-import io.diagon.protocol.snapshot.Repository;
-import io.diagon.settings.RepositorySettings;
-import io.diagon.error.SearchException;
 import java.util.Set;
-import io.diagon.protocol.repository.ShardManifest;
-import io.diagon.protocol.snapshot.Snapshot;
-import io.diagon.protocol.repository.SnapshotMetadata;
-import java.util.concurrent.TimeUnit;
 import java.util.UUID;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import java.util.zip.CRC32C;
+import java.util.zip.GZIPInputStream;
+import java.util.zip.GZIPOutputStream;
+import org.jspecify.annotations.Nullable;
+
 /**
  * The snapshots in a repository. Thread-safe.
  *
@@ -79,12 +80,19 @@ public final class BlobRepository {
     }
 
     SearchException failure(String name, IOException cause) {
-        return new SearchException(ErrorCode.REPOSITORY, "[" + definition.getName() + "] blob [" + name + "] " + (cause instanceof NoSuchFileException ? "is missing" : "failed: " + cause.getMessage()), cause);
+        return new SearchException(
+                ErrorCode.REPOSITORY,
+                "[" + definition.getName() + "] blob [" + name + "] "
+                        + (cause instanceof NoSuchFileException ? "is missing" : "failed: " + cause.getMessage()),
+                cause);
     }
 
     /** Oldest first. A snapshot that can not be read has failed, and has its uuid as its name. */
     public List<Snapshot> list() {
-        List<String> uuids = call(SNAPSHOTS, store -> store.list(SNAPSHOTS)).stream().map(blob -> blob.name().substring(SNAPSHOTS.length() + 1)).filter(uuid -> !uuid.contains(".")).toList();
+        List<String> uuids = call(SNAPSHOTS, store -> store.list(SNAPSHOTS)).stream()
+                .map(blob -> blob.name().substring(SNAPSHOTS.length() + 1))
+                .filter(uuid -> !uuid.contains("."))
+                .toList();
         snapshots.keySet().retainAll(Set.copyOf(uuids));
         List<Snapshot> all = new ArrayList<>();
         for (String uuid : uuids) {
@@ -94,7 +102,12 @@ public final class BlobRepository {
                 snapshots.put(uuid, all.getLast());
             } catch (SearchException failure) {
                 if (!(failure.getCause() instanceof NoSuchFileException)) { // otherwise it was deleted meanwhile
-                    all.add(Snapshot.newBuilder().setName(uuid).setUuid(uuid).setState(Snapshot.State.FAILED).setReason(failure.toFailure().getReason()).build());
+                    all.add(Snapshot.newBuilder()
+                            .setName(uuid)
+                            .setUuid(uuid)
+                            .setState(Snapshot.State.FAILED)
+                            .setReason(failure.toFailure().getReason())
+                            .build());
                 }
             }
         }
@@ -157,7 +170,12 @@ public final class BlobRepository {
                 message.writeTo(out);
             }
             byte[] content = bytes.toByteArray();
-            store.write(name, ByteBuffer.allocate(content.length + Integer.BYTES).put(content).putInt(checksum(content, content.length)).array());
+            store.write(
+                    name,
+                    ByteBuffer.allocate(content.length + Integer.BYTES)
+                            .put(content)
+                            .putInt(checksum(content, content.length))
+                            .array());
             return name;
         });
     }

@@ -2,9 +2,10 @@ package io.diagon.datanode.repository;
 
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.function.LongConsumer;
-import java.nio.file.Path;
+
 /** Named sequences of bytes. Names are paths with slashes. A blob is durable when its write returns. Thread-safe. */
 interface BlobStore extends AutoCloseable {
     /** @param uploadId set if this is an upload that was never completed */

@@ -1,19 +1,20 @@
 package io.diagon.datanode.repository;
 
-import java.util.ArrayList;
+import io.diagon.cluster.Snapshots;
 import io.diagon.error.ErrorCode;
-import java.util.HashMap;
-import java.util.HashSet;
-import io.diagon.protocol.repository.IntegrityResponse;
-import java.util.List;
-import java.util.Map;
-import io.diagon.protocol.snapshot.OperationResult;
 import io.diagon.error.SearchException;
-import java.util.Set;
+import io.diagon.protocol.repository.IntegrityResponse;
 import io.diagon.protocol.repository.ShardManifest;
+import io.diagon.protocol.snapshot.OperationResult;
 import io.diagon.protocol.snapshot.ShardSnapshot;
 import io.diagon.protocol.snapshot.Snapshot;
-import io.diagon.cluster.Snapshots;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
 /** Finds the blobs that the snapshots of a repository use, to delete the others or to verify these. */
 public final class BlobUsage {
     private static final int MAX_ANOMALIES = 1000;
@@ -45,18 +46,26 @@ public final class BlobUsage {
         if (snapshot.getState() == Snapshot.State.FAILED) {
             uncertain.add(BlobRepository.SHARDS);
         }
-        Snapshots.shards(snapshot).map(ShardSnapshot::getManifest).filter(name -> !name.isEmpty() && used.add(name)).forEach(name -> {
-            try {
-                repository.manifest(name).getFilesList().forEach(file -> files.put(file.getBlob(), file));
-            } catch (SearchException damaged) {
-                anomalies.add(damaged.toFailure().getReason());
-                uncertain.add(name.substring(0, name.lastIndexOf('/') + 1));
-            }
-        });
+        Snapshots.shards(snapshot)
+                .map(ShardSnapshot::getManifest)
+                .filter(name -> !name.isEmpty() && used.add(name))
+                .forEach(name -> {
+                    try {
+                        repository.manifest(name).getFilesList().forEach(file -> files.put(file.getBlob(), file));
+                    } catch (SearchException damaged) {
+                        anomalies.add(damaged.toFailure().getReason());
+                        uncertain.add(name.substring(0, name.lastIndexOf('/') + 1));
+                    }
+                });
     }
 
     private List<BlobStore.Blob> unused() {
-        return present.stream().filter(blob -> !blob.uploadId().isEmpty() || (!used.contains(blob.name()) && !files.containsKey(blob.name()) && uncertain.stream().noneMatch(blob.name()::startsWith))).toList();
+        return present.stream()
+                .filter(blob -> !blob.uploadId().isEmpty()
+                        || (!used.contains(blob.name())
+                                && !files.containsKey(blob.name())
+                                && uncertain.stream().noneMatch(blob.name()::startsWith)))
+                .toList();
     }
 
     /**
@@ -65,11 +74,17 @@ public final class BlobUsage {
      * @param claim throws unless it is still the turn of this deletion. It runs after the listing, so the list has no blob of a later snapshot.
      */
     public static OperationResult delete(BlobRepository repository, List<String> uuids, Runnable claim) {
-        repository.delete(uuids.stream().map(uuid -> new BlobStore.Blob(BlobRepository.SNAPSHOTS + "/" + uuid, 0, "")).toList());
+        repository.delete(uuids.stream()
+                .map(uuid -> new BlobStore.Blob(BlobRepository.SNAPSHOTS + "/" + uuid, 0, ""))
+                .toList());
         List<BlobStore.Blob> unused = new BlobUsage(repository).unused();
         claim.run();
         repository.delete(unused);
-        return OperationResult.newBuilder().setDeletedBlobs(unused.size()).setDeletedBytes(unused.stream().mapToLong(BlobStore.Blob::bytes).sum()).build();
+        return OperationResult.newBuilder()
+                .setDeletedBlobs(unused.size())
+                .setDeletedBytes(
+                        unused.stream().mapToLong(BlobStore.Blob::bytes).sum())
+                .build();
     }
 
     /** Reads every blob that a snapshot uses. */
@@ -79,10 +94,19 @@ public final class BlobUsage {
             usage.check(() -> repository.snapshot(snapshot.getUuid()));
             usage.check(() -> repository.metadata(snapshot.getUuid()));
         }
-        usage.files.values().forEach(file -> usage.check(() -> repository.files().read(file, 0, file.getChecksumsCount(), (_, _, _) -> repository.pause(0))));
-        return IntegrityResponse.newBuilder().setSnapshots(usage.snapshots.size()).setBlobs((long) usage.used.size() + usage.files.size())
-                .setBytes(usage.files.values().stream().mapToLong(ShardManifest.File::getBytes).sum())
-                .addAllAnomalies(usage.anomalies.stream().limit(MAX_ANOMALIES).toList()).setUnusedBlobs(usage.unused().size()).build();
+        usage.files
+                .values()
+                .forEach(file -> usage.check(() ->
+                        repository.files().read(file, 0, file.getChecksumsCount(), (_, _, _) -> repository.pause(0))));
+        return IntegrityResponse.newBuilder()
+                .setSnapshots(usage.snapshots.size())
+                .setBlobs((long) usage.used.size() + usage.files.size())
+                .setBytes(usage.files.values().stream()
+                        .mapToLong(ShardManifest.File::getBytes)
+                        .sum())
+                .addAllAnomalies(usage.anomalies.stream().limit(MAX_ANOMALIES).toList())
+                .setUnusedBlobs(usage.unused().size())
+                .build();
     }
 
     private void check(Runnable read) {

@@ -1,24 +1,25 @@
 package io.diagon.datanode.repository;
 
-import java.util.ArrayList;
-import java.nio.file.attribute.BasicFileAttributes;
-import java.nio.channels.Channels;
 import io.diagon.datanode.disk.DurableFiles;
 import java.io.EOFException;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
 import java.nio.file.FileVisitResult;
 import java.nio.file.Files;
-import java.util.HashSet;
-import java.io.IOException;
-import java.io.InputStream;
-import java.util.List;
-import java.util.function.LongConsumer;
 import java.nio.file.NoSuchFileException;
-import java.util.Objects;
 import java.nio.file.Path;
-import java.util.Set;
 import java.nio.file.SimpleFileVisitor;
 import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.BasicFileAttributes;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.function.LongConsumer;
+
 /** Blobs as files in a directory that all data nodes share. */
 final class FileBlobStore implements BlobStore {
     private static final long PART_BYTES = 4 << 20;
@@ -53,7 +54,9 @@ final class FileBlobStore implements BlobStore {
     @Override
     public void write(String name, Path file, LongConsumer beforePart) throws IOException {
         Path directory = directoryOf(name);
-        try (FileChannel from = FileChannel.open(file); FileChannel to = FileChannel.open(path(name), StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE)) {
+        try (FileChannel from = FileChannel.open(file);
+                FileChannel to =
+                        FileChannel.open(path(name), StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE)) {
             long size = from.size();
             for (long position = 0; position < size; ) {
                 long part = Math.min(PART_BYTES, size - position);
@@ -111,9 +114,12 @@ final class FileBlobStore implements BlobStore {
         }
         for (Path directory : directories) {
             DurableFiles.sync(directory);
-            // Directories of shards go with their last blob. Those at the top stay, because other nodes may be about to write there.
+            // Directories of shards go with their last blob. Those at the top stay, because other nodes may be about to
+            // write there.
             Path empty = directory;
-            while (empty != null && empty.getNameCount() > root.getNameCount() + 1 && empty.toFile().delete()) {
+            while (empty != null
+                    && empty.getNameCount() > root.getNameCount() + 1
+                    && empty.toFile().delete()) {
                 empty = empty.getParent();
             }
         }

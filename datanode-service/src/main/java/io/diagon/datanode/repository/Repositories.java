@@ -1,13 +1,14 @@
 package io.diagon.datanode.repository;
 
+import io.diagon.protocol.snapshot.Repository;
+import io.diagon.settings.RepositorySettings;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.nio.file.Path;
-import io.diagon.protocol.snapshot.Repository;
-import io.diagon.settings.RepositorySettings;
 import java.util.stream.Stream;
+
 /** The repositories that this node has opened. Thread-safe. */
 public final class Repositories implements AutoCloseable {
     /** All blobs are below this directory, so that a cleanup never deletes the files of others. */
@@ -23,14 +24,18 @@ public final class Repositories implements AutoCloseable {
 
     /** @param directories in which repositories of the type {@code fs} may be */
     public Repositories(List<Path> directories) {
-        this.directories = directories.stream().map(directory -> directory.toAbsolutePath().normalize()).toList();
+        this.directories = directories.stream()
+                .map(directory -> directory.toAbsolutePath().normalize())
+                .toList();
     }
 
     public synchronized BlobRepository get(Repository definition) {
         if (closed) {
             throw BlobRepository.stopping();
         }
-        return open.computeIfAbsent(definition, _ -> new Open(new BlobRepository(definition, store(definition)), System.nanoTime())).repository();
+        return open.computeIfAbsent(
+                        definition, _ -> new Open(new BlobRepository(definition, store(definition)), System.nanoTime()))
+                .repository();
     }
 
     private BlobStore store(Repository definition) {
@@ -40,9 +45,15 @@ public final class Repositories implements AutoCloseable {
                 return new S3BlobStore(definition.getSettingsMap(), DIRECTORY);
             }
             String location = RepositorySettings.LOCATION.in(definition.getSettingsMap());
-            return directories.stream().flatMap(directory -> Stream.of(directory.resolve(location).normalize()).filter(path -> path.startsWith(directory)))
-                    .map(path -> new FileBlobStore(path.resolve(DIRECTORY))).findFirst()
-                    .orElseThrow(() -> RepositorySettings.invalid(definition, "location [" + location + "] doesn't match any of the locations specified by diagon.path.repo"));
+            return directories.stream()
+                    .flatMap(directory -> Stream.of(directory.resolve(location).normalize())
+                            .filter(path -> path.startsWith(directory)))
+                    .map(path -> new FileBlobStore(path.resolve(DIRECTORY)))
+                    .findFirst()
+                    .orElseThrow(() -> RepositorySettings.invalid(
+                            definition,
+                            "location [" + location
+                                    + "] doesn't match any of the locations specified by diagon.path.repo"));
         } catch (IllegalArgumentException malformed) {
             throw RepositorySettings.invalid(definition, String.valueOf(malformed.getMessage()));
         }
@@ -51,7 +62,8 @@ public final class Repositories implements AutoCloseable {
     /** Closes the repositories that are not registered. A new one is verified before it is registered, so it stays open for a while. */
     public synchronized void retain(Map<String, Repository> registered) {
         open.entrySet().removeIf(entry -> {
-            boolean isGone = !registered.containsValue(entry.getKey()) && System.nanoTime() - entry.getValue().nanos() > UNREGISTERED_LIFE.toNanos();
+            boolean isGone = !registered.containsValue(entry.getKey())
+                    && System.nanoTime() - entry.getValue().nanos() > UNREGISTERED_LIFE.toNanos();
             if (isGone) {
                 entry.getValue().repository().close();
             }

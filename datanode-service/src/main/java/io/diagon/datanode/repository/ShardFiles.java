@@ -1,33 +1,34 @@
 package io.diagon.datanode.repository;
 
-import java.lang.foreign.Arena;
-import java.util.ArrayList;
 import com.google.protobuf.ByteString;
-import java.util.zip.CRC32C;
-import java.util.function.Consumer;
+import io.diagon.cluster.ShardKey;
 import io.diagon.datanode.disk.DurableFiles;
+import io.diagon.datanode.recovery.RateLimiter;
 import io.diagon.error.ErrorCode;
-import java.nio.channels.FileChannel;
+import io.diagon.error.SearchException;
+import io.diagon.protocol.repository.ShardManifest;
+import io.diagon.protocol.snapshot.ShardSnapshot;
+import io.diagon.settings.RepositorySettings;
 import java.io.FileOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.RandomAccessFile;
+import java.lang.foreign.Arena;
+import java.lang.foreign.MemorySegment;
+import java.nio.channels.FileChannel;
+import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.UUID;
+import java.util.function.Consumer;
+import java.util.function.LongConsumer;
+import java.util.zip.CRC32C;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import java.util.function.LongConsumer;
-import java.util.Map;
-import java.lang.foreign.MemorySegment;
-import java.util.Optional;
-import java.nio.file.Path;
-import java.io.RandomAccessFile;
-import io.diagon.datanode.recovery.RateLimiter;
-import io.diagon.settings.RepositorySettings;
-import io.diagon.error.SearchException;
-import java.util.Set;
-import io.diagon.cluster.ShardKey;
-import io.diagon.protocol.repository.ShardManifest;
-import io.diagon.protocol.snapshot.ShardSnapshot;
-import java.util.UUID;
+
 /** Copies the files of commits into a repository and out of it, with a checksum for each block and at a limited rate. Thread-safe. */
 public final class ShardFiles {
     public static final int BLOCK_BYTES = 1 << 20;
@@ -62,7 +63,8 @@ public final class ShardFiles {
      * @param verify checks a file before it is uploaded
      * @param checkCancelled throws to end the upload
      */
-    public ShardSnapshot.Builder upload(ShardKey shard, List<Path> files, String previous, Consumer<Path> verify, Runnable checkCancelled) {
+    public ShardSnapshot.Builder upload(
+            ShardKey shard, List<Path> files, String previous, Consumer<Path> verify, Runnable checkCancelled) {
         String directory = BlobRepository.SHARDS + "/" + shard.indexUuid() + "/" + shard.number() + "/";
         ShardManifest known = usable(previous);
         ShardManifest.Builder manifest = ShardManifest.newBuilder();
@@ -71,9 +73,13 @@ public final class ShardFiles {
         try {
             for (Path path : files) {
                 ShardManifest.File.Builder file = identity(path);
-                Optional<ShardManifest.File> same = known.getFilesList().stream().filter(other -> other.getBytes() == file.getBytes() && other.getFooter().equals(file.getFooter())).findFirst();
+                Optional<ShardManifest.File> same = known.getFilesList().stream()
+                        .filter(other -> other.getBytes() == file.getBytes()
+                                && other.getFooter().equals(file.getFooter()))
+                        .findFirst();
                 if (same.isPresent()) {
-                    file.setBlob(same.get().getBlob()).addAllChecksums(same.get().getChecksumsList());
+                    file.setBlob(same.get().getBlob())
+                            .addAllChecksums(same.get().getChecksumsList());
                 } else {
                     verify.accept(path);
                     file.setBlob(directory + UUID.randomUUID()).addAllChecksums(checksums(path));
@@ -107,11 +113,17 @@ public final class ShardFiles {
             if (!name.isEmpty()) {
                 Set<BlobStore.Blob> present = Set.copyOf(store.list(name.substring(0, name.lastIndexOf('/'))));
                 List<ShardManifest.File> files = repository.manifest(name).getFilesList();
-                return files.stream().allMatch(file -> present.contains(new BlobStore.Blob(file.getBlob(), file.getBytes(), "")))
-                        ? ShardManifest.newBuilder().addAllFiles(files).build() : ShardManifest.getDefaultInstance();
+                return files.stream()
+                                .allMatch(file ->
+                                        present.contains(new BlobStore.Blob(file.getBlob(), file.getBytes(), "")))
+                        ? ShardManifest.newBuilder().addAllFiles(files).build()
+                        : ShardManifest.getDefaultInstance();
             }
         } catch (IOException | SearchException damaged) {
-            LOG.warn("all files are uploaded again, because the last manifest can not be read [{}]: {}", name, damaged.getMessage());
+            LOG.warn(
+                    "all files are uploaded again, because the last manifest can not be read [{}]: {}",
+                    name,
+                    damaged.getMessage());
         }
         return ShardManifest.getDefaultInstance();
     }
@@ -129,19 +141,24 @@ public final class ShardFiles {
             byte[] footer = new byte[(int) Math.min(FOOTER_BYTES, file.length())];
             file.seek(file.length() - footer.length);
             file.readFully(footer);
-            return ShardManifest.File.newBuilder().setName(path.getFileName().toString()).setBytes(file.length()).setFooter(ByteString.copyFrom(footer));
+            return ShardManifest.File.newBuilder()
+                    .setName(path.getFileName().toString())
+                    .setBytes(file.length())
+                    .setFooter(ByteString.copyFrom(footer));
         } catch (IOException e) {
             throw DurableFiles.failure("file can not be read [" + path + "]", e);
         }
     }
 
     private static List<Integer> checksums(Path path) {
-        try (FileChannel file = FileChannel.open(path); Arena arena = Arena.ofConfined()) {
+        try (FileChannel file = FileChannel.open(path);
+                Arena arena = Arena.ofConfined()) {
             MemorySegment content = file.map(FileChannel.MapMode.READ_ONLY, 0, file.size(), arena);
             List<Integer> checksums = new ArrayList<>();
             for (long position = 0; position < content.byteSize(); position += BLOCK_BYTES) {
                 CRC32C crc = new CRC32C();
-                crc.update(content.asSlice(position, Math.min(BLOCK_BYTES, content.byteSize() - position)).asByteBuffer());
+                crc.update(content.asSlice(position, Math.min(BLOCK_BYTES, content.byteSize() - position))
+                        .asByteBuffer());
                 checksums.add((int) crc.getValue());
             }
             return checksums;
@@ -152,7 +169,8 @@ public final class ShardFiles {
 
     /** The place of a file in a directory. The name comes from the repository, so it may be made up. */
     public static Path path(Path directory, ShardManifest.File file) {
-        if (!file.getName().matches("\\w[\\w.]*") || file.getChecksumsCount() != Math.ceilDiv(file.getBytes(), BLOCK_BYTES)) {
+        if (!file.getName().matches("\\w[\\w.]*")
+                || file.getChecksumsCount() != Math.ceilDiv(file.getBytes(), BLOCK_BYTES)) {
             throw new SearchException(ErrorCode.REPOSITORY, "manifest is malformed [" + file.getName() + "]");
         }
         return directory.resolve(file.getName());
@@ -188,11 +206,13 @@ public final class ShardFiles {
         int failures = 0;
         for (int block = first; block < end; ) {
             long from = (long) block * BLOCK_BYTES;
-            InputStream opened = repository.call(name, _ -> store.read(file.getBlob(), from, Math.min(file.getBytes(), (long) end * BLOCK_BYTES)));
+            InputStream opened = repository.call(
+                    name, _ -> store.read(file.getBlob(), from, Math.min(file.getBytes(), (long) end * BLOCK_BYTES)));
             try (InputStream blob = opened) {
                 for (; block < end; block++) {
                     int length = (int) Math.min(BLOCK_BYTES, file.getBytes() - (long) block * BLOCK_BYTES);
-                    if (blob.readNBytes(bytes, 0, length) < length || BlobRepository.checksum(bytes, length) != file.getChecksums(block)) {
+                    if (blob.readNBytes(bytes, 0, length) < length
+                            || BlobRepository.checksum(bytes, length) != file.getChecksums(block)) {
                         throw new IOException("block [" + block + "] is damaged or cut off");
                     }
                     consumer.accept(block, bytes, length);

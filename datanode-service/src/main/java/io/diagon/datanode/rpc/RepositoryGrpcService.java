@@ -2,16 +2,17 @@ package io.diagon.datanode.rpc;
 
 import io.diagon.datanode.repository.BlobRepository;
 import io.diagon.datanode.repository.BlobUsage;
+import io.diagon.datanode.repository.Repositories;
 import io.diagon.protocol.repository.IntegrityResponse;
 import io.diagon.protocol.repository.ReadMetadataRequest;
-import io.diagon.datanode.repository.Repositories;
-import io.diagon.protocol.snapshot.Repository;
 import io.diagon.protocol.repository.RepositoryServiceGrpc;
 import io.diagon.protocol.repository.SnapshotList;
 import io.diagon.protocol.repository.SnapshotMetadata;
-import io.grpc.stub.StreamObserver;
 import io.diagon.protocol.repository.VerifyRequest;
 import io.diagon.protocol.repository.VerifyResponse;
+import io.diagon.protocol.snapshot.Repository;
+import io.grpc.stub.StreamObserver;
+
 /** Reads repositories for coordinators. Calls block on virtual threads. */
 public final class RepositoryGrpcService extends RepositoryServiceGrpc.RepositoryServiceImplBase {
     private final Repositories repositories;
@@ -43,7 +44,11 @@ public final class RepositoryGrpcService extends RepositoryServiceGrpc.Repositor
 
     @Override
     public void listSnapshots(Repository request, StreamObserver<SnapshotList> observer) {
-        Calls.answer(observer, () -> SnapshotList.newBuilder().addAllSnapshots(repositories.get(request).list()).build());
+        Calls.answer(
+                observer,
+                () -> SnapshotList.newBuilder()
+                        .addAllSnapshots(repositories.get(request).list())
+                        .build());
     }
 
     @Override

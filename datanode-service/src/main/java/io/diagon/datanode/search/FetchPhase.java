@@ -55,7 +55,8 @@ public final class FetchPhase {
         return request.getShardsList().stream()
                 .map(fetch -> {
                     long kind = ShortTasks.kind(shape, Integer.highestOneBit(fetch.getDocsCount()));
-                    boolean isShort = shortTasks.areShort(kind, request.getShardsCount()) && !shards.isRemote(fetch.getTarget().getShard());
+                    boolean isShort = shortTasks.areShort(kind, request.getShardsCount())
+                            && !shards.isRemote(fetch.getTarget().getShard());
                     Function<IndexShard, ByteString> work = shard -> {
                         if (memory.portionIsFull()) {
                             return ByteString.EMPTY;

@@ -1,15 +1,14 @@
 package io.diagon.datanode.shard;
 
-import java.util.EnumMap;
-import java.util.HashMap;
-import org.jspecify.annotations.Nullable;
-import java.util.Objects;
-import java.util.function.Predicate;
 import io.diagon.error.SearchException;
 import java.time.Duration;
+import java.util.EnumMap;
+import java.util.HashMap;
 import java.util.Map;
-import java.util.concurrent.ConcurrentHashMap;
+import java.util.Objects;
 import java.util.concurrent.Executor;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -27,7 +26,14 @@ public final class MaintenanceScheduler {
 
     private static final Duration RELEASE_AFTER = Duration.ofSeconds(5);
 
-    private enum Kind { REFRESH, FLUSH, SYNC, STATS, MERGE, RELEASE }
+    private enum Kind {
+        REFRESH,
+        FLUSH,
+        SYNC,
+        STATS,
+        MERGE,
+        RELEASE
+    }
 
     /** The runs of one kind of task for one shard. */
     private static final class Task {
@@ -43,7 +49,7 @@ public final class MaintenanceScheduler {
     private final Executor merging;
     private final Map<IndexShard, Map<Kind, Task>> tasks = new HashMap<>();
 
-public MaintenanceScheduler(ShardRegistry registry, Executor maintenance, Executor merging) {
+    public MaintenanceScheduler(ShardRegistry registry, Executor maintenance, Executor merging) {
         this.registry = registry;
         this.maintenance = maintenance;
         this.merging = merging;
@@ -52,7 +58,7 @@ public MaintenanceScheduler(ShardRegistry registry, Executor maintenance, Execut
     /** Starts the tasks that are due. Called several times a second, by one thread. */
     public void tick(long nowNanos) {
         tasks.keySet().removeIf(shard -> shard.state() == ShardState.CLOSED || shard.state() == ShardState.FAILED);
-for (IndexShard shard : registry.all()) {
+        for (IndexShard shard : registry.all()) {
             if (shard.state() == ShardState.STARTED) {
                 try {
                     tick(shard, nowNanos);

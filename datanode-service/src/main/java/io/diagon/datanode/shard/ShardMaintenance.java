@@ -1,6 +1,5 @@
 package io.diagon.datanode.shard;
 
-import java.util.concurrent.atomic.AtomicLong;
 import io.diagon.datanode.recovery.CommitSnapshot;
 import io.diagon.datanode.translog.Translog;
 import io.diagon.engine.ShardEngine;
@@ -13,8 +12,8 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.ReentrantLock;
-import java.util.function.LongFunction;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -134,12 +133,13 @@ public final class ShardMaintenance {
     }
 
     /** Commits, and keeps the files of the commit for the user until the result is closed. */
- public CommitSnapshot holdCommit(String user) {
-flushLock.lock();
+    public CommitSnapshot holdCommit(String user) {
+        flushLock.lock();
         try {
             long committed = guarded(engine::flush);
             changed();
-            return CommitSnapshot.hold(shard.store().engine(shard.key()), shard.store().heldCommit(shard.key(), user), committed);
+            return CommitSnapshot.hold(
+                    shard.store().engine(shard.key()), shard.store().heldCommit(shard.key(), user), committed);
         } finally {
             flushLock.unlock();
         }

@@ -80,7 +80,10 @@ final class ShardOpener {
         Translog translog = store.openLog(key, shard.observer());
         ShardEngine engine = null;
         try {
-            engine = source.open(shard, index, createEmpty && !record.logged(),
+            engine = source.open(
+                    shard,
+                    index,
+                    createEmpty && !record.logged(),
                     ShardSettings.engineConfig(index, key.number()).toBuilder()
                             .setCommitted(record.committed())
                             .build());

@@ -1,9 +1,9 @@
 package io.diagon.datanode.shard;
 
 import io.diagon.cluster.Snapshots;
-import io.diagon.protocol.lifecycle.Split;
 import io.diagon.index.IndexSortSettings;
 import io.diagon.protocol.cluster.IndexMetadata;
+import io.diagon.protocol.lifecycle.Split;
 import io.diagon.protocol.shard.ShardConfig;
 import io.diagon.settings.IndexSettings;
 import java.time.Duration;
@@ -35,7 +35,8 @@ public record ShardSettings(
         int minInSync,
         int maxFields,
         int maxDepth,
-        int maxNestedObjects, boolean isRemote) {
+        int maxNestedObjects,
+        boolean isRemote) {
 
     /** The log starts a new file when the current one is larger than this. */
     static final long GENERATION_THRESHOLD_BYTES = 64L << 20;
@@ -60,14 +61,17 @@ public record ShardSettings(
                 IndexSettings.MIN_IN_SYNC.in(settings),
                 IndexSettings.TOTAL_FIELDS_LIMIT.in(settings),
                 IndexSettings.DEPTH_LIMIT.in(settings),
-                IndexSettings.NESTED_OBJECTS_LIMIT.in(settings), Snapshots.isRemote(index));
+                IndexSettings.NESTED_OBJECTS_LIMIT.in(settings),
+                Snapshots.isRemote(index));
     }
 
     private static long retentionBytes(IndexMetadata index) {
         if (index.hasSplit() && index.getSplit().getPhase() == Split.Phase.FILLING) {
             return SPLIT_RETENTION_BYTES;
         }
-        return index.getNumberOfReplicas() == 0 ? 0 : Math.max(0, IndexSettings.TRANSLOG_RETENTION.in(index.getSettingsMap()));
+        return index.getNumberOfReplicas() == 0
+                ? 0
+                : Math.max(0, IndexSettings.TRANSLOG_RETENTION.in(index.getSettingsMap()));
     }
 
     /** Fails if a shard of the index could not be opened. The master has a data node check this before it stores the index. */

@@ -1,8 +1,9 @@
 package io.diagon.datanode.shard;
 
+import io.diagon.engine.ShardEngine;
 import io.diagon.protocol.cluster.IndexMetadata;
 import io.diagon.protocol.shard.ShardConfig;
-import io.diagon.engine.ShardEngine;
+
 /** Opens the engine of a shard. A new primary of a restored or resized index gets its files first. */
 @FunctionalInterface
 public interface ShardSource {

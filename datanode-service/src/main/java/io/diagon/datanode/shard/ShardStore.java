@@ -15,7 +15,6 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -286,7 +285,11 @@ public final class ShardStore {
     void deleteHeldCommits(ShardKey key) {
         for (Path held : list(directory(key))) {
             if (held.getFileName().toString().startsWith(HELD)) {
-                try { DurableFiles.deleteTree(held); } catch (IOException e) { LOG.warn("held files can not be removed [{}]", held, e); }
+                try {
+                    DurableFiles.deleteTree(held);
+                } catch (IOException e) {
+                    LOG.warn("held files can not be removed [{}]", held, e);
+                }
             }
         }
     }

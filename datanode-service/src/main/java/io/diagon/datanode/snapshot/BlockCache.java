@@ -1,11 +1,12 @@
 package io.diagon.datanode.snapshot;
 
-import java.util.concurrent.atomic.AtomicLong;
 import io.diagon.error.ErrorCode;
+import io.diagon.error.SearchException;
 import java.util.LinkedHashSet;
 import java.util.List;
-import io.diagon.error.SearchException;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicLong;
+
 /**
  * Limits the disk space that the blocks of remote snapshots take. The engine keeps pointers into the blocks, so the cache evicts all blocks of a
  * shard together, and only between calls. That is coarser than the eviction of single blocks, but searches read mapped memory at full speed.
@@ -45,7 +46,10 @@ public final class BlockCache {
                 return;
             }
         }
-        throw new SearchException(ErrorCode.CIRCUIT_BREAKING, "[snapshot cache] running searches need more than [diagon.search.snapshot-cache-size] of [" + limitBytes + "] bytes");
+        throw new SearchException(
+                ErrorCode.CIRCUIT_BREAKING,
+                "[snapshot cache] running searches need more than [diagon.search.snapshot-cache-size] of [" + limitBytes
+                        + "] bytes");
     }
 
     private boolean tryReserve(long bytes) {

@@ -1,18 +1,19 @@
 package io.diagon.datanode.snapshot;
 
-import java.util.concurrent.atomic.AtomicLong;
-import java.util.BitSet;
 import io.diagon.datanode.disk.DurableFiles;
-import java.util.HashMap;
+import io.diagon.datanode.repository.ShardFiles;
+import io.diagon.engine.NativeBlocks;
+import io.diagon.protocol.repository.ShardManifest;
 import java.io.IOException;
+import java.io.RandomAccessFile;
+import java.nio.file.Path;
+import java.util.BitSet;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import io.diagon.engine.NativeBlocks;
 import java.util.Objects;
-import java.nio.file.Path;
-import java.io.RandomAccessFile;
-import io.diagon.datanode.repository.ShardFiles;
-import io.diagon.protocol.repository.ShardManifest;
+import java.util.concurrent.atomic.AtomicLong;
+
 /** The segments of a shard of a remote snapshot, as sparse files that have the blocks which the engine has asked for. Thread-safe. */
 final class CachedSegments implements NativeBlocks.Loader {
     /** @param loaded by block; also the lock of the file */
@@ -26,7 +27,8 @@ final class CachedSegments implements NativeBlocks.Loader {
     CachedSegments(Path directory, List<ShardManifest.File> files, ShardFiles repository, BlockCache cache) {
         this.repository = repository;
         this.cache = cache;
-        files.forEach(file -> segments.put(file.getName(), new Segment(ShardFiles.path(directory, file), file, new BitSet())));
+        files.forEach(file ->
+                segments.put(file.getName(), new Segment(ShardFiles.path(directory, file), file, new BitSet())));
     }
 
     /** Makes the files, without any block. No engine may be open. */
@@ -55,7 +57,9 @@ final class CachedSegments implements NativeBlocks.Loader {
         BitSet loaded = segment.loaded();
         int end = (int) Math.ceilDiv(offset + length, ShardFiles.BLOCK_BYTES);
         synchronized (loaded) {
-            for (int first = loaded.nextClearBit((int) (offset / ShardFiles.BLOCK_BYTES)); first < end; first = loaded.nextClearBit(first)) {
+            for (int first = loaded.nextClearBit((int) (offset / ShardFiles.BLOCK_BYTES));
+                    first < end;
+                    first = loaded.nextClearBit(first)) {
                 int next = loaded.nextSetBit(first);
                 download(segment, first, next < 0 ? end : Math.min(next, end));
             }

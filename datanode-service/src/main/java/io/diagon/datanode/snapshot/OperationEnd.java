@@ -1,23 +1,25 @@
 package io.diagon.datanode.snapshot;
 
+import io.diagon.cluster.ClusterState;
+import io.diagon.cluster.Snapshots;
 import io.diagon.datanode.repository.BlobRepository;
 import io.diagon.datanode.repository.BlobUsage;
-import io.diagon.cluster.ClusterState;
-import java.util.List;
+import io.diagon.protocol.repository.SnapshotMetadata;
 import io.diagon.protocol.snapshot.OperationResult;
 import io.diagon.protocol.snapshot.RepositoryOperation;
-import java.util.Set;
 import io.diagon.protocol.snapshot.Snapshot;
 import io.diagon.protocol.snapshot.SnapshotClone;
 import io.diagon.protocol.snapshot.SnapshotCreation;
-import io.diagon.protocol.repository.SnapshotMetadata;
-import io.diagon.cluster.Snapshots;
+import java.util.List;
+import java.util.Set;
+
 /** The last step of an operation on a repository, which one node does. A second node may repeat it. */
 final class OperationEnd {
     private OperationEnd() {}
 
     /** @param claim throws if the operation has ended */
-    static OperationResult run(ClusterState state, RepositoryOperation operation, BlobRepository repository, Runnable claim) {
+    static OperationResult run(
+            ClusterState state, RepositoryOperation operation, BlobRepository repository, Runnable claim) {
         if (operation.hasDelete()) {
             return BlobUsage.delete(repository, operation.getDelete().getUuidsList(), claim);
         }
@@ -30,19 +32,37 @@ final class OperationEnd {
                 metadata = metadata(state, operation.getCreate());
             } else {
                 SnapshotClone clone = operation.getClone();
-                Snapshot source = existing.stream().filter(other -> other.getUuid().equals(clone.getSourceUuid())).findFirst().orElseThrow(() -> Snapshots.missing(operation.getRepository(), clone.getSourceUuid()));
+                Snapshot source = existing.stream()
+                        .filter(other -> other.getUuid().equals(clone.getSourceUuid()))
+                        .findFirst()
+                        .orElseThrow(() -> Snapshots.missing(operation.getRepository(), clone.getSourceUuid()));
                 Set<String> names = Set.copyOf(clone.getIndicesList());
-                snapshot = source.toBuilder().setName(clone.getName()).setUuid(operation.getId()).clearIndices()
-                        .addAllIndices(source.getIndicesList().stream().filter(index -> names.contains(index.getName())).toList());
+                snapshot = source.toBuilder()
+                        .setName(clone.getName())
+                        .setUuid(operation.getId())
+                        .clearIndices()
+                        .addAllIndices(source.getIndicesList().stream()
+                                .filter(index -> names.contains(index.getName()))
+                                .toList());
                 SnapshotMetadata all = repository.metadata(source.getUuid());
-                metadata = all.toBuilder().clearIndices().addAllIndices(all.getIndicesList().stream().filter(index -> names.contains(index.getName())).toList()).build();
+                metadata = all.toBuilder()
+                        .clearIndices()
+                        .addAllIndices(all.getIndicesList().stream()
+                                .filter(index -> names.contains(index.getName()))
+                                .toList())
+                        .build();
             }
             if (existing.stream().anyMatch(other -> other.getName().equals(snapshot.getName()))) {
                 throw Snapshots.duplicate(operation.getRepository(), snapshot.getName());
             }
-            boolean isWhole = Snapshots.shards(snapshot.build()).allMatch(shard -> shard.getFailure().isEmpty());
+            boolean isWhole = Snapshots.shards(snapshot.build())
+                    .allMatch(shard -> shard.getFailure().isEmpty());
             claim.run();
-            repository.add(snapshot.setState(isWhole ? Snapshot.State.SUCCESS : Snapshot.State.PARTIAL).setEndMillis(System.currentTimeMillis()).build(), metadata);
+            repository.add(
+                    snapshot.setState(isWhole ? Snapshot.State.SUCCESS : Snapshot.State.PARTIAL)
+                            .setEndMillis(System.currentTimeMillis())
+                            .build(),
+                    metadata);
         }
         return OperationResult.getDefaultInstance();
     }
@@ -50,10 +70,21 @@ final class OperationEnd {
     /** The state is newer than all commits, so its mappings have all their fields. */
     private static SnapshotMetadata metadata(ClusterState state, SnapshotCreation creation) {
         SnapshotMetadata.Builder metadata = SnapshotMetadata.newBuilder().addAllSecurity(creation.getSecurityList());
-        creation.getSnapshot().getIndicesList().forEach(index -> metadata.addIndices(state.indexByUuid(index.getUuid()).orElseThrow()));
+        creation.getSnapshot()
+                .getIndicesList()
+                .forEach(index ->
+                        metadata.addIndices(state.indexByUuid(index.getUuid()).orElseThrow()));
         if (creation.getSnapshot().getIncludeGlobalState()) {
-            metadata.getGlobalBuilder().putAllPersistentSettings(state.persistentSettings()).addAllTemplates(state.templates().values()).addAllStoredCode(state.storedCode().values())
-                    .addAllPolicies(state.policies().values().stream().map(policy -> policy.toBuilder().clearCreation().clearDeletion().build()).toList());
+            metadata.getGlobalBuilder()
+                    .putAllPersistentSettings(state.persistentSettings())
+                    .addAllTemplates(state.templates().values())
+                    .addAllStoredCode(state.storedCode().values())
+                    .addAllPolicies(state.policies().values().stream()
+                            .map(policy -> policy.toBuilder()
+                                    .clearCreation()
+                                    .clearDeletion()
+                                    .build())
+                            .toList());
         }
         return metadata.build();
     }

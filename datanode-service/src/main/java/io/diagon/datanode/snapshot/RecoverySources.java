@@ -1,39 +1,40 @@
 package io.diagon.datanode.snapshot;
 
-import java.util.ArrayList;
-import java.util.concurrent.atomic.AtomicLong;
-import io.diagon.datanode.repository.BlobRepository;
 import io.diagon.cluster.ClusterState;
-import java.util.stream.Collectors;
-import io.diagon.protocol.shard.CombineRequest;
-import io.diagon.datanode.recovery.CommitSnapshot;
-import java.util.function.Consumer;
-import io.diagon.index.DocumentRouter;
-import io.diagon.datanode.disk.DurableFiles;
-import io.diagon.datanode.shard.EngineProvider;
-import io.diagon.error.ErrorCode;
-import java.nio.file.Files;
-import java.io.IOException;
-import io.diagon.protocol.cluster.IndexMetadata;
-import io.diagon.datanode.shard.IndexShard;
-import java.util.List;
-import java.util.Map;
-import io.diagon.engine.NativeShardEngine;
-import java.nio.file.Path;
-import io.diagon.protocol.lifecycle.RecoverySource;
-import io.diagon.datanode.repository.Repositories;
-import io.diagon.error.SearchException;
-import io.diagon.protocol.shard.ShardConfig;
-import io.diagon.engine.ShardEngine;
-import io.diagon.datanode.repository.ShardFiles;
 import io.diagon.cluster.ShardKey;
-import io.diagon.protocol.repository.ShardManifest;
-import io.diagon.protocol.shard.ShardRecovery;
+import io.diagon.cluster.Snapshots;
+import io.diagon.datanode.disk.DurableFiles;
+import io.diagon.datanode.recovery.CommitSnapshot;
+import io.diagon.datanode.repository.BlobRepository;
+import io.diagon.datanode.repository.Repositories;
+import io.diagon.datanode.repository.ShardFiles;
+import io.diagon.datanode.shard.EngineProvider;
+import io.diagon.datanode.shard.IndexShard;
 import io.diagon.datanode.shard.ShardRegistry;
 import io.diagon.datanode.shard.ShardSource;
-import io.diagon.cluster.Snapshots;
+import io.diagon.engine.NativeShardEngine;
+import io.diagon.engine.ShardEngine;
+import io.diagon.error.ErrorCode;
+import io.diagon.error.SearchException;
+import io.diagon.index.DocumentRouter;
+import io.diagon.protocol.cluster.IndexMetadata;
+import io.diagon.protocol.lifecycle.RecoverySource;
+import io.diagon.protocol.repository.ShardManifest;
+import io.diagon.protocol.shard.CombineRequest;
+import io.diagon.protocol.shard.ShardConfig;
+import io.diagon.protocol.shard.ShardRecovery;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
+
 /** Gives a new primary the files that the {@link RecoverySource} of its index names. They become the files of the engine only when all are there. */
 public final class RecoverySources implements ShardSource {
     private final Supplier<ClusterState> state;
@@ -42,7 +43,12 @@ public final class RecoverySources implements ShardSource {
     private final EngineProvider engines;
     private final BlockCache cache;
 
-    public RecoverySources(Supplier<ClusterState> state, ShardRegistry shards, Repositories repositories, EngineProvider engines, BlockCache cache) {
+    public RecoverySources(
+            Supplier<ClusterState> state,
+            ShardRegistry shards,
+            Repositories repositories,
+            EngineProvider engines,
+            BlockCache cache) {
         this.state = state;
         this.shards = shards;
         this.repositories = repositories;
@@ -62,12 +68,22 @@ public final class RecoverySources implements ShardSource {
             install(shard, incoming -> combine(shard, index, incoming));
             return engines.open(directory, filled);
         }
-        BlobRepository repository = repositories.get(Snapshots.repository(state.get(), source.getSnapshot().getRepository()));
-        Map<Boolean, List<ShardManifest.File>> byRemote = repository.manifest(source.getSnapshot().getManifests(shard.id().getNumber())).getFilesList().stream()
-                .collect(Collectors.groupingBy(file -> Snapshots.isRemote(index) && file.getName().endsWith(".seg")));
-        install(shard, incoming -> download(shard, repository.files(), byRemote.getOrDefault(false, List.of()), incoming));
+        BlobRepository repository = repositories.get(
+                Snapshots.repository(state.get(), source.getSnapshot().getRepository()));
+        Map<Boolean, List<ShardManifest.File>> byRemote =
+                repository.manifest(source.getSnapshot().getManifests(shard.id().getNumber())).getFilesList().stream()
+                        .collect(Collectors.groupingBy(file ->
+                                Snapshots.isRemote(index) && file.getName().endsWith(".seg")));
+        install(
+                shard,
+                incoming -> download(shard, repository.files(), byRemote.getOrDefault(false, List.of()), incoming));
         return Snapshots.isRemote(index)
-                ? RemoteEngine.open(new CachedSegments(directory, byRemote.getOrDefault(true, List.of()), repository.files(), cache), remote -> engines.open(directory, remote), filled, cache)
+                ? RemoteEngine.open(
+                        new CachedSegments(
+                                directory, byRemote.getOrDefault(true, List.of()), repository.files(), cache),
+                        remote -> engines.open(directory, remote),
+                        filled,
+                        cache)
                 : engines.open(directory, filled);
     }
 
@@ -90,7 +106,11 @@ public final class RecoverySources implements ShardSource {
     }
 
     private void download(IndexShard shard, ShardFiles repository, List<ShardManifest.File> files, Path directory) {
-        shard.recovery().filling(ShardRecovery.Type.SNAPSHOT, files.size(), files.stream().mapToLong(ShardManifest.File::getBytes).sum());
+        shard.recovery()
+                .filling(
+                        ShardRecovery.Type.SNAPSHOT,
+                        files.size(),
+                        files.stream().mapToLong(ShardManifest.File::getBytes).sum());
         AtomicLong received = new AtomicLong();
         for (int i = 0; i < files.size(); i++) {
             int complete = i;
@@ -106,18 +126,27 @@ public final class RecoverySources implements ShardSource {
 
     private void combine(IndexShard shard, IndexMetadata index, Path directory) {
         shard.recovery().filling(ShardRecovery.Type.LOCAL_SHARDS, 0, 0);
-        IndexMetadata source = state.get().indexByUuid(index.getRecoverySource().getIndexUuid()).orElseThrow(() -> SearchException.noSuchIndex(index.getRecoverySource().getIndexUuid()));
+        IndexMetadata source = state.get()
+                .indexByUuid(index.getRecoverySource().getIndexUuid())
+                .orElseThrow(() ->
+                        SearchException.noSuchIndex(index.getRecoverySource().getIndexUuid()));
         int number = shard.id().getNumber();
-        CombineRequest.Builder request = CombineRequest.newBuilder().setDirectory(directory.toAbsolutePath().toString());
+        CombineRequest.Builder request = CombineRequest.newBuilder()
+                .setDirectory(directory.toAbsolutePath().toString());
         if (index.getNumberOfShards() > source.getNumberOfShards()) {
             int slots = DocumentRouter.routingShards(index) / index.getNumberOfShards();
-            request.setRoutingShards(DocumentRouter.routingShards(index)).setFirstSlot(number * slots).setEndSlot((number + 1) * slots);
+            request.setRoutingShards(DocumentRouter.routingShards(index))
+                    .setFirstSlot(number * slots)
+                    .setEndSlot((number + 1) * slots);
         }
         List<CommitSnapshot> commits = new ArrayList<>();
         try {
             for (int sourceShard : DocumentRouter.overlapping(index, number, source)) {
-                commits.add(shards.get(ShardKey.id(source, sourceShard)).maintenance().holdCommit(shard.assignment().allocationId()));
-                request.addSourceDirectories(commits.getLast().directory().toAbsolutePath().toString());
+                commits.add(shards.get(ShardKey.id(source, sourceShard))
+                        .maintenance()
+                        .holdCommit(shard.assignment().allocationId()));
+                request.addSourceDirectories(
+                        commits.getLast().directory().toAbsolutePath().toString());
             }
             NativeShardEngine.combine(request.build());
         } finally {

@@ -1,26 +1,27 @@
 package io.diagon.datanode.snapshot;
 
-import io.diagon.protocol.mapping.AnalysisSettings;
-import io.diagon.protocol.shard.AnalyzeRequest;
-import io.diagon.protocol.shard.AnalyzeResponse;
-import java.util.concurrent.atomic.AtomicLong;
 import com.google.protobuf.ByteString;
 import io.diagon.engine.Cancellation;
 import io.diagon.engine.EngineSearcher;
-import io.diagon.protocol.shard.EngineStats;
+import io.diagon.engine.NativeBlocks;
+import io.diagon.engine.ShardEngine;
 import io.diagon.error.ErrorCode;
-import java.util.function.Function;
+import io.diagon.error.SearchException;
+import io.diagon.protocol.mapping.AnalysisSettings;
+import io.diagon.protocol.mapping.IndexMapping;
+import io.diagon.protocol.shard.AnalyzeRequest;
+import io.diagon.protocol.shard.AnalyzeResponse;
+import io.diagon.protocol.shard.EngineStats;
+import io.diagon.protocol.shard.ShardConfig;
 import io.diagon.protocol.write.GetRequest;
 import io.diagon.protocol.write.GetResponse;
-import io.diagon.protocol.mapping.IndexMapping;
-import io.diagon.engine.NativeBlocks;
-import org.jspecify.annotations.Nullable;
-import java.util.concurrent.locks.ReentrantReadWriteLock;
-import io.diagon.error.SearchException;
-import io.diagon.protocol.shard.ShardConfig;
-import io.diagon.engine.ShardEngine;
 import io.diagon.protocol.write.WriteBatch;
 import io.diagon.protocol.write.WriteBatchResult;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.ReentrantReadWriteLock;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
 /**
  * A read-only shard whose segments are in a repository. An eviction closes its engine, and the next call opens it again. The documents keep their
  * numbers, so searchers hold nothing between their calls. Thread-safe.
@@ -40,14 +41,16 @@ final class RemoteEngine implements ShardEngine {
     private @Nullable ShardEngine engine;
     private boolean closed;
 
-    private RemoteEngine(CachedSegments segments, Function<ShardConfig, ShardEngine> opener, ShardConfig config, BlockCache cache) {
+    private RemoteEngine(
+            CachedSegments segments, Function<ShardConfig, ShardEngine> opener, ShardConfig config, BlockCache cache) {
         this.segments = segments;
         this.opener = opener;
         this.config = config.toBuilder().setRemote(true).build();
         this.cache = cache;
     }
 
-    static RemoteEngine open(CachedSegments segments, Function<ShardConfig, ShardEngine> opener, ShardConfig config, BlockCache cache) {
+    static RemoteEngine open(
+            CachedSegments segments, Function<ShardConfig, ShardEngine> opener, ShardConfig config, BlockCache cache) {
         RemoteEngine remote = new RemoteEngine(segments, opener, config, cache);
         try {
             remote.stats = remote.call(ShardEngine::stats);
@@ -216,7 +219,9 @@ final class RemoteEngine implements ShardEngine {
     }
 
     private SearchException readOnly() {
-        return new SearchException(ErrorCode.CLUSTER_BLOCK, "index [" + config.getIndexName() + "] is a remote snapshot, which is read-only");
+        return new SearchException(
+                ErrorCode.CLUSTER_BLOCK,
+                "index [" + config.getIndexName() + "] is a remote snapshot, which is read-only");
     }
 
     @Override

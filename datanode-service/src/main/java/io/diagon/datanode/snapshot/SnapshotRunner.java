@@ -1,48 +1,49 @@
 package io.diagon.datanode.snapshot;
 
-import io.diagon.datanode.cluster.AppliedState;
-import java.util.concurrent.atomic.AtomicBoolean;
-import io.diagon.datanode.repository.BlobRepository;
-import io.diagon.protocol.cluster.ClusterCommand;
 import io.diagon.cluster.ClusterState;
-import io.diagon.protocol.cluster.CommandResponse;
-import io.diagon.datanode.recovery.CommitSnapshot;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ConcurrentLinkedQueue;
-import java.time.Duration;
-import io.diagon.error.ErrorCode;
-import java.util.concurrent.Executor;
-import io.diagon.error.GrpcFailures;
-import java.util.HashMap;
-import io.diagon.datanode.shard.IndexShard;
-import java.util.stream.IntStream;
 import io.diagon.cluster.LeaderClient;
-import java.util.List;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
-import java.util.Map;
-import io.diagon.engine.NativeShardEngine;
-import io.diagon.protocol.cluster.NodeRole;
-import org.jspecify.annotations.Nullable;
-import io.diagon.protocol.snapshot.OperationReport;
-import io.diagon.protocol.snapshot.OperationResult;
-import java.nio.file.Path;
-import java.util.Queue;
-import java.util.concurrent.locks.ReentrantLock;
-import io.diagon.datanode.repository.Repositories;
-import io.diagon.protocol.snapshot.Repository;
-import io.diagon.protocol.snapshot.RepositoryOperation;
-import io.diagon.error.SearchException;
-import java.util.Set;
 import io.diagon.cluster.ShardCopies;
 import io.diagon.cluster.ShardKey;
+import io.diagon.cluster.Snapshots;
+import io.diagon.datanode.cluster.AppliedState;
+import io.diagon.datanode.recovery.CommitSnapshot;
+import io.diagon.datanode.repository.BlobRepository;
+import io.diagon.datanode.repository.Repositories;
+import io.diagon.datanode.shard.IndexShard;
 import io.diagon.datanode.shard.ShardRegistry;
-import io.diagon.protocol.cluster.ShardRouting;
-import io.diagon.protocol.snapshot.ShardSnapshot;
 import io.diagon.datanode.shard.ShardState;
+import io.diagon.engine.NativeShardEngine;
+import io.diagon.error.ErrorCode;
+import io.diagon.error.GrpcFailures;
+import io.diagon.error.SearchException;
+import io.diagon.protocol.cluster.ClusterCommand;
+import io.diagon.protocol.cluster.CommandResponse;
+import io.diagon.protocol.cluster.NodeRole;
+import io.diagon.protocol.cluster.ShardRouting;
+import io.diagon.protocol.snapshot.OperationReport;
+import io.diagon.protocol.snapshot.OperationResult;
+import io.diagon.protocol.snapshot.Repository;
+import io.diagon.protocol.snapshot.RepositoryOperation;
+import io.diagon.protocol.snapshot.ShardSnapshot;
 import io.diagon.protocol.snapshot.Snapshot;
 import io.diagon.protocol.snapshot.SnapshotState;
-import io.diagon.cluster.Snapshots;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Queue;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
 /**
  * Does this node's part of the running operations on repositories: it uploads its primaries, and the oldest data node also does the rest. The cluster
  * state is the only memory, so after a failure the next primary or the next oldest node continues.
@@ -75,9 +76,14 @@ public final class SnapshotRunner implements AutoCloseable {
         synchronized String previousManifest(BlobRepository repository, ShardKey shard) {
             if (manifests == null) {
                 Map<ShardKey, String> found = new HashMap<>();
-                repository.list().stream().flatMap(snapshot -> snapshot.getIndicesList().stream()).forEach(index -> IntStream.range(0, index.getShardsCount())
-                        .filter(number -> !index.getShards(number).getManifest().isEmpty())
-                        .forEach(number -> found.put(new ShardKey(index.getUuid(), number), index.getShards(number).getManifest())));
+                repository.list().stream()
+                        .flatMap(snapshot -> snapshot.getIndicesList().stream())
+                        .forEach(index -> IntStream.range(0, index.getShardsCount())
+                                .filter(number ->
+                                        !index.getShards(number).getManifest().isEmpty())
+                                .forEach(number -> found.put(
+                                        new ShardKey(index.getUuid(), number),
+                                        index.getShards(number).getManifest())));
                 manifests = found;
             }
             return manifests.getOrDefault(shard, "");
@@ -85,7 +91,13 @@ public final class SnapshotRunner implements AutoCloseable {
     }
 
     /** @param uploads platform threads */
-    public SnapshotRunner(String nodeId, AppliedState state, LeaderClient master, ShardRegistry shards, Repositories repositories, Executor uploads) {
+    public SnapshotRunner(
+            String nodeId,
+            AppliedState state,
+            LeaderClient master,
+            ShardRegistry shards,
+            Repositories repositories,
+            Executor uploads) {
         this.nodeId = nodeId;
         this.state = state;
         this.master = master;
@@ -118,26 +130,40 @@ public final class SnapshotRunner implements AutoCloseable {
 
     private void run(ClusterState current) {
         List<RepositoryOperation> operations = Snapshots.running(current);
-        running.keySet().retainAll(operations.stream().map(RepositoryOperation::getId).toList());
-        boolean isOldest = current.oldestNode(NodeRole.DATA).filter(node -> node.getId().equals(nodeId)).isPresent();
+        running.keySet()
+                .retainAll(operations.stream().map(RepositoryOperation::getId).toList());
+        boolean isOldest = current.oldestNode(NodeRole.DATA)
+                .filter(node -> node.getId().equals(nodeId))
+                .isPresent();
         for (RepositoryOperation operation : operations) {
             Progress progress = running.computeIfAbsent(operation.getId(), _ -> new Progress());
             Repository repository = Snapshots.repository(current, operation.getRepository());
             Snapshot snapshot = operation.getCreate().getSnapshot();
-            snapshot.getIndicesList().forEach(index -> startUploads(current, operation.getId(), repository, index, progress));
+            snapshot.getIndicesList()
+                    .forEach(index -> startUploads(current, operation.getId(), repository, index, progress));
             reportShards(operation.getId(), progress);
-            if (isOldest && Snapshots.shards(snapshot).allMatch(Snapshots::isDone) && progress.isFinishing.compareAndSet(false, true)) {
-                Thread.ofVirtual().name("diagon-snapshot-end").start(() -> finish(current, operation, repository, progress));
+            if (isOldest
+                    && Snapshots.shards(snapshot).allMatch(Snapshots::isDone)
+                    && progress.isFinishing.compareAndSet(false, true)) {
+                Thread.ofVirtual()
+                        .name("diagon-snapshot-end")
+                        .start(() -> finish(current, operation, repository, progress));
             }
         }
     }
 
-    private void startUploads(ClusterState current, String id, Repository repository, Snapshot.Index index, Progress progress) {
+    private void startUploads(
+            ClusterState current, String id, Repository repository, Snapshot.Index index, Progress progress) {
         for (ShardRouting copy : current.shards(index.getUuid())) {
             ShardKey key = new ShardKey(index.getUuid(), copy.getShard());
             IndexShard shard = shards.find(key);
-            if (copy.getPrimary() && ShardCopies.isActive(copy) && copy.getNodeId().equals(nodeId) && shard != null && shard.state() == ShardState.STARTED
-                    && !Snapshots.isDone(index.getShards(copy.getShard())) && progress.uploading.add(key)) {
+            if (copy.getPrimary()
+                    && ShardCopies.isActive(copy)
+                    && copy.getNodeId().equals(nodeId)
+                    && shard != null
+                    && shard.state() == ShardState.STARTED
+                    && !Snapshots.isDone(index.getShards(copy.getShard()))
+                    && progress.uploading.add(key)) {
                 try {
                     uploads.execute(() -> upload(id, repository, shard, progress));
                 } catch (SearchException queueIsFull) {
@@ -153,8 +179,17 @@ public final class SnapshotRunner implements AutoCloseable {
         ShardSnapshot.Builder result;
         try (CommitSnapshot commit = shard.maintenance().holdCommit(id)) {
             BlobRepository repository = repositories.get(definition);
-            List<Path> files = NativeShardEngine.commitFiles(commit.directory()).stream().map(commit.directory()::resolve).toList();
-            result = repository.files().upload(shard.key(), files, progress.previousManifest(repository, shard.key()), NativeShardEngine::verifyFile, () -> checkRunning(id));
+            List<Path> files = NativeShardEngine.commitFiles(commit.directory()).stream()
+                    .map(commit.directory()::resolve)
+                    .toList();
+            result = repository
+                    .files()
+                    .upload(
+                            shard.key(),
+                            files,
+                            progress.previousManifest(repository, shard.key()),
+                            NativeShardEngine::verifyFile,
+                            () -> checkRunning(id));
         } catch (RuntimeException | LinkageError e) {
             if (e instanceof SearchException known && known.code() == ErrorCode.CORRUPT_INDEX) {
                 shard.fail(e); // a replica takes over, and uploads its own files
@@ -163,16 +198,26 @@ public final class SnapshotRunner implements AutoCloseable {
                 progress.uploading.remove(shard.key());
                 return;
             }
-            LOG.warn("shard can not be uploaded [{}][{}]: {}", shard.id().getIndexName(), shard.id().getNumber(), e.getMessage());
-            result = ShardSnapshot.newBuilder().setFailure(GrpcFailures.toFailure(e).getReason());
+            LOG.warn(
+                    "shard can not be uploaded [{}][{}]: {}",
+                    shard.id().getIndexName(),
+                    shard.id().getNumber(),
+                    e.getMessage());
+            result = ShardSnapshot.newBuilder()
+                    .setFailure(GrpcFailures.toFailure(e).getReason());
         }
         result.setNodeId(nodeId).setStartMillis(start).setEndMillis(System.currentTimeMillis());
-        progress.unreported.add(OperationReport.Shard.newBuilder().setId(shard.id()).setSnapshot(result).build());
+        progress.unreported.add(OperationReport.Shard.newBuilder()
+                .setId(shard.id())
+                .setSnapshot(result)
+                .build());
         Thread.ofVirtual().name("diagon-snapshot-report").start(() -> reportShards(id, progress));
     }
 
     private void checkRunning(String id) {
-        if (closed || state.current().snapshots().getOperationsList().stream().noneMatch(operation -> operation.getId().equals(id))) {
+        if (closed
+                || state.current().snapshots().getOperationsList().stream()
+                        .noneMatch(operation -> operation.getId().equals(id))) {
             throw new SearchException(ErrorCode.TASK_CANCELLED, "snapshot was aborted");
         }
     }
@@ -194,7 +239,8 @@ public final class SnapshotRunner implements AutoCloseable {
     }
 
     private void report(OperationReport.Builder report) {
-        ClusterCommand command = ClusterCommand.newBuilder().setReportOperation(report).build();
+        ClusterCommand command =
+                ClusterCommand.newBuilder().setReportOperation(report).build();
         CommandResponse answer = master.call(REPORT_TIMEOUT, Duration.ZERO, stub -> stub.execute(command));
         if (answer.hasFailure()) {
             throw new SearchException(answer.getFailure());
@@ -205,13 +251,20 @@ public final class SnapshotRunner implements AutoCloseable {
         try {
             OperationResult result;
             try {
-                result = OperationEnd.run(current, operation, repositories.get(definition), () -> report(OperationReport.newBuilder().setId(operation.getId())));
+                result = OperationEnd.run(
+                        current,
+                        operation,
+                        repositories.get(definition),
+                        () -> report(OperationReport.newBuilder().setId(operation.getId())));
             } catch (RuntimeException e) {
-                if (closed || (e instanceof SearchException known && known.code().retryable())) {
+                if (closed
+                        || (e instanceof SearchException known && known.code().retryable())) {
                     throw e;
                 }
                 LOG.warn("operation on repository failed [{}]: {}", definition.getName(), e.getMessage());
-                result = OperationResult.newBuilder().setFailure(GrpcFailures.toFailure(e)).build();
+                result = OperationResult.newBuilder()
+                        .setFailure(GrpcFailures.toFailure(e))
+                        .build();
             }
             report(OperationReport.newBuilder().setId(operation.getId()).setResult(result));
         } catch (RuntimeException e) {

@@ -1,36 +1,37 @@
 package io.diagon.datanode.split;
 
-import io.diagon.datanode.cluster.AppliedState;
-import io.diagon.protocol.cluster.ClusterCommand;
 import io.diagon.cluster.ClusterState;
-import io.diagon.index.DocumentRouter;
-import java.time.Duration;
-import io.diagon.datanode.shard.DynamicMappingWriter;
-import io.diagon.error.ErrorCode;
-import io.diagon.error.GrpcFailures;
-import java.util.HashMap;
-import io.diagon.protocol.cluster.IndexMetadata;
-import io.diagon.datanode.shard.IndexShard;
 import io.diagon.cluster.LeaderClient;
-import java.util.List;
-import io.diagon.datanode.translog.LogCursor;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
-import java.util.Map;
-import java.util.Optional;
-import java.util.function.Predicate;
+import io.diagon.cluster.ShardKey;
+import io.diagon.datanode.admission.WorkerPool;
+import io.diagon.datanode.cluster.AppliedState;
 import io.diagon.datanode.replication.PrimaryGroup;
 import io.diagon.datanode.replication.PrimaryGroups;
-import io.diagon.error.SearchException;
-import io.diagon.cluster.ShardKey;
+import io.diagon.datanode.shard.DynamicMappingWriter;
+import io.diagon.datanode.shard.IndexShard;
 import io.diagon.datanode.shard.ShardRegistry;
 import io.diagon.datanode.shard.ShardState;
+import io.diagon.datanode.translog.LogCursor;
+import io.diagon.error.ErrorCode;
+import io.diagon.error.GrpcFailures;
+import io.diagon.error.SearchException;
+import io.diagon.index.DocumentRouter;
+import io.diagon.protocol.cluster.ClusterCommand;
+import io.diagon.protocol.cluster.IndexMetadata;
 import io.diagon.protocol.lifecycle.Split;
 import io.diagon.protocol.lifecycle.SplitReport;
-import java.util.stream.Stream;
-import java.util.concurrent.TimeUnit;
-import io.diagon.datanode.admission.WorkerPool;
 import io.diagon.protocol.write.WriteOperation;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
 /**
  * Passes the operations of a primary on to the new shards that replace it, which are on the same node. Each new shard gets every operation with its
  * sequence number and version; the operation is a deletion there if its document belongs to another shard. So the log of a new shard has no gaps, and
@@ -47,7 +48,13 @@ final class ShardSplit implements Runnable {
     private static final Duration REPORT_PAUSE = Duration.ofSeconds(1);
 
     /** What all splits of a node share. */
-    record Context(AppliedState state, LeaderClient master, ShardRegistry shards, PrimaryGroups groups, DynamicMappingWriter writes, WorkerPool pool) {}
+    record Context(
+            AppliedState state,
+            LeaderClient master,
+            ShardRegistry shards,
+            PrimaryGroups groups,
+            DynamicMappingWriter writes,
+            WorkerPool pool) {}
 
     private final Context context;
     private final IndexShard source;
@@ -75,8 +82,14 @@ final class ShardSplit implements Runnable {
                     handOff();
                 }
             } catch (RuntimeException e) {
-                LOG.warn("split failed [{}][{}]: {}", source.id().getIndexName(), source.id().getNumber(), e.getMessage());
-                reportUntilPhaseEnds(report().setFailure(GrpcFailures.toFailure(e).getReason()), state -> is(state, Split.Phase.FILLING) || is(state, Split.Phase.HANDOFF));
+                LOG.warn(
+                        "split failed [{}][{}]: {}",
+                        source.id().getIndexName(),
+                        source.id().getNumber(),
+                        e.getMessage());
+                reportUntilPhaseEnds(
+                        report().setFailure(GrpcFailures.toFailure(e).getReason()),
+                        state -> is(state, Split.Phase.FILLING) || is(state, Split.Phase.HANDOFF));
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
@@ -84,7 +97,9 @@ final class ShardSplit implements Runnable {
     }
 
     private Optional<Split> split(ClusterState state) {
-        return state.indexByUuid(source.id().getIndexUuid()).map(IndexMetadata::getSplit).filter(split -> split.getPartnerUuid().equals(target.getUuid()));
+        return state.indexByUuid(source.id().getIndexUuid())
+                .map(IndexMetadata::getSplit)
+                .filter(split -> split.getPartnerUuid().equals(target.getUuid()));
     }
 
     private boolean is(ClusterState state, Split.Phase phase) {
@@ -92,12 +107,25 @@ final class ShardSplit implements Runnable {
     }
 
     private void fill() throws InterruptedException {
-        for (ClusterState state = context.state().current(); is(state, Split.Phase.FILLING); state = context.state().await(next -> !is(next, Split.Phase.FILLING), PAUSE)) {
+        for (ClusterState state = context.state().current();
+                is(state, Split.Phase.FILLING);
+                state = context.state().await(next -> !is(next, Split.Phase.FILLING), PAUSE)) {
             long end = source.translog().stats().maxSeqNo();
             List<IndexShard> started = startedShards();
             started.forEach(shard -> forward(shard, end));
-            boolean isClose = started.size() == numbers.size() && source.replicationState().maxSeqNo() - Math.max(end, started.getFirst().replicationState().maxSeqNo()) < BATCH_OPERATIONS;
-            if (isClose && !split(state).orElseThrow().getReadyShardsList().contains(source.id().getNumber())) {
+            boolean isClose = started.size() == numbers.size()
+                    && source.replicationState().maxSeqNo()
+                                    - Math.max(
+                                            end,
+                                            started.getFirst()
+                                                    .replicationState()
+                                                    .maxSeqNo())
+                            < BATCH_OPERATIONS;
+            if (isClose
+                    && !split(state)
+                            .orElseThrow()
+                            .getReadyShardsList()
+                            .contains(source.id().getNumber())) {
                 started.forEach(this::refresh); // leaves little for the refresh of the handoff
                 send(report().setPhase(Split.Phase.FILLING));
             }
@@ -105,12 +133,17 @@ final class ShardSplit implements Runnable {
     }
 
     private List<IndexShard> startedShards() {
-        return numbers.stream().flatMap(number -> Stream.ofNullable(context.shards().find(new ShardKey(target.getUuid(), number))))
-                .filter(shard -> shard.state() == ShardState.STARTED && context.groups().find(shard) != null).toList();
+        return numbers.stream()
+                .flatMap(number -> Stream.ofNullable(context.shards().find(new ShardKey(target.getUuid(), number))))
+                .filter(shard ->
+                        shard.state() == ShardState.STARTED && context.groups().find(shard) != null)
+                .toList();
     }
 
     private void handOff() throws InterruptedException {
-        List<IndexShard> shards = numbers.stream().map(number -> context.shards().get(ShardKey.id(target, number))).toList();
+        List<IndexShard> shards = numbers.stream()
+                .map(number -> context.shards().get(ShardKey.id(target, number)))
+                .toList();
         shards.forEach(shard -> forward(shard, source.replicationState().maxSeqNo()));
         if (!source.writeLock().tryLock(TIMEOUT_MILLIS, TimeUnit.MILLISECONDS)) {
             throw new SearchException(ErrorCode.REJECTED_EXECUTION, "shard is busy with writes");
@@ -127,7 +160,9 @@ final class ShardSplit implements Runnable {
             try {
                 reportUntilPhaseEnds(report().setPhase(Split.Phase.HANDOFF), state -> is(state, Split.Phase.HANDOFF));
                 ClusterState state = context.state().current();
-                mayWrite = !is(state, Split.Phase.HANDOFF) && !is(state, Split.Phase.RETIRED) && state.indexByUuid(source.id().getIndexUuid()).isPresent();
+                mayWrite = !is(state, Split.Phase.HANDOFF)
+                        && !is(state, Split.Phase.RETIRED)
+                        && state.indexByUuid(source.id().getIndexUuid()).isPresent();
             } finally {
                 if (!mayWrite) {
                     group.stop("new shards have replaced it");
@@ -139,32 +174,57 @@ final class ShardSplit implements Runnable {
     }
 
     private void refresh(IndexShard shard) {
-        context.groups().of(shard, TIMEOUT_MILLIS).refresh(() -> context.pool().call(() -> {
-            shard.maintenance().refresh();
-            return shard;
-        }), TIMEOUT_MILLIS);
+        context.groups()
+                .of(shard, TIMEOUT_MILLIS)
+                .refresh(
+                        () -> context.pool().call(() -> {
+                            shard.maintenance().refresh();
+                            return shard;
+                        }),
+                        TIMEOUT_MILLIS);
     }
 
     /** Returns when all in-sync copies of the new shard have the operations up to the sequence number. */
     private void forward(IndexShard shard, long end) {
         int number = shard.id().getNumber();
-        for (long next = shard.replicationState().maxSeqNo() + 1; next <= end; next = shard.replicationState().maxSeqNo() + 1) {
+        for (long next = shard.replicationState().maxSeqNo() + 1;
+                next <= end;
+                next = shard.replicationState().maxSeqNo() + 1) {
             LogCursor cursor = cursors.get(number);
             cursor = cursor == null || cursor.next() != next ? source.translog().cursor(next) : cursor;
             List<WriteOperation> operations = cursor == null ? null : cursor.read(BATCH_OPERATIONS, BATCH_BYTES);
             if (cursor == null || operations == null || operations.isEmpty()) {
-                throw new SearchException(ErrorCode.ILLEGAL_STATE, "log no longer has the operations that a new shard needs [" + next + "]");
+                throw new SearchException(
+                        ErrorCode.ILLEGAL_STATE,
+                        "log no longer has the operations that a new shard needs [" + next + "]");
             }
             cursors.put(number, cursor);
-            context.state().current().indexByUuid(target.getUuid()).ifPresent(index -> shard.engine().applyMapping(index.getMapping()));
-            context.groups().of(shard, TIMEOUT_MILLIS).replicate(new Forwarded(shard, operations.stream().map(operation -> inShard(operation, number)).toList()), TIMEOUT_MILLIS);
+            context.state()
+                    .current()
+                    .indexByUuid(target.getUuid())
+                    .ifPresent(index -> shard.engine().applyMapping(index.getMapping()));
+            context.groups()
+                    .of(shard, TIMEOUT_MILLIS)
+                    .replicate(
+                            new Forwarded(
+                                    shard,
+                                    operations.stream()
+                                            .map(operation -> inShard(operation, number))
+                                            .toList()),
+                            TIMEOUT_MILLIS);
         }
     }
 
     /** The shard may have an older document with the same id and another routing, which the operation has replaced. */
     private WriteOperation inShard(WriteOperation operation, int number) {
         String routing = operation.getRouting().isEmpty() ? operation.getId() : operation.getRouting();
-        return DocumentRouter.shard(routing, target) == number ? operation : operation.toBuilder().setType(WriteOperation.Type.DELETE).clearSource().clearPercolatorQueries().build();
+        return DocumentRouter.shard(routing, target) == number
+                ? operation
+                : operation.toBuilder()
+                        .setType(WriteOperation.Type.DELETE)
+                        .clearSource()
+                        .clearPercolatorQueries()
+                        .build();
     }
 
     private final class Forwarded implements PrimaryGroup.Batch {
@@ -179,7 +239,13 @@ final class ShardSplit implements Runnable {
 
         @Override
         public void run() {
-            context.writes().replay(shard.id(), shard.engine(), operations, shard.assignment().primaryTerm(), part -> context.pool().call(() -> shard.engine().write(part)));
+            context.writes()
+                    .replay(
+                            shard.id(),
+                            shard.engine(),
+                            operations,
+                            shard.assignment().primaryTerm(),
+                            part -> context.pool().call(() -> shard.engine().write(part)));
             isApplied = true;
         }
 
@@ -191,7 +257,8 @@ final class ShardSplit implements Runnable {
         @Override
         public void requireAllApplied(long logged) {
             if (!isApplied) {
-                throw new SearchException(ErrorCode.ILLEGAL_STATE, "new shard has only a part of the operations after [" + logged + "]");
+                throw new SearchException(
+                        ErrorCode.ILLEGAL_STATE, "new shard has only a part of the operations after [" + logged + "]");
             }
         }
     }
@@ -200,7 +267,8 @@ final class ShardSplit implements Runnable {
         return SplitReport.newBuilder().setShard(source.id()).setTargetUuid(target.getUuid());
     }
 
-    private void reportUntilPhaseEnds(SplitReport.Builder report, Predicate<ClusterState> isInPhase) throws InterruptedException {
+    private void reportUntilPhaseEnds(SplitReport.Builder report, Predicate<ClusterState> isInPhase)
+            throws InterruptedException {
         while (isInPhase.test(context.state().current()) && source.state() == ShardState.STARTED) {
             send(report);
             context.state().await(isInPhase.negate(), REPORT_PAUSE);
@@ -208,7 +276,8 @@ final class ShardSplit implements Runnable {
     }
 
     private void send(SplitReport.Builder report) {
-        ClusterCommand command = ClusterCommand.newBuilder().setReportSplit(report).build();
+        ClusterCommand command =
+                ClusterCommand.newBuilder().setReportSplit(report).build();
         try {
             var _ = context.master().call(REPORT_PAUSE.multipliedBy(3), Duration.ZERO, stub -> stub.execute(command));
         } catch (SearchException e) {

@@ -1,20 +1,21 @@
 package io.diagon.datanode.split;
 
-import io.diagon.datanode.cluster.AppliedState;
 import io.diagon.cluster.ClusterState;
-import io.diagon.index.DocumentRouter;
-import io.diagon.datanode.shard.DynamicMappingWriter;
-import java.util.HashSet;
-import io.diagon.protocol.cluster.IndexMetadata;
-import io.diagon.datanode.shard.IndexShard;
 import io.diagon.cluster.LeaderClient;
+import io.diagon.cluster.ShardKey;
+import io.diagon.datanode.admission.WorkerPool;
+import io.diagon.datanode.cluster.AppliedState;
 import io.diagon.datanode.replication.PrimaryGroup;
 import io.diagon.datanode.replication.PrimaryGroups;
-import java.util.Set;
-import io.diagon.cluster.ShardKey;
+import io.diagon.datanode.shard.DynamicMappingWriter;
+import io.diagon.datanode.shard.IndexShard;
 import io.diagon.datanode.shard.ShardRegistry;
+import io.diagon.index.DocumentRouter;
+import io.diagon.protocol.cluster.IndexMetadata;
 import io.diagon.protocol.lifecycle.Split;
-import io.diagon.datanode.admission.WorkerPool;
+import java.util.HashSet;
+import java.util.Set;
+
 /** Runs a {@link ShardSplit} for each primary on this node whose index is being split. Thread-safe. */
 public final class Splits {
     private final ShardSplit.Context context;
@@ -22,7 +23,13 @@ public final class Splits {
     private final Set<ShardKey> started = new HashSet<>();
 
     /** @param pool runs the calls into the engine */
-    public Splits(AppliedState state, LeaderClient master, ShardRegistry shards, PrimaryGroups groups, DynamicMappingWriter writes, WorkerPool pool) {
+    public Splits(
+            AppliedState state,
+            LeaderClient master,
+            ShardRegistry shards,
+            PrimaryGroups groups,
+            DynamicMappingWriter writes,
+            WorkerPool pool) {
         this.context = new ShardSplit.Context(state, master, shards, groups, writes, pool);
     }
 
@@ -31,7 +38,8 @@ public final class Splits {
         ClusterState state = context.state().current();
         started.removeIf(key -> !state.table().unlisted().containsKey(key.indexUuid()));
         for (IndexMetadata target : state.table().unlisted().values()) {
-            IndexMetadata source = state.indexByUuid(target.getSplit().getPartnerUuid()).orElse(null);
+            IndexMetadata source =
+                    state.indexByUuid(target.getSplit().getPartnerUuid()).orElse(null);
             if (source == null || target.getSplit().getPhase() != Split.Phase.TARGET) {
                 continue;
             }
@@ -39,7 +47,10 @@ public final class Splits {
                 IndexShard shard = context.shards().find(new ShardKey(source.getUuid(), number));
                 PrimaryGroup group = shard == null ? null : context.groups().find(shard);
                 if (shard != null && group != null && started.add(new ShardKey(target.getUuid(), number))) {
-                    Thread.ofVirtual().name("diagon-split").start(new ShardSplit(context, shard, group, target, DocumentRouter.overlapping(source, number, target)));
+                    Thread.ofVirtual()
+                            .name("diagon-split")
+                            .start(new ShardSplit(
+                                    context, shard, group, target, DocumentRouter.overlapping(source, number, target)));
                 }
             }
         }

@@ -1,11 +1,12 @@
 package io.diagon.datanode.translog;
 
 import io.diagon.datanode.disk.DurableFiles;
-import java.nio.file.Files;
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+
 /** The files of a log that was just created or recovered. */
 record OpenedLog(LogFile checkpointFile, GenerationList generations, LogFile current) {
     private static final int REWRITE_BYTES = 64 * 1024;
@@ -64,5 +65,4 @@ record OpenedLog(LogFile checkpointFile, GenerationList generations, LogFile cur
         DurableFiles.sync(directory);
         return file;
     }
-
 }

@@ -1,10 +1,11 @@
 package io.diagon.datanode.translog;
 
-import java.nio.file.Files;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
-import org.jspecify.annotations.Nullable;
 import java.nio.file.Path;
+import org.jspecify.annotations.Nullable;
+
 /** A file of a log that opens again when it is used after {@link #close}. So idle shards need no file descriptors. */
 final class ReopeningFile implements LogFile {
     private final Path path;

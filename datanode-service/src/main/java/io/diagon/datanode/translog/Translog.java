@@ -6,10 +6,8 @@ import io.diagon.error.SearchException;
 import io.diagon.protocol.write.WriteOperation;
 import java.io.Closeable;
 import java.io.IOException;
-import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.util.List;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
@@ -32,7 +30,6 @@ public final class Translog implements Closeable {
          */
         void synced(long operations, long nanos);
     }
-
 
     private final LogFile.Opener opener;
     private final SyncListener listener;

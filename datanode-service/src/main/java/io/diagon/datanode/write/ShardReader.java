@@ -63,7 +63,10 @@ public final class ShardReader {
 
     private boolean isShort(ShardGet get) {
         GetRequest request = get.getRequest();
-        return request.getDocumentsCount() == 1 && !request.getRefresh() && shortTasks.areShort(kind(get), 1) && !shards.isRemote(get.getShard());
+        return request.getDocumentsCount() == 1
+                && !request.getRefresh()
+                && shortTasks.areShort(kind(get), 1)
+                && !shards.isRemote(get.getShard());
     }
 
     private static long kind(ShardGet get) {

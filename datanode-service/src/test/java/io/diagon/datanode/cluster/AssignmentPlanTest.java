@@ -1,6 +1,5 @@
 package io.diagon.datanode.cluster;
 
-import java.util.Set;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.diagon.cluster.ClusterState;
@@ -12,6 +11,7 @@ import io.diagon.protocol.cluster.IndexRouting;
 import io.diagon.protocol.cluster.ShardRouting;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 class AssignmentPlanTest {
@@ -72,13 +72,15 @@ class AssignmentPlanTest {
 
     @Test
     void shardOfADeletedIndexIsClosedAndDeleted() {
-        assertThat(AssignmentPlan.of(state("cluster", List.of()), "me", Set.of(SHARD), Map.of(SHARD, view(ShardState.STARTED))))
+        assertThat(AssignmentPlan.of(
+                        state("cluster", List.of()), "me", Set.of(SHARD), Map.of(SHARD, view(ShardState.STARTED))))
                 .containsExactly(new ShardAction.Close(SHARD, false), new ShardAction.Delete(SHARD));
     }
 
     @Test
     void shardOfAnotherClusterIsNeverDeleted() {
-        assertThat(AssignmentPlan.of(state("other", List.of()), "me", Set.of(SHARD), Map.of(SHARD, view(ShardState.CLOSED))))
+        assertThat(AssignmentPlan.of(
+                        state("other", List.of()), "me", Set.of(SHARD), Map.of(SHARD, view(ShardState.CLOSED))))
                 .isEmpty();
     }
 

@@ -121,7 +121,12 @@ final class RecordedCopies implements AutoCloseable {
             IndexShard.FailureListener listener) {
         RecoveryProgress recovery = new RecoveryProgress(SHARD, assignment.allocationId(), assignment.primary());
         IndexShard shard = new IndexShard(SHARD, store, INDEX, assignment, recovery, listener);
-        shard.open(INDEX, createEmpty, (of, needed) -> needed, (opening, _, _, config) -> engines.open(opening.store().engine(opening.key()), config), ShardObserver.NONE);
+        shard.open(
+                INDEX,
+                createEmpty,
+                (of, needed) -> needed,
+                (opening, _, _, config) -> engines.open(opening.store().engine(opening.key()), config),
+                ShardObserver.NONE);
         return shard;
     }
 

@@ -1,16 +1,9 @@
 package io.diagon.datanode.shard;
 
 import io.diagon.datanode.recovery.RecoveryProgress;
-import io.diagon.engine.MemoryCategory;
 import io.diagon.engine.ShardEngine;
 import io.diagon.protocol.cluster.IndexMetadata;
 import io.diagon.protocol.common.ShardId;
-import io.diagon.protocol.shard.AnalyzeRequest;
-import io.diagon.protocol.shard.AnalyzeResponse;
-import io.diagon.protocol.shard.ShardConfig;
-import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 
 /** Opens shards with fake engines. */

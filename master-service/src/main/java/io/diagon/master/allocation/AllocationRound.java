@@ -36,7 +36,9 @@ record AllocationRound(
     private static final Logger LOG = LoggerFactory.getLogger(AllocationRound.class);
 
     /** @param selected all indices, or at least those with recoveries */
-static AllocationRound of(ClusterState state, List<IndexMetadata> selected,
+    static AllocationRound of(
+            ClusterState state,
+            List<IndexMetadata> selected,
             ClusterReports reports,
             AllocationSettings settings,
             Supplier<String> allocationIds,

@@ -1,20 +1,20 @@
 package io.diagon.master.allocation;
 
-import io.diagon.protocol.cluster.NodeRole;
-import java.util.Set;
-import java.util.TreeSet;
 import io.diagon.cluster.ClusterState;
 import io.diagon.master.state.Decision;
 import io.diagon.protocol.cluster.ExplainAllocationRequest;
 import io.diagon.protocol.cluster.ExplainAllocationResponse;
 import io.diagon.protocol.cluster.IndexMetadata;
 import io.diagon.protocol.cluster.IndexRouting;
+import io.diagon.protocol.cluster.NodeRole;
 import io.diagon.protocol.cluster.RerouteCommand;
 import io.diagon.protocol.cluster.RerouteResponse;
 import io.diagon.protocol.record.ClusterRecord;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.UUID;
 import java.util.function.Supplier;
 
@@ -65,11 +65,16 @@ public final class Allocator {
     /** Only assigns unassigned copies. Its time does not depend on the number of indices whose copies have all started. */
     public List<Change> allocateUnassigned(ClusterState state, ClusterReports reports, long nowMillis) {
         Set<String> uuids = new TreeSet<>(state.table().recovering());
-        if (state.nodes().values().stream().filter(node -> node.getRolesList().contains(NodeRole.DATA)).count() > 1) {
+        if (state.nodes().values().stream()
+                        .filter(node -> node.getRolesList().contains(NodeRole.DATA))
+                        .count()
+                > 1) {
             uuids.addAll(state.table().lackingReplicas());
         }
-        List<IndexMetadata> indices = uuids.stream().flatMap(uuid -> state.indexByUuid(uuid).stream()).toList();
-        AllocationRound round = AllocationRound.of(state, indices, reports, AllocationSettings.of(state, configured), allocationIds, nowMillis);
+        List<IndexMetadata> indices =
+                uuids.stream().flatMap(uuid -> state.indexByUuid(uuid).stream()).toList();
+        AllocationRound round = AllocationRound.of(
+                state, indices, reports, AllocationSettings.of(state, configured), allocationIds, nowMillis);
         PrimaryShardAllocator.run(round);
         ReplicaShardAllocator.run(round);
         return changes(round);
@@ -91,7 +96,8 @@ public final class Allocator {
     }
 
     private AllocationRound round(ClusterState state, ClusterReports reports, long nowMillis) {
-        return AllocationRound.of(state, state.allIndices(), reports, AllocationSettings.of(state, configured), allocationIds, nowMillis);
+        return AllocationRound.of(
+                state, state.allIndices(), reports, AllocationSettings.of(state, configured), allocationIds, nowMillis);
     }
 
     private static List<Change> changes(AllocationRound round) {

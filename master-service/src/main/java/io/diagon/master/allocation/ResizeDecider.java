@@ -1,15 +1,16 @@
 package io.diagon.master.allocation;
 
-import io.diagon.protocol.cluster.AllocationDecision;
+import io.diagon.cluster.ShardCopies;
+import io.diagon.cluster.Snapshots;
 import io.diagon.index.DocumentRouter;
+import io.diagon.protocol.cluster.AllocationDecision;
 import io.diagon.protocol.cluster.IndexMetadata;
 import io.diagon.protocol.cluster.Node;
-import java.util.Optional;
-import io.diagon.protocol.lifecycle.RecoverySource;
-import io.diagon.cluster.ShardCopies;
 import io.diagon.protocol.cluster.ShardRouting;
-import io.diagon.cluster.Snapshots;
+import io.diagon.protocol.lifecycle.RecoverySource;
 import io.diagon.protocol.lifecycle.Split;
+import java.util.Optional;
+
 /** Places the first primaries of a resized index beside their source shards, whose files they link, and keeps the shards of a split in place. */
 final class ResizeDecider extends AllocationDecider {
     ResizeDecider() {
@@ -30,8 +31,14 @@ final class ResizeDecider extends AllocationDecider {
         if (source.isEmpty()) {
             return no("the source index is missing");
         }
-        return ShardCopies.nodesWithAll(round.state(), source.get(), DocumentRouter.overlapping(target, copy.getShard(), source.get()), target.hasSplit()).contains(node.getId())
-                ? yes() : no("the source shards are not started on this node");
+        return ShardCopies.nodesWithAll(
+                                round.state(),
+                                source.get(),
+                                DocumentRouter.overlapping(target, copy.getShard(), source.get()),
+                                target.hasSplit())
+                        .contains(node.getId())
+                ? yes()
+                : no("the source shards are not started on this node");
     }
 
     @Override
@@ -40,6 +47,8 @@ final class ResizeDecider extends AllocationDecider {
         if (Snapshots.isRemote(metadata)) {
             return no("a shard of a remote snapshot is unavailable while it moves");
         }
-        return metadata.hasSplit() && metadata.getSplit().getPhase() != Split.Phase.FAILED ? no("the index is being split") : yes();
+        return metadata.hasSplit() && metadata.getSplit().getPhase() != Split.Phase.FAILED
+                ? no("the index is being split")
+                : yes();
     }
 }

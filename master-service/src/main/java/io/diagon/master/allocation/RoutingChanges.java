@@ -135,7 +135,9 @@ public final class RoutingChanges {
 
     /** The shard does not need the snapshot or the source index any more. */
     static void removeFromRecoverySource(IndexMetadata.Builder index, int shard) {
-        List<Integer> others = index.getRecoverySource().getShardsList().stream().filter(other -> other != shard).toList();
+        List<Integer> others = index.getRecoverySource().getShardsList().stream()
+                .filter(other -> other != shard)
+                .toList();
         if (others.isEmpty() && !index.getRecoverySource().getSnapshot().getRemote()) {
             index.clearRecoverySource();
         } else {

@@ -1,10 +1,8 @@
 package io.diagon.master.allocation;
 
-import io.diagon.protocol.cluster.ShardsStartedCommand;
-import io.diagon.cluster.Snapshots;
-import java.util.stream.Stream;
 import io.diagon.cluster.ClusterState;
 import io.diagon.cluster.ShardCopies;
+import io.diagon.cluster.Snapshots;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.master.state.Decision;
@@ -13,10 +11,12 @@ import io.diagon.protocol.cluster.IndexMetadata;
 import io.diagon.protocol.cluster.ShardFailedCommand;
 import io.diagon.protocol.cluster.ShardRouting;
 import io.diagon.protocol.cluster.ShardStartedCommand;
+import io.diagon.protocol.cluster.ShardsStartedCommand;
 import io.diagon.protocol.record.ClusterRecord;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * Decides the routing changes after a data node reports that a copy has started or failed. A late report about a copy that is no longer assigned
@@ -26,12 +26,22 @@ public final class ShardEvents {
     private ShardEvents() {}
 
     public static Decision started(ClusterState state, ShardsStartedCommand command) {
-        Decision steps = Decision.inSequence(state, command.getShardsList().stream().<Decision.Decider>map(shard -> before -> started(before, shard)).toList());
+        Decision steps = Decision.inSequence(
+                state,
+                command.getShardsList().stream()
+                        .<Decision.Decider>map(shard -> before -> started(before, shard))
+                        .toList());
         // Only the last records of an index count, and those of an index with many shards are large.
         ClusterState after = steps.applyTo(state);
-        return new Decision(steps.records().stream().filter(ClusterRecord::hasIndexPut).map(record -> record.getIndexPut().getUuid()).distinct()
+        return new Decision(steps.records().stream()
+                .filter(ClusterRecord::hasIndexPut)
+                .map(record -> record.getIndexPut().getUuid())
+                .distinct()
                 .map(uuid -> after.indexByUuid(uuid).orElseThrow())
-                .flatMap(index -> Stream.of(Decision.put(index), Decision.put(RoutingChanges.routing(index, after.shards(index.getUuid()))))).toList());
+                .flatMap(index -> Stream.of(
+                        Decision.put(index),
+                        Decision.put(RoutingChanges.routing(index, after.shards(index.getUuid())))))
+                .toList());
     }
 
     /** A replica joins the in-sync set only if the primary that recovered it is still the primary. */
@@ -70,9 +80,8 @@ public final class ShardEvents {
         if (!Snapshots.isRemote(index.get())) {
             RoutingChanges.removeFromRecoverySource(changed, number);
         }
-        return new Decision(List.of(
-                Decision.put(changed.build()),
-                Decision.put(RoutingChanges.routing(index.get(), routing))));
+        return new Decision(
+                List.of(Decision.put(changed.build()), Decision.put(RoutingChanges.routing(index.get(), routing))));
     }
 
     private static ShardRouting startedCopy(ShardRouting copy) {

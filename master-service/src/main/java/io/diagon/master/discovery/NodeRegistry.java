@@ -1,6 +1,5 @@
 package io.diagon.master.discovery;
 
-import java.util.HashMap;
 import io.diagon.master.allocation.ClusterReports;
 import io.diagon.master.allocation.DiskUsage;
 import io.diagon.protocol.cluster.HeartbeatRequest;
@@ -8,6 +7,7 @@ import io.diagon.protocol.cluster.LocalShard;
 import io.diagon.protocol.cluster.RegisterRequest;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -21,8 +21,8 @@ import java.util.function.LongSupplier;
 public final class NodeRegistry {
     private final LongSupplier nanoTime;
     private final Map<String, Heartbeat> heartbeats = new ConcurrentHashMap<>();
- private Map<String, Heartbeat> reported = Map.of();
- private ClusterReports reports = reportsOf(Map.of());
+    private Map<String, Heartbeat> reported = Map.of();
+    private ClusterReports reports = reportsOf(Map.of());
 
     /**
      * How long a node may send no heartbeat before it is removed from the cluster. A process that ends closes its connections, so the timeout

@@ -1,23 +1,23 @@
 package io.diagon.master.index;
 
-import java.util.Collection;
-import io.diagon.index.DataStreams;
-import java.util.stream.Stream;
 import io.diagon.cluster.ClusterState;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
+import io.diagon.index.DataStreams;
 import io.diagon.master.state.Decision;
 import io.diagon.protocol.cluster.AliasMetadata;
 import io.diagon.protocol.cluster.IndexMetadata;
 import io.diagon.protocol.cluster.UpdateAliasesCommand;
 import io.diagon.protocol.record.ClusterRecord;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Decides changes of aliases. The actions of a command take effect together, or not at all. */
 public final class AliasChanges {
@@ -41,7 +41,12 @@ public final class AliasChanges {
                 case ADD -> {
                     checkNoDataStream(state, action.getAlias());
                     if (index.hasBacking()) {
-                        throw new SearchException(ErrorCode.ILLEGAL_ARGUMENT, "The provided expressions [" + index.getName() + "] match a backing index belonging to data stream [" + index.getBacking().getDataStream() + "]. Data streams and their backing indices don't support aliases.");
+                        throw new SearchException(
+                                ErrorCode.ILLEGAL_ARGUMENT,
+                                "The provided expressions [" + index.getName()
+                                        + "] match a backing index belonging to data stream ["
+                                        + index.getBacking().getDataStream()
+                                        + "]. Data streams and their backing indices don't support aliases.");
                     }
                     check(
                             indices.values().stream()
@@ -65,8 +70,8 @@ public final class AliasChanges {
                             index.toBuilder().removeAliases(action.getAlias()).build());
                 }
                 case REMOVE_INDEX -> {
- DataStreamChanges.checkNotWriteIndex(state, index);
- IndexCreation.checkNotInSnapshot(state, List.of(index), "delete");
+                    DataStreamChanges.checkNotWriteIndex(state, index);
+                    IndexCreation.checkNotInSnapshot(state, List.of(index), "delete");
                     indices.remove(index.getUuid());
                     records.add(ClusterRecord.newBuilder()
                             .setIndexRemoved(index.getUuid())
@@ -91,8 +96,14 @@ public final class AliasChanges {
         check(state.indices().keySet(), alias, index);
         checkNoDataStream(state, alias);
         if (metadata.getIsWriteIndex()) {
-            IndexMetadata added = IndexMetadata.newBuilder().setName(index).putAliases(alias, metadata).build();
-            checkOneWriteIndex(Stream.concat(state.members(alias).stream(), Stream.of(added)).toList(), alias);
+            IndexMetadata added = IndexMetadata.newBuilder()
+                    .setName(index)
+                    .putAliases(alias, metadata)
+                    .build();
+            checkOneWriteIndex(
+                    Stream.concat(state.members(alias).stream(), Stream.of(added))
+                            .toList(),
+                    alias);
         }
     }
 
@@ -103,18 +114,21 @@ public final class AliasChanges {
     }
 
     private static SearchException nameInUse(String alias) {
-        return new SearchException(ErrorCode.INVALID_INDEX_NAME, "Invalid alias name [" + alias + "]: an index or data stream exists with the same name as the alias");
+        return new SearchException(
+                ErrorCode.INVALID_INDEX_NAME,
+                "Invalid alias name [" + alias + "]: an index or data stream exists with the same name as the alias");
     }
 
     /** @param indices the names of all indices */
     private static void check(Set<String> indices, String alias, String index) {
         IndexCreation.checkAliasName(alias);
         if (indices.contains(alias) || alias.equals(index)) {
- throw nameInUse(alias);
- }
- }
+            throw nameInUse(alias);
+        }
+    }
 
-private static void checkOneWriteIndex(Collection<IndexMetadata> indices, String alias) { List<String> writers = indices.stream()
+    private static void checkOneWriteIndex(Collection<IndexMetadata> indices, String alias) {
+        List<String> writers = indices.stream()
                 .filter(index -> index.getAliasesOrDefault(alias, AliasMetadata.getDefaultInstance())
                         .getIsWriteIndex())
                 .map(IndexMetadata::getName)

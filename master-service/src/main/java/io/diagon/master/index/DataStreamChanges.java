@@ -1,19 +1,20 @@
 package io.diagon.master.index;
 
-import io.diagon.protocol.lifecycle.BackingIndex;
 import io.diagon.cluster.ClusterState;
-import io.diagon.index.DataStreams;
-import io.diagon.master.state.Decision;
 import io.diagon.error.ErrorCode;
-import io.diagon.protocol.mapping.FieldMapping;
-import io.diagon.protocol.mapping.FieldType;
+import io.diagon.error.SearchException;
+import io.diagon.index.DataStreams;
+import io.diagon.index.IndexTemplates;
+import io.diagon.master.state.Decision;
 import io.diagon.protocol.cluster.IndexDefinition;
 import io.diagon.protocol.cluster.IndexMetadata;
-import io.diagon.settings.IndexSettings;
 import io.diagon.protocol.cluster.IndexTemplate;
-import io.diagon.index.IndexTemplates;
+import io.diagon.protocol.lifecycle.BackingIndex;
+import io.diagon.protocol.mapping.FieldMapping;
+import io.diagon.protocol.mapping.FieldType;
+import io.diagon.settings.IndexSettings;
 import java.util.List;
-import io.diagon.error.SearchException;
+
 /** Decides the changes of {@link DataStreams}. */
 final class DataStreamChanges {
     private DataStreamChanges() {}
@@ -21,44 +22,79 @@ final class DataStreamChanges {
     /** Creates the next write index of a data stream from its template. The first one creates the data stream. */
     static Decision addIndex(ClusterState state, String name, String uuid, long nowMillis) {
         if (name.startsWith(".ds-")) {
-            throw new SearchException(ErrorCode.ILLEGAL_ARGUMENT, "data_stream [" + name + "] must not start with '.ds-'");
+            throw new SearchException(
+                    ErrorCode.ILLEGAL_ARGUMENT, "data_stream [" + name + "] must not start with '.ds-'");
         }
-        IndexTemplate template = DataStreams.template(state, name).orElseThrow(() -> new SearchException(ErrorCode.ILLEGAL_ARGUMENT, "no matching index template found for data stream [" + name + "]"));
+        IndexTemplate template = DataStreams.template(state, name)
+                .orElseThrow(() -> new SearchException(
+                        ErrorCode.ILLEGAL_ARGUMENT, "no matching index template found for data stream [" + name + "]"));
         List<IndexMetadata> older = DataStreams.backingIndices(state, name);
         long generation = older.isEmpty() ? 1 : older.getLast().getBacking().getGeneration() + 1;
         String index = DataStreams.indexName(name, generation);
         IndexCreation.checkFreeName(state, index);
-        IndexDefinition.Builder defaults = IndexDefinition.newBuilder().putSettings(IndexSettings.HIDDEN.name(), "true");
+        IndexDefinition.Builder defaults =
+                IndexDefinition.newBuilder().putSettings(IndexSettings.HIDDEN.name(), "true");
         defaults.getMappingBuilder().addProperties(dateField(template.getTimestampField()));
-        IndexDefinition definition = IndexTemplates.merge(List.of(defaults.build(), IndexTemplates.compose(state, template)));
+        IndexDefinition definition =
+                IndexTemplates.merge(List.of(defaults.build(), IndexTemplates.compose(state, template)));
         if (definition.getAliasesCount() > 0) {
-            throw new SearchException(ErrorCode.ILLEGAL_ARGUMENT, "template [" + template.getName() + "] has alias and data stream definitions");
+            throw new SearchException(
+                    ErrorCode.ILLEGAL_ARGUMENT,
+                    "template [" + template.getName() + "] has alias and data stream definitions");
         }
-        FieldMapping timestamp = IndexCreation.findField(definition.getMapping().getPropertiesList(), template.getTimestampField());
-        if (timestamp == null || (timestamp.getType() != FieldType.DATE && timestamp.getType() != FieldType.DATE_NANOS)) {
-            throw new SearchException(ErrorCode.ILLEGAL_ARGUMENT, "the timestamp field must be of type [date] or [date_nanos] [" + template.getTimestampField() + "]");
+        FieldMapping timestamp =
+                IndexCreation.findField(definition.getMapping().getPropertiesList(), template.getTimestampField());
+        if (timestamp == null
+                || (timestamp.getType() != FieldType.DATE && timestamp.getType() != FieldType.DATE_NANOS)) {
+            throw new SearchException(
+                    ErrorCode.ILLEGAL_ARGUMENT,
+                    "the timestamp field must be of type [date] or [date_nanos] [" + template.getTimestampField()
+                            + "]");
         }
-        BackingIndex.Builder backing = BackingIndex.newBuilder().setDataStream(name).setGeneration(generation).setTimestampField(template.getTimestampField());
-        return IndexCreation.add(state, IndexCreation.metadata(index, definition, uuid, nowMillis).setBacking(backing), "INDEX_CREATED", nowMillis);
+        BackingIndex.Builder backing = BackingIndex.newBuilder()
+                .setDataStream(name)
+                .setGeneration(generation)
+                .setTimestampField(template.getTimestampField());
+        return IndexCreation.add(
+                state,
+                IndexCreation.metadata(index, definition, uuid, nowMillis).setBacking(backing),
+                "INDEX_CREATED",
+                nowMillis);
     }
 
     private static FieldMapping dateField(String path) {
         int dot = path.indexOf('.');
-        return dot < 0 ? FieldMapping.newBuilder().setName(path).setType(FieldType.DATE).build()
-                : FieldMapping.newBuilder().setName(path.substring(0, dot)).setType(FieldType.OBJECT).addProperties(dateField(path.substring(dot + 1))).build();
+        return dot < 0
+                ? FieldMapping.newBuilder()
+                        .setName(path)
+                        .setType(FieldType.DATE)
+                        .build()
+                : FieldMapping.newBuilder()
+                        .setName(path.substring(0, dot))
+                        .setType(FieldType.OBJECT)
+                        .addProperties(dateField(path.substring(dot + 1)))
+                        .build();
     }
 
     static void checkNotWriteIndex(ClusterState state, IndexMetadata index) {
         if (DataStreams.isWriteIndex(state, index)) {
-            throw new SearchException(ErrorCode.ILLEGAL_ARGUMENT, "index [" + index.getName() + "] is the write index for data stream [" + index.getBacking().getDataStream() + "] and cannot be deleted or closed");
+            throw new SearchException(
+                    ErrorCode.ILLEGAL_ARGUMENT,
+                    "index [" + index.getName() + "] is the write index for data stream ["
+                            + index.getBacking().getDataStream() + "] and cannot be deleted or closed");
         }
     }
 
     /** A data stream needs a template for its next rollover. */
     static void checkTemplates(ClusterState before, ClusterState after) {
-        List<String> orphans = DataStreams.matching(before, List.of("*")).stream().filter(name -> DataStreams.template(before, name).isPresent() && DataStreams.template(after, name).isEmpty()).toList();
+        List<String> orphans = DataStreams.matching(before, List.of("*")).stream()
+                .filter(name -> DataStreams.template(before, name).isPresent()
+                        && DataStreams.template(after, name).isEmpty())
+                .toList();
         if (!orphans.isEmpty()) {
-            throw new SearchException(ErrorCode.ILLEGAL_ARGUMENT, "the change would leave data streams without a matching template " + orphans);
+            throw new SearchException(
+                    ErrorCode.ILLEGAL_ARGUMENT,
+                    "the change would leave data streams without a matching template " + orphans);
         }
     }
 }

@@ -1,24 +1,25 @@
 package io.diagon.master.index;
 
-import java.util.ArrayList;
-import io.diagon.protocol.record.ClusterRecord;
 import io.diagon.cluster.ClusterState;
-import io.diagon.master.state.Decision;
+import io.diagon.cluster.ShardCopies;
+import io.diagon.cluster.Snapshots;
 import io.diagon.index.DocumentRouter;
-import java.time.Duration;
-import java.util.HashMap;
+import io.diagon.master.state.Decision;
 import io.diagon.protocol.cluster.IndexMetadata;
+import io.diagon.protocol.cluster.ShardRouting;
+import io.diagon.protocol.lifecycle.Split;
+import io.diagon.protocol.lifecycle.SplitReport;
+import io.diagon.protocol.record.ClusterRecord;
 import io.diagon.settings.IndexSettings;
-import java.util.stream.IntStream;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import io.diagon.cluster.ShardCopies;
-import io.diagon.protocol.cluster.ShardRouting;
-import io.diagon.cluster.Snapshots;
-import io.diagon.protocol.lifecycle.Split;
-import io.diagon.protocol.lifecycle.SplitReport;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
+
 /**
  * Decides the steps of a {@link Split}. The target replaces the source only when every primary of the source has reported that it has passed on all
  * its operations and accepts no more. A primary that begins a new term may accept writes again, so a new term makes the split fail.
@@ -34,13 +35,20 @@ public final class InPlaceSplit {
     static Decision start(ClusterState state, IndexMetadata source, IndexMetadata.Builder target, long nowMillis) {
         checkNotRunning(source);
         IndexCreation.checkNotInSnapshot(state, List.of(source), "split");
-        if (state.shards(source.getUuid()).stream().anyMatch(copy -> copy.getPrimary() && copy.getState() != ShardRouting.State.STARTED)) {
+        if (state.shards(source.getUuid()).stream()
+                .anyMatch(copy -> copy.getPrimary() && copy.getState() != ShardRouting.State.STARTED)) {
             throw Resize.illegalState("all primaries of index " + source.getName() + " must be started to split it");
         }
-        target.setName(source.getName()).removeSettings(IndexSettings.MIN_IN_SYNC.name()) // its replicas start after the first operations
+        target.setName(source.getName())
+                .removeSettings(IndexSettings.MIN_IN_SYNC.name()) // its replicas start after the first operations
                 .setSplit(split(Split.Phase.TARGET, source.getUuid(), nowMillis));
-        Split.Builder filling = split(Split.Phase.FILLING, target.getUuid(), nowMillis).addAllPrimaryTerms(source.getPrimaryTermsList());
-        return Decision.inSequence(state, List.of(_ -> with(source, filling), next -> IndexCreation.add(next, target, "INDEX_CREATED", nowMillis)));
+        Split.Builder filling = split(Split.Phase.FILLING, target.getUuid(), nowMillis)
+                .addAllPrimaryTerms(source.getPrimaryTermsList());
+        return Decision.inSequence(
+                state,
+                List.of(
+                        _ -> with(source, filling),
+                        next -> IndexCreation.add(next, target, "INDEX_CREATED", nowMillis)));
     }
 
     private static Split.Builder split(Split.Phase phase, String partner, long nowMillis) {
@@ -59,16 +67,21 @@ public final class InPlaceSplit {
 
     /** The target of a running split of this index. */
     static Optional<IndexMetadata> target(ClusterState state, IndexMetadata source) {
-        return state.indexByUuid(source.getSplit().getPartnerUuid()).filter(partner -> partner.getSplit().getPhase() == Split.Phase.TARGET);
+        return state.indexByUuid(source.getSplit().getPartnerUuid())
+                .filter(partner -> partner.getSplit().getPhase() == Split.Phase.TARGET);
     }
 
     /** The index that requests find under the name of this one. Changes go to that index. */
     static IndexMetadata listed(ClusterState state, IndexMetadata index) {
-        return state.table().unlisted().containsKey(index.getUuid()) ? IndexChanges.find(state, index.getSplit().getPartnerUuid()) : index;
+        return state.table().unlisted().containsKey(index.getUuid())
+                ? IndexChanges.find(state, index.getSplit().getPartnerUuid())
+                : index;
     }
 
     public static Decision report(ClusterState state, SplitReport report, long nowMillis) {
-        Optional<IndexMetadata> found = state.indexByUuid(report.getShard().getIndexUuid()).filter(source -> source.getSplit().getPartnerUuid().equals(report.getTargetUuid()) && target(state, source).isPresent());
+        Optional<IndexMetadata> found = state.indexByUuid(report.getShard().getIndexUuid())
+                .filter(source -> source.getSplit().getPartnerUuid().equals(report.getTargetUuid())
+                        && target(state, source).isPresent());
         if (found.isEmpty()) {
             return Decision.NOTHING;
         }
@@ -77,10 +90,15 @@ public final class InPlaceSplit {
             return fail(state, source, report.getFailure(), nowMillis);
         }
         int shard = report.getShard().getNumber();
-        if (source.getSplit().getPhase() != report.getPhase() || source.getSplit().getReadyShardsList().contains(shard)) {
+        if (source.getSplit().getPhase() != report.getPhase()
+                || source.getSplit().getReadyShardsList().contains(shard)) {
             return Decision.NOTHING;
         }
-        return Decision.inSequence(state, List.of(_ -> with(source, source.getSplit().toBuilder().addReadyShards(shard)), next -> advance(next, nowMillis)));
+        return Decision.inSequence(
+                state,
+                List.of(
+                        _ -> with(source, source.getSplit().toBuilder().addReadyShards(shard)),
+                        next -> advance(next, nowMillis)));
     }
 
     /** Takes the next step of each split, and deletes the indices that splits have left. */
@@ -89,7 +107,8 @@ public final class InPlaceSplit {
         for (IndexMetadata index : state.table().unlisted().values()) {
             Optional<IndexMetadata> partner = state.indexByUuid(index.getSplit().getPartnerUuid());
             boolean isRetired = index.getSplit().getPhase() == Split.Phase.RETIRED;
-            if (partner.isEmpty() || (isRetired && nowMillis - index.getSplit().getPhaseMillis() > RETIREMENT.toMillis())) {
+            if (partner.isEmpty()
+                    || (isRetired && nowMillis - index.getSplit().getPhaseMillis() > RETIREMENT.toMillis())) {
                 records.add(Decision.remove(index));
             } else if (!isRetired) {
                 records.addAll(advance(state, partner.get(), index, nowMillis).records());
@@ -101,14 +120,23 @@ public final class InPlaceSplit {
     private static Decision advance(ClusterState state, IndexMetadata source, IndexMetadata target, long nowMillis) {
         Split split = source.getSplit();
         boolean isHandoff = split.getPhase() == Split.Phase.HANDOFF;
-        Optional<String> problem = isHandoff && nowMillis - split.getPhaseMillis() > HANDOFF_TIMEOUT.toMillis() ? Optional.of("the handoff took too long") : problem(state, source, target);
+        Optional<String> problem = isHandoff && nowMillis - split.getPhaseMillis() > HANDOFF_TIMEOUT.toMillis()
+                ? Optional.of("the handoff took too long")
+                : problem(state, source, target);
         if (problem.isPresent()) {
             return fail(state, source, problem.get(), nowMillis);
         }
         if (split.getReadyShardsCount() < source.getNumberOfShards() || !hasAsManyCopies(state, source, target)) {
             return Decision.NOTHING;
         }
-        return isHandoff ? replace(state, source, target, nowMillis) : with(source, split.toBuilder().setPhase(Split.Phase.HANDOFF).setPhaseMillis(nowMillis).clearReadyShards());
+        return isHandoff
+                ? replace(state, source, target, nowMillis)
+                : with(
+                        source,
+                        split.toBuilder()
+                                .setPhase(Split.Phase.HANDOFF)
+                                .setPhaseMillis(nowMillis)
+                                .clearReadyShards());
     }
 
     private static Optional<String> problem(ClusterState state, IndexMetadata source, IndexMetadata target) {
@@ -116,11 +144,19 @@ public final class InPlaceSplit {
             return Optional.of("a primary of the index has moved or failed");
         }
         for (ShardRouting copy : state.shards(target.getUuid())) {
-            String parentNode = state.primary(source.getUuid(), DocumentRouter.overlapping(target, copy.getShard(), source).getFirst()).map(ShardRouting::getNodeId).orElse("");
+            String parentNode = state.primary(
+                            source.getUuid(),
+                            DocumentRouter.overlapping(target, copy.getShard(), source)
+                                    .getFirst())
+                    .map(ShardRouting::getNodeId)
+                    .orElse("");
             if (Snapshots.hasFailedForGood(target, copy)) {
                 return Optional.of("new shard [" + copy.getShard() + "] failed: " + copy.getUnassignedDetails());
             }
-            if (parentNode.isEmpty() || (copy.getPrimary() && ShardCopies.isActive(copy) && !copy.getNodeId().equals(parentNode))) {
+            if (parentNode.isEmpty()
+                    || (copy.getPrimary()
+                            && ShardCopies.isActive(copy)
+                            && !copy.getNodeId().equals(parentNode))) {
                 return Optional.of("new shard [" + copy.getShard() + "] is not on the node of its source any more");
             }
         }
@@ -131,7 +167,13 @@ public final class InPlaceSplit {
     private static boolean hasAsManyCopies(ClusterState state, IndexMetadata source, IndexMetadata target) {
         int[] had = activeCopies(state, source);
         int[] has = activeCopies(state, target);
-        return IntStream.range(0, has.length).allMatch(shard -> has[shard] >= Math.min(target.getNumberOfReplicas() + 1, had[DocumentRouter.overlapping(target, shard, source).getFirst()]));
+        return IntStream.range(0, has.length)
+                .allMatch(shard -> has[shard]
+                        >= Math.min(
+                                target.getNumberOfReplicas() + 1,
+                                had[
+                                        DocumentRouter.overlapping(target, shard, source)
+                                                .getFirst()]));
     }
 
     private static int[] activeCopies(ClusterState state, IndexMetadata index) {
@@ -142,15 +184,35 @@ public final class InPlaceSplit {
 
     private static Decision fail(ClusterState state, IndexMetadata source, String reason, long nowMillis) {
         IndexMetadata target = target(state, source).orElseThrow();
-        return Decision.inSequence(state, List.of(_ -> Decision.of(Decision.remove(target)), _ -> with(source, split(Split.Phase.FAILED, target.getUuid(), nowMillis).setFailure(reason))));
+        return Decision.inSequence(
+                state,
+                List.of(
+                        _ -> Decision.of(Decision.remove(target)),
+                        _ -> with(
+                                source,
+                                split(Split.Phase.FAILED, target.getUuid(), nowMillis)
+                                        .setFailure(reason))));
     }
 
     /** The target takes everything from the source but its shards, also the settings and aliases that have changed during the split. */
     private static Decision replace(ClusterState state, IndexMetadata source, IndexMetadata target, long nowMillis) {
-        IndexMetadata next = source.toBuilder().setUuid(target.getUuid()).clearSplit().setNumberOfShards(target.getNumberOfShards()).setNumberOfReplicas(target.getNumberOfReplicas())
-                .clearPrimaryTerms().addAllPrimaryTerms(target.getPrimaryTermsList()).clearInSync().addAllInSync(target.getInSyncList()).build();
+        IndexMetadata next = source.toBuilder()
+                .setUuid(target.getUuid())
+                .clearSplit()
+                .setNumberOfShards(target.getNumberOfShards())
+                .setNumberOfReplicas(target.getNumberOfReplicas())
+                .clearPrimaryTerms()
+                .addAllPrimaryTerms(target.getPrimaryTermsList())
+                .clearInSync()
+                .addAllInSync(target.getInSyncList())
+                .build();
         Map<String, String> settings = new HashMap<>(source.getSettingsMap());
-        Stream.of(IndexSettings.SHARDS, IndexSettings.ROUTING_SHARDS).forEach(setting -> settings.put(setting.name(), target.getSettingsOrThrow(setting.name())));
-        return Decision.inSequence(state, List.of(_ -> with(source, split(Split.Phase.RETIRED, target.getUuid(), nowMillis)), _ -> new Decision(IndexChanges.withSettings(state, next, settings, nowMillis))));
+        Stream.of(IndexSettings.SHARDS, IndexSettings.ROUTING_SHARDS)
+                .forEach(setting -> settings.put(setting.name(), target.getSettingsOrThrow(setting.name())));
+        return Decision.inSequence(
+                state,
+                List.of(
+                        _ -> with(source, split(Split.Phase.RETIRED, target.getUuid(), nowMillis)),
+                        _ -> new Decision(IndexChanges.withSettings(state, next, settings, nowMillis))));
     }
 }

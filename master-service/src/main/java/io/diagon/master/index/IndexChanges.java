@@ -1,8 +1,8 @@
 package io.diagon.master.index;
 
-import io.diagon.cluster.Snapshots;
 import io.diagon.cluster.ClusterState;
 import io.diagon.cluster.ShardCopies;
+import io.diagon.cluster.Snapshots;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.index.IndexTemplates;
@@ -42,8 +42,12 @@ public final class IndexChanges {
             }
             long version = index.getMappingVersion() + 1;
             // The new index of a split gets the same documents, so it needs the same fields.
-            for (IndexMetadata each : Stream.concat(Stream.of(index), InPlaceSplit.target(state, index).stream()).toList()) {
-                records.add(Decision.put(each.toBuilder().setMapping(merged.toBuilder().setVersion(version)).setMappingVersion(version).build()));
+            for (IndexMetadata each : Stream.concat(Stream.of(index), InPlaceSplit.target(state, index).stream())
+                    .toList()) {
+                records.add(Decision.put(each.toBuilder()
+                        .setMapping(merged.toBuilder().setVersion(version))
+                        .setMappingVersion(version)
+                        .build()));
             }
         }
         return new Decision(records);
@@ -100,7 +104,9 @@ public final class IndexChanges {
             ClusterState state, IndexMetadata index, Map<String, String> settings, long nowMillis) {
         int replicas = IndexSettings.REPLICAS.in(settings);
         if (replicas > 0 && Snapshots.isRemote(index)) {
-            throw new SearchException(ErrorCode.ILLEGAL_ARGUMENT, "an index of a remote snapshot has no replicas [" + index.getName() + "]");
+            throw new SearchException(
+                    ErrorCode.ILLEGAL_ARGUMENT,
+                    "an index of a remote snapshot has no replicas [" + index.getName() + "]");
         }
         IndexMetadata.Builder changed = index.toBuilder()
                 .clearSettings()
@@ -134,7 +140,9 @@ public final class IndexChanges {
     private static List<ClusterRecord> autoExpandReplicas(
             ClusterState state, IndexMetadata index, int otherNodes, long nowMillis) {
         ReplicaBounds bounds = IndexSettings.AUTO_EXPAND_REPLICAS.in(index.getSettingsMap());
-        if (!bounds.enabled() || Snapshots.isRemote(index) || bounds.replicas(otherNodes) == index.getNumberOfReplicas()) {
+        if (!bounds.enabled()
+                || Snapshots.isRemote(index)
+                || bounds.replicas(otherNodes) == index.getNumberOfReplicas()) {
             return List.of();
         }
         Map<String, String> settings = new HashMap<>(index.getSettingsMap());

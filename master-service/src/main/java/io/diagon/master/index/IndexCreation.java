@@ -1,14 +1,9 @@
 package io.diagon.master.index;
 
-import java.util.ArrayList;
-import java.util.stream.Collectors;
-import io.diagon.index.DataStreams;
-import io.diagon.protocol.cluster.IndexTemplate;
-import java.util.Optional;
-import io.diagon.protocol.snapshot.Snapshot;
 import io.diagon.cluster.ClusterState;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
+import io.diagon.index.DataStreams;
 import io.diagon.index.IndexSortSettings;
 import io.diagon.index.IndexTemplates;
 import io.diagon.master.state.Decision;
@@ -18,18 +13,22 @@ import io.diagon.protocol.cluster.InSyncCopies;
 import io.diagon.protocol.cluster.IndexDefinition;
 import io.diagon.protocol.cluster.IndexMetadata;
 import io.diagon.protocol.cluster.IndexRouting;
+import io.diagon.protocol.cluster.IndexTemplate;
 import io.diagon.protocol.cluster.ShardRouting;
 import io.diagon.protocol.mapping.FieldMapping;
 import io.diagon.protocol.mapping.FieldType;
 import io.diagon.protocol.mapping.IndexMapping;
-import io.diagon.protocol.record.ClusterRecord;
 import io.diagon.protocol.shard.IndexSortField;
+import io.diagon.protocol.snapshot.Snapshot;
 import io.diagon.settings.IndexSettings;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** Decides the creation and deletion of indices. */
@@ -67,7 +66,8 @@ public final class IndexCreation {
     /** @param uuid the uuid of the new index */
     public static Decision create(ClusterState state, CreateIndexCommand command, String uuid, long nowMillis) {
         String name = command.getName();
-        if (command.getAutoCreate() && (state.indices().containsKey(name) || !state.members(name).isEmpty())) {
+        if (command.getAutoCreate()
+                && (state.indices().containsKey(name) || !state.members(name).isEmpty())) {
             return Decision.NOTHING;
         }
         Optional<IndexTemplate> forStreams = DataStreams.template(state, name);
@@ -77,16 +77,27 @@ public final class IndexCreation {
         }
         checkFreeName(state, name);
         if (forStreams.isPresent()) {
-            throw new SearchException(ErrorCode.ILLEGAL_ARGUMENT, "cannot create index with name [" + name + "], because it matches with template [" + forStreams.get().getName() + "] that creates data streams only, use create data stream api instead");
+            throw new SearchException(
+                    ErrorCode.ILLEGAL_ARGUMENT,
+                    "cannot create index with name [" + name + "], because it matches with template ["
+                            + forStreams.get().getName()
+                            + "] that creates data streams only, use create data stream api instead");
         }
-        return add(state, metadata(name, withTemplates(state, command), uuid, nowMillis).setProvidedName(command.getProvidedName()), "INDEX_CREATED", nowMillis);
+        return add(
+                state,
+                metadata(name, withTemplates(state, command), uuid, nowMillis)
+                        .setProvidedName(command.getProvidedName()),
+                "INDEX_CREATED",
+                nowMillis);
     }
 
     public static void checkFreeName(ClusterState state, String name) {
         checkName(name);
         IndexMetadata existing = state.indices().get(name);
         if (existing != null) {
-            throw new SearchException(ErrorCode.RESOURCE_ALREADY_EXISTS, "index [" + name + "/" + existing.getUuid() + "] already exists");
+            throw new SearchException(
+                    ErrorCode.RESOURCE_ALREADY_EXISTS,
+                    "index [" + name + "/" + existing.getUuid() + "] already exists");
         }
         if (!DataStreams.backingIndices(state, name).isEmpty()) {
             throw new SearchException(ErrorCode.RESOURCE_ALREADY_EXISTS, "data_stream [" + name + "] already exists");
@@ -122,12 +133,16 @@ public final class IndexCreation {
                 .setMappingVersion(1)
                 .setSettingsVersion(1)
                 .setAliasesVersion(1);
-        }
+    }
 
     /** Adds the index with unassigned shards. Its settings determine their numbers. */
     public static Decision add(ClusterState state, IndexMetadata.Builder index, String reason, long nowMillis) {
-        index.getAliasesMap().forEach((alias, metadata) -> AliasChanges.checkNew(state, alias, metadata, index.getName()));
-        index.setNumberOfShards(IndexSettings.SHARDS.in(index.getSettingsMap())).setNumberOfReplicas(IndexSettings.REPLICAS.in(index.getSettingsMap())).clearPrimaryTerms().clearInSync();
+        index.getAliasesMap()
+                .forEach((alias, metadata) -> AliasChanges.checkNew(state, alias, metadata, index.getName()));
+        index.setNumberOfShards(IndexSettings.SHARDS.in(index.getSettingsMap()))
+                .setNumberOfReplicas(IndexSettings.REPLICAS.in(index.getSettingsMap()))
+                .clearPrimaryTerms()
+                .clearInSync();
         IndexRouting.Builder routing = IndexRouting.newBuilder().setIndexUuid(index.getUuid());
         for (int shard = 0; shard < index.getNumberOfShards(); shard++) {
             index.addPrimaryTerms(0).addInSync(InSyncCopies.getDefaultInstance());
@@ -176,10 +191,19 @@ public final class IndexCreation {
 
     /** A snapshot takes the metadata of its indices when it ends. */
     public static void checkNotInSnapshot(ClusterState state, List<IndexMetadata> indices, String verb) {
-        Set<String> uuids = state.snapshots().getOperationsList().stream().flatMap(operation -> operation.getCreate().getSnapshot().getIndicesList().stream()).map(Snapshot.Index::getUuid).collect(Collectors.toSet());
-        List<String> names = indices.stream().filter(index -> uuids.contains(index.getUuid())).map(IndexMetadata::getName).toList();
+        Set<String> uuids = state.snapshots().getOperationsList().stream()
+                .flatMap(operation -> operation.getCreate().getSnapshot().getIndicesList().stream())
+                .map(Snapshot.Index::getUuid)
+                .collect(Collectors.toSet());
+        List<String> names = indices.stream()
+                .filter(index -> uuids.contains(index.getUuid()))
+                .map(IndexMetadata::getName)
+                .toList();
         if (!names.isEmpty()) {
-            throw new SearchException(ErrorCode.SNAPSHOT_IN_PROGRESS, "Cannot " + verb + " indices that are being snapshotted: " + names + ". Try again after snapshot finishes or cancel the currently running snapshot.");
+            throw new SearchException(
+                    ErrorCode.SNAPSHOT_IN_PROGRESS,
+                    "Cannot " + verb + " indices that are being snapshotted: " + names
+                            + ". Try again after snapshot finishes or cancel the currently running snapshot.");
         }
     }
 

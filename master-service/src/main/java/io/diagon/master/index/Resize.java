@@ -1,20 +1,21 @@
 package io.diagon.master.index;
 
 import io.diagon.cluster.ClusterState;
-import io.diagon.index.DataStreams;
-import io.diagon.master.state.Decision;
-import io.diagon.index.DocumentRouter;
+import io.diagon.cluster.ShardCopies;
 import io.diagon.error.ErrorCode;
-import java.util.HashMap;
+import io.diagon.error.SearchException;
+import io.diagon.index.DataStreams;
+import io.diagon.index.DocumentRouter;
+import io.diagon.master.state.Decision;
 import io.diagon.protocol.cluster.IndexMetadata;
+import io.diagon.protocol.cluster.ResizeCommand;
+import io.diagon.protocol.lifecycle.RecoverySource;
 import io.diagon.settings.IndexSettings;
-import java.util.stream.IntStream;
+import java.util.HashMap;
 import java.util.Locale;
 import java.util.Map;
-import io.diagon.protocol.lifecycle.RecoverySource;
-import io.diagon.protocol.cluster.ResizeCommand;
-import io.diagon.error.SearchException;
-import io.diagon.cluster.ShardCopies;
+import java.util.stream.IntStream;
+
 /** Decides shrinks, splits and clones: creates an index whose primaries link the segments of the source. */
 public final class Resize {
     private Resize() {}
@@ -34,54 +35,95 @@ public final class Resize {
         }
         InPlaceSplit.checkNotRunning(source);
         if (DataStreams.isWriteIndex(state, source)) {
-            throw new SearchException(ErrorCode.ILLEGAL_ARGUMENT, "cannot resize the write index [" + source.getName() + "] for data stream [" + source.getBacking().getDataStream() + "]");
+            throw new SearchException(
+                    ErrorCode.ILLEGAL_ARGUMENT,
+                    "cannot resize the write index [" + source.getName() + "] for data stream ["
+                            + source.getBacking().getDataStream() + "]");
         }
-        if (!IndexSettings.WRITE_BLOCK.in(source.getSettingsMap()) && !IndexSettings.READ_ONLY_BLOCK.in(source.getSettingsMap())) {
-            throw illegalState("index " + source.getName() + " must block write operations to resize index. use \"index.blocks.write=true\"");
+        if (!IndexSettings.WRITE_BLOCK.in(source.getSettingsMap())
+                && !IndexSettings.READ_ONLY_BLOCK.in(source.getSettingsMap())) {
+            throw illegalState("index " + source.getName()
+                    + " must block write operations to resize index. use \"index.blocks.write=true\"");
         }
         if (IndexSettings.READ_ONLY_BLOCK.in(target.getSettingsMap())) {
-            throw new SearchException(ErrorCode.ILLEGAL_ARGUMENT, "target index [" + target.getName() + "] will be blocked by [index.blocks.read_only=true] which is copied from the source index [" + source.getName() + "], this will disable metadata writes and cause the shards to be unassigned");
+            throw new SearchException(
+                    ErrorCode.ILLEGAL_ARGUMENT,
+                    "target index [" + target.getName()
+                            + "] will be blocked by [index.blocks.read_only=true] which is copied from the source index ["
+                            + source.getName()
+                            + "], this will disable metadata writes and cause the shards to be unassigned");
         }
         for (int shard : target.getRecoverySource().getShardsList()) {
-            if (ShardCopies.nodesWithAll(state, source, DocumentRouter.overlapping(target.build(), shard, source), false).isEmpty()) {
-                throw illegalState("index " + source.getName() + " must have all shards allocated on the same node to " + command.getType().name().toLowerCase(Locale.ROOT) + " index");
+            if (ShardCopies.nodesWithAll(
+                            state, source, DocumentRouter.overlapping(target.build(), shard, source), false)
+                    .isEmpty()) {
+                throw illegalState("index " + source.getName() + " must have all shards allocated on the same node to "
+                        + command.getType().name().toLowerCase(Locale.ROOT) + " index");
             }
         }
         return IndexCreation.add(state, target, "INDEX_CREATED", nowMillis);
     }
 
     /** Templates do not apply: the segments fit only the mapping of the source. */
-    private static IndexMetadata.Builder target(IndexMetadata source, ResizeCommand command, String uuid, long nowMillis) {
+    private static IndexMetadata.Builder target(
+            IndexMetadata source, ResizeCommand command, String uuid, long nowMillis) {
         Map<String, String> asked = new HashMap<>(command.getTarget().getSettingsMap());
         String shardsText = asked.remove(IndexSettings.SHARDS.name());
         String routingText = asked.remove(IndexSettings.ROUTING_SHARDS.name());
-        int shards = shardsText != null ? IndexSettings.SHARDS.parse(shardsText) : command.getType() == ResizeCommand.Type.SHRINK ? 1 : source.getNumberOfShards();
+        int shards = shardsText != null
+                ? IndexSettings.SHARDS.parse(shardsText)
+                : command.getType() == ResizeCommand.Type.SHRINK ? 1 : source.getNumberOfShards();
         if (routingText != null && (command.getType() != ResizeCommand.Type.SPLIT || source.getNumberOfShards() > 1)) {
-            throw new SearchException(ErrorCode.ILLEGAL_ARGUMENT, "cannot provide index.number_of_routing_shards on resize");
+            throw new SearchException(
+                    ErrorCode.ILLEGAL_ARGUMENT, "cannot provide index.number_of_routing_shards on resize");
         }
         checkShards(command.getType(), source.getNumberOfShards(), shards);
         // A single shard has all documents, whatever the number of routing shards is.
-        int routingShards = routingText != null ? IndexSettings.ROUTING_SHARDS.parse(routingText) : DocumentRouter.routingShards(source.getNumberOfShards() == 1 ? IndexMetadata.newBuilder().setNumberOfShards(shards).build() : source);
+        int routingShards = routingText != null
+                ? IndexSettings.ROUTING_SHARDS.parse(routingText)
+                : DocumentRouter.routingShards(
+                        source.getNumberOfShards() == 1
+                                ? IndexMetadata.newBuilder()
+                                        .setNumberOfShards(shards)
+                                        .build()
+                                : source);
         if (routingShards % shards != 0) {
-            throw illegalState("the number of routing shards [" + routingShards + "] must be a multiple of the target shards [" + shards + "]");
+            throw illegalState("the number of routing shards [" + routingShards
+                    + "] must be a multiple of the target shards [" + shards + "]");
         }
         Map<String, String> settings = IndexSettings.overridden(source, asked, command.getRemovedSettingsList());
         settings.put(IndexSettings.SHARDS.name(), Integer.toString(shards));
         settings.put(IndexSettings.ROUTING_SHARDS.name(), Integer.toString(routingShards));
-        return IndexMetadata.newBuilder().setName(command.getTarget().getName()).setUuid(uuid).setCreationMillis(nowMillis).setNumberOfShards(shards)
-                .putAllSettings(settings).setAnalysis(source.getAnalysis()).setMapping(source.getMapping()).putAllAliases(command.getTarget().getAliasesMap())
-                .setMappingVersion(source.getMappingVersion()).setSettingsVersion(1).setAliasesVersion(1)
-                .setRecoverySource(RecoverySource.newBuilder().setIndexUuid(source.getUuid()).addAllShards(IntStream.range(0, shards).boxed().toList()));
+        return IndexMetadata.newBuilder()
+                .setName(command.getTarget().getName())
+                .setUuid(uuid)
+                .setCreationMillis(nowMillis)
+                .setNumberOfShards(shards)
+                .putAllSettings(settings)
+                .setAnalysis(source.getAnalysis())
+                .setMapping(source.getMapping())
+                .putAllAliases(command.getTarget().getAliasesMap())
+                .setMappingVersion(source.getMappingVersion())
+                .setSettingsVersion(1)
+                .setAliasesVersion(1)
+                .setRecoverySource(RecoverySource.newBuilder()
+                        .setIndexUuid(source.getUuid())
+                        .addAllShards(IntStream.range(0, shards).boxed().toList()));
     }
 
     private static void checkShards(ResizeCommand.Type type, int source, int target) {
-        String rule = switch (type) {
-            case SHRINK -> source > target && source % target == 0 ? "" : "a multiple of";
-            case SPLIT -> source < target && target % source == 0 ? "" : "a factor of";
-            case CLONE, UNRECOGNIZED -> source == target ? "" : "the same as";
-        };
+        String rule =
+                switch (type) {
+                    case SHRINK -> source > target && source % target == 0 ? "" : "a multiple of";
+                    case SPLIT -> source < target && target % source == 0 ? "" : "a factor of";
+                    case CLONE, UNRECOGNIZED -> source == target ? "" : "the same as";
+                };
         if (!rule.isEmpty()) {
-            throw new SearchException(ErrorCode.ILLEGAL_ARGUMENT, "the number of source shards [" + source + "] must be " + (type == ResizeCommand.Type.CLONE ? "" : "different from and ") + rule + " the number of target shards [" + target + "]");
+            throw new SearchException(
+                    ErrorCode.ILLEGAL_ARGUMENT,
+                    "the number of source shards [" + source + "] must be "
+                            + (type == ResizeCommand.Type.CLONE ? "" : "different from and ") + rule
+                            + " the number of target shards [" + target + "]");
         }
     }
 

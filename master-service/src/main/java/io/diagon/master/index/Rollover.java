@@ -1,26 +1,33 @@
 package io.diagon.master.index;
 
-import io.diagon.protocol.cluster.AliasMetadata;
 import io.diagon.cluster.ClusterState;
-import io.diagon.protocol.cluster.CreateIndexCommand;
+import io.diagon.error.ErrorCode;
+import io.diagon.error.SearchException;
 import io.diagon.index.DataStreams;
 import io.diagon.master.state.Decision;
-import io.diagon.error.ErrorCode;
+import io.diagon.protocol.cluster.AliasMetadata;
+import io.diagon.protocol.cluster.CreateIndexCommand;
 import io.diagon.protocol.cluster.IndexMetadata;
-import java.util.List;
 import io.diagon.protocol.cluster.RolloverCommand;
-import io.diagon.error.SearchException;
+import java.util.List;
+
 /** Gives an alias or a data stream a new write index. The coordinator has checked the conditions. */
 public final class Rollover {
     private Rollover() {}
 
     public static Decision decide(ClusterState state, RolloverCommand command, String uuid, long nowMillis) {
         String name = command.getName();
-        IndexMetadata old = state.writeIndex(name).filter(index -> index.getUuid().equals(command.getOldIndexUuid()))
-                .orElseThrow(() -> new SearchException(ErrorCode.VERSION_CONFLICT, "the write index has changed meanwhile [" + name + "]"));
+        IndexMetadata old = state.writeIndex(name)
+                .filter(index -> index.getUuid().equals(command.getOldIndexUuid()))
+                .orElseThrow(() -> new SearchException(
+                        ErrorCode.VERSION_CONFLICT, "the write index has changed meanwhile [" + name + "]"));
         IndexMetadata.Builder rolled = old.toBuilder().putRolloverMillis(name, nowMillis);
         if (DataStreams.isOf(old, name)) {
-            return Decision.inSequence(state, List.of(_ -> Decision.of(Decision.put(rolled.build())), next -> DataStreamChanges.addIndex(next, name, uuid, nowMillis)));
+            return Decision.inSequence(
+                    state,
+                    List.of(
+                            _ -> Decision.of(Decision.put(rolled.build())),
+                            next -> DataStreamChanges.addIndex(next, name, uuid, nowMillis)));
         }
         // An alias with an explicit write index keeps the old index for searches. Any other alias moves.
         AliasMetadata alias = old.getAliasesOrThrow(name);
@@ -30,7 +37,12 @@ public final class Rollover {
             rolled.removeAliases(name);
         }
         rolled.setAliasesVersion(old.getAliasesVersion() + 1);
-        CreateIndexCommand create = command.getIndex().toBuilder().putAliases(name, alias).build();
-        return Decision.inSequence(state, List.of(_ -> Decision.of(Decision.put(rolled.build())), next -> IndexCreation.create(next, create, uuid, nowMillis)));
+        CreateIndexCommand create =
+                command.getIndex().toBuilder().putAliases(name, alias).build();
+        return Decision.inSequence(
+                state,
+                List.of(
+                        _ -> Decision.of(Decision.put(rolled.build())),
+                        next -> IndexCreation.create(next, create, uuid, nowMillis)));
     }
 }

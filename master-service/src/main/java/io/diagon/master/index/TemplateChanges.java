@@ -37,7 +37,8 @@ public final class TemplateChanges {
         IndexDefinition complete = IndexTemplates.compose(state, template);
         var _ = MappingMerge.merge(
                 IndexMapping.getDefaultInstance(), complete.getMapping(), false, complete.getSettingsMap());
-        Decision decision = Decision.of(ClusterRecord.newBuilder().setTemplatePut(template).build());
+        Decision decision =
+                Decision.of(ClusterRecord.newBuilder().setTemplatePut(template).build());
         DataStreamChanges.checkTemplates(state, decision.applyTo(state));
         return template.equals(known) ? Decision.NOTHING : decision;
     }
@@ -129,7 +130,8 @@ public final class TemplateChanges {
         Decision decision = new Decision(removed.stream()
                 .map(template ->
                         IndexTemplate.newBuilder().setKind(template.getKind()).setName(template.getName()))
-                .map(key -> ClusterRecord.newBuilder().setTemplateRemoved(key).build()).toList());
+                .map(key -> ClusterRecord.newBuilder().setTemplateRemoved(key).build())
+                .toList());
         DataStreamChanges.checkTemplates(state, decision.applyTo(state));
         return decision;
     }

@@ -1,9 +1,5 @@
 package io.diagon.master.leader;
 
-import java.util.concurrent.atomic.AtomicBoolean;
-import io.diagon.master.index.InPlaceSplit;
-import io.diagon.master.snapshot.RepositoryOperations;
-import java.util.function.Supplier;
 import io.diagon.cluster.ClusterState;
 import io.diagon.cluster.MasterAddresses;
 import io.diagon.error.SearchException;
@@ -11,7 +7,9 @@ import io.diagon.master.allocation.Allocator;
 import io.diagon.master.allocation.FloodStage;
 import io.diagon.master.discovery.Membership;
 import io.diagon.master.discovery.NodeRegistry;
+import io.diagon.master.index.InPlaceSplit;
 import io.diagon.master.index.IndexChanges;
+import io.diagon.master.snapshot.RepositoryOperations;
 import io.diagon.master.state.CommandQueue;
 import io.diagon.master.state.Decision;
 import io.diagon.master.state.Decision.Decider;
@@ -32,7 +30,9 @@ import java.util.Map;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -140,7 +140,8 @@ public final class LeaderDuties implements AutoCloseable {
             if (System.nanoTime() - nextFullRound >= 0) {
                 runFullRound();
             } else {
-                runSafely(() -> executeIfNeeded(state -> allocate(() -> allocator.allocateUnassigned(state, registry.reports(), clock.getAsLong()))));
+                runSafely(() -> executeIfNeeded(state ->
+                        allocate(() -> allocator.allocateUnassigned(state, registry.reports(), clock.getAsLong()))));
             }
         }
     }
@@ -148,7 +149,8 @@ public final class LeaderDuties implements AutoCloseable {
     private void runFullRound() {
         runSafely(() -> executeIfNeeded(state -> floodStage.decide(state, registry.reports())));
         runSafely(() -> executeIfNeeded(state -> IndexChanges.autoExpandReplicas(state, clock.getAsLong())));
-        runSafely(() -> executeIfNeeded(state -> allocate(() -> allocator.allocate(state, registry.reports(), clock.getAsLong()))));
+        runSafely(() -> executeIfNeeded(
+                state -> allocate(() -> allocator.allocate(state, registry.reports(), clock.getAsLong()))));
         int hundreds = raft.stateMachine().current().indices().size() / 100;
         nextFullRound = System.nanoTime() + PAUSE_PER_HUNDRED_INDICES.toNanos() * hundreds;
     }

@@ -135,7 +135,8 @@ public final class MasterCollector implements MultiCollector {
     private static void addShards(Samples samples, ClusterState state) {
         Map<ShardRouting.State, Integer> states = new EnumMap<>(ShardRouting.State.class);
         Map<String, Integer> reasons = new HashMap<>();
-        state.table().routing()
+        state.table()
+                .routing()
                 .values()
                 .forEach(index -> index.getShardsList().forEach(copy -> {
                     states.merge(copy.getState(), 1, Integer::sum);

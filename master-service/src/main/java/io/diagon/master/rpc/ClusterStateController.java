@@ -1,7 +1,5 @@
 package io.diagon.master.rpc;
 
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.util.JsonFormat;
 import io.diagon.cluster.ClusterState;
@@ -9,6 +7,8 @@ import io.diagon.master.state.ClusterStateMachine;
 import io.diagon.tls.NetworkSettings;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBooleanProperty;
 import org.springframework.http.HttpStatus;
@@ -75,8 +75,12 @@ public final class ClusterStateController {
         }
         Matcher known = ETAG.matcher(ifNoneMatch == null ? "" : ifNoneMatch);
         if (accept.contains(UPDATE) && known.matches()) {
-            return ResponseEntity.ok().eTag(etag).contentType(MediaType.parseMediaType(UPDATE))
-                    .body(state.updateFor(known.group(1), Long.parseLong(known.group(2))).build().toByteArray());
+            return ResponseEntity.ok()
+                    .eTag(etag)
+                    .contentType(MediaType.parseMediaType(UPDATE))
+                    .body(state.updateFor(known.group(1), Long.parseLong(known.group(2)))
+                            .build()
+                            .toByteArray());
         }
         if (accept.contains(PROTOBUF)) {
             return ResponseEntity.ok()

@@ -1,15 +1,6 @@
 package io.diagon.master.rpc;
 
-import io.diagon.master.index.InPlaceSplit;
-import io.diagon.master.index.PolicyChanges;
-import io.diagon.master.snapshot.RepositoryChanges;
-import io.diagon.master.snapshot.RepositoryOperations;
-import io.diagon.master.index.Resize;
-import io.diagon.master.snapshot.Restore;
-import io.diagon.master.index.Rollover;
-import java.util.stream.Stream;
 import io.diagon.cluster.ClusterState;
-import io.diagon.cluster.ClusterStateBuilder;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.GrpcFailures;
 import io.diagon.error.SearchException;
@@ -21,11 +12,18 @@ import io.diagon.master.discovery.NodeRegistry;
 import io.diagon.master.discovery.ShutdownDecider;
 import io.diagon.master.index.AliasChanges;
 import io.diagon.master.index.ClusterSettingsChange;
+import io.diagon.master.index.InPlaceSplit;
 import io.diagon.master.index.IndexChanges;
 import io.diagon.master.index.IndexCreation;
+import io.diagon.master.index.PolicyChanges;
+import io.diagon.master.index.Resize;
+import io.diagon.master.index.Rollover;
 import io.diagon.master.index.StoredCodeChanges;
 import io.diagon.master.index.TemplateChanges;
 import io.diagon.master.leader.LeaderDuties;
+import io.diagon.master.snapshot.RepositoryChanges;
+import io.diagon.master.snapshot.RepositoryOperations;
+import io.diagon.master.snapshot.Restore;
 import io.diagon.master.state.CommandQueue;
 import io.diagon.master.state.Decision;
 import io.diagon.master.state.Decision.Decider;
@@ -47,7 +45,6 @@ import io.diagon.protocol.cluster.RerouteResponse;
 import io.diagon.protocol.cluster.WatchStateRequest;
 import io.diagon.protocol.cluster.WatchStateResponse;
 import io.diagon.protocol.record.ClusterRecord;
-import io.diagon.protocol.record.RecordBatch;
 import io.diagon.protocol.security.SecurityState;
 import io.grpc.stub.StreamObserver;
 import java.nio.ByteBuffer;
@@ -59,6 +56,7 @@ import java.util.UUID;
 import java.util.concurrent.Callable;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.LongSupplier;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -209,7 +207,9 @@ public final class MasterGrpcService extends MasterServiceGrpc.MasterServiceImpl
             case START_OPERATION -> state -> RepositoryOperations.start(state, command.getStartOperation(), now);
             case REPORT_OPERATION -> state -> RepositoryOperations.report(state, command.getReportOperation());
             case RESTORE -> {
-                List<String> uuids = Stream.generate(MasterGrpcService::randomUuid).limit(command.getRestore().getIndicesCount()).toList();
+                List<String> uuids = Stream.generate(MasterGrpcService::randomUuid)
+                        .limit(command.getRestore().getIndicesCount())
+                        .toList();
                 yield state -> Restore.decide(state, command.getRestore(), uuids, now);
             }
             case PUT_POLICY -> state -> PolicyChanges.put(state, command.getPutPolicy());
@@ -258,7 +258,7 @@ public final class MasterGrpcService extends MasterServiceGrpc.MasterServiceImpl
             after = raft.stateMachine().current();
             Decision decision = decideReroute(after, command, answer);
             answer.setState(decision.applyTo(after).toMessage());
-} else {
+        } else {
             after = queue.execute(state -> decideReroute(state, command, answer), COMMAND_TIMEOUT);
         }
         return CommandResponse.newBuilder()

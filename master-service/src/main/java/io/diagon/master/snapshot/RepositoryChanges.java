@@ -1,18 +1,19 @@
 package io.diagon.master.snapshot;
 
-import io.diagon.protocol.record.ClusterRecord;
 import io.diagon.cluster.ClusterState;
-import io.diagon.master.state.Decision;
-import io.diagon.error.ErrorCode;
-import io.diagon.protocol.cluster.IndexMetadata;
-import io.diagon.protocol.snapshot.Repository;
-import io.diagon.settings.RepositorySettings;
-import io.diagon.error.SearchException;
 import io.diagon.cluster.ShardCopies;
-import io.diagon.protocol.snapshot.SnapshotState;
 import io.diagon.cluster.Snapshots;
-import java.util.stream.Stream;
+import io.diagon.error.ErrorCode;
+import io.diagon.error.SearchException;
 import io.diagon.index.Wildcards;
+import io.diagon.master.state.Decision;
+import io.diagon.protocol.cluster.IndexMetadata;
+import io.diagon.protocol.record.ClusterRecord;
+import io.diagon.protocol.snapshot.Repository;
+import io.diagon.protocol.snapshot.SnapshotState;
+import io.diagon.settings.RepositorySettings;
+import java.util.stream.Stream;
+
 /** Decides the registration and removal of repositories. The blobs of a repository stay when it is removed. */
 public final class RepositoryChanges {
     private RepositoryChanges() {}
@@ -42,16 +43,28 @@ public final class RepositoryChanges {
     }
 
     private static void checkUnused(ClusterState state, String name) {
-        if (state.snapshots().getOperationsList().stream().anyMatch(operation -> operation.getRepository().equals(name))
-                || readers(state).anyMatch(index -> index.getRecoverySource().getSnapshot().getRepository().equals(name))) {
-            throw new SearchException(ErrorCode.ILLEGAL_INDEX_STATE, "trying to modify or unregister repository that is currently used [" + name + "]");
+        if (state.snapshots().getOperationsList().stream()
+                        .anyMatch(operation -> operation.getRepository().equals(name))
+                || readers(state)
+                        .anyMatch(index -> index.getRecoverySource()
+                                .getSnapshot()
+                                .getRepository()
+                                .equals(name))) {
+            throw new SearchException(
+                    ErrorCode.ILLEGAL_INDEX_STATE,
+                    "trying to modify or unregister repository that is currently used [" + name + "]");
         }
     }
 
     /** The indices that are being restored, and those that search a snapshot. */
     static Stream<IndexMetadata> readers(ClusterState state) {
-        return state.indices().values().stream().filter(index -> index.getRecoverySource().hasSnapshot())
-                .filter(index -> Snapshots.isRemote(index) || state.shards(index.getUuid()).stream().anyMatch(copy -> copy.getPrimary() && !ShardCopies.isActive(copy) && !Snapshots.hasFailedForGood(index, copy)));
+        return state.indices().values().stream()
+                .filter(index -> index.getRecoverySource().hasSnapshot())
+                .filter(index -> Snapshots.isRemote(index)
+                        || state.shards(index.getUuid()).stream()
+                                .anyMatch(copy -> copy.getPrimary()
+                                        && !ShardCopies.isActive(copy)
+                                        && !Snapshots.hasFailedForGood(index, copy)));
     }
 
     static Decision decision(SnapshotState.Builder next) {

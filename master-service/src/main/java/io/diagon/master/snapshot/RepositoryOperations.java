@@ -1,29 +1,29 @@
 package io.diagon.master.snapshot;
 
-import java.util.ArrayList;
 import io.diagon.cluster.ClusterState;
-import io.diagon.master.state.Decision;
+import io.diagon.cluster.ShardKey;
+import io.diagon.cluster.Snapshots;
 import io.diagon.error.ErrorCode;
-import java.util.HashMap;
+import io.diagon.error.SearchException;
 import io.diagon.master.index.InPlaceSplit;
+import io.diagon.master.state.Decision;
 import io.diagon.protocol.cluster.IndexMetadata;
-import io.diagon.settings.IndexSettings;
-import java.util.List;
-import java.util.Map;
-import java.util.Objects;
+import io.diagon.protocol.cluster.ShardRouting;
 import io.diagon.protocol.snapshot.OperationReport;
 import io.diagon.protocol.snapshot.OperationResult;
 import io.diagon.protocol.snapshot.Repository;
 import io.diagon.protocol.snapshot.RepositoryOperation;
-import io.diagon.settings.RepositorySettings;
-import io.diagon.error.SearchException;
-import io.diagon.cluster.ShardKey;
-import io.diagon.protocol.cluster.ShardRouting;
 import io.diagon.protocol.snapshot.ShardSnapshot;
 import io.diagon.protocol.snapshot.Snapshot;
 import io.diagon.protocol.snapshot.SnapshotState;
-import io.diagon.cluster.Snapshots;
 import io.diagon.protocol.snapshot.SnapshotStateOrBuilder;
+import io.diagon.settings.IndexSettings;
+import io.diagon.settings.RepositorySettings;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 
 /**
  * Keeps the queue of operations on repositories. Only one runs on a location at a time, so a deletion never removes the blobs of a running snapshot.
@@ -37,7 +37,9 @@ public final class RepositoryOperations {
     /** Idempotent, because a coordinator repeats a command whose answer was lost. */
     public static Decision start(ClusterState state, RepositoryOperation operation, long nowMillis) {
         SnapshotState known = state.snapshots();
-        if (position(known, operation.getId()) >= 0 || known.getResultsList().stream().anyMatch(result -> result.getId().equals(operation.getId()))) {
+        if (position(known, operation.getId()) >= 0
+                || known.getResultsList().stream()
+                        .anyMatch(result -> result.getId().equals(operation.getId()))) {
             return Decision.NOTHING;
         }
         Repository repository = Snapshots.repository(state, operation.getRepository());
@@ -45,7 +47,8 @@ public final class RepositoryOperations {
             throw RepositorySettings.invalid(repository, "cannot change a readonly repository");
         }
         if (known.getOperationsCount() >= MAX_OPERATIONS) {
-            throw new SearchException(ErrorCode.REJECTED_EXECUTION, "too many operations on repositories [" + MAX_OPERATIONS + "]");
+            throw new SearchException(
+                    ErrorCode.REJECTED_EXECUTION, "too many operations on repositories [" + MAX_OPERATIONS + "]");
         }
         SnapshotState.Builder next = known.toBuilder();
         RepositoryOperation.Builder added = operation.toBuilder();
@@ -54,14 +57,25 @@ public final class RepositoryOperations {
         }
         for (String uuid : operation.getDelete().getUuidsList()) {
             checkNotRead(state, uuid);
-            end(next, OperationResult.newBuilder().setId(uuid).setFailure(new SearchException(ErrorCode.SNAPSHOT, "Snapshot was aborted by deletion").toFailure()).build());
+            end(
+                    next,
+                    OperationResult.newBuilder()
+                            .setId(uuid)
+                            .setFailure(new SearchException(ErrorCode.SNAPSHOT, "Snapshot was aborted by deletion")
+                                    .toFailure())
+                            .build());
         }
         return RepositoryChanges.decision(next.addOperations(added));
     }
 
     private static void begin(ClusterState state, RepositoryOperation.Builder operation, long nowMillis) {
-        Snapshot.Builder snapshot = operation.getCreateBuilder().getSnapshotBuilder().setUuid(operation.getId()).setStartMillis(nowMillis);
-        if (Snapshots.inProgress(state, operation.getRepository()).stream().anyMatch(other -> other.getName().equals(snapshot.getName()))) {
+        Snapshot.Builder snapshot = operation
+                .getCreateBuilder()
+                .getSnapshotBuilder()
+                .setUuid(operation.getId())
+                .setStartMillis(nowMillis);
+        if (Snapshots.inProgress(state, operation.getRepository()).stream()
+                .anyMatch(other -> other.getName().equals(snapshot.getName()))) {
             throw Snapshots.duplicate(operation.getRepository(), snapshot.getName());
         }
         for (Snapshot.Index.Builder entry : snapshot.getIndicesBuilderList()) {
@@ -72,9 +86,14 @@ public final class RepositoryOperations {
             InPlaceSplit.checkNotRunning(index);
             entry.setUuid(index.getUuid()).setDataStream(index.getBacking().getDataStream());
             for (int shard = 0; shard < index.getNumberOfShards(); shard++) {
-                boolean isMissing = state.primary(index.getUuid(), shard).filter(primary -> isLost(index, primary, nowMillis)).isPresent();
+                boolean isMissing = state.primary(index.getUuid(), shard)
+                        .filter(primary -> isLost(index, primary, nowMillis))
+                        .isPresent();
                 if (isMissing && !operation.getCreate().getPartial()) {
-                    throw new SearchException(ErrorCode.SNAPSHOT, "[" + operation.getRepository() + ":" + snapshot.getName() + "] Indices don't have primary shards [" + index.getName() + "]");
+                    throw new SearchException(
+                            ErrorCode.SNAPSHOT,
+                            "[" + operation.getRepository() + ":" + snapshot.getName()
+                                    + "] Indices don't have primary shards [" + index.getName() + "]");
                 }
                 entry.addShards(ShardSnapshot.getDefaultInstance());
             }
@@ -83,14 +102,25 @@ public final class RepositoryOperations {
 
     /** A snapshot waits for a primary as long as the cluster waits for the node of a replica. */
     private static boolean isLost(IndexMetadata index, ShardRouting primary, long nowMillis) {
-        return Snapshots.hasFailedForGood(index, primary) || (primary.getState() == ShardRouting.State.UNASSIGNED
-                && nowMillis - primary.getUnassignedMillis() > Math.max(5_000, IndexSettings.NODE_LEFT_DELAY.in(index.getSettingsMap()).toMillis()));
+        return Snapshots.hasFailedForGood(index, primary)
+                || (primary.getState() == ShardRouting.State.UNASSIGNED
+                        && nowMillis - primary.getUnassignedMillis()
+                                > Math.max(
+                                        5_000,
+                                        IndexSettings.NODE_LEFT_DELAY
+                                                .in(index.getSettingsMap())
+                                                .toMillis()));
     }
 
     private static void checkNotRead(ClusterState state, String uuid) {
-        List<String> readers = RepositoryChanges.readers(state).filter(index -> index.getRecoverySource().getSnapshot().getUuid().equals(uuid)).map(IndexMetadata::getName).toList();
+        List<String> readers = RepositoryChanges.readers(state)
+                .filter(index ->
+                        index.getRecoverySource().getSnapshot().getUuid().equals(uuid))
+                .map(IndexMetadata::getName)
+                .toList();
         if (!readers.isEmpty()) {
-            throw new SearchException(ErrorCode.SNAPSHOT, "cannot delete a snapshot that indices restore or search " + readers);
+            throw new SearchException(
+                    ErrorCode.SNAPSHOT, "cannot delete a snapshot that indices restore or search " + readers);
         }
     }
 
@@ -104,12 +134,18 @@ public final class RepositoryOperations {
             end(next, report.getResult().toBuilder().setId(report.getId()).build());
         } else if (report.getShardsCount() == 0) {
             // A claim changes the state, so that a master which has lost its majority can not confirm it.
-            next.getOperationsBuilder(position).setClaims(next.getOperations(position).getClaims() + 1);
+            next.getOperationsBuilder(position)
+                    .setClaims(next.getOperations(position).getClaims() + 1);
         } else {
             Map<String, Snapshot.Index.Builder> indices = new HashMap<>();
-            next.getOperationsBuilder(position).getCreateBuilder().getSnapshotBuilder().getIndicesBuilderList().forEach(index -> indices.put(index.getUuid(), index));
+            next.getOperationsBuilder(position)
+                    .getCreateBuilder()
+                    .getSnapshotBuilder()
+                    .getIndicesBuilderList()
+                    .forEach(index -> indices.put(index.getUuid(), index));
             for (OperationReport.Shard shard : report.getShardsList()) {
-                Snapshot.Index.Builder index = Objects.requireNonNull(indices.get(shard.getId().getIndexUuid()));
+                Snapshot.Index.Builder index =
+                        Objects.requireNonNull(indices.get(shard.getId().getIndexUuid()));
                 if (!Snapshots.isDone(index.getShards(shard.getId().getNumber()))) {
                     index.setShards(shard.getId().getNumber(), shard.getSnapshot());
                 }
@@ -128,8 +164,14 @@ public final class RepositoryOperations {
                     continue;
                 }
                 IndexMetadata index = state.indexByUuid(entry.getUuid()).orElseThrow();
-                state.shards(entry.getUuid()).stream().filter(copy -> copy.getPrimary() && !Snapshots.isDone(entry.getShards(copy.getShard())) && isLost(index, copy, nowMillis))
-                        .forEach(copy -> report.addShardsBuilder().setId(ShardKey.id(index, copy.getShard())).getSnapshotBuilder().setFailure("primary shard is not allocated"));
+                state.shards(entry.getUuid()).stream()
+                        .filter(copy -> copy.getPrimary()
+                                && !Snapshots.isDone(entry.getShards(copy.getShard()))
+                                && isLost(index, copy, nowMillis))
+                        .forEach(copy -> report.addShardsBuilder()
+                                .setId(ShardKey.id(index, copy.getShard()))
+                                .getSnapshotBuilder()
+                                .setFailure("primary shard is not allocated"));
             }
             if (report.getShardsCount() > 0) {
                 reports.add(next -> report(next, report.build()));
@@ -149,6 +191,9 @@ public final class RepositoryOperations {
     }
 
     private static int position(SnapshotStateOrBuilder state, String id) {
-        return state.getOperationsList().stream().map(RepositoryOperation::getId).toList().indexOf(id);
+        return state.getOperationsList().stream()
+                .map(RepositoryOperation::getId)
+                .toList()
+                .indexOf(id);
     }
 }

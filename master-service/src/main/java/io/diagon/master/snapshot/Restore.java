@@ -1,27 +1,28 @@
 package io.diagon.master.snapshot;
 
-import java.util.ArrayList;
-import io.diagon.master.index.ClusterSettingsChange;
 import io.diagon.cluster.ClusterState;
-import java.util.Comparator;
-import io.diagon.index.DataStreams;
-import io.diagon.master.state.Decision;
-import io.diagon.error.ErrorCode;
-import io.diagon.protocol.cluster.GlobalState;
-import io.diagon.master.index.IndexCreation;
-import io.diagon.protocol.cluster.IndexMetadata;
-import io.diagon.protocol.cluster.IndexTemplate;
-import java.util.List;
-import io.diagon.protocol.lifecycle.Policy;
-import io.diagon.master.index.PolicyChanges;
-import io.diagon.protocol.cluster.PutTemplateCommand;
-import io.diagon.protocol.lifecycle.RecoverySource;
-import io.diagon.protocol.cluster.RestoreCommand;
-import io.diagon.error.SearchException;
 import io.diagon.cluster.Snapshots;
+import io.diagon.error.ErrorCode;
+import io.diagon.error.SearchException;
+import io.diagon.index.DataStreams;
+import io.diagon.master.index.ClusterSettingsChange;
+import io.diagon.master.index.IndexCreation;
+import io.diagon.master.index.PolicyChanges;
 import io.diagon.master.index.StoredCodeChanges;
 import io.diagon.master.index.TemplateChanges;
+import io.diagon.master.state.Decision;
+import io.diagon.protocol.cluster.GlobalState;
+import io.diagon.protocol.cluster.IndexMetadata;
+import io.diagon.protocol.cluster.IndexTemplate;
+import io.diagon.protocol.cluster.PutTemplateCommand;
+import io.diagon.protocol.cluster.RestoreCommand;
 import io.diagon.protocol.cluster.UpdateClusterSettingsCommand;
+import io.diagon.protocol.lifecycle.Policy;
+import io.diagon.protocol.lifecycle.RecoverySource;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+
 /** Decides a restore. The indices and the global state enter the cluster state together; then the primaries read their files. */
 public final class Restore {
     private Restore() {}
@@ -30,7 +31,8 @@ public final class Restore {
     public static Decision decide(ClusterState state, RestoreCommand command, List<String> uuids, long nowMillis) {
         List<Decision.Decider> steps = new ArrayList<>(globalState(command.getGlobal()));
         for (int i = 0; i < uuids.size(); i++) {
-            IndexMetadata index = command.getIndices(i).toBuilder().setUuid(uuids.get(i)).build();
+            IndexMetadata index =
+                    command.getIndices(i).toBuilder().setUuid(uuids.get(i)).build();
             steps.add(next -> removeClosed(next, index));
             steps.add(next -> add(next, index, nowMillis));
         }
@@ -43,7 +45,10 @@ public final class Restore {
             return Decision.NOTHING;
         }
         if (existing.getState() == IndexMetadata.State.OPEN) {
-            throw refused(index, "cannot restore index [" + index.getName() + "] because an open index with same name already exists in the cluster. Either close or delete the existing index or restore the index under a different name by providing a rename pattern and replacement name");
+            throw refused(
+                    index,
+                    "cannot restore index [" + index.getName()
+                            + "] because an open index with same name already exists in the cluster. Either close or delete the existing index or restore the index under a different name by providing a rename pattern and replacement name");
         }
         IndexCreation.checkNotInSnapshot(state, List.of(existing), "replace");
         return Decision.of(Decision.remove(existing));
@@ -52,11 +57,14 @@ public final class Restore {
     private static Decision add(ClusterState state, IndexMetadata index, long nowMillis) {
         RecoverySource.Snapshot source = index.getRecoverySource().getSnapshot();
         var _ = Snapshots.repository(state, source.getRepository());
-        if (state.snapshots().getOperationsList().stream().anyMatch(operation -> operation.getDelete().getUuidsList().contains(source.getUuid()))) {
+        if (state.snapshots().getOperationsList().stream()
+                .anyMatch(operation -> operation.getDelete().getUuidsList().contains(source.getUuid()))) {
             throw refused(index, "cannot restore a snapshot while it is being deleted");
         }
         IndexCreation.checkFreeName(state, index.getName());
-        if (index.hasBacking() && DataStreams.backingIndices(state, index.getBacking().getDataStream()).isEmpty()) {
+        if (index.hasBacking()
+                && DataStreams.backingIndices(state, index.getBacking().getDataStream())
+                        .isEmpty()) {
             IndexCreation.checkFreeName(state, index.getBacking().getDataStream());
         }
         IndexMetadata.Builder restored = index.toBuilder();
@@ -69,20 +77,34 @@ public final class Restore {
     /** Entries of the cluster with other names stay. */
     private static List<Decision.Decider> globalState(GlobalState global) {
         List<Decision.Decider> steps = new ArrayList<>();
-        steps.add(state -> ClusterSettingsChange.update(state, UpdateClusterSettingsCommand.newBuilder().putAllPersistent(global.getPersistentSettingsMap()).build()));
+        steps.add(state -> ClusterSettingsChange.update(
+                state,
+                UpdateClusterSettingsCommand.newBuilder()
+                        .putAllPersistent(global.getPersistentSettingsMap())
+                        .build()));
         // Composable templates need their components.
-        global.getTemplatesList().stream().sorted(Comparator.comparing(template -> template.getKind() != IndexTemplate.Kind.COMPONENT))
-                .forEach(template -> steps.add(state -> TemplateChanges.put(state, PutTemplateCommand.newBuilder().setTemplate(template).build())));
+        global.getTemplatesList().stream()
+                .sorted(Comparator.comparing(template -> template.getKind() != IndexTemplate.Kind.COMPONENT))
+                .forEach(template -> steps.add(state -> TemplateChanges.put(
+                        state,
+                        PutTemplateCommand.newBuilder().setTemplate(template).build())));
         global.getStoredCodeList().forEach(code -> steps.add(state -> StoredCodeChanges.put(state, code)));
-        global.getPoliciesList().forEach(policy -> steps.add(state -> {
-            Policy known = state.policy(policy.getKind(), policy.getName());
-            return PolicyChanges.put(state, policy.toBuilder().setRevision(known == null ? 0 : known.getRevision()).build());
-        }));
+        global.getPoliciesList()
+                .forEach(policy -> steps.add(state -> {
+                    Policy known = state.policy(policy.getKind(), policy.getName());
+                    return PolicyChanges.put(
+                            state,
+                            policy.toBuilder()
+                                    .setRevision(known == null ? 0 : known.getRevision())
+                                    .build());
+                }));
         return steps;
     }
 
     private static SearchException refused(IndexMetadata index, String reason) {
         RecoverySource.Snapshot source = index.getRecoverySource().getSnapshot();
-        return new SearchException(ErrorCode.SNAPSHOT_RESTORE, "[" + source.getRepository() + ":" + source.getName() + "/" + source.getUuid() + "] " + reason);
+        return new SearchException(
+                ErrorCode.SNAPSHOT_RESTORE,
+                "[" + source.getRepository() + ":" + source.getName() + "/" + source.getUuid() + "] " + reason);
     }
 }

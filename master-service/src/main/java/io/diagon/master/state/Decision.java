@@ -1,12 +1,12 @@
 package io.diagon.master.state;
 
-import io.diagon.cluster.ClusterStateBuilder;
-import io.diagon.protocol.record.RecordBatch;
 import io.diagon.cluster.ClusterState;
+import io.diagon.cluster.ClusterStateBuilder;
 import io.diagon.protocol.cluster.IndexMetadata;
 import io.diagon.protocol.cluster.IndexRouting;
 import io.diagon.protocol.cluster.Node;
 import io.diagon.protocol.record.ClusterRecord;
+import io.diagon.protocol.record.RecordBatch;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
@@ -50,7 +50,8 @@ public record Decision(List<ClusterRecord> records) {
 
     /** The state that this decision would make. */
     public ClusterState applyTo(ClusterState state) {
-        return ClusterStateBuilder.apply(state, RecordBatch.newBuilder().addAllRecords(records).build(), state.term());
+        return ClusterStateBuilder.apply(
+                state, RecordBatch.newBuilder().addAllRecords(records).build(), state.term());
     }
 
     public static Decision of(ClusterRecord... records) {

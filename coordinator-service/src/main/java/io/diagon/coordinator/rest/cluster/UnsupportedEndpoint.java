@@ -15,7 +15,7 @@ import org.springframework.stereotype.Component;
 @Component
 final class UnsupportedEndpoint implements RestEndpoint {
     private static final List<String> APIS = List.of("_rank_eval", "_plugins", "_security", "_dangling");
-private static final List<RestMethod> METHODS = List.of(
+    private static final List<RestMethod> METHODS = List.of(
             RestMethod.GET, RestMethod.HEAD, RestMethod.POST, RestMethod.PUT, RestMethod.DELETE, RestMethod.PATCH);
 
     @Override
@@ -25,8 +25,8 @@ private static final List<RestMethod> METHODS = List.of(
         }
         refuse(routes, "/_plugins/_security/api/tenants", "tenants");
         refuse(routes, "/{index}/_rank_eval", "_rank_eval");
- refuse(routes, "/_cat/segment_replication", "_cat/segment_replication");
-for (String name : List.of("routing", "decommission")) {
+        refuse(routes, "/_cat/segment_replication", "_cat/segment_replication");
+        for (String name : List.of("routing", "decommission")) {
             refuse(routes, "/_cluster/" + name, "_cluster/" + name);
         }
     }

@@ -1,8 +1,5 @@
 package io.diagon.coordinator.rest.index;
 
-import io.diagon.index.DataStreams;
-import java.nio.charset.StandardCharsets;
-import java.net.URLDecoder;
 import io.diagon.cluster.ClusterState;
 import io.diagon.coordinator.admin.ShardBroadcast;
 import io.diagon.coordinator.format.RawJson;
@@ -28,12 +25,15 @@ import io.diagon.coordinator.routing.ResolvedIndex;
 import io.diagon.coordinator.security.Action;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
+import io.diagon.index.DataStreams;
 import io.diagon.index.Wildcards;
 import io.diagon.protocol.cluster.CreateIndexCommand;
 import io.diagon.protocol.cluster.IndexMetadata;
 import io.diagon.protocol.mapping.AnalysisSettings;
 import io.diagon.protocol.shard.ShardAdminServiceGrpc;
 import io.diagon.settings.IndexSettings;
+import java.net.URLDecoder;
+import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -106,7 +106,8 @@ final class IndexEndpoint implements RestEndpoint {
         CreateIndexCommand command = request.hasBody()
                 ? CreateIndexParser.parse(name, request.json()).build()
                 : CreateIndexCommand.newBuilder().setName(name).build();
-        String provided = URLDecoder.decode(request.path().replace("+", "%2B"), StandardCharsets.UTF_8).substring(1);
+        String provided = URLDecoder.decode(request.path().replace("+", "%2B"), StandardCharsets.UTF_8)
+                .substring(1);
         if (provided.startsWith("<")) {
             command = command.toBuilder().setProvidedName(provided).build();
         }
@@ -222,8 +223,14 @@ final class IndexEndpoint implements RestEndpoint {
             for (String name : DataStreams.matching(state, patterns)) {
                 List<IndexMetadata> backing = DataStreams.backingIndices(state, name);
                 json.writeStartObject().writeStringProperty("name", name);
-                texts("backing_indices", backing.stream().map(IndexMetadata::getName).toList(), json);
-                json.writeStringProperty("timestamp_field", backing.getLast().getBacking().getTimestampField()).writeEndObject();
+                texts(
+                        "backing_indices",
+                        backing.stream().map(IndexMetadata::getName).toList(),
+                        json);
+                json.writeStringProperty(
+                                "timestamp_field",
+                                backing.getLast().getBacking().getTimestampField())
+                        .writeEndObject();
             }
             json.writeEndArray();
         });

@@ -1,32 +1,33 @@
 package io.diagon.coordinator.rest.lifecycle;
 
-import io.diagon.coordinator.security.Action;
-import org.springframework.stereotype.Component;
-import io.diagon.error.ErrorCode;
-import java.util.function.Function;
-import io.diagon.coordinator.index.IndexCommands;
-import io.diagon.protocol.cluster.IndexMetadata;
-import io.diagon.coordinator.rest.IndexParameters;
-import io.diagon.coordinator.lifecycle.IndexPolicy;
 import io.diagon.coordinator.dsl.Json;
-import tools.jackson.core.JsonGenerator;
-import java.util.LinkedHashMap;
-import java.util.List;
-import io.diagon.protocol.lifecycle.ManagedIndex;
-import io.diagon.coordinator.lifecycle.ManagedIndices;
-import java.util.Map;
-import io.diagon.coordinator.lifecycle.Policies;
-import io.diagon.protocol.lifecycle.Policy;
-import java.util.function.Predicate;
 import io.diagon.coordinator.format.RawJson;
+import io.diagon.coordinator.index.IndexCommands;
+import io.diagon.coordinator.lifecycle.IndexPolicy;
+import io.diagon.coordinator.lifecycle.ManagedIndices;
+import io.diagon.coordinator.lifecycle.Policies;
+import io.diagon.coordinator.rest.IndexParameters;
 import io.diagon.coordinator.rest.RestEndpoint;
 import io.diagon.coordinator.rest.RestHandler;
 import io.diagon.coordinator.rest.RestMethod;
 import io.diagon.coordinator.rest.RestRequest;
 import io.diagon.coordinator.rest.RestResponse;
 import io.diagon.coordinator.rest.RestRoutes;
-import io.diagon.error.SearchException;
 import io.diagon.coordinator.rest.TimeoutParameters;
+import io.diagon.coordinator.security.Action;
+import io.diagon.error.ErrorCode;
+import io.diagon.error.SearchException;
+import io.diagon.protocol.cluster.IndexMetadata;
+import io.diagon.protocol.lifecycle.ManagedIndex;
+import io.diagon.protocol.lifecycle.Policy;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import org.springframework.stereotype.Component;
+import tools.jackson.core.JsonGenerator;
+
 /** {@code _plugins/_ism}: adds, changes, retries, removes and explains the policies of indices. */
 @Component
 final class ManagedIndexEndpoint implements RestEndpoint {
@@ -45,10 +46,21 @@ final class ManagedIndexEndpoint implements RestEndpoint {
 
     @Override
     public void register(RestRoutes routes) {
-        Map.<String, RestHandler>of("add", this::add, "remove", this::remove, "change_policy", this::change, "retry", this::retry)
-                .forEach((name, handler) -> routes.on(RestMethod.POST, PATH + name + "/{index}", Action.MANAGE_INDEX, handler, TimeoutParameters.NAMES));
+        Map.<String, RestHandler>of(
+                        "add", this::add, "remove", this::remove, "change_policy", this::change, "retry", this::retry)
+                .forEach((name, handler) -> routes.on(
+                        RestMethod.POST,
+                        PATH + name + "/{index}",
+                        Action.MANAGE_INDEX,
+                        handler,
+                        TimeoutParameters.NAMES));
         for (String path : List.of("explain", "explain/{index}")) {
-            routes.on(RestMethod.GET, PATH + path, Action.EXPLAIN_MANAGED_INDEX, this::explain, TimeoutParameters.NAMES + ",show_policy,local");
+            routes.on(
+                    RestMethod.GET,
+                    PATH + path,
+                    Action.EXPLAIN_MANAGED_INDEX,
+                    this::explain,
+                    TimeoutParameters.NAMES + ",show_policy,local");
         }
     }
 
@@ -60,7 +72,9 @@ final class ManagedIndexEndpoint implements RestEndpoint {
         request.json().allowOnly("add", "policy_id");
         Policy policy = policy(request.json());
         return update(request, _ -> true, managed -> {
-            require(!managed.hasPolicy(), "This index already has a policy, use the update policy API to update index policies");
+            require(
+                    !managed.hasPolicy(),
+                    "This index already has a policy, use the update policy API to update index policies");
             return ManagedIndices.begin(policy, "", System.currentTimeMillis());
         });
     }
@@ -80,16 +94,23 @@ final class ManagedIndexEndpoint implements RestEndpoint {
         IndexPolicy parsed = IndexPolicy.of(policy);
         String state = body.find("state").map(Json::asText).orElse("");
         parsed.state(state.isEmpty() ? parsed.defaultState() : state);
-        List<String> included = body.valuesAt("include.state").stream().map(Json::asText).toList();
+        List<String> included =
+                body.valuesAt("include.state").stream().map(Json::asText).toList();
         return update(request, managed -> included.isEmpty() || included.contains(managed.getState()), managed -> {
             require(managed.hasPolicy(), NOT_MANAGED);
-            boolean fits = state.isEmpty() && parsed.states().containsKey(managed.getState()) && actions(parsed, managed).equals(actions(IndexPolicy.of(managed.getPolicy()), managed));
-            return fits ? managed.toBuilder().setPolicy(policy).clearNextPolicy() : managed.toBuilder().setNextPolicy(policy).setNextState(state);
+            boolean fits = state.isEmpty()
+                    && parsed.states().containsKey(managed.getState())
+                    && actions(parsed, managed).equals(actions(IndexPolicy.of(managed.getPolicy()), managed));
+            return fits
+                    ? managed.toBuilder().setPolicy(policy).clearNextPolicy()
+                    : managed.toBuilder().setNextPolicy(policy).setNextState(state);
         });
     }
 
     private static List<String> actions(IndexPolicy policy, ManagedIndex managed) {
-        return policy.state(managed.getState()).actions().stream().map(IndexPolicy.Step::name).toList();
+        return policy.state(managed.getState()).actions().stream()
+                .map(IndexPolicy.Step::name)
+                .toList();
     }
 
     private RestResponse retry(RestRequest request) {
@@ -97,7 +118,11 @@ final class ManagedIndexEndpoint implements RestEndpoint {
         body.allowOnly("retry", "state");
         return update(request, _ -> true, managed -> {
             require(managed.getFailed(), "This index is not in failed state.");
-            ManagedIndex.Builder next = managed.toBuilder().clearFailed().clearRetries().setActionMillis(System.currentTimeMillis()).setMessage("Pending retry of failed managed index");
+            ManagedIndex.Builder next = managed.toBuilder()
+                    .clearFailed()
+                    .clearRetries()
+                    .setActionMillis(System.currentTimeMillis())
+                    .setMessage("Pending retry of failed managed index");
             body.find("state").map(Json::asText).ifPresent(state -> {
                 IndexPolicy.of(managed.getPolicy()).state(state);
                 next.setState(state).setStateMillis(next.getActionMillis()).clearAction();
@@ -116,8 +141,13 @@ final class ManagedIndexEndpoint implements RestEndpoint {
         return IndexParameters.resolve(request.view(commands.state()), request, IndexParameters.OPEN_AND_CLOSED);
     }
 
-    private RestResponse update(RestRequest request, Predicate<ManagedIndex> isIncluded, Function<ManagedIndex, ManagedIndex.Builder> edit) {
-        List<IndexMetadata> selected = resolve(request).stream().filter(index -> isIncluded.test(index.getManaged())).toList();
+    private RestResponse update(
+            RestRequest request,
+            Predicate<ManagedIndex> isIncluded,
+            Function<ManagedIndex, ManagedIndex.Builder> edit) {
+        List<IndexMetadata> selected = resolve(request).stream()
+                .filter(index -> isIncluded.test(index.getManaged()))
+                .toList();
         Map<IndexMetadata, String> failures = new LinkedHashMap<>();
         for (IndexMetadata index : selected) {
             try {
@@ -127,25 +157,39 @@ final class ManagedIndexEndpoint implements RestEndpoint {
             }
         }
         return RestResponse.object(json -> {
-            json.writeNumberProperty("updated_indices", selected.size() - failures.size()).writeBooleanProperty("failures", !failures.isEmpty()).writeArrayPropertyStart("failed_indices");
-            failures.forEach((index, reason) -> json.writeStartObject().writeStringProperty("index_name", index.getName()).writeStringProperty("index_uuid", index.getUuid()).writeStringProperty("reason", reason).writeEndObject());
+            json.writeNumberProperty("updated_indices", selected.size() - failures.size())
+                    .writeBooleanProperty("failures", !failures.isEmpty())
+                    .writeArrayPropertyStart("failed_indices");
+            failures.forEach((index, reason) -> json.writeStartObject()
+                    .writeStringProperty("index_name", index.getName())
+                    .writeStringProperty("index_uuid", index.getUuid())
+                    .writeStringProperty("reason", reason)
+                    .writeEndObject());
             json.writeEndArray();
         });
     }
 
     private RestResponse explain(RestRequest request) {
-        List<IndexMetadata> selected = resolve(request).stream().filter(index -> request.has("index") || index.getManaged().hasPolicy()).toList();
+        List<IndexMetadata> selected = resolve(request).stream()
+                .filter(index -> request.has("index") || index.getManaged().hasPolicy())
+                .toList();
         boolean showsPolicy = request.flag("show_policy", false);
         return RestResponse.object(json -> {
             selected.forEach(index -> explain(index, showsPolicy, json));
-            json.writeNumberProperty("total_managed_indices", selected.stream().filter(index -> index.getManaged().hasPolicy()).count());
+            json.writeNumberProperty(
+                    "total_managed_indices",
+                    selected.stream()
+                            .filter(index -> index.getManaged().hasPolicy())
+                            .count());
         });
     }
 
     private static void explain(IndexMetadata index, boolean showsPolicy, JsonGenerator json) {
         ManagedIndex managed = index.getManaged();
         String name = managed.hasPolicy() ? managed.getPolicy().getName() : null;
-        json.writeObjectPropertyStart(index.getName()).writeStringProperty("index.plugins.index_state_management.policy_id", name).writeStringProperty("index.opendistro.index_state_management.policy_id", name);
+        json.writeObjectPropertyStart(index.getName())
+                .writeStringProperty("index.plugins.index_state_management.policy_id", name)
+                .writeStringProperty("index.opendistro.index_state_management.policy_id", name);
         if (name == null) {
             json.writeNullProperty("enabled").writeEndObject();
             return;
@@ -153,16 +197,39 @@ final class ManagedIndexEndpoint implements RestEndpoint {
         IndexPolicy.State state = IndexPolicy.of(managed.getPolicy()).state(managed.getState());
         boolean isActing = managed.getAction() < state.actions().size();
         boolean isCompleted = !isActing && state.transitions().isEmpty() && !managed.hasNextPolicy();
-        json.writeStringProperty("index", index.getName()).writeStringProperty("index_uuid", index.getUuid()).writeStringProperty("policy_id", name).writeNumberProperty("policy_seq_no", managed.getPolicy().getSeqNo())
-                .writeNumberProperty("policy_primary_term", 1).writeBooleanProperty("rolled_over", index.getRolloverMillisCount() > 0).writeNumberProperty("index_creation_date", index.getCreationMillis()).writeBooleanProperty("policy_completed", isCompleted);
-        json.writeObjectPropertyStart("state").writeStringProperty("name", managed.getState()).writeNumberProperty("start_time", managed.getStateMillis()).writeEndObject();
-        json.writeObjectPropertyStart("action").writeStringProperty("name", isActing ? state.actions().get(managed.getAction()).name() : "transition").writeNumberProperty("start_time", managed.getActionMillis())
-                .writeNumberProperty("index", isActing ? managed.getAction() : -1).writeBooleanProperty("failed", managed.getFailed()).writeNumberProperty("consumed_retries", managed.getRetries()).writeNumberProperty("last_retry_time", managed.getRetryMillis()).writeEndObject();
-        json.writeObjectPropertyStart("retry_info").writeBooleanProperty("failed", managed.getFailed()).writeNumberProperty("consumed_retries", managed.getRetries()).writeEndObject();
-        json.writeObjectPropertyStart("info").writeStringProperty("message", managed.getMessage()).writeEndObject();
+        json.writeStringProperty("index", index.getName())
+                .writeStringProperty("index_uuid", index.getUuid())
+                .writeStringProperty("policy_id", name)
+                .writeNumberProperty("policy_seq_no", managed.getPolicy().getSeqNo())
+                .writeNumberProperty("policy_primary_term", 1)
+                .writeBooleanProperty("rolled_over", index.getRolloverMillisCount() > 0)
+                .writeNumberProperty("index_creation_date", index.getCreationMillis())
+                .writeBooleanProperty("policy_completed", isCompleted);
+        json.writeObjectPropertyStart("state")
+                .writeStringProperty("name", managed.getState())
+                .writeNumberProperty("start_time", managed.getStateMillis())
+                .writeEndObject();
+        json.writeObjectPropertyStart("action")
+                .writeStringProperty(
+                        "name",
+                        isActing ? state.actions().get(managed.getAction()).name() : "transition")
+                .writeNumberProperty("start_time", managed.getActionMillis())
+                .writeNumberProperty("index", isActing ? managed.getAction() : -1)
+                .writeBooleanProperty("failed", managed.getFailed())
+                .writeNumberProperty("consumed_retries", managed.getRetries())
+                .writeNumberProperty("last_retry_time", managed.getRetryMillis())
+                .writeEndObject();
+        json.writeObjectPropertyStart("retry_info")
+                .writeBooleanProperty("failed", managed.getFailed())
+                .writeNumberProperty("consumed_retries", managed.getRetries())
+                .writeEndObject();
+        json.writeObjectPropertyStart("info")
+                .writeStringProperty("message", managed.getMessage())
+                .writeEndObject();
         if (showsPolicy) {
             RawJson.write(json.writeName("policy"), managed.getPolicy().getDefinition());
         }
-        json.writeBooleanProperty("enabled", !managed.getFailed() && !isCompleted).writeEndObject();
+        json.writeBooleanProperty("enabled", !managed.getFailed() && !isCompleted)
+                .writeEndObject();
     }
 }

@@ -1,19 +1,20 @@
 package io.diagon.coordinator.rest.lifecycle;
 
-import io.diagon.coordinator.security.Action;
-import io.diagon.protocol.cluster.ClusterCommand;
-import org.springframework.stereotype.Component;
-import io.diagon.coordinator.index.IndexCommands;
-import io.diagon.protocol.cluster.IndexMetadata;
 import io.diagon.coordinator.dsl.Json;
-import java.util.List;
+import io.diagon.coordinator.index.IndexCommands;
+import io.diagon.coordinator.lifecycle.Rollovers;
 import io.diagon.coordinator.rest.RestEndpoint;
 import io.diagon.coordinator.rest.RestMethod;
 import io.diagon.coordinator.rest.RestRequest;
 import io.diagon.coordinator.rest.RestResponse;
 import io.diagon.coordinator.rest.RestRoutes;
-import io.diagon.coordinator.lifecycle.Rollovers;
 import io.diagon.coordinator.rest.TimeoutParameters;
+import io.diagon.coordinator.security.Action;
+import io.diagon.protocol.cluster.ClusterCommand;
+import io.diagon.protocol.cluster.IndexMetadata;
+import java.util.List;
+import org.springframework.stereotype.Component;
+
 /** {@code _rollover}. */
 @Component
 final class RolloverEndpoint implements RestEndpoint {
@@ -28,28 +29,52 @@ final class RolloverEndpoint implements RestEndpoint {
     @Override
     public void register(RestRoutes routes) {
         for (String path : List.of("/{index}/_rollover", "/{index}/_rollover/{new_index}")) {
-            routes.on(RestMethod.POST, path, Action.ROLLOVER, this::rollOver, TimeoutParameters.NAMES + ",dry_run,wait_for_active_shards");
+            routes.on(
+                    RestMethod.POST,
+                    path,
+                    Action.ROLLOVER,
+                    this::rollOver,
+                    TimeoutParameters.NAMES + ",dry_run,wait_for_active_shards");
         }
     }
 
     private RestResponse rollOver(RestRequest request) {
         Json body = request.optionalJson();
-        Rollovers.Plan plan = rollovers.plan(request.variable("index"), request.parameter("new_index", ""), body.find("conditions").map(Rollovers::parseConditions).orElse(List.of()), body.with("conditions", null));
+        Rollovers.Plan plan = rollovers.plan(
+                request.variable("index"),
+                request.parameter("new_index", ""),
+                body.find("conditions").map(Rollovers::parseConditions).orElse(List.of()),
+                body.with("conditions", null));
         request.access().checkName(commands.state(), plan.oldIndex().getName());
         if (request.has("new_index")) {
             request.access().checkName(commands.state(), plan.newIndex());
         }
-        plan.command().getIndex().getAliasesMap().keySet().forEach(alias -> request.access().checkAlias(alias, IndexMetadata.newBuilder().setName(plan.newIndex()).build()));
+        plan.command()
+                .getIndex()
+                .getAliasesMap()
+                .keySet()
+                .forEach(alias -> request.access()
+                        .checkAlias(
+                                alias,
+                                IndexMetadata.newBuilder()
+                                        .setName(plan.newIndex())
+                                        .build()));
         boolean isDryRun = request.flag("dry_run", false);
         boolean rolls = plan.isDue() && !isDryRun;
         int copies = request.activeShardCount(1);
         if (rolls) {
-            commands.execute(ClusterCommand.newBuilder().setRollover(plan.command()), TimeoutParameters.master(request));
+            commands.execute(
+                    ClusterCommand.newBuilder().setRollover(plan.command()), TimeoutParameters.master(request));
         }
         boolean isActive = rolls && commands.awaitCopies(plan.newIndex(), copies, TimeoutParameters.nodes(request));
         return RestResponse.object(json -> {
-            json.writeBooleanProperty("acknowledged", rolls).writeBooleanProperty("shards_acknowledged", isActive).writeStringProperty("old_index", plan.oldIndex().getName())
-                    .writeStringProperty("new_index", plan.newIndex()).writeBooleanProperty("rolled_over", rolls).writeBooleanProperty("dry_run", isDryRun).writeObjectPropertyStart("conditions");
+            json.writeBooleanProperty("acknowledged", rolls)
+                    .writeBooleanProperty("shards_acknowledged", isActive)
+                    .writeStringProperty("old_index", plan.oldIndex().getName())
+                    .writeStringProperty("new_index", plan.newIndex())
+                    .writeBooleanProperty("rolled_over", rolls)
+                    .writeBooleanProperty("dry_run", isDryRun)
+                    .writeObjectPropertyStart("conditions");
             plan.conditions().forEach(json::writeBooleanProperty);
             json.writeEndObject();
         });

@@ -1,12 +1,13 @@
 package io.diagon.coordinator.rest.search;
 
-import org.springframework.stereotype.Component;
 import io.diagon.coordinator.dsl.Json;
-import java.util.Map;
-import io.diagon.protocol.aggregation.PartialAggregation;
 import io.diagon.coordinator.format.RawJson;
 import io.diagon.coordinator.rest.RestRequest;
 import io.diagon.coordinator.search.SearchService;
+import io.diagon.protocol.aggregation.PartialAggregation;
+import java.util.Map;
+import org.springframework.stereotype.Component;
+
 /** Finds the latest timestamp of a data stream by a search, so that it counts only documents that the user may see. */
 @Component
 public final class LatestTimestamps {
@@ -20,10 +21,25 @@ public final class LatestTimestamps {
 
     /** In milliseconds since the epoch; 0 if there is no document. */
     public long of(String dataStream, String field, RestRequest request) {
-        Json body = Json.parse(RawJson.bytes(json -> json.writeStartObject().writeNumberProperty("size", 0).writeObjectPropertyStart("aggs").writeObjectPropertyStart("latest")
-                .writeObjectPropertyStart("max").writeStringProperty("field", field).writeEndObject().writeEndObject().writeEndObject().writeEndObject()));
+        Json body = Json.parse(RawJson.bytes(json -> json.writeStartObject()
+                .writeNumberProperty("size", 0)
+                .writeObjectPropertyStart("aggs")
+                .writeObjectPropertyStart("latest")
+                .writeObjectPropertyStart("max")
+                .writeStringProperty("field", field)
+                .writeEndObject()
+                .writeEndObject()
+                .writeEndObject()
+                .writeEndObject()));
         SearchParameters parameters = new SearchParameters(dataStream, Map.of("ignore_unavailable", "true"));
-        return service.search(requests.build(request.access(), parameters, body, System.nanoTime(), request.memory())).aggregations().stream()
-                .map(PartialAggregation::getStats).filter(stats -> stats.getCount() > 0).mapToLong(stats -> (long) stats.getMax()).max().orElse(0);
+        return service
+                .search(requests.build(request.access(), parameters, body, System.nanoTime(), request.memory()))
+                .aggregations()
+                .stream()
+                .map(PartialAggregation::getStats)
+                .filter(stats -> stats.getCount() > 0)
+                .mapToLong(stats -> (long) stats.getMax())
+                .max()
+                .orElse(0);
     }
 }

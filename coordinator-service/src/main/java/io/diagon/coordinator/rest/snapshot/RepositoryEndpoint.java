@@ -1,23 +1,24 @@
 package io.diagon.coordinator.rest.snapshot;
 
-import io.diagon.coordinator.security.Action;
-import io.diagon.protocol.cluster.ClusterCommand;
-import org.springframework.stereotype.Component;
 import io.diagon.coordinator.index.IndexCommands;
-import io.diagon.protocol.repository.IntegrityResponse;
-import java.util.List;
-import io.diagon.protocol.cluster.Node;
-import io.diagon.protocol.snapshot.OperationResult;
-import io.diagon.protocol.snapshot.Repository;
-import io.diagon.coordinator.snapshot.RepositoryClient;
 import io.diagon.coordinator.rest.RestEndpoint;
 import io.diagon.coordinator.rest.RestMethod;
 import io.diagon.coordinator.rest.RestRequest;
 import io.diagon.coordinator.rest.RestResponse;
 import io.diagon.coordinator.rest.RestRoutes;
-import io.diagon.coordinator.snapshot.SnapshotCommands;
 import io.diagon.coordinator.rest.TimeoutParameters;
+import io.diagon.coordinator.security.Action;
+import io.diagon.coordinator.snapshot.RepositoryClient;
+import io.diagon.coordinator.snapshot.SnapshotCommands;
+import io.diagon.protocol.cluster.ClusterCommand;
+import io.diagon.protocol.cluster.Node;
+import io.diagon.protocol.repository.IntegrityResponse;
+import io.diagon.protocol.snapshot.OperationResult;
+import io.diagon.protocol.snapshot.Repository;
+import java.util.List;
 import java.util.TreeMap;
+import org.springframework.stereotype.Component;
+
 /** {@code _snapshot/{repository}}: registers, verifies and cleans repositories. */
 @Component
 final class RepositoryEndpoint implements RestEndpoint {
@@ -47,14 +48,19 @@ final class RepositoryEndpoint implements RestEndpoint {
     }
 
     private RestResponse put(RestRequest request) {
-        repositories.put(RepositoryClient.parse(request.variable("repository"), request.json()), request.flag("verify", true), TimeoutParameters.master(request));
+        repositories.put(
+                RepositoryClient.parse(request.variable("repository"), request.json()),
+                request.flag("verify", true),
+                TimeoutParameters.master(request));
         return RestResponse.acknowledged(true);
     }
 
     private RestResponse get(RestRequest request) {
         List<Repository> found = repositories.matching(request.list("repository"));
         return RestResponse.object(json -> found.forEach(repository -> {
-            json.writeObjectPropertyStart(repository.getName()).writeStringProperty("type", repository.getType()).writeObjectPropertyStart("settings");
+            json.writeObjectPropertyStart(repository.getName())
+                    .writeStringProperty("type", repository.getType())
+                    .writeObjectPropertyStart("settings");
             new TreeMap<>(repository.getSettingsMap()).forEach(json::writeStringProperty);
             json.writeEndObject().writeEndObject();
         }));
@@ -62,7 +68,9 @@ final class RepositoryEndpoint implements RestEndpoint {
 
     private RestResponse delete(RestRequest request) {
         for (String pattern : request.list("repository")) {
-            commands.execute(ClusterCommand.newBuilder().setDeleteRepository(pattern.equals("_all") ? "*" : pattern), TimeoutParameters.master(request));
+            commands.execute(
+                    ClusterCommand.newBuilder().setDeleteRepository(pattern.equals("_all") ? "*" : pattern),
+                    TimeoutParameters.master(request));
         }
         return RestResponse.acknowledged(true);
     }
@@ -71,7 +79,9 @@ final class RepositoryEndpoint implements RestEndpoint {
         List<Node> nodes = repositories.verify(repositories.get(request.variable("repository")));
         return RestResponse.object(json -> {
             json.writeObjectPropertyStart("nodes");
-            nodes.forEach(node -> json.writeObjectPropertyStart(node.getId()).writeStringProperty("name", node.getName()).writeEndObject());
+            nodes.forEach(node -> json.writeObjectPropertyStart(node.getId())
+                    .writeStringProperty("name", node.getName())
+                    .writeEndObject());
             json.writeEndObject();
         });
     }
@@ -79,15 +89,23 @@ final class RepositoryEndpoint implements RestEndpoint {
     private RestResponse verifyIntegrity(RestRequest request) {
         IntegrityResponse result = repositories.verifyIntegrity(request.variable("repository"));
         return RestResponse.object(json -> {
-            json.writeStringProperty("result", result.getAnomaliesCount() == 0 ? "pass" : "fail").writeNumberProperty("snapshots", result.getSnapshots()).writeNumberProperty("blobs", result.getBlobs())
-                    .writeNumberProperty("size_in_bytes", result.getBytes()).writeNumberProperty("unused_blobs", result.getUnusedBlobs()).writeArrayPropertyStart("anomalies");
+            json.writeStringProperty("result", result.getAnomaliesCount() == 0 ? "pass" : "fail")
+                    .writeNumberProperty("snapshots", result.getSnapshots())
+                    .writeNumberProperty("blobs", result.getBlobs())
+                    .writeNumberProperty("size_in_bytes", result.getBytes())
+                    .writeNumberProperty("unused_blobs", result.getUnusedBlobs())
+                    .writeArrayPropertyStart("anomalies");
             result.getAnomaliesList().forEach(json::writeString);
             json.writeEndArray();
         });
     }
 
     private RestResponse cleanUp(RestRequest request) {
-        OperationResult result = snapshots.await(snapshots.delete(request.variable("repository"), List.of(), TimeoutParameters.master(request)));
-        return RestResponse.object(json -> json.writeObjectPropertyStart("results").writeNumberProperty("deleted_bytes", result.getDeletedBytes()).writeNumberProperty("deleted_blobs", result.getDeletedBlobs()).writeEndObject());
+        OperationResult result = snapshots.await(
+                snapshots.delete(request.variable("repository"), List.of(), TimeoutParameters.master(request)));
+        return RestResponse.object(json -> json.writeObjectPropertyStart("results")
+                .writeNumberProperty("deleted_bytes", result.getDeletedBytes())
+                .writeNumberProperty("deleted_blobs", result.getDeletedBlobs())
+                .writeEndObject());
     }
 }

@@ -1,26 +1,27 @@
 package io.diagon.coordinator.rest.snapshot;
 
-import io.diagon.coordinator.security.Action;
 import io.diagon.cluster.ClusterState;
-import org.springframework.stereotype.Component;
+import io.diagon.cluster.Snapshots;
 import io.diagon.coordinator.format.DateMathNames;
 import io.diagon.coordinator.index.IndexCommands;
-import java.util.List;
-import java.util.Map;
-import io.diagon.protocol.snapshot.Repository;
-import io.diagon.coordinator.snapshot.RepositoryClient;
 import io.diagon.coordinator.rest.RestEndpoint;
 import io.diagon.coordinator.rest.RestMethod;
 import io.diagon.coordinator.rest.RestRequest;
 import io.diagon.coordinator.rest.RestResponse;
 import io.diagon.coordinator.rest.RestRoutes;
+import io.diagon.coordinator.rest.TimeoutParameters;
+import io.diagon.coordinator.security.Action;
+import io.diagon.coordinator.snapshot.RepositoryClient;
 import io.diagon.coordinator.snapshot.Restores;
-import io.diagon.protocol.snapshot.Snapshot;
 import io.diagon.coordinator.snapshot.SnapshotCommands;
 import io.diagon.coordinator.snapshot.SnapshotOptions;
-import io.diagon.cluster.Snapshots;
-import io.diagon.coordinator.rest.TimeoutParameters;
+import io.diagon.protocol.snapshot.Repository;
+import io.diagon.protocol.snapshot.Snapshot;
+import java.util.List;
+import java.util.Map;
 import java.util.TreeMap;
+import org.springframework.stereotype.Component;
+
 /** {@code _snapshot/{repository}/{snapshot}}: creates, returns, clones, restores and deletes snapshots. */
 @Component
 final class SnapshotEndpoint implements RestEndpoint {
@@ -31,7 +32,8 @@ final class SnapshotEndpoint implements RestEndpoint {
     private final SnapshotCommands snapshots;
     private final Restores restores;
 
-    SnapshotEndpoint(IndexCommands commands, RepositoryClient repositories, SnapshotCommands snapshots, Restores restores) {
+    SnapshotEndpoint(
+            IndexCommands commands, RepositoryClient repositories, SnapshotCommands snapshots, Restores restores) {
         this.commands = commands;
         this.repositories = repositories;
         this.snapshots = snapshots;
@@ -46,7 +48,8 @@ final class SnapshotEndpoint implements RestEndpoint {
         routes.on(RestMethod.POST, PATH, Action.CREATE_SNAPSHOT, this::create, waiting);
         routes.on(RestMethod.GET, PATH, Action.GET_SNAPSHOT, this::get, reading + ",verbose");
         routes.on(RestMethod.DELETE, PATH, Action.DELETE_SNAPSHOT, this::delete, TimeoutParameters.NAMES);
-        routes.on(RestMethod.PUT, PATH + "/_clone/{target}", Action.CLONE_SNAPSHOT, this::clone, TimeoutParameters.NAMES);
+        routes.on(
+                RestMethod.PUT, PATH + "/_clone/{target}", Action.CLONE_SNAPSHOT, this::clone, TimeoutParameters.NAMES);
         routes.on(RestMethod.POST, PATH + "/_restore", Action.RESTORE_SNAPSHOT, this::restore, waiting);
         for (String path : List.of("/_snapshot", "/_snapshot/{repository}", PATH)) {
             routes.on(RestMethod.GET, path + "/_status", Action.SNAPSHOT_STATUS, this::status, reading);
@@ -58,7 +61,8 @@ final class SnapshotEndpoint implements RestEndpoint {
         String name = DateMathNames.resolve(request.variable("snapshot"), System.currentTimeMillis());
         SnapshotOptions options = SnapshotOptions.parse(request.optionalJson());
         options.authorize(request.access());
-        String id = snapshots.create(repository, name, options, request.view(commands.state()), TimeoutParameters.master(request));
+        String id = snapshots.create(
+                repository, name, options, request.view(commands.state()), TimeoutParameters.master(request));
         if (!request.flag("wait_for_completion", false)) {
             return accepted();
         }
@@ -72,7 +76,8 @@ final class SnapshotEndpoint implements RestEndpoint {
     }
 
     private RestResponse get(RestRequest request) {
-        List<Snapshot> found = repositories.snapshots(request.variable("repository"), request.list("snapshot"), request.flag("ignore_unavailable", false));
+        List<Snapshot> found = repositories.snapshots(
+                request.variable("repository"), request.list("snapshot"), request.flag("ignore_unavailable", false));
         boolean isVerbose = request.flag("verbose", true);
         return RestResponse.object(json -> {
             json.writeArrayPropertyStart("snapshots");
@@ -85,11 +90,17 @@ final class SnapshotEndpoint implements RestEndpoint {
         Map<String, List<Snapshot>> byRepository = new TreeMap<>();
         for (Repository repository : repositories.matching(request.list("repository"))) {
             String name = repository.getName();
-            byRepository.put(name, request.has("snapshot") ? repositories.snapshots(name, request.list("snapshot"), request.flag("ignore_unavailable", false)) : Snapshots.inProgress(commands.state(), name));
+            byRepository.put(
+                    name,
+                    request.has("snapshot")
+                            ? repositories.snapshots(
+                                    name, request.list("snapshot"), request.flag("ignore_unavailable", false))
+                            : Snapshots.inProgress(commands.state(), name));
         }
         return RestResponse.object(json -> {
             json.writeArrayPropertyStart("snapshots");
-            byRepository.forEach((repository, found) -> found.forEach(snapshot -> SnapshotWriter.writeStatus(repository, snapshot, json)));
+            byRepository.forEach((repository, found) ->
+                    found.forEach(snapshot -> SnapshotWriter.writeStatus(repository, snapshot, json)));
             json.writeEndArray();
         });
     }
@@ -104,16 +115,27 @@ final class SnapshotEndpoint implements RestEndpoint {
     }
 
     private RestResponse clone(RestRequest request) {
-        snapshots.clone(request.variable("repository"), request.variable("snapshot"), request.variable("target"), request.json(), TimeoutParameters.master(request));
+        snapshots.clone(
+                request.variable("repository"),
+                request.variable("snapshot"),
+                request.variable("target"),
+                request.json(),
+                TimeoutParameters.master(request));
         return RestResponse.acknowledged(true);
     }
 
     private RestResponse restore(RestRequest request) {
-        List<String> names = restores.start(request.variable("repository"), request.variable("snapshot"), request.optionalJson(), request.access(), TimeoutParameters.master(request));
+        List<String> names = restores.start(
+                request.variable("repository"),
+                request.variable("snapshot"),
+                request.optionalJson(),
+                request.access(),
+                TimeoutParameters.master(request));
         if (!request.flag("wait_for_completion", false)) {
             return accepted();
         }
         ClusterState state = restores.await(names);
-        return RestResponse.object(json -> SnapshotWriter.writeRestored(request.variable("snapshot"), names, state, json.writeName("snapshot")));
+        return RestResponse.object(json ->
+                SnapshotWriter.writeRestored(request.variable("snapshot"), names, state, json.writeName("snapshot")));
     }
 }

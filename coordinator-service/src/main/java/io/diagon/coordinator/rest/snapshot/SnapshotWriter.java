@@ -1,26 +1,35 @@
 package io.diagon.coordinator.rest.snapshot;
 
 import io.diagon.cluster.ClusterState;
-import io.diagon.protocol.cluster.IndexMetadata;
-import java.time.Instant;
-import tools.jackson.core.JsonGenerator;
-import java.util.List;
+import io.diagon.cluster.ShardCopies;
+import io.diagon.cluster.Snapshots;
 import io.diagon.coordinator.format.RawJson;
 import io.diagon.coordinator.index.SettingsWriter;
-import io.diagon.cluster.ShardCopies;
+import io.diagon.protocol.cluster.IndexMetadata;
 import io.diagon.protocol.cluster.ShardRouting;
 import io.diagon.protocol.snapshot.ShardSnapshot;
 import io.diagon.protocol.snapshot.Snapshot;
-import io.diagon.cluster.Snapshots;
+import java.time.Instant;
+import java.util.List;
 import java.util.stream.Stream;
+import tools.jackson.core.JsonGenerator;
+
 /** Writes snapshots, their status and the results of restores. */
 final class SnapshotWriter {
     private SnapshotWriter() {}
 
     static void write(Snapshot snapshot, boolean isVerbose, JsonGenerator json) {
-        json.writeStartObject().writeStringProperty("snapshot", snapshot.getName()).writeStringProperty("uuid", snapshot.getUuid());
+        json.writeStartObject()
+                .writeStringProperty("snapshot", snapshot.getName())
+                .writeStringProperty("uuid", snapshot.getUuid());
         texts("indices", snapshot.getIndicesList().stream().map(Snapshot.Index::getName), json);
-        texts("data_streams", snapshot.getIndicesList().stream().map(Snapshot.Index::getDataStream).filter(name -> !name.isEmpty()).distinct(), json);
+        texts(
+                "data_streams",
+                snapshot.getIndicesList().stream()
+                        .map(Snapshot.Index::getDataStream)
+                        .filter(name -> !name.isEmpty())
+                        .distinct(),
+                json);
         json.writeStringProperty("state", snapshot.getState().name());
         if (!snapshot.getReason().isEmpty()) {
             json.writeStringProperty("reason", snapshot.getReason());
@@ -32,13 +41,24 @@ final class SnapshotWriter {
     }
 
     private static void writeDetails(Snapshot snapshot, JsonGenerator json) {
-        json.writeNumberProperty("version_id", Integer.parseInt(SettingsWriter.CREATED_VERSION)).writeStringProperty("version", SettingsWriter.API_VERSION).writeBooleanProperty("include_global_state", snapshot.getIncludeGlobalState());
+        json.writeNumberProperty("version_id", Integer.parseInt(SettingsWriter.CREATED_VERSION))
+                .writeStringProperty("version", SettingsWriter.API_VERSION)
+                .writeBooleanProperty("include_global_state", snapshot.getIncludeGlobalState());
         if (!snapshot.getMetadata().isEmpty()) {
             RawJson.write(json.writeName("metadata"), snapshot.getMetadata());
         }
-        json.writeStringProperty("start_time", Instant.ofEpochMilli(snapshot.getStartMillis()).toString()).writeName("start_time_in_millis").writeNumber(Long.toString(snapshot.getStartMillis()));
-        json.writeStringProperty("end_time", Instant.ofEpochMilli(snapshot.getEndMillis()).toString()).writeName("end_time_in_millis").writeNumber(Long.toString(snapshot.getEndMillis()));
-        json.writeNumberProperty("duration_in_millis", Math.max(0, snapshot.getEndMillis() - snapshot.getStartMillis())).writeArrayPropertyStart("failures");
+        json.writeStringProperty(
+                        "start_time",
+                        Instant.ofEpochMilli(snapshot.getStartMillis()).toString())
+                .writeName("start_time_in_millis")
+                .writeNumber(Long.toString(snapshot.getStartMillis()));
+        json.writeStringProperty(
+                        "end_time",
+                        Instant.ofEpochMilli(snapshot.getEndMillis()).toString())
+                .writeName("end_time_in_millis")
+                .writeNumber(Long.toString(snapshot.getEndMillis()));
+        json.writeNumberProperty("duration_in_millis", Math.max(0, snapshot.getEndMillis() - snapshot.getStartMillis()))
+                .writeArrayPropertyStart("failures");
         for (Snapshot.Index index : snapshot.getIndicesList()) {
             for (int number = 0; number < index.getShardsCount(); number++) {
                 ShardSnapshot shard = index.getShards(number);
@@ -53,11 +73,21 @@ final class SnapshotWriter {
     }
 
     private static void failure(String index, String uuid, int shard, String reason, JsonGenerator json) {
-        json.writeStartObject().writeStringProperty("index", index).writeStringProperty("index_uuid", uuid).writeNumberProperty("shard_id", shard).writeStringProperty("reason", reason).writeStringProperty("status", "INTERNAL_SERVER_ERROR").writeEndObject();
+        json.writeStartObject()
+                .writeStringProperty("index", index)
+                .writeStringProperty("index_uuid", uuid)
+                .writeNumberProperty("shard_id", shard)
+                .writeStringProperty("reason", reason)
+                .writeStringProperty("status", "INTERNAL_SERVER_ERROR")
+                .writeEndObject();
     }
 
     private static void counts(long total, long failed, long successful, JsonGenerator json) {
-        json.writeObjectPropertyStart("shards").writeNumberProperty("total", total).writeNumberProperty("failed", failed).writeNumberProperty("successful", successful).writeEndObject();
+        json.writeObjectPropertyStart("shards")
+                .writeNumberProperty("total", total)
+                .writeNumberProperty("failed", failed)
+                .writeNumberProperty("successful", successful)
+                .writeEndObject();
     }
 
     static void writeRestored(String snapshot, List<String> names, ClusterState state, JsonGenerator json) {
@@ -66,12 +96,21 @@ final class SnapshotWriter {
         json.writeArrayPropertyStart("failures");
         long total = 0;
         long failed = 0;
-        for (IndexMetadata index : names.stream().flatMap(name -> Stream.ofNullable(state.indices().get(name))).toList()) {
+        for (IndexMetadata index : names.stream()
+                .flatMap(name -> Stream.ofNullable(state.indices().get(name)))
+                .toList()) {
             total += index.getNumberOfShards();
             for (ShardRouting copy : state.shards(index.getUuid())) {
                 if (copy.getPrimary() && !ShardCopies.isActive(copy)) {
                     failed++;
-                    failure(index.getName(), index.getUuid(), copy.getShard(), copy.getUnassignedDetails().isEmpty() ? "no node can take the shard" : copy.getUnassignedDetails(), json);
+                    failure(
+                            index.getName(),
+                            index.getUuid(),
+                            copy.getShard(),
+                            copy.getUnassignedDetails().isEmpty()
+                                    ? "no node can take the shard"
+                                    : copy.getUnassignedDetails(),
+                            json);
                 }
             }
         }
@@ -83,8 +122,13 @@ final class SnapshotWriter {
     /** A shard has its sizes when it is done. */
     static void writeStatus(String repository, Snapshot snapshot, JsonGenerator json) {
         boolean isRunning = snapshot.getState() == Snapshot.State.IN_PROGRESS;
-        json.writeStartObject().writeStringProperty("snapshot", snapshot.getName()).writeStringProperty("repository", repository).writeStringProperty("uuid", snapshot.getUuid())
-                .writeStringProperty("state", isRunning ? "STARTED" : snapshot.getState().name()).writeBooleanProperty("include_global_state", snapshot.getIncludeGlobalState());
+        json.writeStartObject()
+                .writeStringProperty("snapshot", snapshot.getName())
+                .writeStringProperty("repository", repository)
+                .writeStringProperty("uuid", snapshot.getUuid())
+                .writeStringProperty(
+                        "state", isRunning ? "STARTED" : snapshot.getState().name())
+                .writeBooleanProperty("include_global_state", snapshot.getIncludeGlobalState());
         List<ShardSnapshot> all = Snapshots.shards(snapshot).toList();
         stages(all, json);
         stats(all, snapshot.getStartMillis(), isRunning ? System.currentTimeMillis() : snapshot.getEndMillis(), json);
@@ -92,7 +136,15 @@ final class SnapshotWriter {
         for (Snapshot.Index index : snapshot.getIndicesList()) {
             List<ShardSnapshot> shards = index.getShardsList();
             stages(shards, json.writeObjectPropertyStart(index.getName()));
-            stats(shards, shards.stream().mapToLong(ShardSnapshot::getStartMillis).filter(millis -> millis > 0).min().orElse(0), shards.stream().mapToLong(ShardSnapshot::getEndMillis).max().orElse(0), json);
+            stats(
+                    shards,
+                    shards.stream()
+                            .mapToLong(ShardSnapshot::getStartMillis)
+                            .filter(millis -> millis > 0)
+                            .min()
+                            .orElse(0),
+                    shards.stream().mapToLong(ShardSnapshot::getEndMillis).max().orElse(0),
+                    json);
             json.writeObjectPropertyStart("shards");
             for (int number = 0; number < shards.size(); number++) {
                 ShardSnapshot shard = shards.get(number);
@@ -120,19 +172,38 @@ final class SnapshotWriter {
     }
 
     private static void stages(List<ShardSnapshot> shards, JsonGenerator json) {
-        json.writeObjectPropertyStart("shards_stats").writeNumberProperty("initializing", 0).writeNumberProperty("started", count(shards, "STARTED")).writeNumberProperty("finalizing", 0)
-                .writeNumberProperty("done", count(shards, "DONE")).writeNumberProperty("failed", count(shards, "FAILURE")).writeNumberProperty("total", shards.size()).writeEndObject();
+        json.writeObjectPropertyStart("shards_stats")
+                .writeNumberProperty("initializing", 0)
+                .writeNumberProperty("started", count(shards, "STARTED"))
+                .writeNumberProperty("finalizing", 0)
+                .writeNumberProperty("done", count(shards, "DONE"))
+                .writeNumberProperty("failed", count(shards, "FAILURE"))
+                .writeNumberProperty("total", shards.size())
+                .writeEndObject();
     }
 
     private static void stats(List<ShardSnapshot> shards, long startMillis, long endMillis, JsonGenerator json) {
         json.writeObjectPropertyStart("stats");
-        size("incremental", shards.stream().mapToLong(ShardSnapshot::getNewFiles).sum(), shards.stream().mapToLong(ShardSnapshot::getNewBytes).sum(), json);
-        size("total", shards.stream().mapToLong(ShardSnapshot::getFiles).sum(), shards.stream().mapToLong(ShardSnapshot::getBytes).sum(), json);
-        json.writeNumberProperty("start_time_in_millis", startMillis).writeNumberProperty("time_in_millis", Math.max(0, endMillis - startMillis)).writeEndObject();
+        size(
+                "incremental",
+                shards.stream().mapToLong(ShardSnapshot::getNewFiles).sum(),
+                shards.stream().mapToLong(ShardSnapshot::getNewBytes).sum(),
+                json);
+        size(
+                "total",
+                shards.stream().mapToLong(ShardSnapshot::getFiles).sum(),
+                shards.stream().mapToLong(ShardSnapshot::getBytes).sum(),
+                json);
+        json.writeNumberProperty("start_time_in_millis", startMillis)
+                .writeNumberProperty("time_in_millis", Math.max(0, endMillis - startMillis))
+                .writeEndObject();
     }
 
     private static void size(String name, long files, long bytes, JsonGenerator json) {
-        json.writeObjectPropertyStart(name).writeNumberProperty("file_count", files).writeNumberProperty("size_in_bytes", bytes).writeEndObject();
+        json.writeObjectPropertyStart(name)
+                .writeNumberProperty("file_count", files)
+                .writeNumberProperty("size_in_bytes", bytes)
+                .writeEndObject();
     }
 
     private static void texts(String name, Stream<String> texts, JsonGenerator json) {

@@ -1,11 +1,11 @@
 package io.diagon.coordinator.security.resources;
 
-import io.diagon.protocol.security.SecurityResource;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.google.protobuf.ByteString;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
+import io.diagon.protocol.security.SecurityResource;
 import io.diagon.protocol.security.SecurityState;
 import java.security.GeneralSecurityException;
 import java.util.ArrayDeque;
@@ -42,7 +42,8 @@ public final class SecuritySnapshot {
             SortedMap<String, Resource> resources = new TreeMap<>(kind.builtIn());
             state.getResourcesList().stream()
                     .filter(one -> one.getKind().equals(kind.path()))
-                    .forEach(one -> resources.put(one.getName(), ResourceKind.JSON.readValue(one.getDefinition(), kind.type())));
+                    .forEach(one -> resources.put(
+                            one.getName(), ResourceKind.JSON.readValue(one.getDefinition(), kind.type())));
             byKind.put(kind.path(), Collections.unmodifiableSortedMap(resources));
         }
     }

@@ -1,7 +1,5 @@
 package io.diagon.coordinator.security.resources;
 
-import tools.jackson.core.JacksonException;
-import io.diagon.protocol.security.SecurityState;
 import com.google.protobuf.ByteString;
 import io.diagon.coordinator.cluster.ClusterStateWatcher;
 import io.diagon.coordinator.cluster.MasterClient;
@@ -10,6 +8,7 @@ import io.diagon.error.SearchException;
 import io.diagon.protocol.cluster.ClusterCommand;
 import io.diagon.protocol.security.SecurityChange;
 import io.diagon.protocol.security.SecurityResource;
+import io.diagon.protocol.security.SecurityState;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -17,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import tools.jackson.core.JacksonException;
 
 /** Changes resources on the masters. A change applies only to the version that it was computed from, so concurrent ones lose nothing. */
 public final class SecurityStore {
@@ -102,16 +102,22 @@ public final class SecurityStore {
         change(known -> {
             SecuritySnapshot after;
             try {
-                after = new SecuritySnapshot(SecurityState.newBuilder().addAllResources(known.stored()).addAllResources(resources).build());
+                after = new SecuritySnapshot(SecurityState.newBuilder()
+                        .addAllResources(known.stored())
+                        .addAllResources(resources)
+                        .build());
             } catch (JacksonException malformed) {
                 throw ResourceRules.invalid("the snapshot has a malformed resource");
             }
-            ResourceKind.ALL.forEach(kind -> resources.stream().filter(resource -> resource.getKind().equals(kind.path())).map(SecurityResource::getName).forEach(name -> {
-                if (kind.builtIn().containsKey(name)) {
-                    throw ResourceRules.invalid("Resource '" + name + "' is read-only.");
-                }
-                ResourceRules.check(name, after.require(kind, name), after);
-            }));
+            ResourceKind.ALL.forEach(kind -> resources.stream()
+                    .filter(resource -> resource.getKind().equals(kind.path()))
+                    .map(SecurityResource::getName)
+                    .forEach(name -> {
+                        if (kind.builtIn().containsKey(name)) {
+                            throw ResourceRules.invalid("Resource '" + name + "' is read-only.");
+                        }
+                        ResourceRules.check(name, after.require(kind, name), after);
+                    }));
             return resources;
         });
     }
