@@ -2,7 +2,7 @@ MAVEN ?= mvn --batch-mode --no-transfer-progress
 CLANG_FORMAT ?= clang-format-16
 CPP := $(shell find diagon-jna/src -name '*.cpp' -o -name '*.h' 2>/dev/null)
 
-.PHONY: run build test test-full bench bench-cluster bench-quality bench-rest bench-scripts images instructions sanitize fuzz format check clean
+.PHONY: run build test test-full bench bench-cluster bench-quality bench-rest bench-scripts bench-snapshots bench-indices images instructions sanitize fuzz format check clean
 
 # RUN: --secure turns on TLS and logins
 run:
@@ -73,6 +73,16 @@ bench-rest: build
 bench-scripts: build
 	$(OPENSEARCH)
 	$(BENCHMARK) io.diagon.benchmarks.rest.ScriptBenchmark
+
+# A snapshot and a restore of 1,000,000 documents
+bench-snapshots: build
+	$(OPENSEARCH)
+	$(BENCHMARK) io.diagon.benchmarks.rest.SnapshotBenchmark
+
+# 10,000 indices on one data node with the heap that it has in a container of 2 GB
+bench-indices: build
+	$(OPENSEARCH)
+	DIAGON_DATA_NODE_OPTS=-Xmx512m DIAGON_MASTER_OPTS=-Xmx384m $(BENCHMARK) io.diagon.benchmarks.rest.ManyIndicesBenchmark
 
 # BENCH: a directory with test collections
 bench-quality: build

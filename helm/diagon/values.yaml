@@ -319,6 +319,31 @@ config:
 # -- Configuration that all nodes apply without a restart, such as `logging: {level: {io.diagon: debug}}`
 dynamicConfig: {}
 
+# Coordinators store the repository and the policy when they start. See docs/operations/snapshots.md.
+snapshots:
+  # -- Register a repository and take snapshots into it
+  enabled: false
+  # -- Name of the repository and of the policy
+  name: backup
+  repository:
+    # -- `s3` or `fs`
+    type: s3
+    # -- Settings of the repository, such as `{bucket: backups, base_path: search, region: eu-west-1}`
+    settings: {}
+  # -- For `s3`: Secret with `AWS_ACCESS_KEY_ID` and `AWS_SECRET_ACCESS_KEY`. Default: the identity of the data nodes' ServiceAccount
+  existingSecret: ""
+  # -- For `fs`: claim of a volume that all data nodes can mount (`ReadWriteMany`)
+  existingClaim: ""
+  policy:
+    # -- Take snapshots by this policy. Only one cluster may write to a repository
+    enabled: true
+    # -- When a snapshot begins, as a cron expression in UTC
+    schedule: 0 * * * *
+    # -- Which snapshots are deleted: `max_age`, `max_count`, and `min_count` that always stay
+    retention: {max_age: 14d, min_count: 24}
+    # -- Options of each snapshot, such as `{indices: "logs-*"}`. Default: all indices, the global state and, with security, users and roles
+    options: {}
+
 security:
   # -- TLS between all nodes and for the REST API, logins and the audit log. To change it, you must stop the cluster
   enabled: true

@@ -76,3 +76,12 @@ groups:
           summary: A certificate expires within a month
           description: The {{ $labels.certificate }} certificate of cluster {{ $labels.cluster }} has {{ $value | humanizeDuration }} left.
           runbook_url: https://diagon.io/docs/runbooks/DiagonCertificateExpires.md
+      - alert: DiagonSnapshotTooOld
+        expr: min by (cluster, namespace, policy) (diagon_snapshot_policy_age_seconds) > 25 * 3600
+        for: 15m
+        labels:
+          severity: warning
+        annotations:
+          summary: The last snapshot is older than a day
+          description: Policy {{ $labels.policy }} of cluster {{ $labels.cluster }} has made no whole snapshot for {{ $value | humanizeDuration }}.
+          runbook_url: https://diagon.io/docs/runbooks/DiagonSnapshotTooOld.md

@@ -82,6 +82,13 @@ config:
     diagon: {settings: {"[cluster.routing.allocation.disk.watermark.low]": 80%}}
 dynamicConfig:
   logging: {level: {io.diagon: debug}}
+snapshots:
+  enabled: true
+  repository:
+    settings: {bucket: backups, endpoint: "https://s3.example.com", path_style_access: true}
+  existingSecret: backup-credentials
+  policy:
+    options: {indices: "logs-*"}
 security:
   certificates:
     source: cert-manager

@@ -11,3 +11,7 @@ security:
     existingSecrets: {master: own-master, coordinator: own-coordinator, dataNode: own-data}
   http: {existingSecret: own-rest, hostname: search.example.com}
   admin: {existingSecret: own-admin}
+snapshots:
+  enabled: true
+  repository: {type: fs}
+  existingClaim: snapshots

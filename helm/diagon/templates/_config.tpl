@@ -30,6 +30,9 @@ Arguments: dict root, key (master, coordinator, dataNode), values (of a group, o
 {{- if not $root.Values.security.enabled -}}
 {{- $_ := set $diagon "master-http" (list (printf "http://%s:9300" $masters)) -}}
 {{- end -}}
+{{- if $root.Values.snapshots.enabled -}}
+{{- $_ := set $diagon "snapshots" (include "diagon.snapshots.config" $root | fromYaml) -}}
+{{- end -}}
 {{- /* Also without security, so that metrics always have a NetworkPolicy rule of their own. */ -}}
 {{- $_ := set $config "management" (dict "server" (dict "port" 9201)) -}}
 {{- /* Requests that run after drainSeconds have the rest of the grace period. */ -}}
@@ -38,6 +41,9 @@ Arguments: dict root, key (master, coordinator, dataNode), values (of a group, o
 {{- end -}}
 {{- if eq .key "dataNode" -}}
 {{- $_ := set $diagon "path" (dict "data" "/var/lib/diagon/data") -}}
+{{- if and $root.Values.snapshots.enabled $root.Values.snapshots.existingClaim -}}
+{{- $_ := set $diagon.path "repo" "/var/lib/diagon-snapshots" -}}
+{{- end -}}
 {{- $_ := set $diagon "shutdown" (dict "timeout" $root.Values.dataNode.shutdownTimeout "grace" "5s") -}}
 {{- with .values -}}
 {{- /* The pod labels contain the same, but reading them needs the Kubernetes API. */ -}}

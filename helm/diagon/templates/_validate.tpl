@@ -36,6 +36,8 @@
 {{- $problems = concat $problems (.into.options | default list) -}}
 {{- include "diagon.validate.security" (dict "root" .root "into" .into) -}}
 {{- $problems = concat $problems (.into.security | default list) -}}
+{{- include "diagon.validate.snapshots" (dict "values" $values "into" .into) -}}
+{{- $problems = concat $problems .into.snapshots -}}
 {{- range $part, $config := $values.config -}}
 {{- range $key, $_ := $config -}}
 {{- if contains "." $key -}}

@@ -204,3 +204,27 @@ tests:
               summary: A certificate expires within a month
               description: The transport certificate of cluster bad has 29d 23h 44m 30s left.
               runbook_url: https://diagon.io/docs/runbooks/DiagonCertificateExpires.md
+  - name: DiagonSnapshotTooOld
+    interval: 1m
+    input_series:
+      - series: 'diagon_snapshot_policy_age_seconds{cluster="bad", namespace="search", node="coordinator-0", policy="backup"}'
+        values: '90000+60x60'
+      # A snapshot succeeds after ten minutes
+      - series: 'diagon_snapshot_policy_age_seconds{cluster="good", namespace="search", node="coordinator-0", policy="backup"}'
+        values: '90000+60x10 600+60x50'
+    alert_rule_test:
+      - eval_time: 15m
+        alertname: DiagonSnapshotTooOld
+        exp_alerts: []
+      - eval_time: 16m
+        alertname: DiagonSnapshotTooOld
+        exp_alerts:
+          - exp_labels:
+              severity: warning
+              cluster: bad
+              namespace: search
+              policy: backup
+            exp_annotations:
+              summary: The last snapshot is older than a day
+              description: Policy backup of cluster bad has made no whole snapshot for 1d 1h 16m 0s.
+              runbook_url: https://diagon.io/docs/runbooks/DiagonSnapshotTooOld.md

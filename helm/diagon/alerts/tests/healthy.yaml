@@ -7,6 +7,8 @@ tests:
     input_series:
       - series: 'diagon_certificate_expiry_timestamp_seconds{cluster="good", namespace="search", node="master-0", certificate="transport"}'
         values: '71280000x480'
+      - series: 'diagon_snapshot_policy_age_seconds{cluster="good", namespace="search", node="coordinator-0", policy="backup"}'
+        values: '0+60x480'
       - series: 'diagon_cluster_status{cluster="good", namespace="search", node="master-0"}'
         values: '0x480'
       - series: 'diagon_cluster_shards_under_replicated{cluster="good", namespace="search", node="master-0"}'
@@ -257,4 +259,7 @@ tests:
         exp_alerts: []
       - eval_time: 8h
         alertname: DiagonCertificateExpires
+        exp_alerts: []
+      - eval_time: 8h
+        alertname: DiagonSnapshotTooOld
         exp_alerts: []

@@ -62,6 +62,11 @@ class HandleTable {
     return std::move(slots_[slot].object);
   }
 
+  size_t size() const {
+    std::lock_guard lock(mutex_);
+    return slots_.size() - free_.size();
+  }
+
  private:
   struct Slot {
     std::shared_ptr<T> object;
@@ -196,7 +201,9 @@ int32_t diagon_shard_close(diagon_shard shard) noexcept {
   return guarded([&] {
     shards().remove(shard)->close();
     // The allocator keeps some freed memory for each thread. Without a trim, a deleted index would still occupy memory.
-    malloc_trim(0);
+    // A trim walks the whole heap, so with thousands of shards only every hundredth closing has one.
+    size_t open = shards().size();
+    if (open < 100 || open % 100 == 0) malloc_trim(0);
   });
 }
 

@@ -48,6 +48,11 @@ class ValidationTest {
                 Arguments.of("dataNodeGroups: {default: {zone: a}}", "add a group in another zone"),
                 Arguments.of("dataNodeGroups: {b: {zone: a}}", "set zone in all or in none"),
                 Arguments.of("config: {common: {diagon.search.timeout: 3s}}", "config.common has the dotted key"),
+                Arguments.of("snapshots: {enabled: true}", "set snapshots.repository.settings.bucket"),
+                Arguments.of("snapshots: {enabled: true, repository: {type: fs}}", "set snapshots.existingClaim"),
+                Arguments.of(
+                        "snapshots: {enabled: true, repository: {settings: {bucket: a, readonly: true}}}",
+                        "set snapshots.policy.enabled to false"),
                 Arguments.of("ingress: {enabled: true}", "set ingress.hosts"),
                 Arguments.of("ingress: {enabled: true, hosts: [{host: a.b}, {host: a.b}]}", "a.b/ twice"),
                 Arguments.of("route: {main: {enabled: true}}", "set route.main.parentRefs"),

@@ -77,8 +77,6 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledFuture;
@@ -123,6 +121,7 @@ public final class DataNode implements AutoCloseable {
     private final PrimaryGroups groups;
     private final MaintenanceScheduler maintenance;
     private final ShardAssignmentReconciler reconciler;
+    private final ShardSweep sweep;
     private final Repositories repositories;
     private final SnapshotRunner snapshots;
     private final Splits splits;
@@ -208,6 +207,7 @@ public final class DataNode implements AutoCloseable {
         this.connections =
                 new GrpcReplicaConnections(address -> channels.apply(NodeRole.DATA, address), virtualThreads);
         this.groups = new PrimaryGroups(identity.id(), state::current, shards, connections, master);
+        this.sweep = new ShardSweep(reconciler, groups);
         this.splits = new Splits(state, commands, shards, groups, writes, pools.write());
         this.replication = new ReplicationGrpcService(
                 closed -> new ReplicaSession(shards, writes, pools.write(), diskSpace, closed), virtualThreads);
@@ -320,7 +320,7 @@ public final class DataNode implements AutoCloseable {
     public synchronized void start(Server started) throws IOException {
         server = started;
         state.restore(stateFile.read());
-        reconciler.reconcile();
+        reconciler.reconcile(reconciler.keys());
         membership.start();
         stateWatcher.start();
         snapshots.start();
@@ -347,27 +347,14 @@ public final class DataNode implements AutoCloseable {
         long start = System.nanoTime();
         reconciler.confirm();
         connections.retain(newest.nodes().values());
-        // A primary needs the addresses of its copies, so a change of the nodes concerns all shards.
-        Optional<Set<String>> changed =
-                newest.indicesChangedSince(before).filter(_ -> newest.nodes().equals(before.nodes()));
-        if (changed.isPresent()) {
-            Set<ShardKey> keys = ShardKey.allOf(changed.get().stream()
-                    .flatMap(uuid -> newest.indexByUuid(uuid).or(() -> before.indexByUuid(uuid)).stream())
-                    .toList());
-            reconciler.reconcile(keys);
-            groups.reconcile(keys);
-        } else {
-            reconciler.reconcile();
-            groups.reconcile();
-        }
+        sweep.changed(before, newest);
         splits.reconcile();
         metrics.stateApplied(System.nanoTime() - start);
         stateFile.write(newest);
     }
 
     private void everySecond() {
-        reconciler.reconcile();
-        groups.reconcile();
+        sweep.next();
         splits.reconcile();
         repositories.retain(state.current().snapshots().getRepositoriesMap());
         readers.closeExpired();

@@ -7,19 +7,17 @@ import java.util.Map;
  * A setting with its default and its type. The type validates a value before it is stored and parses it later.
  *
  * @param defaultText the default value
+ * @param defaultValue the parsed default, because searches read settings of thousands of indices
  * @param dynamic whether the setting can be changed on an existing index or a running cluster
  */
-public record Setting<T>(String name, String defaultText, boolean dynamic, ValueType<T> type) {
-    public Setting {
-        type.parse(defaultText, name);
-    }
+public record Setting<T>(String name, String defaultText, boolean dynamic, ValueType<T> type, T defaultValue) {
 
     static <T> Setting<T> dynamic(String name, String defaultText, ValueType<T> type) {
-        return new Setting<>(name, defaultText, true, type);
+        return new Setting<>(name, defaultText, true, type, type.parse(defaultText, name));
     }
 
     static <T> Setting<T> fixed(String name, String defaultText, ValueType<T> type) {
-        return new Setting<>(name, defaultText, false, type);
+        return new Setting<>(name, defaultText, false, type, type.parse(defaultText, name));
     }
 
     /** @throws SearchException ILLEGAL_ARGUMENT if the value is invalid */
@@ -38,9 +36,9 @@ public record Setting<T>(String name, String defaultText, boolean dynamic, Value
             try {
                 return parse(text);
             } catch (SearchException invalid) {
-                return parse(defaultText);
+                return defaultValue;
             }
         }
-        return parse(defaultText);
+        return defaultValue;
     }
 }

@@ -101,9 +101,11 @@ class RouteAuthorizationTest extends SecureClusterTest {
         for (Row row : rows) {
             if (!row.permissions.equals(granted)) {
                 granted = row.permissions;
-                grant("permitted", row.permissions.stream());
+                String indices = granted.contains("everywhere") ? "*" : "books*";
+                grant("permitted", indices, granted.stream().filter(name -> !name.equals("everywhere")));
                 grant(
                         "forbidden",
+                        indices,
                         Stream.of(Action.values())
                                 .map(Action::permission)
                                 .filter(name -> row.permissions.indexOf(name) != 0));
@@ -136,10 +138,10 @@ class RouteAuthorizationTest extends SecureClusterTest {
         }
     }
 
-    private static void grant(String role, Stream<String> permissions) {
+    private static void grant(String role, String indices, Stream<String> permissions) {
         ADMIN.ok("PUT", API + "roles/" + role, """
-            {"cluster_permissions": %1$s, "index_permissions": [{"index_patterns": ["books*"], "allowed_actions": %1$s}]}""".formatted(
-                        permissions.map(name -> '"' + name + '"').collect(Collectors.joining(",", "[", "]"))));
+            {"cluster_permissions": %1$s, "index_permissions": [{"index_patterns": ["%2$s"], "allowed_actions": %1$s}]}""".formatted(
+                        permissions.map(name -> '"' + name + '"').collect(Collectors.joining(",", "[", "]")), indices));
     }
 
     /** Only the user who has opened a scroll or a point in time may read it, so that user gets all permissions for a moment. */

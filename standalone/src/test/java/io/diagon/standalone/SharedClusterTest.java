@@ -1,15 +1,21 @@
 package io.diagon.standalone;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.UUID;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
 
 /** Base of tests that send requests to one cluster, which starts before the first test of the class. */
 abstract class SharedClusterTest {
     @TempDir
-    private static Path directory;
+    static Path directory;
 
     private static StandaloneApplication cluster;
     private static String url;
@@ -31,6 +37,48 @@ abstract class SharedClusterTest {
     /** Sends a request and requires a success status. */
     static String send(String method, String path, String body) throws Exception {
         return StandaloneCluster.send(method, url + path, body);
+    }
+
+    static JsonNode json(String method, String path, String body) throws Exception {
+        return JsonMapper.shared().readTree(send(method, path, body));
+    }
+
+    /** Polls until the response to a GET has the value at the JSON pointer. */
+    static void await(String path, String pointer, String value) {
+        SecureClusterTest.await(path + " has " + value + " at " + pointer, () -> {
+            try {
+                return json("GET", path, "").at(pointer).asString("").equals(value);
+            } catch (Exception | AssertionError notYet) {
+                return false;
+            }
+        });
+    }
+
+    /** Indexes documents with the ids {@code from} to {@code to - 1}, whose texts do not compress, and refreshes the index. */
+    static void fill(String index, int from, int to) throws Exception {
+        StringBuilder bulk = new StringBuilder();
+        for (int id = from; id < to; id++) {
+            bulk.append("{\"index\": {\"_id\": \"%d\"}}\n{\"n\": %1$d, \"text\": \"w%d %s\"}\n"
+                    .formatted(
+                            id,
+                            id % 10,
+                            UUID.nameUUIDFromBytes(Integer.toString(id).getBytes(StandardCharsets.UTF_8))));
+        }
+        assertThat(send("POST", "/" + index + "/_bulk?refresh=true", bulk.toString()))
+                .contains("\"errors\":false");
+    }
+
+    /** The documents of an index that {@link #fill} has filled, as far as a search shows them: their number, a sum, and a page of hits. */
+    static String contents(String index) throws Exception {
+        JsonNode response = json(
+                "POST",
+                "/" + index
+                        + "/_search?allow_partial_search_results=false&filter_path=hits.total,hits.hits._source,aggregations",
+                """
+                {"track_total_hits": true, "size": 20, "sort": {"n": "desc"}, "post_filter": {"match": {"text": "w3"}},
+                 "aggs": {"n": {"stats": {"field": "n"}}}}""");
+        assertThat(response.at("/hits/hits")).isNotEmpty();
+        return response.toString();
     }
 
     /** Indexes the documents with their positions in the list as ids, and refreshes the index. */

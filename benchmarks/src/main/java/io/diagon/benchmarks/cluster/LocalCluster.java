@@ -72,6 +72,14 @@ public final class LocalCluster implements AutoCloseable {
         return processes;
     }
 
+    /** Returns {@link System#nanoTime} of the moment when the node had stopped. */
+    public long restart(String node) throws IOException {
+        run("stop-node", node, "--dir", directory.toString());
+        long stopped = System.nanoTime();
+        run("start-node", node, "--dir", directory.toString());
+        return stopped;
+    }
+
     @Override
     public void close() throws IOException {
         run("stop", "--dir", directory.toString());

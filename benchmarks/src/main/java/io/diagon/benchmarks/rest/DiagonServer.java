@@ -9,7 +9,7 @@ import java.util.Collection;
 final class DiagonServer implements SearchServer {
     private final LocalCluster cluster;
     private final Endpoint endpoint;
-    private final Collection<Long> processes;
+    private Collection<Long> processes;
 
     private DiagonServer(LocalCluster cluster) throws IOException {
         this.cluster = cluster;
@@ -29,6 +29,13 @@ final class DiagonServer implements SearchServer {
     @Override
     public Collection<Long> processes() {
         return processes;
+    }
+
+    @Override
+    public long restart() throws IOException {
+        long stopped = cluster.restart("data-node-0");
+        processes = cluster.processes().values();
+        return stopped;
     }
 
     @Override

@@ -1,6 +1,7 @@
 package io.diagon.benchmarks.rest;
 
 import io.diagon.benchmarks.cluster.BulkLoad;
+import io.diagon.benchmarks.corpus.SyntheticCorpus;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -52,6 +53,12 @@ final class Indexing {
         Sides<Double> megabytes = servers.map(this::megabytes);
         return Sides.of(side ->
                 new Cost(seconds[side], after.get(side) - before.get(side), merges.get(side), megabytes.get(side)));
+    }
+
+    Sides<Cost> index(int shards, SyntheticCorpus corpus) throws IOException {
+        return index(shards, """
+                {"title": {"type": "text"}, "body": {"type": "text"}, "few": {"type": "keyword"}, "some": {"type": "keyword"},
+                 "many": {"type": "keyword"}, "time": {"type": "date"}, "value": {"type": "long"}}""", indexing -> corpus.forEach(document -> indexing.add(document.id(), document.json())));
     }
 
     private static String definition(int shards, String properties) {

@@ -52,6 +52,7 @@ final class OpenSearchServer extends ProcessServer {
                 "-Etransport.port=" + transportPort,
                 "-Ediscovery.seed_hosts=" + String.join(",", addresses),
                 "-Ecluster.initial_cluster_manager_nodes=node-0",
+                "-Epath.repo=" + directory().resolve("repositories"),
                 "-Escript.disable_max_compilations_rate=true",
                 "-Ecluster.routing.allocation.disk.threshold_enabled=false"));
         ProcessBuilder builder = new ProcessBuilder(command).directory(home.toFile());

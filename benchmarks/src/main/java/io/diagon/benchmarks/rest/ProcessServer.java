@@ -18,6 +18,7 @@ abstract class ProcessServer implements SearchServer {
 
     private final Path directory;
     private final Endpoint endpoint;
+    private final List<ProcessBuilder> commands = new ArrayList<>();
     private final List<Process> processes = new ArrayList<>();
 
     /** @param port HTTP port */
@@ -44,6 +45,7 @@ abstract class ProcessServer implements SearchServer {
     }
 
     void start(ProcessBuilder builder) throws IOException {
+        commands.add(builder);
         processes.add(builder.redirectErrorStream(true)
                 .redirectOutput(ProcessBuilder.Redirect.appendTo(log().toFile()))
                 .start());
@@ -83,11 +85,26 @@ abstract class ProcessServer implements SearchServer {
     }
 
     @Override
+    public long restart() throws IOException {
+        stop();
+        long stopped = System.nanoTime();
+        processes.clear();
+        for (ProcessBuilder command : commands) {
+            processes.add(command.start());
+        }
+        return stopped;
+    }
+
+    @Override
     public void close() throws IOException {
+        stop();
+        Directories.remove(directory);
+    }
+
+    private void stop() {
         processes.forEach(Process::destroy);
         for (Process process : processes) {
             process.onExit().orTimeout(START_SECONDS, TimeUnit.SECONDS).join();
         }
-        Directories.remove(directory);
     }
 }

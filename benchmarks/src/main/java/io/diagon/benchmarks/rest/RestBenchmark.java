@@ -73,13 +73,7 @@ public final class RestBenchmark {
 
     private Sides<Indexing.Cost> indexTexts() throws IOException {
         return new Indexing(servers, TEXTS)
-                .index(
-                        options.shards(),
-                        """
-            {"title": {"type": "text"}, "body": {"type": "text"}, "few": {"type": "keyword"}, "some": {"type": "keyword"},
-             "many": {"type": "keyword"}, "time": {"type": "date"}, "value": {"type": "long"}}""",
-                        indexing -> new SyntheticCorpus(options.documents(), options.seed())
-                                .forEach(document -> indexing.add(document.id(), document.json())));
+                .index(options.shards(), new SyntheticCorpus(options.documents(), options.seed()));
     }
 
     private Map<String, List<byte[]>> requests(Map<String, List<String>> classes) {

@@ -8,9 +8,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
+import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
@@ -27,7 +29,7 @@ final class AcknowledgedWrites implements AutoCloseable {
     private final String index;
     private final String prefix;
     private final Random random;
-    private final Map<String, Acknowledged> acknowledged = new TreeMap<>();
+    private final Map<String, Acknowledged> acknowledged = new ConcurrentSkipListMap<>();
     private final AtomicLong count = new AtomicLong();
     private final AtomicReference<@Nullable Throwable> failure = new AtomicReference<>();
     private final Thread thread;
@@ -78,6 +80,16 @@ final class AcknowledgedWrites implements AutoCloseable {
 
     /** Call after {@link #close}. Checks that every acknowledged document has its acknowledged version or a later one. */
     void verify() {
+        verify(rest, acknowledged);
+    }
+
+    /** The same check for another cluster, of the writes that are acknowledged now. */
+    Consumer<RestClient> verifierOfWritesSoFar() {
+        Map<String, Acknowledged> now = new TreeMap<>(acknowledged);
+        return other -> verify(other, now);
+    }
+
+    private void verify(RestClient rest, Map<String, Acknowledged> acknowledged) {
         assertThat(failure.get()).isNull();
         List<String> ids = new ArrayList<>(acknowledged.keySet());
         for (int from = 0; from < ids.size(); from += 1000) {

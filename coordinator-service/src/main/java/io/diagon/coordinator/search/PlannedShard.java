@@ -4,7 +4,8 @@ import io.diagon.protocol.cluster.Node;
 import io.diagon.protocol.common.ShardId;
 import io.diagon.protocol.node.ShardTarget;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
+import java.util.Map;
+import java.util.stream.Collectors;
 
 /**
  * A shard that a request goes to.
@@ -21,14 +22,8 @@ public record PlannedShard(int ordinal, ShardId id, List<Node> copies, String re
             return shards.stream().map(PlannedShard::target).toList();
         }
 
-        @Nullable
-        PlannedShard shard(int ordinal) {
-            for (PlannedShard shard : shards) {
-                if (shard.ordinal() == ordinal) {
-                    return shard;
-                }
-            }
-            return null;
+        Map<Integer, PlannedShard> byOrdinal() {
+            return shards.stream().collect(Collectors.toMap(PlannedShard::ordinal, shard -> shard));
         }
     }
 

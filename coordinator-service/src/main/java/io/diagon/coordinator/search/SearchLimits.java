@@ -126,7 +126,8 @@ public final class SearchLimits {
     }
 
     private static void check(long requested, Setting<Integer> setting, Map<String, String> settings, String refusal) {
-        long limit = setting.in(settings);
+        long limit =
+                requested == 0 ? 0 : setting.in(settings); // most are 0, and a search may have thousands of indices
         if (requested > limit) {
             throw new SearchException(
                     ErrorCode.ILLEGAL_ARGUMENT,

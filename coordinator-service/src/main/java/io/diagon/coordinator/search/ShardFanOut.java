@@ -217,8 +217,9 @@ final class ShardFanOut<R> {
     }
 
     private void read(NodeGroup group, NodeResponse response) {
+        Map<Integer, PlannedShard> asked = group.byOrdinal();
         for (ShardResult result : response.getResultsList()) {
-            PlannedShard shard = group.shard(result.getOrdinal());
+            PlannedShard shard = asked.get(result.getOrdinal());
             if (shard == null || !reported.add(shard.ordinal()) || !open.containsKey(shard.ordinal())) {
                 continue;
             }

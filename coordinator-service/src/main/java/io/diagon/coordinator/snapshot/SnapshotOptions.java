@@ -57,9 +57,8 @@ public record SnapshotOptions(
     }
 
     static String indices(Json body) {
-        return body.members().containsKey("indices")
-                ? String.join(",", body.required("indices").asTexts())
-                : "*";
+        String given = body.members().containsKey("indices") ? String.join(",", body.required("indices").asTexts()) : "";
+return given.isEmpty() ? "*" : given;
     }
 
     static IndexOptions options(Json body) {

@@ -14,18 +14,16 @@ import io.diagon.error.SearchException;
 import io.diagon.protocol.shard.ShardRecord;
 import java.time.Duration;
 import java.util.HashMap;
-import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.function.Predicate;
-import java.util.stream.Gatherers;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Opens, updates, closes and deletes the shards of this node as the cluster state asks. Runs for the changed shards after every new state, and for all shards about once a second. A shard
+ * Opens, updates, closes and deletes the shards of this node as the cluster state asks. Runs for the changed shards after every new state, and for all shards periodically. A shard
  * that is being opened, closed or deleted is skipped until the next run. A failing shard does not delay the others.
  */
 public final class ShardAssignmentReconciler implements IndexShard.FailureListener {
@@ -38,7 +36,6 @@ public final class ShardAssignmentReconciler implements IndexShard.FailureListen
      */
     public record Opening(ShardSource source, MasterGateway master, ShardObserver observer, Executor filling) {}
 
-    private static final int SHARDS_AT_A_TIME = 256;
     private static final long STAYS_OPEN_NANOS = Duration.ofSeconds(2).toNanos();
 
     private final String nodeId;
@@ -88,15 +85,12 @@ public final class ShardAssignmentReconciler implements IndexShard.FailureListen
         stopped = true;
     }
 
-    /** Looks at all shards of the cluster state and of this node. */
-    public void reconcile() {
+    /** All shards of the cluster state and of this node. */
+    public Set<ShardKey> keys() {
         Set<ShardKey> keys = ShardKey.allOf(state.current().allIndices());
         keys.addAll(store.records().keySet());
         registry.all().forEach(shard -> keys.add(shard.key()));
-        // In parts, so that a new cluster state does not wait for all of them.
-        keys.stream()
-                .gather(Gatherers.windowFixed(SHARDS_AT_A_TIME))
-                .forEach(part -> reconcile(new LinkedHashSet<>(part)));
+        return keys;
     }
 
     public synchronized void reconcile(Set<ShardKey> keys) {

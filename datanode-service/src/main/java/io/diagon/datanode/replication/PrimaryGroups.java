@@ -23,8 +23,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The groups of the primaries on this node, one for each primary and term. Thread-safe. */
@@ -104,17 +102,12 @@ public final class PrimaryGroups {
         }
     }
 
-    /** Called about once a second. */
-    public void reconcile() {
-        List<ShardKey> known;
-        synchronized (this) {
-            known = List.copyOf(groups.keySet());
-        }
-        reconcile(Stream.concat(known.stream(), shards.all().stream().map(IndexShard::key))
-                .collect(Collectors.toSet()));
+    /** The shards that have a group. */
+    public synchronized Set<ShardKey> keys() {
+        return Set.copyOf(groups.keySet());
     }
 
-    /** Called with the changed shards after each new cluster state. */
+    /** Called with the changed shards after each new cluster state, and with all shards periodically. */
     public void reconcile(Set<ShardKey> keys) {
         for (ShardKey key : keys) {
             IndexShard shard = shards.find(key);

@@ -17,6 +17,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.function.LongConsumer;
 import java.util.function.Supplier;
+import javax.xml.stream.XMLStreamException;
 import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.awscore.retry.AwsRetryStrategy;
 import software.amazon.awssdk.core.checksums.RequestChecksumCalculation;
@@ -74,7 +75,8 @@ final class S3BlobStore implements BlobStore {
                 .overrideConfiguration(
                         client -> client.retryStrategy(AwsRetryStrategy.standardRetryStrategy().toBuilder()
                                 .maxAttempts(RepositorySettings.MAX_RETRIES.in(settings) + 1)
-                                .circuitBreakerEnabled(false)
+                                .retryOnExceptionOrCauseInstanceOf(XMLStreamException.class) // a response was cut off
+.circuitBreakerEnabled(false)
                                 .build()))
                 .serviceConfiguration(
                         service -> service.pathStyleAccessEnabled(RepositorySettings.PATH_STYLE.in(settings))

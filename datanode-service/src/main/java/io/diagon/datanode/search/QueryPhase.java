@@ -32,14 +32,18 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.stream.Gatherers;
 import org.jspecify.annotations.Nullable;
 
-/** Searches the shards of a request in parallel, each in one task of the search pool. Short searches run on the calling thread instead, those with scripts in the {@link ScriptPool}. */
+/** Searches the shards of a request in parallel, in tasks of the search pool. Short searches run on the calling thread instead, those with scripts in the {@link ScriptPool}. */
 public final class QueryPhase {
     private static final ByteString TIMED_OUT =
             ShardSearchResponse.newBuilder().setTimedOut(true).build().toByteString();
     /** A search that takes this long on the calling thread is stopped and starts again in the pool. */
     private static final long CALLER_MILLIS = 10;
+
+    /** A request has at most this many tasks. More would spread its work better, but one request over many indices would fill the queue. */
+    private static final int MAX_TASKS = 64;
 
     private final ShardRegistry shards;
     private final WorkerPool pool;
@@ -87,8 +91,8 @@ public final class QueryPhase {
     public void failExpired() {
         long now = System.nanoTime();
         Consumer<Runnable> expire = task -> {
-            if (task instanceof ShardQuery query && query.shared.expired(now)) {
-                query.answer(query::timedOut);
+            if (task instanceof Task queued && queued.queries.getFirst().shared.expired(now)) {
+                queued.queries.forEach(query -> query.answer(query::timedOut));
             }
         };
         pool.forEachQueued(expire);
@@ -114,9 +118,15 @@ public final class QueryPhase {
         List<ShardQuery> queries = request.getTargetsList().stream()
                 .map(target -> new ShardQuery(target, shared))
                 .toList();
-        for (ShardQuery query : queries) {
-            if (!query.runIfShort(queries.size())) {
-                query.enqueue();
+        if (queries.size() > MAX_TASKS) {
+            queries.stream()
+                    .gather(Gatherers.windowFixed(Math.ceilDiv(queries.size(), MAX_TASKS)))
+                    .forEach(part -> new Task(part).enqueue(pool));
+        } else {
+            for (ShardQuery query : queries) {
+                if (!query.runIfShort(queries.size())) {
+                    query.enqueue();
+                }
             }
         }
         CompletableFuture<Void> answered = CompletableFuture.allOf(
@@ -170,8 +180,24 @@ public final class QueryPhase {
         }
     }
 
-    /** The query phase on one shard: a task that waits in the queue and is answered once. */
-    private final class ShardQuery implements Runnable {
+    /** Queries of one request that a thread runs one after the other. */
+    private record Task(List<ShardQuery> queries) implements Runnable {
+        void enqueue(WorkerPool threads) {
+            try {
+                threads.execute(this);
+            } catch (SearchException refused) {
+                queries.forEach(query -> query.answer(() -> query.failed(refused)));
+            }
+        }
+
+        @Override
+        public void run() {
+            queries.forEach(ShardQuery::run);
+        }
+    }
+
+    /** The query phase on one shard. It is answered once. */
+    private final class ShardQuery {
         private final ShardTarget target;
         private final Shared shared;
         private final AtomicBoolean claimed = new AtomicBoolean();
@@ -188,15 +214,10 @@ public final class QueryPhase {
         }
 
         void enqueue() {
-            try {
-                (hasScripts ? scripts.threads() : pool).execute(this);
-            } catch (SearchException refused) {
-                answer(() -> failed(refused));
-            }
+            new Task(List.of(this)).enqueue(hasScripts ? scripts.threads() : pool);
         }
 
-        @Override
-        public void run() {
+        void run() {
             RunningShardSearch started = new RunningShardSearch(shared.cancellation);
             search = started;
             running.add(started);

@@ -174,8 +174,11 @@ public final class ReplicationState {
             history = known == null ? TermHistory.NONE : new TermHistory(known.getTermsList());
             content = known == null ? ShardRecord.getDefaultInstance() : known;
             String copy = known == null || as.primary() ? as.allocationId() : known.getAllocationId();
+            boolean isSameCopy = copy.equals(content.getAllocationId());
             content = content.toBuilder().setAllocationId(copy).build();
-            write(as);
+            if (!isSameCopy || !as.primary()) { // a primary writes its record anyway when it begins its term
+                write(as);
+            }
         }
 
         private TermHistory history() {
@@ -202,6 +205,9 @@ public final class ReplicationState {
          * @param commit whether a missing commit does, too
          */
         synchronized void require(ShardAssignment as, boolean commit) {
+            if (content.getLogged() && (content.getCommitted() || !commit)) {
+                return;
+            }
             content = content.toBuilder()
                     .setLogged(true)
                     .setCommitted(content.getCommitted() || commit)

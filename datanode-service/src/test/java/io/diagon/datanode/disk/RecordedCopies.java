@@ -33,6 +33,7 @@ import io.diagon.script.Scripts;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.function.Supplier;
@@ -88,10 +89,10 @@ final class RecordedCopies implements AutoCloseable {
                 ShardObserver.NONE);
         here.put(open(disk, PRIMARY, new RememberingEngine.Provider(faults)));
         openReplica();
-        groups.reconcile();
+        groups.reconcile(Set.of(primary().key()));
         replica().awaitStarted(TIMEOUT_MILLIS);
         state = state(2, List.of(PRIMARY, REPLICA));
-        groups.reconcile();
+        groups.reconcile(Set.of(primary().key()));
     }
 
     private void openReplica() throws IOException {

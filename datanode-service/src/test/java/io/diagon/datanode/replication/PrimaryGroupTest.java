@@ -3,6 +3,7 @@ package io.diagon.datanode.replication;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.diagon.datanode.recovery.RateLimiter;
 import io.diagon.datanode.cluster.FakeMasterGateway;
 import io.diagon.datanode.shard.FakeEngine;
 import io.diagon.datanode.shard.IndexShard;

@@ -38,7 +38,8 @@ public final class OpenShards {
                 new ShardAssignment("allocation", 1, "cluster", primary, false),
                 new RecoveryProgress(id, "allocation", primary),
                 (failed, cause) -> {});
-        shard.open(index, primary, (of, needed) -> needed, (_, _, _, _) -> engine, ShardObserver.NONE);
+        var _ = store.engine(shard.key()).toFile().mkdirs();
+shard.open(index, primary, (of, needed) -> needed, (_, _, _, _) -> engine, ShardObserver.NONE);
         return shard;
     }
 }

@@ -11,18 +11,16 @@ import java.util.Optional;
  *
  * @param disks by node id; a node without an entry has sent no report yet
  * @param copies by allocation id: the copies on the nodes' disks, without failed ones
+ * @param allocationIds the inverse of {@code copies}
  * @param sizes bytes of the largest copy of each shard
  */
 public record ClusterReports(
-        Map<String, DiskUsage> disks, Map<String, ClusterReports.CopyOnDisk> copies, Map<ShardKey, Long> sizes) {
+        Map<String, DiskUsage> disks,
+        Map<String, ClusterReports.CopyOnDisk> copies,
+        Map<ClusterReports.CopyOnDisk, String> allocationIds,
+        Map<ShardKey, Long> sizes) {
 
     public record CopyOnDisk(ShardKey shard, String nodeId) {}
-
-    public ClusterReports {
-        disks = Map.copyOf(disks);
-        copies = Map.copyOf(copies);
-        sizes = Map.copyOf(sizes);
-    }
 
     long size(String indexUuid, int number) {
         return sizes.getOrDefault(new ShardKey(indexUuid, number), 0L);
@@ -38,16 +36,13 @@ public record ClusterReports(
 
     /** The allocation id of the copy of the shard on the node's disk. */
     Optional<String> allocationId(String indexUuid, int number, String nodeId) {
-        CopyOnDisk copy = new CopyOnDisk(new ShardKey(indexUuid, number), nodeId);
-        return copies.entrySet().stream()
-                .filter(entry -> entry.getValue().equals(copy))
-                .map(Map.Entry::getKey)
-                .findFirst();
+        return Optional.ofNullable(allocationIds.get(new CopyOnDisk(new ShardKey(indexUuid, number), nodeId)));
     }
 
     public static final class Builder {
         private final Map<String, DiskUsage> disks = new HashMap<>();
         private final Map<String, CopyOnDisk> copies = new HashMap<>();
+        private final Map<CopyOnDisk, String> allocationIds = new HashMap<>();
         private final Map<ShardKey, Long> sizes = new HashMap<>();
 
         public void add(String nodeId, DiskUsage disk, Iterable<LocalShard> shards) {
@@ -56,14 +51,17 @@ public record ClusterReports(
                 ShardKey key = ShardKey.of(shard.getShard());
                 if (!shard.getState().equals("FAILED")
                         && !shard.getAllocationId().isEmpty()) {
-                    copies.put(shard.getAllocationId(), new CopyOnDisk(key, nodeId));
+                    CopyOnDisk copy = new CopyOnDisk(key, nodeId);
+                    copies.put(shard.getAllocationId(), copy);
+                    allocationIds.put(copy, shard.getAllocationId());
                 }
                 sizes.merge(key, shard.getStoreBytes(), Math::max);
             }
         }
 
+        /** The reports take over the maps, which have an entry for each shard. */
         public ClusterReports build() {
-            return new ClusterReports(disks, copies, sizes);
+            return new ClusterReports(disks, copies, allocationIds, sizes);
         }
     }
 }

@@ -44,7 +44,7 @@ import org.slf4j.LoggerFactory;
 public final class LeaderDuties implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(LeaderDuties.class);
     private static final Duration COMMAND_TIMEOUT = Duration.ofSeconds(15);
-    /** A full round looks at every index. The pause keeps its share of the time constant, but lets moves of shards begin later in a large cluster. */
+    /** A full round looks at every index, the others at those that recover. The pause keeps its share of the time constant, but lets moves of shards begin later in a large cluster. */
     private static final Duration PAUSE_PER_HUNDRED_INDICES = Duration.ofMillis(50);
 
     private static final long NOT_LEADER = -1;
@@ -66,7 +66,8 @@ public final class LeaderDuties implements AutoCloseable {
     private final Map<String, MasterAddresses> masterAddresses = new HashMap<>();
 
     private long leaderTerm = NOT_LEADER;
-    private long nextFullRound = System.nanoTime();
+    private long nextRound = System.nanoTime();
+    private long nextFullRound = nextRound;
     private final AtomicBoolean isWaking = new AtomicBoolean();
 
     /** @param clock milliseconds since the epoch */
@@ -139,9 +140,11 @@ public final class LeaderDuties implements AutoCloseable {
             runSafely(() -> executeIfNeeded(state -> RepositoryOperations.failLostShards(state, clock.getAsLong())));
             if (System.nanoTime() - nextFullRound >= 0) {
                 runFullRound();
-            } else {
+            } else if (System.nanoTime() - nextRound >= 0) {
                 runSafely(() -> executeIfNeeded(state ->
                         allocate(() -> allocator.allocateUnassigned(state, registry.reports(), clock.getAsLong()))));
+                nextRound = afterPause(
+                        raft.stateMachine().current().table().recovering().size());
             }
         }
     }
@@ -151,8 +154,11 @@ public final class LeaderDuties implements AutoCloseable {
         runSafely(() -> executeIfNeeded(state -> IndexChanges.autoExpandReplicas(state, clock.getAsLong())));
         runSafely(() -> executeIfNeeded(
                 state -> allocate(() -> allocator.allocate(state, registry.reports(), clock.getAsLong()))));
-        int hundreds = raft.stateMachine().current().indices().size() / 100;
-        nextFullRound = System.nanoTime() + PAUSE_PER_HUNDRED_INDICES.toNanos() * hundreds;
+        nextFullRound = afterPause(raft.stateMachine().current().indices().size());
+    }
+
+    private static long afterPause(int indices) {
+        return System.nanoTime() + PAUSE_PER_HUNDRED_INDICES.toNanos() * (indices / 100);
     }
 
     /** A task that fails does not stop the other tasks. */

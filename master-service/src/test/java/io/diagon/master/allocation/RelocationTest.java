@@ -77,7 +77,7 @@ class RelocationTest {
         assertThat(copy("T").getState()).isEqualTo(ShardRouting.State.INITIALIZING);
         ClusterState again = state;
         start("T", 1);
-        assertThat(state.routing()).isEqualTo(again.routing());
+        assertThat(state.table().routing()).isEqualTo(again.table().routing());
 
         handOver("P", 1, "T");
 
@@ -109,7 +109,7 @@ class RelocationTest {
 
         handOver("P", 1, "R");
 
-        assertThat(state.routing()).isEqualTo(after.routing());
+        assertThat(state.table().routing()).isEqualTo(after.table().routing());
         assertThat(term()).isEqualTo(2);
     }
 

@@ -112,7 +112,7 @@ final class TestCluster {
             if (rounds++ > 1000) {
                 throw new AssertionError("allocation does not terminate");
             }
-        } while (!state.routing().equals(before.routing()));
+        } while (!state.table().routing().equals(before.table().routing()));
     }
 
     void startAll() {

@@ -1,0 +1,84 @@
+package io.diagon.cluster.tests;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import java.nio.file.Path;
+import java.util.Base64;
+import java.util.List;
+import java.util.Random;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
+
+/** Snapshots in the bucket of a server that throttles requests and loses connections. */
+class S3RepositoryTest {
+    private static final int DOCUMENTS = 4000;
+
+    @TempDir
+    private Path disk;
+
+    @Test
+    void aSnapshotIsUploadedRestoredSearchedAndDeleted() throws Exception {
+        assumeTrue(UnreliableS3.isInstalled(), "no minio on the PATH: S3 repositories are not tested");
+        try (UnreliableS3 s3 = new UnreliableS3(disk);
+                LocalCluster cluster =
+                        LocalCluster.start(UnreliableS3.CREDENTIALS, 1, 1, "--diagon.search.snapshot-cache-size=8MB")) {
+            RestClient rest = cluster.rest();
+            fill(rest);
+            rest.put("/_snapshot/s3", """
+                    {"type": "s3", "settings": {"bucket": "%s", "base_path": "a/b", "endpoint": "%s", "path_style_access": true,
+                      "buffer_size": "5mb", "server_side_encryption": true}}""".formatted(UnreliableS3.BUCKET, s3.endpoint()));
+
+            JsonNode snapshot = rest.put("/_snapshot/s3/s?wait_for_completion=true", "");
+            assertThat(snapshot.at("/snapshot/state").asString())
+                    .as("%s", snapshot)
+                    .isEqualTo("SUCCESS");
+            assertThat(rest.post("/_snapshot/s3/_verify_integrity", "").get("anomalies"))
+                    .isEmpty();
+            for (String storage : List.of("local", "remote_snapshot")) {
+                rest.post(
+                        "/_snapshot/s3/s/_restore?wait_for_completion=true",
+                        "{\"storage_type\": \"%s\", \"rename_pattern\": \".+\", \"rename_replacement\": \"%1$s\"}"
+                                .formatted(storage));
+                // All pages together are larger than the cache.
+                for (int from = 0; from < DOCUMENTS; from += 400) {
+                    String page = "{\"size\": 100, \"sort\": \"n\", \"from\": " + from + "}";
+                    assertThat(rest.search(storage, page).findValues("_source"))
+                            .hasSize(100)
+                            .isEqualTo(rest.search("large", page).findValues("_source"));
+                }
+                rest.ok("DELETE", "/" + storage, "");
+            }
+            rest.ok("DELETE", "/_snapshot/s3/s", "");
+
+            assertThat(rest.post("/_snapshot/s3/_verify_integrity", "")
+                            .get("unused_blobs")
+                            .asInt())
+                    .isZero();
+            assertThat(disk.resolve(UnreliableS3.BUCKET)).isEmptyDirectory();
+            assertThat(s3.seen()).contains("throttled", "lost response", "broken download", "multipart", "AES256");
+        }
+    }
+
+    /** Makes one segment of about 20 MB. */
+    private static void fill(RestClient rest) {
+        rest.put(
+                "/large",
+                "{\"settings\": {\"number_of_replicas\": 0}, \"mappings\": {\"dynamic\": false, \"properties\": {\"n\": {\"type\": \"long\"}}}}");
+        Random random = new Random(1);
+        byte[] noise = new byte[4000];
+        StringBuilder bulk = new StringBuilder();
+        for (int n = 0; n < DOCUMENTS; n++) {
+            random.nextBytes(noise);
+            bulk.append("{\"index\": {}}\n{\"n\": %d, \"noise\": \"%s\"}\n"
+                    .formatted(n, Base64.getEncoder().encodeToString(noise)));
+            if (n % 500 == 499) {
+                rest.bulk("/large/_bulk", bulk.toString());
+                bulk.setLength(0);
+            }
+        }
+        rest.post("/large/_forcemerge?max_num_segments=1", "");
+        rest.post("/large/_refresh", "");
+    }
+}

@@ -1,0 +1,99 @@
+package io.diagon.cluster.tests;
+
+import java.util.Map;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Random;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
+
+/** A node dies during a snapshot of an index that is written to. {@code -Ddiagon.tests=full} runs 20 rounds. */
+class SnapshotFaultTest {
+    private static final int ROUNDS = "full".equals(System.getProperty("diagon.tests")) ? 20 : 3;
+    private static final String SNAPSHOT = "/_snapshot/backup/s";
+
+    @TempDir
+    private Path repository;
+
+    @Test
+    void anEmptyClusterRestoresWhatWasAcknowledged() throws Exception {
+        
+        try (LocalCluster cluster = LocalCluster.start(3, 2, arguments());
+                LocalCluster empty = LocalCluster.start(1, 1, arguments())) {
+            RestClient rest = cluster.rest();
+            rest.put("/writes", "{\"settings\": {\"number_of_shards\": 4, \"number_of_replicas\": 1}}");
+            rest.bulk("/writes/_bulk", new Corpus(1).bulk(0, 10_000));
+            empty.rest()
+                    .put(
+                            "/_snapshot/backup",
+                            "{\"type\": \"fs\", \"settings\": {\"location\": \".\", \"readonly\": true}}");
+            for (int round = 0; round < ROUNDS; round++) {
+                Consumer<RestClient> verifier = snapshotWhileANodeDies(cluster, round);
+
+                assertThat(rest.post("/_snapshot/backup/_verify_integrity", "").get("anomalies"))
+                        .isEmpty();
+                JsonNode restored = empty.rest().post(SNAPSHOT + "/_restore?wait_for_completion=true", "");
+                assertThat(restored.at("/snapshot/shards/successful").asInt())
+                        .as("%s", restored)
+                        .isEqualTo(4);
+                verifier.accept(empty.rest());
+
+                empty.rest().ok("DELETE", "/writes", "");
+                rest.ok("DELETE", SNAPSHOT, "");
+                try (Stream<Path> files = Files.walk(repository)) {
+                    assertThat(files.filter(Files::isRegularFile)).isEmpty();
+                }
+            }
+        }
+    }
+
+    private String arguments() { return "--diagon.failure-detector.timeout=3s --diagon.path.repo=" + repository; }
+
+private Consumer<RestClient> snapshotWhileANodeDies(LocalCluster cluster, int round)
+            throws InterruptedException {
+        RestClient rest = cluster.rest();
+        rest.get("/_cluster/health?wait_for_status=green&timeout=100s");
+        rest.post("/writes/_flush", "");
+        // At this rate the snapshot takes some seconds.
+        long rate = rest.get("/writes/_stats")
+                        .at("/_all/primaries/store/size_in_bytes")
+                        .asLong()
+                / 8;
+        rest.put(
+                "/_snapshot/backup",
+                "{\"type\": \"fs\", \"settings\": {\"location\": \".\", \"max_snapshot_bytes_per_sec\": \"" + rate
+                        + "b\"}}");
+        String victim =
+                switch (round % 3) {
+                    case 0 ->
+                        rest.get("/_cat/shards/writes?format=json&s=prirep")
+                                .at("/0/node")
+                                .asString();
+                    case 1 -> "coordinator-0";
+                    default ->
+                        rest.send("GET", "/_cat/master?h=node", "").text().strip();
+                };
+        Consumer<RestClient> verifier;
+        try (AcknowledgedWrites writes = new AcknowledgedWrites(rest, "writes", round + "-", round)) {
+            writes.awaitMore(500);
+            verifier = writes.verifierOfWritesSoFar();
+            rest.put(SNAPSHOT, "");
+            writes.awaitMore(new Random(round).nextInt(500));
+            System.out.printf("round %d kills %s, the snapshot is %s%n", round, victim, state(rest));
+            cluster.killNode(victim);
+        }
+        cluster.startNodes(Map.of("DIAGON_NODE_ARGS", arguments()), victim);
+        Poll.until("the snapshot has ended", () -> !state(rest).equals("IN_PROGRESS"));
+        assertThat(state(rest)).as("%s", rest.get(SNAPSHOT)).isEqualTo("SUCCESS");
+        return verifier;
+    }
+
+    private static String state(RestClient rest) {
+        return rest.get(SNAPSHOT).at("/snapshots/0/state").asString();
+    }
+}

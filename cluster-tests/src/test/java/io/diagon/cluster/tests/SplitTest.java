@@ -1,0 +1,132 @@
+package io.diagon.cluster.tests;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import tools.jackson.databind.JsonNode;
+
+/** Splits of indices that are written to. {@code -Ddiagon.tests=full} begins with a million documents. */
+class SplitTest {
+    private static final int DOCUMENTS = "full".equals(System.getProperty("diagon.tests")) ? 1_000_000 : 30_000;
+    private static final int BULK = 10;
+    private static final Duration BULK_INTERVAL = Duration.ofMillis(10);
+
+    private static LocalCluster cluster;
+    private static RestClient rest;
+
+    @BeforeAll
+    static void start() {
+        cluster = LocalCluster.start(1, 2, "--diagon.failure-detector.timeout=3s");
+        rest = cluster.rest();
+    }
+
+    @AfterAll
+    static void stop() {
+        cluster.close();
+    }
+
+    private static void create(String index, int documents) {
+        rest.put("/" + index, "{\"settings\": {\"number_of_replicas\": 1}, \"mappings\": " + Corpus.MAPPING + "}");
+        rest.get("/_cluster/health?wait_for_status=green&timeout=100s");
+        for (int first = 0; first < documents; first += 5000) {
+            rest.bulk("/" + index + "/_bulk", new Corpus(first).bulk(first, 5000));
+        }
+        rest.post("/" + index + "/_refresh", "");
+    }
+
+    private static int count(String index, String preference) {
+        return rest.get("/" + index + "/_count?preference=" + preference)
+                .get("count")
+                .asInt();
+    }
+
+    @Test
+    void noRequestFailsAtAThousandWritesASecond() throws Exception {
+        create("busy", DOCUMENTS);
+        List<Future<Long>> writes = new CopyOnWriteArrayList<>();
+        List<Future<Integer>> counts = new ArrayList<>();
+        int beforeSplit;
+        try (ExecutorService clients = Executors.newVirtualThreadPerTaskExecutor();
+                ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor()) {
+            var _ = timer.scheduleAtFixedRate(
+                    () -> {
+                        int first = DOCUMENTS + BULK * writes.size();
+                        writes.add(clients.submit(() -> write(first)));
+                    },
+                    0,
+                    BULK_INTERVAL.toMillis(),
+                    TimeUnit.MILLISECONDS);
+            Poll.until("the nodes are warm", () -> writes.size() > 500);
+            beforeSplit = writes.size();
+            Future<JsonNode> split =
+                    clients.submit(() -> rest.post("/busy/_split", "{\"settings\": {\"number_of_shards\": 4}}"));
+            Poll.until(
+                    "the split has ended",
+                    () -> counts.add(clients.submit(() -> count("busy", "any"))) && split.isDone());
+            assertThat(split.get().get("shards_acknowledged").asBoolean()).isTrue();
+            int afterSplit = writes.size();
+            Poll.until("the new shards have taken writes", () -> writes.size() > afterSplit + 100);
+        }
+
+        long longest = 0;
+        for (int i = 0; i < writes.size(); i++) {
+            long nanos = writes.get(i).get();
+            longest = i < beforeSplit ? 0 : Math.max(longest, nanos);
+        }
+        System.out.printf(
+                "%d writes since the split began, the slowest took %d ms%n",
+                (writes.size() - beforeSplit) * BULK, longest / 1_000_000);
+        for (Future<Integer> count : counts) {
+            assertThat(count.get()).isGreaterThanOrEqualTo(DOCUMENTS);
+        }
+        assertThat(rest.post("/busy/_refresh", "").at("/_shards/successful").asInt())
+                .isEqualTo(8);
+        assertThat(List.of(count("busy", "_primary"), count("busy", "_replica")))
+                .containsOnly(DOCUMENTS + writes.size() * BULK);
+    }
+
+    /** Returns the nanoseconds that the request took. */
+    private static long write(int first) {
+        long start = System.nanoTime();
+        rest.bulk("/busy/_bulk", new Corpus(first).bulk(first, BULK));
+        return System.nanoTime() - start;
+    }
+
+    @Test
+    void theLossOfThePrimaryLosesNoWriteAndTheSplitCanBeRepeated() throws Exception {
+        create("interrupted", 30_000);
+        String primary = rest.get("/_cat/shards/interrupted?format=json&s=prirep")
+                .at("/0/node")
+                .asString();
+        AcknowledgedWrites writes = new AcknowledgedWrites(rest, "interrupted", "w", 1);
+        try (writes) {
+            writes.awaitMore(200);
+            String task = rest.post(
+                            "/interrupted/_split?wait_for_completion=false",
+                            "{\"settings\": {\"number_of_shards\": 2}}")
+                    .get("task")
+                    .asString();
+            cluster.killNode(primary);
+            Poll.until(
+                    "the split has ended",
+                    () -> rest.get("/_tasks/" + task).get("completed").asBoolean());
+            writes.awaitMore(200);
+            cluster.startNodes(primary);
+            rest.get("/_cluster/health?wait_for_status=green&wait_for_no_relocating_shards=true&timeout=100s");
+            rest.post("/interrupted/_split", "{\"settings\": {\"number_of_shards\": 4}}");
+            writes.awaitMore(200);
+        }
+        writes.verify();
+    }
+}

@@ -1,0 +1,152 @@
+package io.diagon.cluster.tests;
+
+import com.sun.net.httpserver.HttpExchange;
+import com.sun.net.httpserver.HttpServer;
+import java.net.ProxySelector;
+import java.io.File;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.ServerSocket;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Base64;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executors;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Stream;
+
+/** MinIO behind a proxy that throttles some requests and breaks the connections of others. */
+final class UnreliableS3 implements AutoCloseable {
+    static final String BUCKET = "backups";
+    static final Map<String, String> CREDENTIALS =
+            Map.of("AWS_ACCESS_KEY_ID", "diagon", "AWS_SECRET_ACCESS_KEY", "secret-of-the-test");
+
+    private static final byte[] SLOW_DOWN =
+            "<Error><Code>SlowDown</Code><Message>Reduce the rate.</Message></Error>".getBytes(StandardCharsets.UTF_8);
+    private static final Set<String> HOP_HEADERS =
+            Set.of("connection", "content-length", "expect", "host", "transfer-encoding");
+
+    private final Process minio;
+    private final HttpClient client;
+    private final HttpServer proxy = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+    private final AtomicInteger requests = new AtomicInteger();
+    private final Set<String> seen = ConcurrentHashMap.newKeySet();
+
+    static boolean isInstalled() {
+        return Stream.of(System.getenv("PATH").split(File.pathSeparator))
+                .anyMatch(directory -> Files.isExecutable(Path.of(directory, "minio")));
+    }
+
+    UnreliableS3(Path directory) throws IOException {
+        Files.createDirectories(directory.resolve(BUCKET));
+        InetSocketAddress address;
+        try (ServerSocket free = new ServerSocket(0)) {
+            address = new InetSocketAddress("127.0.0.1", free.getLocalPort());
+        }
+        ProcessBuilder server = new ProcessBuilder(
+                        "minio",
+                        "server",
+                        "--quiet",
+                        "--address",
+                        "127.0.0.1:" + address.getPort(),
+                        directory.toString())
+                .redirectErrorStream(true)
+                .redirectOutput(ProcessBuilder.Redirect.DISCARD);
+        server.environment()
+                .putAll(Map.of(
+                        "MINIO_ROOT_USER",
+                        CREDENTIALS.get("AWS_ACCESS_KEY_ID"),
+                        "MINIO_ROOT_PASSWORD",
+                        CREDENTIALS.get("AWS_SECRET_ACCESS_KEY"),
+                        "MINIO_KMS_SECRET_KEY",
+                        "key:" + Base64.getEncoder().encodeToString(new byte[32]),
+                        "MINIO_BROWSER",
+                        "off",
+                        "MINIO_UPDATE",
+                        "off"));
+        minio = server.start();
+        // The signature covers the Host header, which a request through an HTTP proxy keeps.
+        client = HttpClient.newBuilder()
+                .version(HttpClient.Version.HTTP_1_1)
+                .proxy(ProxySelector.of(address))
+                .build();
+        RestClient health = new RestClient("http://127.0.0.1:" + address.getPort());
+        Poll.until(
+                "MinIO is ready",
+                () -> health.send("GET", "/minio/health/cluster", "").status() == 200);
+        proxy.setExecutor(Executors.newVirtualThreadPerTaskExecutor());
+        proxy.createContext("/", this::handle);
+        proxy.start();
+    }
+
+    String endpoint() {
+        return "http://127.0.0.1:" + proxy.getAddress().getPort();
+    }
+
+    /** The kinds of requests and faults so far. */
+    Set<String> seen() {
+        return seen;
+    }
+
+    private void handle(HttpExchange exchange) throws IOException {
+        byte[] body = exchange.getRequestBody().readAllBytes();
+        int number = requests.incrementAndGet();
+        if (number % 11 == 0) {
+            seen.add("throttled");
+            exchange.sendResponseHeaders(503, SLOW_DOWN.length);
+            exchange.getResponseBody().write(SLOW_DOWN);
+            exchange.close();
+            return;
+        }
+        HttpResponse<byte[]> response = forward(exchange, body);
+        if (exchange.getRequestURI().toString().contains("partNumber=2")) {
+            seen.add("multipart");
+        }
+        response.headers().firstValue("x-amz-server-side-encryption").ifPresent(seen::add);
+        byte[] content = response.body();
+        boolean breaks = number % 5 == 0 || (content.length > 4 << 20 && seen.add("broken download"));
+        if (breaks && content.length == 0) {
+            seen.add("lost response");
+            throw new IOException("the server closes the connection");
+        }
+        response.headers().map().forEach((name, values) -> {
+            if (!HOP_HEADERS.contains(name)) {
+                exchange.getResponseHeaders().put(name, values);
+            }
+        });
+        exchange.sendResponseHeaders(response.statusCode(), content.length == 0 ? -1 : content.length);
+        exchange.getResponseBody().write(content, 0, breaks ? content.length / 2 : content.length);
+        exchange.getResponseBody().flush();
+        exchange.getResponseBody().close(); // closes the connection if bytes are missing
+    }
+
+    private HttpResponse<byte[]> forward(HttpExchange exchange, byte[] body) throws IOException {
+        HttpRequest.Builder request = HttpRequest.newBuilder(URI.create(endpoint() + exchange.getRequestURI()))
+                .method(exchange.getRequestMethod(), HttpRequest.BodyPublishers.ofByteArray(body));
+        exchange.getRequestHeaders().forEach((name, values) -> {
+            if (!HOP_HEADERS.contains(name.toLowerCase(Locale.ROOT))) {
+                values.forEach(value -> request.header(name, value));
+            }
+        });
+        try {
+            return client.send(request.build(), HttpResponse.BodyHandlers.ofByteArray());
+        } catch (InterruptedException e) {
+            throw new IOException(e);
+        }
+    }
+
+    @Override
+    public void close() {
+        proxy.stop(0);
+        minio.destroyForcibly().onExit().join();
+    }
+}
