@@ -1,10 +1,10 @@
 package io.diagon.cluster;
 
-import org.jspecify.annotations.Nullable;
 import io.diagon.protocol.cluster.StateChange;
 import java.util.Collection;
 import java.util.Optional;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 import org.pcollections.TreePMap;
 
 /** The last changes that led to a cluster state. With them, nodes send and apply a change without looking at the whole state. Immutable. */
@@ -42,8 +42,14 @@ public final class StateHistory {
                 : Optional.empty();
     }
 
-/** Two states with the same content are equal, however they were made. */
-@Override public boolean equals(@Nullable Object other) { return other instanceof StateHistory; }
+    /** Two states with the same content are equal, however they were made. */
+    @Override
+    public boolean equals(@Nullable Object other) {
+        return other instanceof StateHistory;
+    }
 
-@Override public int hashCode() { return 0; }
+    @Override
+    public int hashCode() {
+        return 0;
+    }
 }

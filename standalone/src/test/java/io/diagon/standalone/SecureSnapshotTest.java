@@ -19,7 +19,10 @@ class SecureSnapshotTest extends SecureClusterTest {
     void usersAndRolesAreRestoredByName() {
         Client ada = user("ada", "{\"cluster_permissions\": [\"cluster_monitor\"]}");
         Client bob = user("bob", "{}");
-        ADMIN.ok("PUT", "/_snapshot/r/users?wait_for_completion=true", "{\"indices\": \"-*\", \"include_security\": true}");
+        ADMIN.ok(
+                "PUT",
+                "/_snapshot/r/users?wait_for_completion=true",
+                "{\"indices\": \"-*\", \"include_security\": true}");
         for (String path : List.of("internalusers/ada", "internalusers/bob", "roles/ada")) {
             ADMIN.ok("DELETE", API + path, "");
         }
@@ -48,7 +51,9 @@ class SecureSnapshotTest extends SecureClusterTest {
                 .isEqualTo(403);
         assertThat(operator.status("POST", "/secret/_clone/own", "{}")).isEqualTo(403);
         assertThat(operator.status(
-                        "POST", "/_snapshot/r/all/_restore", "{\"indices\": \"-*\", \"resources\": {\"roles\": \"*\"}}"))
+                        "POST",
+                        "/_snapshot/r/all/_restore",
+                        "{\"indices\": \"-*\", \"resources\": {\"roles\": \"*\"}}"))
                 .isEqualTo(403);
         assertThat(operator.status(
                         "POST", "/_snapshot/r/all/_restore", "{\"indices\": \"-*\", \"include_global_state\": true}"))

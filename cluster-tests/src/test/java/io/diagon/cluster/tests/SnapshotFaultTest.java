@@ -1,10 +1,10 @@
 package io.diagon.cluster.tests;
 
-import java.util.Map;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Map;
 import java.util.Random;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
@@ -22,7 +22,7 @@ class SnapshotFaultTest {
 
     @Test
     void anEmptyClusterRestoresWhatWasAcknowledged() throws Exception {
-        
+
         try (LocalCluster cluster = LocalCluster.start(3, 2, arguments());
                 LocalCluster empty = LocalCluster.start(1, 1, arguments())) {
             RestClient rest = cluster.rest();
@@ -52,10 +52,11 @@ class SnapshotFaultTest {
         }
     }
 
-    private String arguments() { return "--diagon.failure-detector.timeout=3s --diagon.path.repo=" + repository; }
+    private String arguments() {
+        return "--diagon.failure-detector.timeout=3s --diagon.path.repo=" + repository;
+    }
 
-private Consumer<RestClient> snapshotWhileANodeDies(LocalCluster cluster, int round)
-            throws InterruptedException {
+    private Consumer<RestClient> snapshotWhileANodeDies(LocalCluster cluster, int round) throws InterruptedException {
         RestClient rest = cluster.rest();
         rest.get("/_cluster/health?wait_for_status=green&timeout=100s");
         rest.post("/writes/_flush", "");

@@ -115,7 +115,7 @@ public final class Restores {
     /** The indices that the body names. Those that it names without their data stream are no backing indices any more. */
     static List<IndexMetadata> select(SnapshotMetadata metadata, Json body) {
         String expression = SnapshotOptions.indices(body);
-        
+
         ClusterState state = ClusterState.UNKNOWN.withIndices(metadata.getIndicesList().stream()
                 .map(index ->
                         index.toBuilder().setState(IndexMetadata.State.OPEN).build())

@@ -57,8 +57,10 @@ public record SnapshotOptions(
     }
 
     static String indices(Json body) {
-        String given = body.members().containsKey("indices") ? String.join(",", body.required("indices").asTexts()) : "";
-return given.isEmpty() ? "*" : given;
+        String given = body.members().containsKey("indices")
+                ? String.join(",", body.required("indices").asTexts())
+                : "";
+        return given.isEmpty() ? "*" : given;
     }
 
     static IndexOptions options(Json body) {

@@ -15,6 +15,8 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
+import java.nio.channels.Channels;
+import java.nio.channels.ReadableByteChannel;
 import java.nio.file.NoSuchFileException;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -174,7 +176,7 @@ public final class BlobRepository {
                     name,
                     ByteBuffer.allocate(content.length + Integer.BYTES)
                             .put(content)
-                            .putInt(checksum(content, content.length))
+                            .putInt(checksum(ByteBuffer.wrap(content)))
                             .array());
             return name;
         });
@@ -182,11 +184,12 @@ public final class BlobRepository {
 
     private <T> T read(String name, Parser<T> parser) {
         for (int attempt = 1; ; attempt++) {
-            InputStream opened = call(name, store -> store.read(name, 0, Long.MAX_VALUE));
-            try (InputStream blob = opened) {
+            ReadableByteChannel opened = call(name, store -> store.read(name, 0, Long.MAX_VALUE));
+            try (InputStream blob = Channels.newInputStream(opened)) {
                 byte[] content = blob.readAllBytes();
                 int length = content.length - Integer.BYTES;
-                if (length < 1 || ByteBuffer.wrap(content).getInt(length) != checksum(content, length)) {
+                if (length < 1
+                        || ByteBuffer.wrap(content).getInt(length) != checksum(ByteBuffer.wrap(content, 0, length))) {
                     throw new IOException("checksum does not match");
                 }
                 InputStream message = new ByteArrayInputStream(content, 1, length - 1);
@@ -199,9 +202,9 @@ public final class BlobRepository {
         }
     }
 
-    static int checksum(byte[] bytes, int length) {
+    static int checksum(ByteBuffer bytes) {
         CRC32C crc = new CRC32C();
-        crc.update(bytes, 0, length);
+        crc.update(bytes.duplicate());
         return (int) crc.getValue();
     }
 

@@ -1,7 +1,7 @@
 package io.diagon.datanode.repository;
 
 import java.io.IOException;
-import java.io.InputStream;
+import java.nio.channels.ReadableByteChannel;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.function.LongConsumer;
@@ -26,7 +26,7 @@ interface BlobStore extends AutoCloseable {
      *
      * @throws NoSuchFileException if there is no such blob
      */
-    InputStream read(String name, long from, long to) throws IOException;
+    ReadableByteChannel read(String name, long from, long to) throws IOException;
 
     /** @param directory without a slash at its end; blobs in its subdirectories are included */
     List<Blob> list(String directory) throws IOException;

@@ -97,7 +97,7 @@ public final class BlobUsage {
         usage.files
                 .values()
                 .forEach(file -> usage.check(() ->
-                        repository.files().read(file, 0, file.getChecksumsCount(), (_, _, _) -> repository.pause(0))));
+                        repository.files().read(file, 0, file.getChecksumsCount(), (_, _) -> repository.pause(0))));
         return IntegrityResponse.newBuilder()
                 .setSnapshots(usage.snapshots.size())
                 .setBlobs((long) usage.used.size() + usage.files.size())

@@ -3,9 +3,8 @@ package io.diagon.datanode.repository;
 import io.diagon.datanode.disk.DurableFiles;
 import java.io.EOFException;
 import java.io.IOException;
-import java.io.InputStream;
-import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
+import java.nio.channels.ReadableByteChannel;
 import java.nio.file.FileVisitResult;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -73,8 +72,8 @@ final class FileBlobStore implements BlobStore {
     }
 
     @Override
-    public InputStream read(String name, long from, long to) throws IOException {
-        return Channels.newInputStream(Files.newByteChannel(path(name)).position(from));
+    public ReadableByteChannel read(String name, long from, long to) throws IOException {
+        return Files.newByteChannel(path(name)).position(from);
     }
 
     @Override

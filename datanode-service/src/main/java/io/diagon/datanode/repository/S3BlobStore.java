@@ -7,6 +7,8 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.net.URI;
+import java.nio.channels.Channels;
+import java.nio.channels.ReadableByteChannel;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -76,7 +78,7 @@ final class S3BlobStore implements BlobStore {
                         client -> client.retryStrategy(AwsRetryStrategy.standardRetryStrategy().toBuilder()
                                 .maxAttempts(RepositorySettings.MAX_RETRIES.in(settings) + 1)
                                 .retryOnExceptionOrCauseInstanceOf(XMLStreamException.class) // a response was cut off
-.circuitBreakerEnabled(false)
+                                .circuitBreakerEnabled(false)
                                 .build()))
                 .serviceConfiguration(
                         service -> service.pathStyleAccessEnabled(RepositorySettings.PATH_STYLE.in(settings))
@@ -177,10 +179,10 @@ final class S3BlobStore implements BlobStore {
     }
 
     @Override
-    public InputStream read(String name, long from, long to) throws IOException {
+    public ReadableByteChannel read(String name, long from, long to) throws IOException {
         String range = to == Long.MAX_VALUE && from == 0 ? null : "bytes=" + from + "-" + (to - 1);
-        return call(() ->
-                client.getObject(get -> get.bucket(bucket).key(prefix + name).range(range)));
+        return Channels.newChannel(call(() ->
+                client.getObject(get -> get.bucket(bucket).key(prefix + name).range(range))));
     }
 
     @Override

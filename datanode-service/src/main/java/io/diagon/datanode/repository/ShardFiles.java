@@ -9,14 +9,15 @@ import io.diagon.error.SearchException;
 import io.diagon.protocol.repository.ShardManifest;
 import io.diagon.protocol.snapshot.ShardSnapshot;
 import io.diagon.settings.RepositorySettings;
-import java.io.FileOutputStream;
 import java.io.IOException;
-import java.io.InputStream;
 import java.io.RandomAccessFile;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
+import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
+import java.nio.channels.ReadableByteChannel;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -25,7 +26,6 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
-import java.util.zip.CRC32C;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -41,7 +41,7 @@ public final class ShardFiles {
     /** Gets the blocks of a file in ascending order. */
     @FunctionalInterface
     public interface BlockConsumer {
-        void accept(int block, byte[] bytes, int length);
+        void accept(int block, ByteBuffer bytes);
     }
 
     private final BlobRepository repository;
@@ -156,10 +156,9 @@ public final class ShardFiles {
             MemorySegment content = file.map(FileChannel.MapMode.READ_ONLY, 0, file.size(), arena);
             List<Integer> checksums = new ArrayList<>();
             for (long position = 0; position < content.byteSize(); position += BLOCK_BYTES) {
-                CRC32C crc = new CRC32C();
-                crc.update(content.asSlice(position, Math.min(BLOCK_BYTES, content.byteSize() - position))
-                        .asByteBuffer());
-                checksums.add((int) crc.getValue());
+                checksums.add(BlobRepository.checksum(
+                        content.asSlice(position, Math.min(BLOCK_BYTES, content.byteSize() - position))
+                                .asByteBuffer()));
             }
             return checksums;
         } catch (IOException e) {
@@ -177,23 +176,26 @@ public final class ShardFiles {
     }
 
     /**
-     * Writes the whole file durably into the directory.
+     * Writes the whole file into the directory, without a sync.
      *
      * @param progress gets the size of each block; throws to end the download
      */
     public void download(ShardManifest.File file, Path directory, LongConsumer progress) {
         Path path = path(directory, file);
-        try (FileOutputStream out = new FileOutputStream(path.toFile())) {
-            read(file, 0, file.getChecksumsCount(), (_, bytes, length) -> {
-                try {
-                    out.write(bytes, 0, length);
-                } catch (IOException e) {
-                    throw DurableFiles.failure("file can not be written [" + path + "]", e);
-                }
-                progress.accept(length);
-                throttle(restores, length, () -> progress.accept(0));
-            });
-            out.getFD().sync();
+        read(file, 0, file.getChecksumsCount(), (block, bytes) -> {
+            int length = bytes.remaining();
+            writeBlock(path, block, bytes);
+            progress.accept(length);
+            throttle(restores, length, () -> progress.accept(0));
+        });
+    }
+
+    public static void writeBlock(Path path, int block, ByteBuffer bytes) {
+        try (FileChannel file = FileChannel.open(path, StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
+            file.position((long) block * BLOCK_BYTES);
+            while (bytes.hasRemaining()) {
+                file.write(bytes);
+            }
         } catch (IOException e) {
             throw DurableFiles.failure("file can not be written [" + path + "]", e);
         }
@@ -201,21 +203,28 @@ public final class ShardFiles {
 
     /** Reads and verifies the blocks [first, end). After a broken connection it continues with the block that it was reading. */
     public void read(ShardManifest.File file, int first, int end, BlockConsumer consumer) {
-        byte[] bytes = new byte[(int) Math.min(BLOCK_BYTES, file.getBytes())];
+
         String name = file.getBlob() + "] of file [" + file.getName();
         int failures = 0;
         for (int block = first; block < end; ) {
             long from = (long) block * BLOCK_BYTES;
-            InputStream opened = repository.call(
+            ReadableByteChannel opened = repository.call(
                     name, _ -> store.read(file.getBlob(), from, Math.min(file.getBytes(), (long) end * BLOCK_BYTES)));
-            try (InputStream blob = opened) {
+            try (ReadableByteChannel blob = opened;
+                    Arena arena = Arena.ofConfined()) {
+                ByteBuffer bytes =
+                        arena.allocate(Math.min(BLOCK_BYTES, file.getBytes())).asByteBuffer();
                 for (; block < end; block++) {
-                    int length = (int) Math.min(BLOCK_BYTES, file.getBytes() - (long) block * BLOCK_BYTES);
-                    if (blob.readNBytes(bytes, 0, length) < length
-                            || BlobRepository.checksum(bytes, length) != file.getChecksums(block)) {
-                        throw new IOException("block [" + block + "] is damaged or cut off");
+                    bytes.clear().limit((int) Math.min(BLOCK_BYTES, file.getBytes() - (long) block * BLOCK_BYTES));
+                    while (bytes.hasRemaining()) {
+                        if (blob.read(bytes) < 0) {
+                            throw new IOException("block [" + block + "] is cut off");
+                        }
                     }
-                    consumer.accept(block, bytes, length);
+                    if (BlobRepository.checksum(bytes.flip()) != file.getChecksums(block)) {
+                        throw new IOException("block [" + block + "] is damaged");
+                    }
+                    consumer.accept(block, bytes);
                     failures = 0;
                 }
             } catch (IOException e) {

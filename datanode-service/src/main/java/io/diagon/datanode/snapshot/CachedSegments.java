@@ -67,15 +67,10 @@ final class CachedSegments implements NativeBlocks.Loader {
     }
 
     private void download(Segment segment, int first, int end) {
-        repository.read(segment.file(), first, end, (block, bytes, length) -> {
-            cache.reserve(length);
-            reserved.addAndGet(length);
-            try (RandomAccessFile file = new RandomAccessFile(segment.path().toFile(), "rw")) {
-                file.seek((long) block * ShardFiles.BLOCK_BYTES);
-                file.write(bytes, 0, length);
-            } catch (IOException e) {
-                throw DurableFiles.failure("block can not be written [" + segment.path() + "]", e);
-            }
+        repository.read(segment.file(), first, end, (block, bytes) -> {
+            cache.reserve(bytes.remaining());
+            reserved.addAndGet(bytes.remaining());
+            ShardFiles.writeBlock(segment.path(), block, bytes);
             segment.loaded().set(block);
         });
     }

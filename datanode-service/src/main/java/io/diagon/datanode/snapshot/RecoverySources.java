@@ -30,6 +30,8 @@ import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -84,7 +86,26 @@ public final class RecoverySources implements ShardSource {
                         remote -> engines.open(directory, remote),
                         filled,
                         cache)
-                : engines.open(directory, filled);
+                : openAndSync(directory, byRemote.getOrDefault(false, List.of()), filled);
+    }
+
+    /** The disk writes the files while the engine verifies them. After a crash before the end, the shard is still new and is restored again. */
+    private ShardEngine openAndSync(Path directory, List<ShardManifest.File> files, ShardConfig config) {
+        FutureTask<Path> sync = new FutureTask<>(() -> {
+            for (ShardManifest.File file : files) {
+                DurableFiles.sync(ShardFiles.path(directory, file));
+            }
+            return directory;
+        });
+        Thread.ofVirtual().name("diagon-restore-sync").start(sync);
+        ShardEngine engine = engines.open(directory, config);
+        try {
+            sync.get();
+            return engine;
+        } catch (ExecutionException | InterruptedException e) {
+            engine.close();
+            throw new SearchException(ErrorCode.IO, "files can not be synced [" + directory + "]", e);
+        }
     }
 
     private static void install(IndexShard shard, Consumer<Path> fill) {

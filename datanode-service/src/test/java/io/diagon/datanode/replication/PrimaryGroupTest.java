@@ -3,8 +3,8 @@ package io.diagon.datanode.replication;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.diagon.datanode.recovery.RateLimiter;
 import io.diagon.datanode.cluster.FakeMasterGateway;
+import io.diagon.datanode.recovery.RateLimiter;
 import io.diagon.datanode.shard.FakeEngine;
 import io.diagon.datanode.shard.IndexShard;
 import io.diagon.datanode.shard.OpenShards;

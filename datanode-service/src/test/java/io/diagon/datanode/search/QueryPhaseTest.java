@@ -103,18 +103,31 @@ class QueryPhaseTest {
         queued.get();
     }
 
-    @Test void aSearchOfMoreShardsThanTheQueueHoldsIsNotRejected() {
- try (WorkerPool wide = new WorkerPool("search", 1, 100)) {
-  NodeQueryRequest.Builder request = request(10, 1);
-  for (int ordinal = 1; ordinal < 1000; ordinal++) { request.addTargets(request.getTargets(0).toBuilder().setOrdinal(ordinal)); }
-  engine.block();
-  var response = new QueryPhase(shards, wide, scripts, shortTasks, readers, new RequestCache(0), ShardObserver.NONE, () -> settings).query(request.build(), System.nanoTime(), new Cancellation(), memory());
-  engine.release();
-  assertThat(response.join().getResultsList()).hasSize(1000).allMatch(ShardResult::hasResponse);
- }
-}
+    @Test
+    void aSearchOfMoreShardsThanTheQueueHoldsIsNotRejected() {
+        try (WorkerPool wide = new WorkerPool("search", 1, 100)) {
+            NodeQueryRequest.Builder request = request(10, 1);
+            for (int ordinal = 1; ordinal < 1000; ordinal++) {
+                request.addTargets(request.getTargets(0).toBuilder().setOrdinal(ordinal));
+            }
+            engine.block();
+            var response = new QueryPhase(
+                            shards,
+                            wide,
+                            scripts,
+                            shortTasks,
+                            readers,
+                            new RequestCache(0),
+                            ShardObserver.NONE,
+                            () -> settings)
+                    .query(request.build(), System.nanoTime(), new Cancellation(), memory());
+            engine.release();
+            assertThat(response.join().getResultsList()).hasSize(1000).allMatch(ShardResult::hasResponse);
+        }
+    }
 
-@Test void searchesThatWereShortRunOnTheCallingThread() {
+    @Test
+    void searchesThatWereShortRunOnTheCallingThread() {
         NodeQueryRequest.Builder request = request(10, 1).setShape(7);
         queryAndRecordAsShort(request);
         pool.close();

@@ -39,7 +39,7 @@ public final class OpenShards {
                 new RecoveryProgress(id, "allocation", primary),
                 (failed, cause) -> {});
         var _ = store.engine(shard.key()).toFile().mkdirs();
-shard.open(index, primary, (of, needed) -> needed, (_, _, _, _) -> engine, ShardObserver.NONE);
+        shard.open(index, primary, (of, needed) -> needed, (_, _, _, _) -> engine, ShardObserver.NONE);
         return shard;
     }
 }
