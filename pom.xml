@@ -297,7 +297,7 @@
             <parameters>true</parameters>
             <showWarnings>true</showWarnings>
             <compilerArgs>
-              <arg>-Xlint:all,-processing,-serial,-classfile,-requires-automatic,-restricted,-this-escape</arg>
+              <arg>-Xlint:all,-processing,-serial,-classfile,-requires-automatic,-restricted,-this-escape,-path</arg>
               <arg>-Werror</arg>
               <arg>-XDcompilePolicy=simple</arg>
               <arg>--should-stop=ifError=FLOW</arg>
@@ -334,7 +334,7 @@
               <id>default-testCompile</id>
               <configuration>
                 <compilerArgs combine.self="override">
-                  <arg>-Xlint:all,-processing,-serial,-classfile,-requires-automatic,-restricted,-this-escape</arg>
+                  <arg>-Xlint:all,-processing,-serial,-classfile,-requires-automatic,-restricted,-this-escape,-path</arg>
                 </compilerArgs>
                 <annotationProcessorPaths combine.self="override" />
               </configuration>
