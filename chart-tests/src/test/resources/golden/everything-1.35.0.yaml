@@ -484,6 +484,10 @@ data:
           directory: /etc/diagon-secrets/transport
         trusted-proxies:
         - 10.1.0.0/24
+      snapshots:
+        name: backup
+        policy: '{"creation":{"schedule":{"cron":{"expression":"0 * * * *","timezone":"UTC"}}},"deletion":{"condition":{"max_age":"14d","min_count":24}},"enabled":true,"snapshot_config":{"include_security":true,"indices":"logs-*","repository":"backup"}}'
+        repository: '{"settings":{"bucket":"backups","endpoint":"https://s3.example.com","path_style_access":true},"type":"s3"}'
     logging:
       structured:
         format:
@@ -1387,7 +1391,7 @@ spec:
         team: search
         tier: search
       annotations:
-        checksum/config: e3c0dbb9b87f58e7fd8ad2e68f9a42763035b329fbe4189e64a37b1f3d508933
+        checksum/config: 66838e172fb3357ace0844c1f717df5a6018fe900e8ab7705bbc65f9efedb008
         kubectl.kubernetes.io/default-container: coordinator
         linkerd.io/inject: disabled
         prometheus.io/path: /actuator/prometheus
@@ -1711,6 +1715,8 @@ spec:
           envFrom:
             - secretRef:
                 name: more
+            - secretRef:
+                name: backup-credentials
           ports:
             - name: grpc
               containerPort: 9400
@@ -1933,6 +1939,8 @@ spec:
           envFrom:
             - secretRef:
                 name: more
+            - secretRef:
+                name: backup-credentials
           ports:
             - name: grpc
               containerPort: 9400

@@ -281,6 +281,10 @@ data:
           tls: true
         transport:
           directory: /etc/diagon-secrets/transport
+      snapshots:
+        name: backup
+        policy: '{"creation":{"schedule":{"cron":{"expression":"0 * * * *","timezone":"UTC"}}},"deletion":{"condition":{"max_age":"14d","min_count":24}},"enabled":true,"snapshot_config":{"include_security":true,"repository":"backup"}}'
+        repository: '{"settings":{"location":"."},"type":"fs"}'
     management:
       server:
         port: 9201
@@ -321,6 +325,7 @@ data:
         name: ${POD_NAME}
       path:
         data: /var/lib/diagon/data
+        repo: /var/lib/diagon-snapshots
       security:
         enabled: true
         transport:
@@ -363,6 +368,7 @@ data:
         name: ${POD_NAME}
       path:
         data: /var/lib/diagon/data
+        repo: /var/lib/diagon-snapshots
       security:
         enabled: true
         transport:
@@ -847,7 +853,7 @@ spec:
         app.kubernetes.io/name: diagon
         app.kubernetes.io/part-of: diagon
       annotations:
-        checksum/config: 693de15c4f38f0f7180364609af454fe4b7568670e3c67e7e4f513b5b147366d
+        checksum/config: e418a4dab6bd4fafd16aae933087a98e535af71eed05e5b3d419bc751c30bcf4
         kubectl.kubernetes.io/default-container: coordinator
     spec:
       serviceAccountName: search-diagon-coordinator
@@ -1019,7 +1025,7 @@ spec:
         app.kubernetes.io/part-of: diagon
         diagon.io/node-group: default
       annotations:
-        checksum/config: c866c8e8ce285e3c47647bc4f21b017fc9809c0061bb30029706befdadfe3673
+        checksum/config: c558282ecc2bb2aca269b12c2b05806ee92cf4c1510df30c1a79d9345c52eedb
         kubectl.kubernetes.io/default-container: data-node
     spec:
       serviceAccountName: search-diagon-data
@@ -1135,6 +1141,8 @@ spec:
               readOnly: true
             - name: data
               mountPath: /var/lib/diagon
+            - mountPath: /var/lib/diagon-snapshots
+              name: snapshots
       volumes:
         - name: config
           configMap:
@@ -1148,6 +1156,9 @@ spec:
         - name: data
           persistentVolumeClaim:
             claimName: old-data-0
+        - name: snapshots
+          persistentVolumeClaim:
+            claimName: snapshots
 ---
 # Source: diagon/templates/data-nodes.yaml
 apiVersion: apps/v1
@@ -1187,7 +1198,7 @@ spec:
         app.kubernetes.io/part-of: diagon
         diagon.io/node-group: second
       annotations:
-        checksum/config: c866c8e8ce285e3c47647bc4f21b017fc9809c0061bb30029706befdadfe3673
+        checksum/config: c558282ecc2bb2aca269b12c2b05806ee92cf4c1510df30c1a79d9345c52eedb
         kubectl.kubernetes.io/default-container: data-node
     spec:
       serviceAccountName: search-diagon-data
@@ -1303,6 +1314,8 @@ spec:
               readOnly: true
             - name: data
               mountPath: /var/lib/diagon
+            - mountPath: /var/lib/diagon-snapshots
+              name: snapshots
       volumes:
         - name: config
           configMap:
@@ -1316,6 +1329,9 @@ spec:
         - name: data
           persistentVolumeClaim:
             claimName: old-data-1
+        - name: snapshots
+          persistentVolumeClaim:
+            claimName: snapshots
 ---
 # Source: diagon/templates/master.yaml
 apiVersion: apps/v1

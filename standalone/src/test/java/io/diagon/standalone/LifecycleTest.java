@@ -34,9 +34,9 @@ class LifecycleTest extends SharedClusterTest {
         createStreamTemplate("logs");
         JsonNode items = json("POST", "/logs/_bulk?refresh=true", """
                 {"create": {}}
-                {"@timestamp": 10000}
+                {"@timestamp": 1700000000000}
                 {"index": {"_id": "1"}}
-                {"@timestamp": 10000}
+                {"@timestamp": 1700000000000}
                 {"create": {}}
                 {"message": "no time"}
                 """).get("items");
@@ -49,14 +49,14 @@ class LifecycleTest extends SharedClusterTest {
                         .get("rolled_over")
                         .asBoolean())
                 .isTrue();
-        assertThat(json("POST", "/logs/_doc?refresh=true", "{\"@timestamp\": 20000}")
+        assertThat(json("POST", "/logs/_doc?refresh=true", "{\"@timestamp\": 1800000000000}")
                         .get("_index")
                         .asString())
                 .isEqualTo(".ds-logs-000002");
 
         assertThat(json("GET", "/logs/_count", "").get("count").asInt()).isEqualTo(2);
         assertThat(send("GET", "/_data_stream/logs/_stats", ""))
-                .contains("\"backing_indices\":2", "\"maximum_timestamp\":20000");
+                .contains("\"backing_indices\":2", "\"maximum_timestamp\":1800000000000");
         assertThatThrownBy(() -> send("DELETE", "/.ds-logs-000002", "")).hasMessageContaining("write index");
         send("DELETE", "/.ds-logs-000001", "");
         send("DELETE", "/_data_stream/logs", "");
@@ -110,7 +110,7 @@ class LifecycleTest extends SharedClusterTest {
                    "transitions": [{"state_name": "gone", "conditions": {"min_rollover_age": "1s"}}]},
                   {"name": "gone", "actions": [{"delete": {}}]}]}}""");
         createStreamTemplate("events");
-        send("POST", "/events/_doc?refresh=true", "{\"@timestamp\": 10000}");
+        send("POST", "/events/_doc?refresh=true", "{\"@timestamp\": 1700000000000}");
 
         await("/_data_stream/events", "/data_streams/0/indices/0/index_name", ".ds-events-000002");
 

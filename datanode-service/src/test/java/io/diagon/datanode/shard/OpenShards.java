@@ -38,8 +38,11 @@ public final class OpenShards {
                 new ShardAssignment("allocation", 1, "cluster", primary, false),
                 new RecoveryProgress(id, "allocation", primary),
                 (failed, cause) -> {});
-        var _ = store.engine(shard.key()).toFile().mkdirs();
-        shard.open(index, primary, (of, needed) -> needed, (_, _, _, _) -> engine, ShardObserver.NONE);
+        ShardSource source = (_, _, _, _) -> {
+            var _ = store.engine(shard.key()).toFile().mkdirs();
+            return engine;
+        };
+        shard.open(index, primary, (of, needed) -> needed, source, ShardObserver.NONE);
         return shard;
     }
 }
