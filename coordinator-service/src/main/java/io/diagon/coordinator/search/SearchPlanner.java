@@ -12,9 +12,7 @@ import io.diagon.index.DocumentRouter;
 import io.diagon.protocol.cluster.Node;
 import io.diagon.protocol.common.ShardId;
 import io.diagon.protocol.query.BoolQuery;
-import io.diagon.protocol.query.FunctionScoreQuery;
 import io.diagon.protocol.query.Query;
-import io.diagon.protocol.query.ScoreFunction;
 import io.diagon.protocol.search.FetchSpec;
 import io.diagon.protocol.search.SearchBody;
 import io.diagon.protocol.search.ShardSearchRequest;
@@ -190,15 +188,9 @@ public final class SearchPlanner {
                 && !request.toByteString().toString(StandardCharsets.ISO_8859_1).contains("now");
     }
 
-    /** Multiplies the final score. A boost of the query would reach only the inner query of a {@code function_score}. */
     private static Query boosted(Query query, float boost) {
-        return boost == 1
-                ? query
-                : Query.newBuilder()
-                        .setFunctionScore(FunctionScoreQuery.newBuilder()
-                                .setQuery(query)
-                                .addFunctions(ScoreFunction.newBuilder().setWeight(boost)))
-                        .build();
+        float own = query.hasBoost() ? query.getBoost() : 1;
+        return boost == 1 ? query : query.toBuilder().setBoost(own * boost).build();
     }
 
     private static Query filtered(Query query, List<Query> filters) {

@@ -4,6 +4,9 @@ import io.diagon.datanode.recovery.RecoveryProgress;
 import io.diagon.engine.ShardEngine;
 import io.diagon.protocol.cluster.IndexMetadata;
 import io.diagon.protocol.common.ShardId;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 
 /** Opens shards with fake engines. */
@@ -39,7 +42,11 @@ public final class OpenShards {
                 new RecoveryProgress(id, "allocation", primary),
                 (failed, cause) -> {});
         ShardSource source = (_, _, _, _) -> {
-            var _ = store.engine(shard.key()).toFile().mkdirs();
+            try {
+                Files.createDirectories(store.engine(shard.key()));
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
+            }
             return engine;
         };
         shard.open(index, primary, (of, needed) -> needed, source, ShardObserver.NONE);
