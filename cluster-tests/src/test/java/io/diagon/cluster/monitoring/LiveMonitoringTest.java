@@ -71,6 +71,8 @@ class LiveMonitoringTest {
         prometheus = Prometheus.start(directory, targets());
         Load load = new Load(cluster.rest());
         load.createIndices();
+        cluster.rest().ok("POST", "/_plugins/_sm/policies/backup", """
+                {"creation": {"schedule": {"cron": {"expression": "0 0 29 2 *"}}}, "snapshot_config": {"repository": "backup"}}""");
         from = Instant.now();
         loadUntilScraped(load, 12);
         cluster.killNode("data-node-1");
