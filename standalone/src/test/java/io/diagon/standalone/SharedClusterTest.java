@@ -68,7 +68,7 @@ abstract class SharedClusterTest {
                 .contains("\"errors\":false");
     }
 
-    /** The documents of an index that {@link #fill} has filled, as far as a search shows them: their number, a sum, and a page of hits. */
+    /** Returns the count, the statistics and one page of the documents of {@link #fill}. Tests compare indices by it. */
     static String contents(String index) throws Exception {
         JsonNode response = json(
                 "POST",

@@ -32,6 +32,9 @@ import java.util.stream.Collectors;
 
 /** Registers repositories, and reads them through data nodes. Thread-safe. */
 public final class RepositoryClient {
+    /** Matches the valid names of repositories and snapshots. */
+    static final String NAME = "[^_\\s\\\\/*?\"<>|,#][^\\s\\\\/*?\"<>|,#]{0,254}";
+
     private static final Duration TIMEOUT = Duration.ofMinutes(5);
     private static final Duration VERIFY_TIMEOUT = Duration.ofMinutes(1);
     private static final Duration INTEGRITY_TIMEOUT = Duration.ofHours(24);
@@ -49,7 +52,7 @@ public final class RepositoryClient {
         Repository.Builder repository = Repository.newBuilder()
                 .setName(name)
                 .setType(body.required("type").asText());
-        if (!name.matches("[^_\\s\\\\/*?\"<>|,#][^\\s\\\\/*?\"<>|,#]{0,254}")) {
+        if (!name.matches(NAME)) {
             throw RepositorySettings.invalid(repository.build(), "Invalid repository name");
         }
         if (body.members().containsKey("settings")) {

@@ -118,8 +118,7 @@ public final class SnapshotCommands {
     }
 
     public static void checkName(String repository, String name) {
-        if (!name.matches("[^_\\s\\\\/*?\"<>|,#][^\\s\\\\/*?\"<>|,#]{0,254}")
-                || !name.equals(name.toLowerCase(Locale.ROOT))) {
+        if (!name.matches(RepositoryClient.NAME) || !name.equals(name.toLowerCase(Locale.ROOT))) {
             throw new SearchException(
                     ErrorCode.INVALID_SNAPSHOT_NAME,
                     "[" + repository + ":" + name + "] Invalid snapshot name [" + name

@@ -9,7 +9,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a snapshot is to contain.
+ * The options of a request that creates a snapshot.
  *
  * @param indices an index expression
  * @param partial whether the snapshot starts although a primary is missing

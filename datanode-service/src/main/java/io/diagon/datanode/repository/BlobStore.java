@@ -22,7 +22,7 @@ interface BlobStore extends AutoCloseable {
     void write(String name, Path file, LongConsumer beforePart) throws IOException;
 
     /**
-     * Reads at least the bytes in [from, to), as far as the blob has them.
+     * Reads the bytes in [from, to). The channel may continue after them, and ends early if the blob is shorter.
      *
      * @throws NoSuchFileException if there is no such blob
      */

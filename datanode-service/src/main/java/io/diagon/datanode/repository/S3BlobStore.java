@@ -214,7 +214,7 @@ final class S3BlobStore implements BlobStore {
                         : client.abortMultipartUpload(abort ->
                                 abort.bucket(bucket).key(prefix + blob.name()).uploadId(blob.uploadId())));
             } catch (NoSuchFileException deleted) {
-                // A repeated request does not find what the first has deleted.
+                // An earlier attempt has deleted the blob.
             }
         }
     }

@@ -78,7 +78,7 @@ public final class Resize {
                     ErrorCode.ILLEGAL_ARGUMENT, "cannot provide index.number_of_routing_shards on resize");
         }
         checkShards(command.getType(), source.getNumberOfShards(), shards);
-        // A single shard has all documents, whatever the number of routing shards is.
+        // A source with one shard allows any number of routing shards.
         int routingShards = routingText != null
                 ? IndexSettings.ROUTING_SHARDS.parse(routingText)
                 : DocumentRouter.routingShards(
