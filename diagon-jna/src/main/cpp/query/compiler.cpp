@@ -1,6 +1,7 @@
 #include "query/compiler.h"
 
 #include <array>
+#include <utility>
 
 #include "query/clauses/clauses.h"
 #include "query/explain.h"
@@ -24,20 +25,31 @@ WeightPtr Compiler::compile(const v1::Query& query, float outer_boost, bool scor
   }
   struct Level {
     Compiler& compiler;
-    bool scores;
+    bool scores, drops_boosts;
     ~Level() {
       --compiler.depth_;
       compiler.scores_ = scores;
+      compiler.drops_boosts_ = drops_boosts;
     }
-  } level{*this, scores_};
+  } level{*this, scores_, drops_boosts_};
   ++depth_;
   scores_ = scores;
-  const float boost = outer_boost * (query.has_boost() ? query.boost() : 1.0f);
+  const float boost = drops_boosts_ ? 1 : outer_boost * (query.has_boost() ? query.boost() : 1.0f);
+  drops_boosts_ &= query.has_bool_() || query.dis_max().queries_size() == 1;
   WeightPtr weight = context_.profiler == nullptr
                          ? compile_kind(query, boost)
                          : context_.profiler->query(query, [&] { return compile_kind(query, boost); });
   if (context_.explains && weight->description().empty()) weight->set_description(describe(query));
   return weight;
+}
+
+WeightPtr Compiler::compile_filter(const v1::Query& query, Boosts boosts) {
+  struct Scope {
+    bool& drops_boosts;
+    bool outer;
+    ~Scope() { drops_boosts = outer; }
+  } scope{drops_boosts_, std::exchange(drops_boosts_, boosts == Boosts::kDrop)};
+  return compile(query, 1, false);
 }
 
 WeightPtr Compiler::compile_kind(const v1::Query& query, float boost) {

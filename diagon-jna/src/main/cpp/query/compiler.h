@@ -30,6 +30,8 @@ class QueryVisitor {
   // A prefix, wildcard, fuzzy or regexp query, with the terms of this shard that it matches, or the first
   // kMaxClauses + 1 of them.
   virtual void visit_expansion(const FieldDef& field, const std::vector<std::string>& terms) = 0;
+  // The field whose terms a prefix, wildcard or regexp query on `field` is matched with.
+  virtual const FieldDef& expanded_field(const FieldDef& field) const { return field; }
   // A span query, whose spans are those of the source `root`, with the terms that they can have in this field.
   virtual void visit_spans(const FieldDef& field, const std::vector<std::string>& terms,
                            const std::shared_ptr<const PositionsQuery>& query, uint32_t root) = 0;
@@ -44,12 +46,15 @@ inline constexpr int kMaxDepth = 100;
 class Compiler {
  public:
   Compiler(const QueryContext& context, bool scores, QueryVisitor* visitor = nullptr)
-      : context_(context), scores_(scores), visitor_(visitor) {}
+      : context_(context), scores_(scores), drops_boosts_(!scores), visitor_(visitor) {}
 
   WeightPtr compile(const v1::Query& query, float boost) { return compile(query, boost, scores_); }
   WeightPtr compile(const v1::Query& query, float boost, bool scores);
+  // Lucene removes the boosts of a filter clause and of the bool clauses in it, but not those of a filter that stands
+  // alone, such as a post_filter. Only the min_score of a function_score shows the difference.
+  enum class Boosts { kDrop, kKeep };
   // For queries in filter context, whose scores are not used.
-  WeightPtr compile_filter(const v1::Query& query) { return compile(query, 1, false); }
+  WeightPtr compile_filter(const v1::Query& query, Boosts boosts = Boosts::kDrop);
 
   // Null if the field is not mapped; the query then matches nothing.
   const FieldDef* field(const std::string& name) const { return context_.field(name); }
@@ -75,6 +80,7 @@ class Compiler {
 
   const QueryContext& context_;
   bool scores_;
+  bool drops_boosts_;
   QueryVisitor* visitor_;
   int depth_ = 0;
   std::map<std::string, std::shared_ptr<const Bm25>> similarities_;

@@ -97,7 +97,7 @@ ShardSearcher::ShardSearcher(const QueryContext& context, const v1::ShardSearchR
   Compiler compiler(context, scores_needed_);
   weight_ = request.has_query() ? compiler.compile(request.query(), 1) : match_all_weight(context.snapshot, 1);
   if (request.has_post_filter()) {
-    auto filter = compiler.compile_filter(request.post_filter());
+    auto filter = compiler.compile_filter(request.post_filter(), Compiler::Boosts::kKeep);
     if (aggregator_ != nullptr || request.terminate_after() != 0 || filter->matches_nothing()) {
       post_filter_ = std::move(filter);
     } else {

@@ -55,7 +55,7 @@ class BoostingWeight final : public Weight {
 WeightPtr compile_boosting(Compiler& compiler, const v1::BoostingQuery& query, float boost) {
   // The boost multiplies the result. A function_score in the positive query would apply it to its inner query only.
   WeightPtr positive = compiler.compile(query.positive(), 1);
-  WeightPtr negative = compiler.compile_filter(query.negative());
+  WeightPtr negative = compiler.compile_filter(query.negative(), Compiler::Boosts::kKeep);
   if (!compiler.scores() || positive->matches_nothing() || (negative->matches_nothing() && boost == 1)) return positive;
   return std::make_unique<BoostingWeight>(std::move(positive), std::move(negative), query.negative_boost(), boost);
 }

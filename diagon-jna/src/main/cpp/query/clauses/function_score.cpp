@@ -239,7 +239,7 @@ class FunctionScoreWeight final : public Weight {
 
 WeightPtr compile_function_score(Compiler& compiler, const v1::FunctionScoreQuery& query, float boost) {
   bool scores = compiler.scores() || query.has_min_score();
-  if (!compiler.scores()) boost = 1;  // Lucene drops the boosts of filters, so min_score sees none
+  
   v1::Query all;
   all.mutable_match_all();
   // The boost applies to the inner query only. With boost_mode replace it has no effect.
@@ -252,7 +252,7 @@ WeightPtr compile_function_score(Compiler& compiler, const v1::FunctionScoreQuer
   if (query.functions_size() == 0) functions.boost_mode = Spec::BOOST_MULTIPLY;
   for (const auto& spec : query.functions()) {
     Function function;
-    if (spec.has_filter()) function.filter = compiler.compile_filter(spec.filter());
+    if (spec.has_filter()) function.filter = compiler.compile_filter(spec.filter(), Compiler::Boosts::kKeep);
     function.score = make_score_function(compiler, spec);
     if (spec.has_script()) function.script = std::make_unique<Script>(spec.script(), compiler.context());
     functions.has_udf |= spec.script().has_udf();

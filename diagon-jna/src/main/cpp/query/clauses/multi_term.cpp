@@ -265,8 +265,8 @@ WeightPtr multi_term_weight(Compiler& compiler, const FieldDef& field, std::stri
       terms.emplace_back(std::move(term), 1.0f);
     return rewritten_weight(compiler, field, std::move(terms), rewrite, boost);
   }
-  if (compiler.visitor() != nullptr)
-    compiler.visitor()->visit_expansion(field, expand_terms(compiler, field, prefix, accept, kMaxClauses + 1));
+  if (QueryVisitor* visitor = compiler.visitor())
+    visitor->visit_expansion(field, expand_terms(compiler, visitor->expanded_field(field), prefix, accept, kMaxClauses + 1));
   auto more = [prefix](std::string_view term) { return starts_with(term, prefix); };
   return term_scan_weight(compiler, field, std::move(prefix), more, std::move(accept), boost);
 }

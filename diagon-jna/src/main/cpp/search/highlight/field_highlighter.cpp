@@ -85,10 +85,12 @@ void drop_must_not(v1::Query& query) {
   }
 }
 
-// Collects the terms and phrases that a query searches for in one field, or in all fields.
+// Collects the terms and phrases that a query searches for in some fields, or in all fields.
 class HighlightTermCollector final : public QueryVisitor {
  public:
-  HighlightTermCollector(const FieldDef* only, HighlightTerms& out) : only_(only), out_(out) {}
+  // only: empty for all fields. expanded: has the terms for prefixes and patterns; null: the field of their query has.
+  HighlightTermCollector(std::vector<const FieldDef*> only, const FieldDef* expanded, HighlightTerms& out)
+      : only_(std::move(only)), expanded_(expanded), out_(out) {}
 
   void visit_term(const FieldDef& field, const std::string& term) override {
     add_number(field, term);
@@ -101,21 +103,23 @@ class HighlightTermCollector final : public QueryVisitor {
   }
   void visit_expansion(const FieldDef& field, const std::vector<std::string>& terms) override {
     for (const std::string& term : terms) add_number(field, term);
-    if (accepts(field)) out_.expansions.push_back(terms);
+    if (accepts(field)) out_.expansions.push_back({field.name, terms});
   }
+  const FieldDef& expanded_field(const FieldDef& field) const override { return expanded_ == nullptr ? field : *expanded_; }
   void visit_spans(const FieldDef& field, const std::vector<std::string>& terms,
                    const std::shared_ptr<const PositionsQuery>& query, uint32_t root) override {
     if (accepts(field)) out_.spans.push_back({field.name, terms, query, root});
   }
 
  private:
-  bool accepts(const FieldDef& field) const { return only_ == nullptr || only_ == &field; }
+  bool accepts(const FieldDef& field) const { return only_.empty() || std::ranges::count(only_, &field) != 0; }
   void add_number(const FieldDef& field, const std::string& term) {
     const uint32_t number = numbers_.try_emplace({&field, {{term}}}, numbers_.size()).first->second;
     if (accepts(field)) out_.numbers[term] = number;
   }
 
-  const FieldDef* only_;
+  std::vector<const FieldDef*> only_;
+  const FieldDef* expanded_;
   HighlightTerms& out_;
   std::map<std::pair<const FieldDef*, std::vector<std::vector<std::string>>>, uint32_t> numbers_;
 };
@@ -222,7 +226,11 @@ void FieldHighlighter::add_field(const QueryContext& context, const v1::Highligh
                                  : source->normalizer != nullptr ? source->normalizer
                                                                  : schema.analyzers().analyzer("keyword");
       HighlightSource& terms = added.sources.emplace_back(analyzer, HighlightTerms{});
-      HighlightTermCollector collector(asked.require_field_match() ? source : nullptr, terms.terms);
+      // unified looks for the terms of all these fields among the tokens of each of them.
+      std::vector<const FieldDef*> searched;
+      if (asked.require_field_match()) searched = added.highlight == highlight_unified ? matched : std::vector{source};
+      const bool expands = added.highlight != highlight_fvh && source->has_terms();
+      HighlightTermCollector collector(std::move(searched), expands ? source : nullptr, terms.terms);
       if (query != nullptr) Compiler(context, false, &collector).compile(positive_query, 1);
     }
     fields_.push_back(std::move(added));

@@ -29,12 +29,19 @@ struct HighlightSpans {
   uint32_t root;  // the source of the spans
 };
 
+// A prefix, wildcard or regular expression.
+struct HighlightExpansion {
+  std::string field;  // that the query names
+  std::vector<std::string> terms;
+  bool operator==(const HighlightExpansion&) const = default;
+};
+
 // What a query searches for in one field.
 struct HighlightTerms {
   std::set<std::string, std::less<>> terms;
   std::vector<HighlightPhrase> phrases;
   std::vector<HighlightSpans> spans = {};
-  std::vector<std::vector<std::string>> expansions = {};  // the terms of each prefix, wildcard and regular expression
+  std::vector<HighlightExpansion> expansions = {};
   // The place of each term among the terms and phrases of the whole query. It selects the tag of fvh.
   std::map<std::string, uint32_t, std::less<>> numbers = {};
 

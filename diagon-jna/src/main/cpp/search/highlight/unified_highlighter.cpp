@@ -2,7 +2,7 @@
 #include <cmath>
 #include <map>
 #include <string>
-#include <unordered_map>
+#include <tuple>
 #include <utility>
 #include <vector>
 
@@ -18,8 +18,10 @@ namespace {
 // A token that matches. Offsets are in UTF-16 units of its value.
 struct Match {
   uint32_t start, end;
-  uint32_t term;
-  uint32_t source;  // the field whose analyzer found it
+  std::string term;       // all terms of one prefix or pattern have the same name
+  const uint32_t* count;  // how often the analyzer that found it finds the term in all values
+
+  bool operator<(const Match& other) const { return std::tie(start, end, term) < std::tie(other.start, other.end, other.term); }
 };
 
 struct Passage {
@@ -28,30 +30,6 @@ struct Passage {
   uint32_t offset = 0;  // of its start in all values
   std::vector<Match> matches;
   float score = 0;
-};
-
-// Numbers the query terms and counts their matches in each source. All terms of one prefix or pattern are one.
-class MatchedTerms {
- public:
-  uint32_t of_term(uint32_t source, const std::string& term) {
-    return count(source, numbers_.emplace("t" + term, numbers_.size()).first->second);
-  }
-  // The query may have the same prefix twice. It then matches twice, but is one term with the frequency of one.
-  uint32_t of_expansion(uint32_t source, uint32_t expansion, uint32_t first_equal) {
-    std::string name = "e" + std::to_string(source) + "." + std::to_string(first_equal);
-    size_t number = numbers_.emplace(std::move(name), numbers_.size()).first->second;
-    return expansion == first_equal ? count(source, number) : static_cast<uint32_t>(number);
-  }
-  uint32_t frequency(const Match& match) const { return frequencies_.at({match.source, match.term}); }
-
- private:
-  uint32_t count(uint32_t source, size_t number) {
-    ++frequencies_[{source, number}];
-    return static_cast<uint32_t>(number);
-  }
-
-  std::unordered_map<std::string, size_t> numbers_;
-  std::map<std::pair<uint32_t, size_t>, uint32_t> frequencies_;  // by source and term
 };
 
 // One value of the field.
@@ -67,36 +45,60 @@ struct Value {
   }
 };
 
-void add_matches(Value& value, const std::vector<HighlightSource>& sources, uint32_t number, uint32_t max_analyzed,
-                 MatchedTerms& numbers) {
-  const auto& [analyzer, terms] = sources[number];
-  if (terms.empty()) return;
+// Returns the matches of one source in ascending order, and adds them to the counts by term.
+std::vector<Match> find_matches(const Value& value, const HighlightSource& source, uint32_t max_analyzed,
+                                std::map<std::string, uint32_t>& counts) {
+  const auto& [analyzer, terms] = source;
+  if (terms.empty()) return {};
   TokenStream tokens;
   analyzer->analyze(value.text, tokens);
-  auto places = term_matches(tokens, terms);
-  std::vector<uint32_t> first_equal;
-  for (const auto& expansion : terms.expansions) {
-    auto first = std::find(terms.expansions.begin(), terms.expansions.end(), expansion);
-    first_equal.push_back(static_cast<uint32_t>(first - terms.expansions.begin()));
+  for (size_t i = 0; i < tokens.size(); ++i) {
+    if (value.lengths.at(tokens[i].start) > max_analyzed) tokens.truncate(i);
   }
+  auto places = term_matches(tokens, terms);
+  std::vector<size_t> first_equal;
+  for (const auto& expansion : terms.expansions)
+    first_equal.push_back(static_cast<size_t>(std::ranges::find(terms.expansions, expansion) - terms.expansions.begin()));
+  std::vector<Match> matches;
   uint32_t position = UINT32_MAX;
   for (size_t i = 0; i < tokens.size(); ++i) {
     const Token& token = tokens[i];
     position += token.position_increment;
-    uint32_t start = value.lengths.at(token.start), end = value.lengths.at(token.end);
-    if (start > max_analyzed) break;
     auto place = places.find(std::string(token.text));
     if (place == places.end()) continue;
-    auto& matches = value.matches;
-    if (place->second.at(position)) matches.push_back({start, end, numbers.of_term(number, place->first), number});
+    auto add = [&](const std::string& term, bool is_counted) {
+      uint32_t& count = counts[term] += is_counted;
+      matches.push_back({value.lengths.at(token.start), value.lengths.at(token.end), term, &count});
+    };
+    if (place->second.at(position)) add(place->first, true);
+    // The query may have the same prefix twice. It then matches twice, but is one term with the frequency of one.
     for (uint32_t each : place->second.expansions)
-      matches.push_back({start, end, numbers.of_expansion(number, each, first_equal[each]), number});
+      add(terms.expansions[each].field + ":" + std::to_string(first_equal[each]), each == first_equal[each]);
+  }
+  std::stable_sort(matches.begin(), matches.end());
+  return matches;
+}
+
+// Merges the matches of all sources. Of equal matches, that of the source comes first that has waited longest, as in
+// the queue of Lucene. `waiting` has the sources in this order.
+std::vector<Match> merge(std::vector<std::vector<Match>> by_source, std::vector<size_t>& waiting) {
+  std::vector<Match> merged;
+  std::vector<size_t> next(by_source.size());
+  for (;;) {
+    auto first = waiting.end();
+    for (auto at = waiting.begin(); at != waiting.end(); ++at) {
+      if (next[*at] == by_source[*at].size()) continue;
+      if (first == waiting.end() || by_source[*at][next[*at]] < by_source[*first][next[*first]]) first = at;
+    }
+    if (first == waiting.end()) return merged;
+    merged.push_back(std::move(by_source[*first][next[*first]++]));
+    std::rotate(first, first + 1, waiting.end());
   }
 }
 
 // BM25 with the passage as the document, times a factor that prefers the beginning of the text. These are the constants
 // of Lucene.
-float score_of(const Passage& passage, uint32_t total_length, const MatchedTerms& terms) {
+float score_of(const Passage& passage, uint32_t total_length) {
   constexpr float kK1 = 1.2f, kB = 0.75f, kAverageLength = 87;
   std::vector<std::pair<Match, int>> counts;  // in the order of the text, which decides how the sum is rounded
   for (const Match& match : passage.matches) {
@@ -112,7 +114,7 @@ float score_of(const Passage& passage, uint32_t total_length, const MatchedTerms
   float norm = kK1 * ((1 - kB) + kB * (length / kAverageLength));
   double score = 0;
   for (const auto& [first, count] : counts) {
-    double weight = std::log(1 + (passages + 0.5) / (terms.frequency(first) + 0.5));
+    double weight = std::log(1 + (passages + 0.5) / (*first.count + 0.5));
     score += static_cast<float>(count) / (static_cast<float>(count) + norm) * ((kK1 + 1) * static_cast<float>(weight));
   }
   return static_cast<float>(
@@ -150,7 +152,7 @@ std::string format(const Passage& passage, const Value& value, const HighlightOp
   auto append = [&](uint32_t start, uint32_t end) { out += encode(value.part(start, end), options.html_encoder); };
   uint32_t written = passage.range.start;
   for (size_t i = 0; i < passage.matches.size(); ++i) {
-    auto [start, end, term, source] = passage.matches[i];
+    uint32_t start = passage.matches[i].start, end = passage.matches[i].end;
     while (i + 1 < passage.matches.size() && passage.matches[i + 1].start < end) end = passage.matches[++i].end;
     end = std::min(end, passage.range.end);
     if (start < written || end < start) continue;
@@ -186,13 +188,14 @@ std::vector<std::string> highlight_unified(const std::vector<std::string>& texts
     offset += values.back().lengths.total() + 1;
   }
   const uint32_t total_length = offset == 0 ? 0 : offset - 1;
-  MatchedTerms numbers;
+  std::vector<std::map<std::string, uint32_t>> counts(sources.size());
+  std::vector<size_t> waiting;  // the field itself is the last one
+  for (size_t source = 1; source <= sources.size(); ++source) waiting.push_back(source % sources.size());
   for (Value& value : values) {
-    for (uint32_t source = 0; source < sources.size(); ++source)
-      add_matches(value, sources, source, options.max_analyzed, numbers);
-    std::stable_sort(value.matches.begin(), value.matches.end(), [](const Match& a, const Match& b) {
-      return std::pair(a.start, a.end) < std::pair(b.start, b.end);
-    });
+    std::vector<std::vector<Match>> by_source;
+    for (size_t source = 0; source < sources.size(); ++source)
+      by_source.push_back(find_matches(value, sources[source], options.max_analyzed, counts[source]));
+    value.matches = merge(std::move(by_source), waiting);
   }
   BestPassages best(options.number_of_fragments == 0 ? SIZE_MAX : options.number_of_fragments);
   for (size_t i = 0; i < values.size(); ++i) {
@@ -204,7 +207,7 @@ std::vector<std::string> highlight_unified(const std::vector<std::string>& texts
       do {
         passage.matches.push_back(value.matches[at++]);
       } while (at < value.matches.size() && value.matches[at].start < passage.range.end);
-      passage.score = score_of(passage, total_length, numbers);
+      passage.score = score_of(passage, total_length);
       best.add(std::move(passage));
     }
   }

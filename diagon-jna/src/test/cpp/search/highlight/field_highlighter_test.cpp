@@ -61,6 +61,24 @@ TEST_F(FieldHighlighterTest, HighlightsPrefixesAndPhrases) {
   EXPECT_EQ(fragments(), Texts{"body: The <em>quick</em> <em>fox</em>"});
 }
 
+TEST_F(FieldHighlighterTest, APhraseThatMaxAnalyzerOffsetCutsDoesNotMatch) {
+  auto* phrase = spec_.mutable_query()->mutable_match_phrase();
+  phrase->set_field("body");
+  phrase->mutable_query()->set_string_value("quick fox");
+  field().set_max_analyzer_offset(9);
+  EXPECT_EQ(fragments(), Texts{});
+  field().set_max_analyzer_offset(10);
+  EXPECT_EQ(fragments(), Texts{"body: The <em>quick</em> <em>fox</em>"});
+}
+
+TEST_F(FieldHighlighterTest, APrefixOfAMatchedFieldMatchesTheTokensOfTheField) {
+  auto* prefix = spec_.mutable_query()->mutable_prefix();
+  prefix->set_field("tag");
+  prefix->set_value("la");
+  field().add_matched_fields("tag");
+  EXPECT_EQ(fragments(), Texts{"body: a <em>lazy</em> dog and a fox"});
+}
+
 TEST_F(FieldHighlighterTest, RequireFieldMatchIgnoresTermsOfOtherFields) {
   auto* term = spec_.mutable_query()->mutable_term();
   term->set_field("tag");

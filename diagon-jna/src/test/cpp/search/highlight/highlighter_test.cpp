@@ -124,7 +124,7 @@ TEST_F(UnifiedHighlighterTest, CountsAllTermsOfAPatternAsOne) {
   options.fragment_size = 0;
   options.order_by_score = true;
   HighlightTerms terms{{"fox"}, {}};
-  terms.expansions = {{"cat", "dog"}};
+  terms.expansions = {{"body", {"cat", "dog"}}};
   EXPECT_EQ(marked(text, terms).front(), "One more <em>fox</em> and the <em>dog</em> meet.");
 }
 

@@ -65,9 +65,6 @@ final class RandomSearches extends RandomParts {
         if (query.startsWith("{range={at=")) {
             search.remove("min_score"); // a date_histogram of OpenSearch may ignore it (docs/compatibility.md)
         }
-        if (String.valueOf(search.get("post_filter")).matches("(?s)(?=.*min_score)(?=.*boost=).*")) {
-            search.remove("post_filter"); // OpenSearch keeps its boosts (docs/compatibility.md)
-        }
         if (!search.containsKey("sort")) {
             search.putAll(some(6, Map.of(), p("rescore", this::rescore)));
         }

@@ -131,12 +131,9 @@ final class RandomTexts extends RandomParts {
             query = Map.of("bool", Map.of("should", List.of(query, query(other))));
             // The choice of tags differs (docs/compatibility.md).
             options.keySet().removeAll(List.of("pre_tags", "post_tags"));
-            if (type.equals("unified")) { // so do its fragments and marks
-                options.remove("matched_fields");
-            }
         }
-        if (List.of(query, options).toString().contains(type.equals("plain") ? "prefix" : "match_phrase")) {
-            // Matches at the limit differ (docs/compatibility.md).
+        if (type.equals("plain") && List.of(query, options).toString().contains("prefix")) {
+            // OpenSearch marks the first part of a word that it cuts (docs/compatibility.md).
             options.remove("max_analyzer_offset");
         }
         if (type.equals("plain") && List.of(query, options).toString().contains("match_phrase")) {
