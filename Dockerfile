@@ -65,6 +65,9 @@ ENTRYPOINT ["java", "-XX:MaxRAMPercentage=60", "-XX:AOTCache=/opt/diagon/master/
 
 FROM coordinator-service AS coordinator
 COPY --from=trained /opt/diagon/coordinator/diagon.aot /opt/diagon/coordinator/
+# Empty unless the images are built with --embeddings.
+COPY target/images/embeddings/ /opt/diagon/embeddings/
+ENV DIAGON_EMBEDDINGS_MODULE=/opt/diagon/embeddings
 USER 10001:10001
 VOLUME /var/lib/diagon
 ENTRYPOINT ["java", "-XX:MaxRAMPercentage=60", "-XX:AOTCache=/opt/diagon/coordinator/diagon.aot", "@/opt/diagon/jvm.options", "-jar", "/opt/diagon/coordinator/diagon.jar"]

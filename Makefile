@@ -2,7 +2,7 @@ MAVEN ?= mvn --batch-mode --no-transfer-progress
 CLANG_FORMAT ?= clang-format-16
 CPP := $(shell find diagon-jna/src -name '*.cpp' -o -name '*.h' 2>/dev/null)
 
-.PHONY: run build test test-full bench bench-cluster bench-quality bench-rest bench-scripts bench-snapshots bench-indices images instructions sanitize fuzz format check clean
+.PHONY: run build test test-full bench bench-vectors bench-knn bench-hybrid bench-cluster bench-quality bench-rest bench-scripts bench-snapshots bench-indices images instructions sanitize fuzz format check clean
 
 # RUN: --secure turns on TLS and logins
 run:
@@ -32,6 +32,7 @@ test-full:
 	scripts/prerequisites valgrind clang-16 lld-16 rustc libstd-rust-dev-wasm32 lld-14
 	$(OPENSEARCH)
 	PATH="$$(scripts/prometheus):$$PATH" $(MAVEN) verify -Ddiagon.tests=full
+	cluster-tests/spring-ai/run
 
 # Records the number of instructions of searches, with which the tests compare
 instructions:
@@ -56,9 +57,23 @@ fuzz:
 BENCHMARK = "$$(scripts/jdk)/bin/java" -Xmx4g -cp 'benchmarks/target/classes:benchmarks/target/lib/*'
 
 # BENCH: options such as "docs=200000 classes=term,or variants=one"; see benchmarks/README.md
-bench: build
+bench: build bench-vectors
 	$(BENCHMARK) --add-modules jdk.incubator.vector --enable-native-access=ALL-UNNAMED \
 	  io.diagon.benchmarks.engine.EngineBenchmark $(BENCH)
+
+# VECTORS: options such as "docs=100000,1000000 vectors=FILE queries=FILE"; see benchmarks/README.md
+bench-vectors: build
+	$(BENCHMARK) --add-modules jdk.incubator.vector --enable-native-access=ALL-UNNAMED \
+	  io.diagon.benchmarks.engine.VectorBenchmark $(VECTORS)
+
+# The same vectors over HTTP, beside OpenSearch's k-NN plugin
+bench-knn: build
+	$(OPENSEARCH) -Pknn
+	$(BENCHMARK) --add-modules jdk.incubator.vector io.diagon.benchmarks.rest.KnnBenchmark $(VECTORS)
+
+# BENCH: options such as "collections=DIRECTORY,DIRECTORY models=all-minilm-l6-v2"
+bench-hybrid: build
+	$(BENCHMARK) io.diagon.benchmarks.quality.HybridBenchmark $(BENCH)
 
 # BENCH: options such as "docs=100000 nodes=1,2,4 shards=4 rates=10,50,100 warm-up=60 seconds=30 seed=42"
 bench-cluster: build

@@ -22,6 +22,7 @@
     <module>diagon-kubernetes</module>
     <module>diagon-scripts</module>
     <module>diagon-tls</module>
+    <module>diagon-embeddings</module>
     <module>console</module>
     <module>master-service</module>
     <module>coordinator-service</module>

@@ -44,4 +44,51 @@
       </plugin>
     </plugins>
   </build>
+
+  <!-- -Pknn also unpacks OpenSearch with the k-NN plugin, whose newest published build is for 3.5.0 -->
+  <profiles>
+    <profile>
+      <id>knn</id>
+      <build>
+        <plugins>
+          <plugin>
+            <artifactId>maven-dependency-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>knn</id>
+                <phase>package</phase>
+                <goals>
+                  <goal>unpack</goal>
+                </goals>
+                <configuration>
+                  <artifactItems>
+                    <artifactItem>
+                      <groupId>org.opensearch.distribution.integ-test-zip</groupId>
+                      <artifactId>opensearch</artifactId>
+                      <version>3.5.0</version>
+                      <type>zip</type>
+                      <outputDirectory>${project.build.directory}</outputDirectory>
+                      <fileMappers>
+                        <org.codehaus.plexus.components.io.filemappers.RegExpFileMapper>
+                          <pattern>^opensearch-[^/]+</pattern>
+                          <replacement>opensearch-knn</replacement>
+                        </org.codehaus.plexus.components.io.filemappers.RegExpFileMapper>
+                      </fileMappers>
+                    </artifactItem>
+                    <artifactItem>
+                      <groupId>org.opensearch.plugin</groupId>
+                      <artifactId>opensearch-knn</artifactId>
+                      <version>3.5.0.0</version>
+                      <type>zip</type>
+                      <outputDirectory>${project.build.directory}/opensearch-knn/plugins/opensearch-knn</outputDirectory>
+                    </artifactItem>
+                  </artifactItems>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+  </profiles>
 </project>

@@ -118,6 +118,7 @@ class BenchSegment final : public SegmentReader, public Snapshot {
     return field == "body" ? body_.get() : nullptr;
   }
   const Column* column(std::string_view field) const override { return field == "number" ? number_.get() : nullptr; }
+  const VectorField* vectors(std::string_view) const override { return nullptr; }
   void load_fielddata(const std::string&) const override {}
   std::optional<uint32_t> find_id(std::string_view) const override { return std::nullopt; }
   std::string id_of(uint32_t doc) const override { return std::to_string(doc); }

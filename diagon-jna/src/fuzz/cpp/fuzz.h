@@ -30,6 +30,7 @@ inline v1::ShardConfig config() {
   add("flag", v1::BOOLEAN);
   add("when", v1::DATE);
   add("address", v1::IP);
+  add_vector_field(*config.mutable_mapping());
   return config;
 }
 
@@ -39,7 +40,7 @@ inline std::string document(int i) {
          std::to_string(i % 5) + "\",\"all\"],\"number\":" + n + ",\"price\":[" + n +
          ".5,1e3],\"flag\":" + (i % 2 == 0 ? "true" : "false") +
          ",\"when\":" + std::to_string(1'600'000'000'000 + i * 86'400'000LL) + ",\"address\":\"10.0.0." +
-         std::to_string(i % 250) + "\"}";
+         std::to_string(i % 250) + (i % 50 == 1 ? "\"}" : "\",\"vector\":[" + n + "," + std::to_string(i % 9) + "]}");
 }
 
 class FuzzShard : public TemporaryShard {

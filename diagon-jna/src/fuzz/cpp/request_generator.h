@@ -17,6 +17,12 @@ class RequestGenerator {
   v1::ShardSearchRequest search() {
     v1::ShardSearchRequest request;
     if (!one_in(4)) *request.mutable_query() = query(3);
+    if (one_in(12)) {
+      auto& hybrid = *request.mutable_query()->mutable_bool_();
+      hybrid.set_hybrid(!one_in(8));
+      for (unsigned n = pick(3); n > 0; --n) *hybrid.add_should() = query(1);
+      request.set_hybrid_depth(1 + pick(30));
+    }
     if (one_in(8)) *request.mutable_post_filter() = query(1);
     request.set_size(one_in(4) ? 0 : one_in(8) ? 10'000 : 1 + pick(20));
     request.set_track_total_hits_up_to(one_in(3) ? 0 : one_in(2) ? UINT64_MAX : pick(100));
@@ -164,7 +170,7 @@ class RequestGenerator {
     static const char* const kFields[] = {
         "body",  "tag",           "number",   "price", "flag",  "when",   "address",  "big",      "small",
         "ratio", "scaled",        "body.raw", "also",  "plain", "column", "nothing",  "unmapped", "_id",
-        "join",  "join#question", "area",     "place", "rank",  "topics", "topics.a", "name"};
+        "join",  "join#question", "area",     "place", "rank",  "topics", "topics.a", "name",     "vector"};
     static const char* const kUnused[] = {"body", "tag", "number", "price", "flag", "when", "address", "big"};
     return one_in(6) ? std::string("unused_") + any(kUnused) : any(kFields);
   }
@@ -224,7 +230,8 @@ class RequestGenerator {
       compound(query, depth - 1);
       return query;
     }
-    switch (pick(21)) {
+    switch (pick(22)) {
+      case 21: knn(*query.mutable_knn(), depth); break;
       case 0: query.mutable_match_all(); break;
       case 1: query.mutable_match_none(); break;
       case 2:
@@ -332,6 +339,18 @@ class RequestGenerator {
       default: query.mutable_exists()->set_field(one_in(6) ? "*" : field());
     }
     return query;
+  }
+
+  void knn(v1::KnnQuery& knn, unsigned depth) {
+    static constexpr float kValues[] = {0, 1, -2.5f, 3e38f, 1e-45f};
+    knn.set_field(one_in(6) ? field() : "vector");
+    for (unsigned n = one_in(10) ? pick(4) : 2; n > 0; --n) knn.add_vector(any(kValues));
+    knn.set_k(one_in(4) ? 10'000 : pick(20));
+    if (one_in(4)) knn.set_max_distance(any(kValues));
+    if (one_in(4)) knn.set_min_score(any(kValues));
+    knn.set_ef_search(pick(30));
+    knn.set_oversample_factor(any(kValues));
+    if (depth > 0 && one_in(2)) *knn.mutable_filter() = query(depth - 1);
   }
 
   void intervals(v1::IntervalsRule& rule, unsigned depth) {

@@ -13,7 +13,7 @@ using namespace diagon;  // NOLINT
 
 std::vector<std::string> seeds() {
   std::vector<std::string> seeds;
-  for (int documents : {1, 40, 500}) {
+  for (int documents : {1, 40, 500, 2100}) {  // the last segment has a graph
     fuzz::FuzzShard made;
     made.fill(documents);
     made.shard().flush();
@@ -64,6 +64,13 @@ void search_all(const Snapshot& snapshot) {
   phrase.mutable_query()->mutable_match_phrase()->set_field("body");
   phrase.mutable_query()->mutable_match_phrase()->mutable_query()->set_string_value("brown fox");
   run(snapshot, phrase);
+  auto nearest = base;
+  auto& knn = *nearest.mutable_query()->mutable_knn();
+  knn.set_field("vector");
+  knn.mutable_vector()->Resize(2, 5);
+  knn.set_k(3);
+  knn.set_ef_search(5);
+  run(snapshot, nearest);
   auto prefix = base;
   prefix.mutable_query()->mutable_prefix()->set_field("tag");
   prefix.mutable_query()->mutable_prefix()->set_value("t");

@@ -17,6 +17,14 @@ inline v1::FieldMapping& add_field(v1::IndexMapping& mapping, const char* name, 
   return field;
 }
 
+// The field "vector".
+inline void add_vector_field(v1::IndexMapping& mapping) {
+  auto& vector = *add_field(mapping, "vector", v1::KNN_VECTOR).mutable_vector();
+  vector.set_dimension(2);
+  vector.set_m(1);
+  vector.set_ef_construction(4);
+}
+
 // A mapping with a field of every type, and another one of each type that no document has. "also" is an alias.
 inline v1::ShardConfig every_field() {
   v1::ShardConfig config;
@@ -53,6 +61,7 @@ inline v1::ShardConfig every_field() {
   relation.set_parent("question");
   relation.add_children("answer");
   add_field(mapping, "area", v1::GEO_SHAPE);
+  add_vector_field(mapping);
   auto& scaled = add_field(mapping, "scaled", v1::SCALED_FLOAT);
   scaled.set_scaling_factor(100);
   return config;
@@ -83,6 +92,8 @@ inline std::string any_document(unsigned i) {
   if (i % 8 == 0) json += ",\"join\":\"question\"";
   if (i % 8 > 2) json += ",\"join\":{\"name\":\"answer\",\"parent\":" + std::to_string(i / 16 * 8) + "}";
   add("area", kAreas, 1);
+  static const char* const kVectors[] = {"[0,0]", "[1,2]", "[-3e38,3e38]", "[1e-45,0.5]"};
+  add("vector", kVectors, 1);
   if (i % 3 != 0) json += i % 2 == 0 ? ",\"flag\":true" : ",\"flag\":[true,false]";
   if (i % 4 != 0)
     json += ",\"address\":\"10.0.0." + std::to_string(i % 250) + "\",\"small\":" + std::to_string(i % 100);

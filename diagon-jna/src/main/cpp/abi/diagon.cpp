@@ -268,6 +268,15 @@ int32_t diagon_shard_verify(diagon_shard shard) noexcept {
   return guarded([&] { shards().get(shard)->verify(); });
 }
 
+int32_t diagon_shard_cache_vectors(diagon_shard shard, int32_t cached) noexcept {
+  return guarded([&] {
+    const auto snapshot = shards().get(shard)->snapshot();
+    for (const auto& segment : snapshot->segments()) {
+      for (const auto* field : segment.core()->vectors()) field->set_cached(cached != 0);
+    }
+  });
+}
+
 int32_t diagon_searcher_open(diagon_shard shard, diagon_searcher* out, uint64_t* generation) noexcept {
   return guarded([&] {
     auto snapshot = shards().get(shard)->snapshot();

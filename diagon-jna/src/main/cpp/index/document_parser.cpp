@@ -273,6 +273,10 @@ class DocumentWalker {
       features(field, value);
       return;
     }
+    if (field.vector) {
+      single(field, value);
+      return;
+    }
     if (field.type == v1::FLAT_OBJECT) {
       flat_object(field, value, "");
       return;

@@ -21,8 +21,9 @@ class FieldSink {
  public:
   virtual ~FieldSink() = default;
   virtual void text(const FieldDef& field, std::string_view value) = 0;
-  virtual void term(const FieldDef& field, std::string_view value) = 0;  // keyword, ip: the term as indexed
-  virtual void number(const FieldDef& field, int64_t value) = 0;         // the value as the column stores it
+  virtual void term(const FieldDef& field,
+                    std::string_view value) = 0;                  // keyword, ip, knn_vector: the bytes as indexed
+  virtual void number(const FieldDef& field, int64_t value) = 0;  // the value as the column stores it
   // Returns false if the document already has this feature. frequency: see FeatureFunction.
   virtual bool feature(const FieldDef& field, std::string_view name, uint32_t frequency) = 0;
   virtual void doc_count(int64_t count) = 0;  // how many documents this one stands for in aggregations

@@ -5,6 +5,7 @@
 
 #include "postings/inverted_writer.h"
 #include "postings/norm.h"
+#include "vectors/vector_field.h"
 
 namespace diagon {
 namespace {
@@ -20,7 +21,8 @@ FieldBuffer::FieldBuffer(const FieldDef& field)
       norms_(field.norms),
       features_(field.is_feature()),
       kind_(field.column_kind()),
-      column_(kind_) {}
+      column_(kind_),
+      vector_type_(field.vector) {}
 
 void FieldBuffer::begin(uint32_t doc) {
   doc_ = doc;
@@ -73,6 +75,13 @@ void FieldBuffer::add_feature(std::string_view name, uint32_t frequency) {
 
 void FieldBuffer::add_number(int64_t value) { column_.add(doc_, value); }
 
+bool FieldBuffer::add_vector(std::string_view values) {
+  if (!vector_docs_.empty() && vector_docs_.back() == doc_) return false;
+  vectors_ += values;
+  vector_docs_.push_back(doc_);
+  return true;
+}
+
 void FieldBuffer::end() {
   is_open_ = false;
   if (!has_postings_ || !norms_) return;
@@ -81,7 +90,7 @@ void FieldBuffer::end() {
 }
 
 size_t FieldBuffer::memory_bytes() const noexcept {
-  return terms_.memory_bytes() + log_.memory_bytes() + lengths_.size() +
+  return terms_.memory_bytes() + log_.memory_bytes() + lengths_.size() + vectors_.size() +
          column_.size() * sizeof(std::pair<uint32_t, int64_t>);
 }
 
@@ -103,6 +112,12 @@ void FieldBuffer::write(std::string_view name, uint32_t max_doc, const std::vect
   std::vector<uint32_t> order = terms_.sorted();
   if (!log_.empty()) write_postings(name, max_doc, order, old_to_new, out);
   if (!column_.empty()) write_column(name, max_doc, order, old_to_new, out);
+  if (!vector_type_) return;
+  std::vector<DocumentVector> vectors;
+  for (uint32_t doc : vector_docs_)
+    vectors.push_back({old_to_new.empty() ? doc : old_to_new[doc], &vectors_[vectors.size() * vector_type_->bytes()]});
+  std::ranges::sort(vectors, {}, &DocumentVector::doc);
+  write_vectors(std::string(name), *vector_type_, vectors, max_doc, {}, out);
 }
 
 void FieldBuffer::write_column(std::string_view name, uint32_t max_doc, const std::vector<uint32_t>& order,

@@ -15,7 +15,7 @@
 
 namespace diagon {
 
-// The postings and doc values of one field for the buffered documents.
+// The postings, doc values or vectors of one field for the buffered documents.
 class FieldBuffer {
  public:
   explicit FieldBuffer(const FieldDef& field);
@@ -27,6 +27,8 @@ class FieldBuffer {
   void add_term(std::string_view term, bool indexed, bool stored);
   void add_feature(std::string_view name, uint32_t frequency);
   void add_number(int64_t value);
+  // Returns false if the document has a vector already.
+  bool add_vector(std::string_view values);
   void end();
 
   uint32_t doc() const noexcept { return doc_; }
@@ -55,6 +57,9 @@ class FieldBuffer {
   OccurrenceLog log_;
   std::vector<uint8_t> lengths_;  // encoded field lengths by document
   ColumnWriter column_;           // kOrdinal: the values are term numbers
+  const std::optional<VectorType> vector_type_;
+  std::string vectors_;
+  std::vector<uint32_t> vector_docs_;
 
   // State of the current document.
   uint32_t doc_ = UINT32_MAX;

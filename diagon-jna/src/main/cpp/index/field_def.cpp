@@ -7,7 +7,7 @@
 namespace diagon {
 namespace {
 
-constexpr std::array<std::pair<v1::FieldType, const char*>, 38> kTypes = {
+constexpr std::array<std::pair<v1::FieldType, const char*>, 40> kTypes = {
     {{v1::TEXT, "text"},
      {v1::KEYWORD, "keyword"},
      {v1::LONG, "long"},
@@ -45,7 +45,9 @@ constexpr std::array<std::pair<v1::FieldType, const char*>, 38> kTypes = {
      {v1::PERCOLATOR, "percolator"},
      {v1::GEO_SHAPE, "geo_shape"},
      {v1::RANK_FEATURE, "rank_feature"},
-     {v1::RANK_FEATURES, "rank_features"}}};
+     {v1::RANK_FEATURES, "rank_features"},
+     {v1::KNN_VECTOR, "knn_vector"},
+     {v1::SEMANTIC, "semantic"}}};
 
 }  // namespace
 

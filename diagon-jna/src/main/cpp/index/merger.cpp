@@ -124,14 +124,39 @@ void merge_column(const std::string& field, const FieldInputs& inputs, const Doc
   writer.finish(field, doc_map.max_doc, dictionary.terms, out);
 }
 
+void merge_vectors(const std::string& field, const FieldInputs& inputs, const DocMap& doc_map, SectionWriter& out) {
+  std::vector<const VectorField*> sources;
+  std::vector<InputGraph> graphs(inputs.size());
+  std::optional<VectorType> type;
+  for (size_t i = 0; i < inputs.size(); ++i) {
+    const VectorField* source = sources.emplace_back(inputs[i]->vectors(field));
+    if (source == nullptr) continue;
+    if (type && *type != source->type())
+      throw Error(ErrorCode::kCorruptIndex, "segments have different kinds of vectors [" + field + "]");
+    type = source->type();
+    graphs[i] = {source->graph(), std::vector<uint32_t>(source->graph().count, Graph::kNoLink)};
+  }
+  std::vector<DocumentVector> vectors;
+  for (uint32_t doc = 0; doc < doc_map.max_doc; ++doc) {
+    const auto [input, old_doc] = doc_map.new_to_old[doc];
+    const auto ordinal = sources[input] == nullptr ? std::nullopt : sources[input]->ordinal(old_doc);
+    if (!ordinal) continue;
+    if (graphs[input].graph.count > 0) graphs[input].old_to_new[*ordinal] = static_cast<uint32_t>(vectors.size());
+    vectors.push_back({doc, sources[input]->values(*ordinal)});
+  }
+  write_vectors(field, *type, vectors, doc_map.max_doc, graphs, out);
+}
+
 void merge_fields(const FieldInputs& inputs, const DocMap& doc_map, SectionWriter& out) {
-  std::set<std::string> inverted, columns;
+  std::set<std::string> inverted, columns, vectors;
   for (const SegmentFields* input : inputs) {
     for (const auto& [name, field] : input->all_inverted()) inverted.insert(name);
     for (const auto& [name, column] : input->all_columns()) columns.insert(name);
+    for (const auto& [name, field] : input->all_vectors()) vectors.insert(name);
   }
   for (const auto& name : inverted) merge_inverted(name, inputs, doc_map, out);
   for (const auto& name : columns) merge_column(name, inputs, doc_map, out);
+  for (const auto& name : vectors) merge_vectors(name, inputs, doc_map, out);
 }
 
 void merge_nested(const std::vector<Segment>& inputs, const DocMap& doc_map, SectionWriter& out) {

@@ -30,6 +30,7 @@ v1::FieldType basic_type(v1::FieldType type) {
     case v1::JOIN:
     case v1::CONSTANT_KEYWORD: return v1::KEYWORD;
     case v1::TOKEN_COUNT: return v1::INTEGER;
+    case v1::SEMANTIC:
     case v1::SEARCH_AS_YOU_TYPE: return v1::TEXT;
     default: return type;
   }
@@ -196,6 +197,12 @@ const FieldDef* Schema::add_field(const v1::FieldMapping& mapping, const std::st
     field.format = std::make_shared<const DateFormat>(mapping.format().empty() ? standard : mapping.format());
   }
   if (field.is_feature()) field.freqs = true;
+  if (field.type == v1::KNN_VECTOR) {
+    field.indexed = field.doc_values = false;
+    field.vector = VectorType::of(mapping.vector());
+    field.ef_search = mapping.vector().ef_search();
+    field.positive_product = mapping.vector().positive_product();
+  }
   if (field.type == v1::FLAT_OBJECT) {
     v1::FieldMapping paths;
     paths.set_type(v1::KEYWORD);

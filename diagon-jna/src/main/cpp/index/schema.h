@@ -15,6 +15,7 @@
 #include "diagon/v1/mapping.pb.h"
 #include "diagon/v1/shard.pb.h"
 #include "index/date.h"
+#include "vectors/vector_space.h"
 
 namespace diagon {
 
@@ -100,6 +101,9 @@ struct FieldDef {
   const FieldDef* millis = nullptr;       // date_nanos: a hidden date field with the same values, for aggregations
   std::shared_ptr<const FieldDef> bound;  // range types: a field with the type of the bounds
   const JoinDef* join = nullptr;          // join, and its fields for the ids of parents
+  std::optional<VectorType> vector;       // knn_vector
+  uint32_t ef_search = 0;                 // knn_vector; 0: that of the index
+  bool positive_product = false;          // knn_vector, see VectorMapping
 
   bool is_text() const noexcept { return type == v1::TEXT || type == v1::MATCH_ONLY_TEXT; }
   bool is_keyword() const noexcept { return type == v1::KEYWORD || type == v1::WILDCARD || type == v1::FLAT_OBJECT; }

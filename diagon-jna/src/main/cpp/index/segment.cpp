@@ -32,6 +32,15 @@ const NestedDocuments* SegmentCore::nested(std::string_view path) const {
   return found == nested_.end() ? nullptr : &*found;
 }
 
+std::vector<const VectorField*> SegmentCore::vectors() const {
+  std::vector<const VectorField*> all;
+  for (const auto& [name, field] : fields_.all_vectors()) all.push_back(field.get());
+  for (const NestedDocuments& documents : nested_) {
+    for (const auto& [name, field] : documents.fields.all_vectors()) all.push_back(field.get());
+  }
+  return all;
+}
+
 Segment::Segment(std::shared_ptr<const SegmentCore> core, std::shared_ptr<const BitSet> live)
     : core_(std::move(core)), live_(std::move(live)), live_count_(live_ ? live_->count() : core_->max_doc()) {}
 

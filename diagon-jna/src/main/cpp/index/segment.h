@@ -41,6 +41,8 @@ class SegmentCore {
   const std::vector<NestedDocuments>& nested() const noexcept { return nested_; }
   // Null if no document of the segment has an object at the path.
   const NestedDocuments* nested(std::string_view path) const;
+  // Of all fields, including nested ones.
+  std::vector<const VectorField*> vectors() const;
 
  private:
   std::string name_;
@@ -66,6 +68,7 @@ class Segment final : public SegmentReader {
   const BitSet* live_docs() const override { return live_.get(); }
   const InvertedField* inverted(std::string_view field) const override { return core_->fields().inverted(field); }
   const Column* column(std::string_view field) const override { return core_->fields().column(field); }
+  const VectorField* vectors(std::string_view field) const override { return core_->fields().vectors(field); }
   void load_fielddata(const std::string& field) const override { core_->fields().load_fielddata(field); }
   std::optional<uint32_t> find_id(std::string_view id) const override;
   std::optional<uint32_t> find_live(std::string_view id) const;
@@ -91,6 +94,7 @@ class NestedSegment final : public SegmentReader {
   const BitSet* live_docs() const override { return nullptr; }
   const InvertedField* inverted(std::string_view field) const override { return fields_->inverted(field); }
   const Column* column(std::string_view field) const override { return fields_->column(field); }
+  const VectorField* vectors(std::string_view field) const override { return fields_->vectors(field); }
   void load_fielddata(const std::string& field) const override { fields_->load_fielddata(field); }
   std::optional<uint32_t> find_id(std::string_view) const override { return std::nullopt; }
   // Of the parent.

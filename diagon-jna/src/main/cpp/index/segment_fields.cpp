@@ -60,6 +60,7 @@ struct SegmentFields::Remote {
   std::mutex mutex;
   std::map<std::string, std::unique_ptr<const InvertedField>, std::less<>> inverted;
   std::map<std::string, std::unique_ptr<const Column>, std::less<>> columns;
+  std::map<std::string, std::unique_ptr<const VectorField>, std::less<>> vectors;
 
   template <typename T, typename Open>
   const T* get(std::map<std::string, std::unique_ptr<const T>, std::less<>>& fields, std::string_view name, Open open) {
@@ -78,17 +79,21 @@ SegmentFields::SegmentFields(const SectionFile& file, uint32_t max_doc)
     remote_->file = file.with_prefix("");
     for (const std::string& field : file.children("i/")) remote_->inverted.try_emplace(field);
     for (const std::string& field : file.children("c/")) remote_->columns.try_emplace(field);
+    for (const std::string& field : file.children("v/")) remote_->vectors.try_emplace(field);
     return;
   }
   for (const std::string& field : file.children("i/"))
     inverted_[field] = require_field(open_inverted(file, field, max_doc), field);
   for (const std::string& field : file.children("c/"))
     columns_[field] = require_field(open_column(file, field, max_doc), field);
+  for (const std::string& field : file.children("v/"))
+    vectors_[field] = std::make_unique<VectorField>(file, field, max_doc);
 }
 
 void SegmentFields::verify() const {
   for (const auto& [name, field] : inverted_) field->verify();
   for (const auto& [name, column] : columns_) verify_column(*column, name);
+  for (const auto& [name, field] : vectors_) field->verify();
 }
 
 const InvertedField* SegmentFields::inverted(std::string_view field) const {
@@ -111,6 +116,15 @@ const Column* SegmentFields::column(std::string_view field) const {
   std::lock_guard lock(fielddata_->mutex);
   auto loaded = fielddata_->fields.find(field);
   return loaded == fielddata_->fields.end() ? nullptr : loaded->second.column.get();
+}
+
+const VectorField* SegmentFields::vectors(std::string_view field) const {
+  if (remote_ == nullptr) return find_field(vectors_, field);
+  return remote_->get(remote_->vectors, field, [this](const std::string& name) {
+    auto opened = std::make_unique<const VectorField>(*remote_->file, name, max_doc_);
+    opened->verify();
+    return opened;
+  });
 }
 
 void SegmentFields::load_fielddata(const std::string& field) const {

@@ -11,16 +11,17 @@
 #include "columns/column.h"
 #include "postings/postings.h"
 #include "store/section_file.h"
+#include "vectors/vector_field.h"
 
 namespace diagon {
 
-// The inverted indexes and columns of documents that are numbered from 0: those of a segment, or the nested documents
-// at one path. Immutable.
+// The inverted indexes, columns and vectors of documents that are numbered from 0: those of a segment, or the nested
+// documents at one path. Immutable.
 class SegmentFields {
  public:
   SegmentFields() = default;  // there are no documents
   // The mapped file must outlive this. The fields of a remote file are loaded and verified at their first use, and are
-  // missing in all_inverted() and all_columns().
+  // missing in all_inverted(), all_columns() and all_vectors().
   SegmentFields(const SectionFile& file, uint32_t max_doc);
 
   // Checks what the constructor does not, see SegmentCore.
@@ -30,6 +31,7 @@ class SegmentFields {
   // Null if no document has the field.
   const InvertedField* inverted(std::string_view field) const;
   const Column* column(std::string_view field) const;
+  const VectorField* vectors(std::string_view field) const;
   // From now on column() has the terms of a text field. They are computed from the postings, and kept in memory as long
   // as the segment. Thread-safe.
   void load_fielddata(const std::string& field) const;
@@ -41,11 +43,15 @@ class SegmentFields {
   const std::map<std::string, std::unique_ptr<const Column>, std::less<>>& all_columns() const noexcept {
     return columns_;
   }
+  const std::map<std::string, std::unique_ptr<const VectorField>, std::less<>>& all_vectors() const noexcept {
+    return vectors_;
+  }
 
  private:
   uint32_t max_doc_ = 0;
   std::map<std::string, std::unique_ptr<const InvertedField>, std::less<>> inverted_;
   std::map<std::string, std::unique_ptr<const Column>, std::less<>> columns_;
+  std::map<std::string, std::unique_ptr<const VectorField>, std::less<>> vectors_;
   struct Remote;
   std::shared_ptr<Remote> remote_;  // null unless the file is remote
   struct Fielddata;
@@ -61,7 +67,7 @@ inline const SegmentFields kNoFields;
 //   path      the path
 //   parents   u32: the parent of each nested document, ascending. It is a nested document of the innermost nested path
 //             around this one, or else a document of the segment
-//   i/…, c/…  the fields, as those of the segment
+//   i/…, c/…, v/…  the fields, as those of the segment
 struct NestedDocuments {
   std::string path;
   std::span<const uint32_t> parents;

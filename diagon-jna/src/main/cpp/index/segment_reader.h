@@ -15,7 +15,8 @@
 namespace diagon {
 
 class GlobalOrdinals;
-class Schema;  // index/schema.h
+class VectorField;  // vectors/vector_field.h
+class Schema;       // index/schema.h
 
 // A document with its stored fields.
 struct StoredDocument {
@@ -49,6 +50,7 @@ class SegmentReader {
   // Null if no document of this segment has the field.
   virtual const InvertedField* inverted(std::string_view field) const = 0;
   virtual const Column* column(std::string_view field) const = 0;
+  virtual const VectorField* vectors(std::string_view field) const = 0;
   // From now on column() has the terms of a text field.
   virtual void load_fielddata(const std::string& field) const = 0;
 

@@ -178,6 +178,11 @@ v1::EngineStats Shard::stats() const {
     for (const auto& [name, field] : searchable->schema().fields()) {
       if (field.type == v1::COMPLETION) completion[name] += segment.core()->file().bytes_of("i/" + name + "/");
     }
+    for (const VectorField* field : segment.core()->vectors()) {
+      stats.set_vectors(stats.vectors() + field->count());
+      stats.set_vector_graphs(stats.vector_graphs() + (field->graph().links != nullptr));
+      stats.set_vector_index_bytes(stats.vector_index_bytes() + field->index_bytes());
+    }
     v1::SegmentStats& one = *stats.add_searchable_segments();
     one.set_generation(segment_number(segment.core()->name()));
     one.set_docs(segment.live_doc_count());

@@ -171,6 +171,8 @@ void ValueParser::add(const FieldDef& field, const element& value) {
     range(field, value);
   } else if (field.type == v1::COMPLETION) {
     completion(field, value);
+  } else if (field.vector) {
+    vector(field, value);
   } else if (field.type == v1::RANK_FEATURE) {
     feature(field, field.name, value);
   } else if (field.type == v1::RANK_FEATURES) {

@@ -47,6 +47,7 @@ class ValueParser {
   void features(const FieldDef& field, const Json& value);
   void geo_point(const FieldDef& field, GeoPoint point);
   void geo_shape(const FieldDef& field, const Json& value);
+  void vector(const FieldDef& field, const Json& value);
 
   FieldSink& sink_;
 };

@@ -17,6 +17,12 @@ constexpr int kFastCompression = 1;
 // The maximum memory for the terms of one document. The buffer can only be flushed between documents.
 constexpr size_t kMaxDocumentMemory = size_t{256} << 20;
 
+[[noreturn]] void fail_second_value(const FieldDef& field) {
+  throw Error(ErrorCode::kIllegalArgument,
+              "DocValuesField \"" + field.name +
+                  "\" appears more than once in this document (only one value is allowed per field)");
+}
+
 }  // namespace
 
 WriteBuffer::WriteBuffer() : parsed_(std::make_unique<ParsedDocument>()) {}
@@ -131,6 +137,11 @@ void WriteBuffer::index(const Schema& schema, uint32_t doc, const std::string& r
   }
   for (size_t i = 0; i < parsed.term_count; ++i) {
     const auto& [field, document, value] = parsed.terms[i];
+    if (field->vector) {
+      if (!buffer_of(*field, places_[document]).add_vector(value) && !acknowledged) fail_second_value(*field);
+      parsed.named_fields.push_back({field, document});
+      continue;
+    }
     if (!field->has_terms() && !field->has_column()) {
       if (field->stored) parsed.named_fields.push_back({field, document});
       continue;
@@ -138,9 +149,7 @@ void WriteBuffer::index(const Schema& schema, uint32_t doc, const std::string& r
     FieldBuffer& buffer = buffer_of(*field, places_[document]);
     if (field->type == v1::GEO_SHAPE && buffer.has_value()) {
       if (acknowledged) continue;
-      throw Error(ErrorCode::kIllegalArgument,
-                  "DocValuesField \"" + field->name +
-                      "\" appears more than once in this document (only one value is allowed per field)");
+      fail_second_value(*field);
     }
     buffer.add_term(value, field->has_terms(), field->has_column());
     if (!field->has_column()) parsed.named_fields.push_back({field, document});

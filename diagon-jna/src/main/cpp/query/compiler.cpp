@@ -91,6 +91,7 @@ WeightPtr Compiler::compile_kind(const v1::Query& query, float boost) {
     case v1::Query::kMoreLikeThis: return compile_more_like_this(*this, query.more_like_this(), boost);
     case v1::Query::kDistanceFeature: return compile_distance_feature(*this, query.distance_feature(), boost);
     case v1::Query::kCombinedFields: return compile_combined_fields(*this, query.combined_fields(), boost);
+    case v1::Query::kKnn: return compile_knn(*this, query.knn(), boost);
     case v1::Query::KIND_NOT_SET: break;
   }
   throw Error(ErrorCode::kParsing, "query malformed, no query given");

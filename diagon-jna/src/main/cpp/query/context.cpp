@@ -30,7 +30,8 @@ Deadline::Deadline(int64_t timeout_millis, const volatile int32_t* cancelled)
 
 bool Deadline::expired() const {
   if (cancelled_ != nullptr && *cancelled_ != 0) throw Error(ErrorCode::kTaskCancelled, "task cancelled");
-  return limited_ && std::chrono::steady_clock::now() >= end_;
+  if (limited_ && std::chrono::steady_clock::now() >= end_) noticed_ = true;
+  return noticed_;
 }
 
 namespace {
@@ -65,7 +66,10 @@ const FieldDef* QueryContext::field(const std::string& name) const {
 
 QueryContext QueryContext::at(const NestedDef* other) const {
   const Snapshot& documents = *snapshot.nested(other == nullptr ? "" : other->path);
-  return {documents, now_millis, statistics, max_buckets, memory, deadline, other, nullptr, unmapped, explains};
+  QueryContext context{documents, now_millis, statistics, max_buckets, memory,
+                       deadline,  other,      nullptr,    unmapped,    explains};
+  context.knn_results = knn_results;
+  return context;
 }
 
 NestedParents::NestedParents(const Snapshot& snapshot, size_t segment, const NestedDef& inner, const NestedDef* outer) {
@@ -125,7 +129,7 @@ void require_doc_values(const QueryContext& context, const FieldDef& field) {
   if (metadata_field(field.name) != nullptr)
     throw Error(ErrorCode::kIllegalArgument,
                 "Fielddata is not supported on field [" + field.name + "] of type [" + field.name + "]");
-  if (field.is_feature())
+  if (field.is_feature() || field.vector)
     throw Error(ErrorCode::kIllegalArgument,
                 "[" + field.type_name() + "] fields do not support sorting, scripting or aggregating");
   if (!field.doc_values) {

@@ -21,6 +21,7 @@ struct FieldDef;
 struct NestedDef;
 class PercolatedDocuments;  // query/percolate/documents.h
 class Profiler;             // query/profiler.h
+class KnnResults;           // query/knn_search.h
 
 // Limits the bytes that one request may hold for hits, bit sets and aggregations. Not thread-safe: a request runs on
 // one thread.
@@ -48,10 +49,13 @@ class Deadline {
 
   // True after the timeout. Fails with kTaskCancelled if the request was cancelled.
   bool expired() const;
+  // Whether expired() has returned true. Then some part of the request has stopped early.
+  bool was_noticed() const noexcept { return noticed_; }
 
  private:
   const volatile int32_t* cancelled_ = nullptr;
   bool limited_ = false;
+  mutable bool noticed_ = false;
   std::chrono::steady_clock::time_point end_{};
 };
 
@@ -76,6 +80,8 @@ struct QueryContext {
   bool explains = false;         // weights have descriptions
   Profiler* profiler = nullptr;  // null: the request is not profiled
   bool checks_scripts = false;   // scripts are compiled even if no document needs them
+
+  KnnResults* knn_results = nullptr;  // null: each use of a knn query searches again
 
   // Fields that only this request has: paths of flat_object fields, unmapped fields that are text, and script fields.
   mutable std::map<std::string, std::shared_ptr<const FieldDef>> request_fields{};

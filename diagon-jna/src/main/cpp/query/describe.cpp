@@ -40,6 +40,7 @@ std::string describe(const v1::Query& query) {
     case v1::Query::kNested: return "nested(" + query.nested().path() + ")";
     case v1::Query::kGeo: return query.geo().field() + ":(region)";
     case v1::Query::kGeoShape: return query.geo_shape().field() + ":(shape)";
+    case v1::Query::kKnn: return query.knn().field() + ":(vector)";
     case v1::Query::kExpr: return "expr";
     case v1::Query::kScript: return "script";
     default: return "query";

@@ -138,6 +138,7 @@ class ScriptedSnapshot::Reader final : public SegmentReader {
   uint32_t counted_docs() const override { return plain_.counted_docs(); }
   const BitSet* live_docs() const override { return plain_.live_docs(); }
   const InvertedField* inverted(std::string_view field) const override { return plain_.inverted(field); }
+  const VectorField* vectors(std::string_view field) const override { return plain_.vectors(field); }
   void load_fielddata(const std::string& field) const override { plain_.load_fielddata(field); }
   std::optional<uint32_t> find_id(std::string_view id) const override { return plain_.find_id(id); }
   std::string id_of(uint32_t doc) const override { return plain_.id_of(doc); }

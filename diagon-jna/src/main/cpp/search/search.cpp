@@ -8,10 +8,12 @@
 #include <set>
 
 #include "query/compiler.h"
+#include "query/knn_search.h"
 #include "query/percolate/documents.h"
 #include "query/profiler.h"
 #include "script/script.h"
 #include "search/fetcher.h"
+#include "search/hybrid.h"
 #include "search/searcher.h"
 #include "search/suggest/completion_suggester.h"
 #include "search/suggest/spelling.h"
@@ -144,11 +146,17 @@ void search(const Snapshot& snapshot, std::string_view bytes, uint32_t ordinal, 
   QueryContext context = given != nullptr ? given->context() : of_shard;
   context.query = &request.query();
   context.checks_scripts = true;
+  KnnResults knn_results;
+  context.knn_results = &knn_results;
   if (!request.fetch().script_fields().empty()) require_script_host();  // before the search, which would run twice
   auto& response = messages.make<v1::ShardSearchResponse>();
   std::optional<Profiler> profiler;
   if (request.profile()) context.profiler = &profiler.emplace(*response.mutable_profile());
   reporting_query_errors([&] {
+    if (request.hybrid_depth() > 0) {
+      auto run = [&] { search_hybrid(context, request, ordinal, response); };
+      return profiler ? profiler->run(run) : run();
+    }
     ShardSearcher searcher(context, request, ordinal);
     if (profiler)
       profiler->run([&] { searcher.run(response); });
@@ -156,7 +164,7 @@ void search(const Snapshot& snapshot, std::string_view bytes, uint32_t ordinal, 
       searcher.run(response);
   });
   context.profiler = nullptr;
-  bool in_time = !response.timed_out();
+  bool in_time = !deadline.was_noticed();
   for (const auto& suggester : request.suggesters())
     in_time &= suggest(context, suggester, *response.add_suggestions());
   for (const auto& suggester : request.term_suggesters())
@@ -187,6 +195,8 @@ void fetch(const Snapshot& snapshot, std::string_view bytes, const uint32_t* doc
   const auto view = restrict_snapshot(snapshot, spec.restriction());
   QueryContext context{*view, spec.now_millis(), spec.has_statistics() ? &spec.statistics() : nullptr,
                        0,     &memory,           &deadline};
+  KnnResults knn_results;
+  context.knn_results = &knn_results;
   auto& response = messages.make<v1::ShardFetchResponse>();
   reporting_query_errors([&] { fetch_documents(context, spec, {docs, count}, response); });
   answer(response);

@@ -98,7 +98,7 @@ SourceFieldFetcher::SourceFieldFetcher(const QueryContext& context, const v1::Fe
 void SourceFieldFetcher::add_field(const FieldDef& def, const std::string& name, const std::string& format) {
   Field field{name, def, {}};
   // As in the document, with all digits.
-  if (def.type == v1::HALF_FLOAT || def.type == v1::RANK_FEATURE) field.def.type = v1::FLOAT;
+  if (def.type == v1::HALF_FLOAT || def.type == v1::RANK_FEATURE || def.vector) field.def.type = v1::FLOAT;
   if (def.type == v1::BINARY) field.def.doc_values = true;  // so that the parser returns it
   field.format = field.def.value_format();
   if (!format.empty()) {

@@ -13,12 +13,16 @@
 namespace diagon {
 namespace {
 
-// Whether a pattern matches the path or an object around it.
+// Whether a pattern matches the path or an object around it. The rules of a semantic field also cover its embeddings.
 bool covers(const google::protobuf::RepeatedPtrField<std::string>& patterns, std::string_view path) {
   for (size_t end = 0; end != std::string_view::npos;) {
     end = path.find('.', end + 1);
+    constexpr std::string_view kSuffix = "_semantic_info";
+    const std::string_view name = path.substr(0, end);
+    const std::string_view text = name.ends_with(kSuffix) ? name.substr(0, name.size() - kSuffix.size()) : name;
     for (const std::string& pattern : patterns) {
-      if (matches_wildcard(pattern, path.substr(0, end))) return true;
+      if (matches_wildcard(pattern, name) || (text.size() < name.size() && matches_wildcard(pattern, text)))
+        return true;
     }
   }
   return false;

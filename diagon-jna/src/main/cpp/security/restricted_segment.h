@@ -27,6 +27,9 @@ class RestrictedSegment final : public SegmentReader {
   const BitSet* live_docs() const override { return live_count_ == max_doc() ? nullptr : &live_; }
   const InvertedField* inverted(std::string_view field) const override;
   const Column* column(std::string_view field) const override;
+  const VectorField* vectors(std::string_view field) const override {
+    return is_hidden(field) || is_masked(field) ? nullptr : all_.vectors(field);
+  }
   void load_fielddata(const std::string& field) const override { all_.load_fielddata(field); }
   std::optional<uint32_t> find_id(std::string_view id) const override;
   std::string id_of(uint32_t doc) const override { return visible_.get(doc) ? all_.id_of(doc) : ""; }

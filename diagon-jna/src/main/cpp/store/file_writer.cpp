@@ -44,6 +44,10 @@ void FileWriter::put(std::string_view bytes) {
   write_all(descriptor_, path_, bytes);
 }
 
+void FileWriter::check_stopped() const {
+  if (limit_ != nullptr) limit_->acquire(0);
+}
+
 void FileWriter::close() {
   put(buffer_);
   ::close(std::exchange(descriptor_, -1));

@@ -19,6 +19,8 @@ class FileWriter {
   FileWriter& operator=(const FileWriter&) = delete;
 
   void write(std::string_view bytes);
+  // Fails if its limiter was stopped.
+  void check_stopped() const;
   // Writes the rest of the buffer and closes the file. A power failure may lose the file until sync_file() is called.
   void close();
   const std::string& path() const noexcept { return path_; }

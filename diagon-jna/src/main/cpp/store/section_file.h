@@ -48,6 +48,10 @@ class SectionWriter {
   void begin(std::string_view name);
   void append(std::string_view bytes);
   void end();
+  // Fails if the merge that writes the file was stopped. For work that writes nothing for a long time.
+  void check_stopped() const {
+    if (file_ != nullptr) file_->check_stopped();
+  }
   // Returns a buffer for data that grows while another section is written. It is in memory if this writer writes to
   // memory, otherwise it spills to a temporary file.
   Spool spool() const;

@@ -33,6 +33,9 @@ const query = () => ({
   more_like_this: {fields: [FIELD], like: '', min_term_freq: 1},
   function_score: {query, functions: [{filter: query, weight: 1, field_value_factor: field, random_score: {}, gauss: byField({})}], score_mode: 'sum', boost_mode: 'multiply'},
   script_score: {query, script: {source: '', params: {}}},
+  knn: byField({vector: [], k: 10, filter: query, min_score: 0.8, method_parameters: {ef_search: 100}}),
+  neural: byField({query_text: '', k: 10, filter: query}),
+  hybrid: {queries: [query], filter: query, normalization: {technique: 'min_max'}, combination: {technique: 'arithmetic_mean'}},
   geo_distance: {distance: '10km', ...byField({lat: 0, lon: 0})},
   geo_bounding_box: byField({top_left: {}, bottom_right: {}}),
 });

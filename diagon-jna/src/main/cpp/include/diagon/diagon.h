@@ -85,6 +85,8 @@ DIAGON_API int32_t diagon_analyze(const uint8_t* request, int64_t request_length
 DIAGON_API int32_t diagon_shard_stats(diagon_shard shard, diagon_buffer* out) DIAGON_NOEXCEPT;
 /* Reads every file of the last commit, and verifies its checksum and that its content is consistent. */
 DIAGON_API int32_t diagon_shard_verify(diagon_shard shard) DIAGON_NOEXCEPT;
+/* Reads the codes and graphs of all vectors into the page cache. If cached is 0, asks to drop them from it. */
+DIAGON_API int32_t diagon_shard_cache_vectors(diagon_shard shard, int32_t cached) DIAGON_NOEXCEPT;
 
 /* request is a CombineRequest. No shard may be open in any of its directories. */
 DIAGON_API int32_t diagon_combine(const uint8_t* request, int64_t request_length) DIAGON_NOEXCEPT;

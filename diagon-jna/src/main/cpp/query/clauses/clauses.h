@@ -94,6 +94,7 @@ WeightPtr compile_span(Compiler& compiler, const v1::SpanQuery& query, float boo
 WeightPtr compile_more_like_this(Compiler& compiler, const v1::MoreLikeThisQuery& query, float boost);
 WeightPtr compile_distance_feature(Compiler& compiler, const v1::DistanceFeatureQuery& query, float boost);
 WeightPtr compile_combined_fields(Compiler& compiler, const v1::CombinedFieldsQuery& query, float boost);
+WeightPtr compile_knn(Compiler& compiler, const v1::KnnQuery& query, float boost);
 
 // Adds a score to the combined one of `count` other documents. SCORE_AVG gives their sum.
 inline double combine_scores(v1::NestedQuery::ScoreMode mode, double combined, uint32_t count, double score) noexcept {

@@ -99,6 +99,9 @@ WeightPtr exact_value_weight(Compiler& compiler, const FieldDef& field, const v1
     case v1::RANK_FEATURES:
       throw Error(ErrorCode::kQueryShard,
                   "failed to create query: Queries on [" + field.type_name() + "] fields are not supported");
+    case v1::KNN_VECTOR:
+      throw Error(ErrorCode::kQueryShard,
+                  "KNN vector do not support exact searching, use KNN queries instead: [" + field.name + "]");
     case v1::BINARY: throw Error(ErrorCode::kQueryShard, "Binary fields do not support searching");
     case v1::IP: {
       std::string text = text_of(value);

@@ -19,6 +19,7 @@ std::string name_of(const v1::ScoreFunction& function) {
       return "field_value_factor of [" + function.field_value_factor().field() + "]";
     case v1::ScoreFunction::kDecay: return "decay of [" + function.decay().field() + "]";
     case v1::ScoreFunction::kRandomScore: return "random_score";
+    case v1::ScoreFunction::kKnnScore: return "knn_score of [" + function.knn_score().field() + "]";
     case v1::ScoreFunction::kScript: return "script score function";
     default: return "constant";
   }
@@ -239,7 +240,7 @@ class FunctionScoreWeight final : public Weight {
 
 WeightPtr compile_function_score(Compiler& compiler, const v1::FunctionScoreQuery& query, float boost) {
   bool scores = compiler.scores() || query.has_min_score();
-  
+
   v1::Query all;
   all.mutable_match_all();
   // The boost applies to the inner query only. With boost_mode replace it has no effect.

@@ -266,7 +266,8 @@ WeightPtr multi_term_weight(Compiler& compiler, const FieldDef& field, std::stri
     return rewritten_weight(compiler, field, std::move(terms), rewrite, boost);
   }
   if (QueryVisitor* visitor = compiler.visitor())
-    visitor->visit_expansion(field, expand_terms(compiler, visitor->expanded_field(field), prefix, accept, kMaxClauses + 1));
+    visitor->visit_expansion(field,
+                             expand_terms(compiler, visitor->expanded_field(field), prefix, accept, kMaxClauses + 1));
   auto more = [prefix](std::string_view term) { return starts_with(term, prefix); };
   return term_scan_weight(compiler, field, std::move(prefix), more, std::move(accept), boost);
 }

@@ -72,6 +72,7 @@ WeightPtr compile_range(Compiler& compiler, const v1::RangeQuery& query, float b
   if (field->is_range()) return range_relation_weight(compiler, *field, query, boost);
   switch (field->type) {
     case v1::BINARY: throw Error(ErrorCode::kQueryShard, "Binary fields do not support searching");
+    case v1::KNN_VECTOR:
     case v1::RANK_FEATURE:
     case v1::RANK_FEATURES:
     case v1::GEO_POINT:

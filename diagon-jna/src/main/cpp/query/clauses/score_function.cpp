@@ -232,6 +232,7 @@ std::unique_ptr<ScoreFunction> make_score_function(const Compiler& compiler, con
     case v1::ScoreFunction::kFieldValueFactor: return make_field_value_factor(compiler, function.field_value_factor());
     case v1::ScoreFunction::kDecay: return make_decay(compiler, function.decay());
     case v1::ScoreFunction::kRandomScore: return make_random_score(compiler, function.random_score());
+    case v1::ScoreFunction::kKnnScore: return make_knn_score(compiler, function.knn_score());
     case v1::ScoreFunction::kScript:
     case v1::ScoreFunction::KIND_NOT_SET: break;
   }

@@ -20,6 +20,7 @@ class ScoreFunction {
 // Null if the function is a script or only a weight.
 std::unique_ptr<ScoreFunction> make_score_function(const Compiler& compiler, const v1::ScoreFunction& function);
 std::unique_ptr<ScoreFunction> make_random_score(const Compiler& compiler, const v1::RandomScore& spec);
+std::unique_ptr<ScoreFunction> make_knn_score(const Compiler& compiler, const v1::KnnScore& spec);
 
 // The column of the field in each segment; null if no document has a value.
 inline std::vector<const Column*> columns_of(const Snapshot& snapshot, const std::string& field) {

@@ -195,7 +195,8 @@ WeightPtr compile_terms(Compiler& compiler, const v1::TermsQuery& query, float b
     for (const auto& value : query.values()) terms.push_back(term_of(*field, value));
     return term_in_set_weight(compiler, *field, std::move(terms), boost);
   }
-  if (single_terms || field->type == v1::IP || field->is_date() || field->is_range() || field->is_feature()) {
+  if (single_terms || field->type == v1::IP || field->is_date() || field->is_range() || field->is_feature() ||
+      field->vector) {
     std::vector<WeightPtr> values;
     for (const auto& value : query.values()) values.push_back(exact_value_weight(compiler, *field, value, 0));
     return constant_score_weight(disjunction_weight(compiler, std::move(values)), boost);

@@ -105,7 +105,9 @@ class HighlightTermCollector final : public QueryVisitor {
     for (const std::string& term : terms) add_number(field, term);
     if (accepts(field)) out_.expansions.push_back({field.name, terms});
   }
-  const FieldDef& expanded_field(const FieldDef& field) const override { return expanded_ == nullptr ? field : *expanded_; }
+  const FieldDef& expanded_field(const FieldDef& field) const override {
+    return expanded_ == nullptr ? field : *expanded_;
+  }
   void visit_spans(const FieldDef& field, const std::vector<std::string>& terms,
                    const std::shared_ptr<const PositionsQuery>& query, uint32_t root) override {
     if (accepts(field)) out_.spans.push_back({field.name, terms, query, root});

@@ -91,7 +91,8 @@ std::unordered_map<std::string, TermMatches> term_matches(const TokenStream& tok
   std::unordered_map<std::string, TermMatches> places;
   for (const std::string& term : terms.terms) places[term].anywhere = true;
   for (size_t i = 0; i < terms.expansions.size(); ++i) {
-    for (const std::string& term : terms.expansions[i].terms) places[term].expansions.push_back(static_cast<uint32_t>(i));
+    for (const std::string& term : terms.expansions[i].terms)
+      places[term].expansions.push_back(static_cast<uint32_t>(i));
   }
   if (terms.phrases.empty() && terms.spans.empty()) return places;
   std::set<std::string, std::less<>> wanted;

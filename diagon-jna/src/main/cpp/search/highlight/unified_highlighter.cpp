@@ -21,7 +21,9 @@ struct Match {
   std::string term;       // all terms of one prefix or pattern have the same name
   const uint32_t* count;  // how often the analyzer that found it finds the term in all values
 
-  bool operator<(const Match& other) const { return std::tie(start, end, term) < std::tie(other.start, other.end, other.term); }
+  bool operator<(const Match& other) const {
+    return std::tie(start, end, term) < std::tie(other.start, other.end, other.term);
+  }
 };
 
 struct Passage {
@@ -58,7 +60,8 @@ std::vector<Match> find_matches(const Value& value, const HighlightSource& sourc
   auto places = term_matches(tokens, terms);
   std::vector<size_t> first_equal;
   for (const auto& expansion : terms.expansions)
-    first_equal.push_back(static_cast<size_t>(std::ranges::find(terms.expansions, expansion) - terms.expansions.begin()));
+    first_equal.push_back(
+        static_cast<size_t>(std::ranges::find(terms.expansions, expansion) - terms.expansions.begin()));
   std::vector<Match> matches;
   uint32_t position = UINT32_MAX;
   for (size_t i = 0; i < tokens.size(); ++i) {

@@ -65,6 +65,8 @@ final class DiagonLibrary {
 
     static native int diagon_shard_verify(long shard);
 
+    static native int diagon_shard_cache_vectors(long shard, int cached);
+
     static native int diagon_searcher_open(long shard, long outSearcher, long outGeneration);
 
     static native int diagon_searcher_close(long searcher);

@@ -191,6 +191,13 @@ public final class NativeShardEngine implements ShardEngine {
     }
 
     @Override
+    public void cacheVectors(boolean cached) {
+        try (NativeCall call = new NativeCall()) {
+            call.check(DiagonLibrary.diagon_shard_cache_vectors(shard, cached ? 1 : 0));
+        }
+    }
+
+    @Override
     public void verify() {
         try (NativeCall call = new NativeCall()) {
             call.check(DiagonLibrary.diagon_shard_verify(shard));

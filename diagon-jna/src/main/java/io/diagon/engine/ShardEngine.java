@@ -54,6 +54,9 @@ public interface ShardEngine extends AutoCloseable {
     /** Checks every file of the last commit against its checksums. */
     void verify();
 
+    /** Reads the codes and graphs of all vectors into the page cache, or asks the operating system to drop them from it. */
+    void cacheVectors(boolean cached);
+
     /** Closes without a commit. Open searchers stay valid until they are closed. */
     @Override
     void close();

@@ -100,6 +100,12 @@ public final class IndexSettings {
             Setting.dynamic("index.max_terms_count", "65536", ValueType.integer(1));
     public static final Setting<Integer> MAX_REGEX_LENGTH =
             Setting.dynamic("index.max_regex_length", "1000", ValueType.integer(1));
+    /** Has no effect: every {@code knn_vector} field can be searched. */
+    public static final Setting<Boolean> KNN = Setting.fixed("index.knn", "false", ValueType.bool());
+    /** How many candidates a {@code knn} query takes from the graphs, unless the query or the field says it. */
+    public static final Setting<Integer> KNN_EF_SEARCH =
+            Setting.dynamic("index.knn.algo_param.ef_search", "100", ValueType.integer(2));
+
     public static final Setting<Integer> MAX_ANALYZED_OFFSET =
             Setting.dynamic("index.highlight.max_analyzed_offset", "1000000", ValueType.integer(1));
     public static final Setting<Integer> MAX_NGRAM_DIFF =
@@ -206,6 +212,8 @@ public final class IndexSettings {
                     MAX_DOCVALUE_FIELDS,
                     MAX_TERMS,
                     MAX_REGEX_LENGTH,
+                    KNN,
+                    KNN_EF_SEARCH,
                     MAX_ANALYZED_OFFSET,
                     MAX_NGRAM_DIFF,
                     MAX_SHINGLE_DIFF,

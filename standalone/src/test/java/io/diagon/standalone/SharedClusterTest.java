@@ -1,11 +1,13 @@
 package io.diagon.standalone;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.UUID;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.io.TempDir;
@@ -41,6 +43,22 @@ abstract class SharedClusterTest {
 
     static JsonNode json(String method, String path, String body) throws Exception {
         return JsonMapper.shared().readTree(send(method, path, body));
+    }
+
+    /** The id and the score of each hit, such as {@code 1=0.5}. Scores are rounded to five digits. */
+    static String scoredHits(String path, String body) throws Exception {
+        return json("POST", path, body)
+                .at("/hits/hits")
+                .valueStream()
+                .map(hit -> hit.path("_id").asString() + "="
+                        + Math.round(hit.path("_score").asDouble(-1) * 1e5) / 1e5)
+                .collect(Collectors.joining(" "));
+    }
+
+    static void assertBadRequest(String method, String path, String body, String reason) {
+        assertThatThrownBy(() -> send(method, path, body))
+                .hasMessageContaining(reason)
+                .hasMessageContaining("\"status\":400");
     }
 
     /** Polls until the response to a GET has the value at the JSON pointer. */

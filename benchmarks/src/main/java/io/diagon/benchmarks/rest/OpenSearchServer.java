@@ -21,6 +21,10 @@ final class OpenSearchServer extends ProcessServer {
 
     /** @param heap of each node's JVM, such as 4g */
     static OpenSearchServer start(int nodes, String heap) throws IOException, InterruptedException {
+        return start(DISTRIBUTION, nodes, heap);
+    }
+
+    static OpenSearchServer start(Path distribution, int nodes, String heap) throws IOException, InterruptedException {
         int[] ports = freePorts(1 + nodes);
         OpenSearchServer server = new OpenSearchServer(Files.createTempDirectory("opensearch-benchmark"), ports[0]);
         List<String> addresses = Arrays.stream(ports)
@@ -29,16 +33,17 @@ final class OpenSearchServer extends ProcessServer {
                 .toList();
         for (int i = 0; i < nodes; i++) {
             // Clients use only the first node, as with Diagon's coordinator.
-            server.startNode(i, heap, i == 0 ? ports[0] : 0, ports[1 + i], addresses);
+            server.startNode(distribution, i, heap, i == 0 ? ports[0] : 0, ports[1 + i], addresses);
         }
         server.awaitStart("/_cluster/health?wait_for_status=yellow&wait_for_nodes=" + nodes);
         return server;
     }
 
-    private void startNode(int number, String heap, int httpPort, int transportPort, List<String> addresses)
+    private void startNode(
+            Path distribution, int number, String heap, int httpPort, int transportPort, List<String> addresses)
             throws IOException, InterruptedException {
         Path home = directory().resolve("node-" + number);
-        run("cp", "-r", DISTRIBUTION.toString(), home.toString());
+        run("cp", "-r", distribution.toString(), home.toString());
         List<String> command = new ArrayList<>();
         if (System.getProperty("user.name").equals("root")) {
             // OpenSearch refuses to run as root.

@@ -60,7 +60,9 @@ public final class RestBenchmark {
         for (int connections : options.connections()) {
             report.classes(connections);
             for (Map.Entry<String, List<byte[]>> each : requests.entrySet()) {
-                report.throughput(each.getKey(), throughput.measure(each.getValue(), connections, options.rounds()));
+                report.throughput(
+                        each.getKey(),
+                        throughput.measure(Sides.of(_ -> each.getValue()), connections, options.rounds()));
             }
             report.mean();
         }

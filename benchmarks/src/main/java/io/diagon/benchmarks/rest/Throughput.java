@@ -43,7 +43,7 @@ final class Throughput {
     record Figures(double perSecond, double cpuMicros) {}
 
     /** @param rounds measured rounds, after one round of warm-up */
-    Sides<Figures> measure(List<byte[]> requests, int connections, int rounds)
+    Sides<Figures> measure(Sides<List<byte[]>> requests, int connections, int rounds)
             throws IOException, InterruptedException {
         long[] answered = new long[2];
         double[] cpuSeconds = new double[2];
@@ -55,7 +55,7 @@ final class Throughput {
                     SearchServer server = servers.get(side);
                     double before = server.usage().cpuSeconds();
                     long start = System.nanoTime();
-                    long count = run(threads, connections, server, requests, SLICE_NANOS);
+                    long count = run(threads, connections, server, requests.get(side), SLICE_NANOS);
                     if (round > 0) {
                         seconds[side] += (System.nanoTime() - start) / 1e9;
                         cpuSeconds[side] += server.usage().cpuSeconds() - before;

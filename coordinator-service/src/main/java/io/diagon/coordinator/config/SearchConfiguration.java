@@ -97,7 +97,7 @@ class SearchConfiguration {
 
     @Bean
     SearchPipelines searchPipelines(ScriptThreads threads) {
-        return new SearchPipelines(threads, Map.of());
+        return new SearchPipelines(threads);
     }
 
     @Bean

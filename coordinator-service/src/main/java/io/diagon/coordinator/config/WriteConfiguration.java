@@ -10,6 +10,7 @@ import io.diagon.coordinator.cluster.MasterClient;
 import io.diagon.coordinator.cluster.NodeClient;
 import io.diagon.coordinator.cluster.Registration;
 import io.diagon.coordinator.crash.CrashingRequests;
+import io.diagon.coordinator.embedding.Embeddings;
 import io.diagon.coordinator.index.IndexCommands;
 import io.diagon.coordinator.ingest.IngestPipelines;
 import io.diagon.coordinator.ingest.pipeline.OperationStats;
@@ -82,9 +83,13 @@ class WriteConfiguration {
     }
 
     @Bean
-    IngestPipelines ingestPipelines(ClusterStateWatcher watcher, ScriptThreads threads, MeterRegistry meters) {
+    IngestPipelines ingestPipelines(
+            ClusterStateWatcher watcher, ScriptThreads threads, Embeddings embeddings, MeterRegistry meters) {
         IngestPipelines pipelines = new IngestPipelines(
-                watcher::current, threads.scripts(), Runtime.getRuntime().availableProcessors());
+                watcher::current,
+                threads.scripts(),
+                embeddings,
+                Runtime.getRuntime().availableProcessors());
         FunctionCounter.builder("diagon.ingest.documents", pipelines.total(), OperationStats::count)
                 .description("documents that went through an ingest pipeline")
                 .register(meters);
@@ -102,7 +107,8 @@ class WriteConfiguration {
             WriteMetrics metrics,
             CrashingRequests crashes,
             RequestBreaker breaker,
-            IngestPipelines pipelines) {
-        return new BulkExecutor(watcher, master, client, metrics, crashes, breaker, pipelines);
+            IngestPipelines pipelines,
+            Embeddings embeddings) {
+        return new BulkExecutor(watcher, master, client, metrics, crashes, breaker, pipelines, embeddings);
     }
 }

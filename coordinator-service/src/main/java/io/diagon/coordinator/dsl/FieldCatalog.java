@@ -8,10 +8,13 @@ import io.diagon.index.Wildcards;
 import io.diagon.protocol.mapping.FieldMapping;
 import io.diagon.protocol.mapping.FieldType;
 import io.diagon.protocol.mapping.IndexMapping;
+import io.diagon.protocol.mapping.SemanticMapping;
 import java.util.Collection;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
 import java.util.function.Supplier;
@@ -54,6 +57,19 @@ public final class FieldCatalog {
                 .toList();
     }
 
+    /** The different definitions that the indices have of a semantic field. Empty if none has such a field. */
+    public Set<SemanticMapping> semantic(String name) {
+        Set<SemanticMapping> found = new HashSet<>();
+        for (IndexMapping mapping : mappings.get()) {
+            forEachField(mapping, (path, field) -> {
+                if (field.hasSemantic() && path.equals(name)) {
+                    found.add(field.getSemantic());
+                }
+            });
+        }
+        return found;
+    }
+
     private Map<String, FieldType> types() {
         if (types == null) {
             Map<String, FieldType> found = new TreeMap<>();
@@ -68,7 +84,7 @@ public final class FieldCatalog {
     /** The type whose queries the field takes. */
     private static FieldType basicType(FieldType type) {
         return switch (type) {
-            case MATCH_ONLY_TEXT, SEARCH_AS_YOU_TYPE -> FieldType.TEXT;
+            case MATCH_ONLY_TEXT, SEARCH_AS_YOU_TYPE, SEMANTIC -> FieldType.TEXT;
             case TOKEN_COUNT -> FieldType.INTEGER;
             case WILDCARD, FLAT_OBJECT, CONSTANT_KEYWORD, JOIN -> FieldType.KEYWORD;
             default -> type;
@@ -147,6 +163,8 @@ public final class FieldCatalog {
                     SEARCH_AS_YOU_TYPE,
                     RANK_FEATURE,
                     RANK_FEATURES,
+                    KNN_VECTOR,
+                    SEMANTIC,
                     INTEGER_RANGE,
                     LONG_RANGE,
                     FLOAT_RANGE,

@@ -17,6 +17,7 @@ public final class QueryContext {
     private final IndexedDocuments documents;
     private final InnerHitsDefinitions innerHits = new InnerHitsDefinitions();
     private final ClusterState state;
+    private final VectorContext vectors;
     private int depth;
 
     public QueryContext(FieldCatalog fields, long nowMillis) {
@@ -25,7 +26,7 @@ public final class QueryContext {
 
     /** @param lenientQueryStrings whether query strings ignore values that do not fit the type of a field, unless they say otherwise */
     public QueryContext(FieldCatalog fields, long nowMillis, boolean lenientQueryStrings) {
-        this(fields, nowMillis, lenientQueryStrings, ClusterState.UNKNOWN, document -> {
+        this(fields, nowMillis, lenientQueryStrings, ClusterState.UNKNOWN, VectorContext.NONE, document -> {
             throw new SearchException(
                     ErrorCode.ILLEGAL_ARGUMENT,
                     "the query can not refer to a document here [" + document.index() + "/" + document.id() + "]");
@@ -38,7 +39,9 @@ public final class QueryContext {
             long nowMillis,
             boolean lenientQueryStrings,
             ClusterState state,
+            VectorContext vectors,
             IndexedDocuments documents) {
+        this.vectors = vectors;
         this.state = state;
         this.fields = fields;
         this.nowMillis = nowMillis;
@@ -66,6 +69,10 @@ public final class QueryContext {
         return documents;
     }
 
+    public VectorContext vectors() {
+        return vectors;
+    }
+
     public InnerHitsDefinitions innerHits() {
         return innerHits;
     }
@@ -90,6 +97,11 @@ public final class QueryContext {
                     "The nested depth of the query exceeds the maximum nested depth for queries of [" + MAX_DEPTH
                             + "]");
         }
+    }
+
+    /** Whether the current query is within another one. */
+    public boolean isWithinQuery() {
+        return depth > 1;
     }
 
     public void leaveQuery() {

@@ -137,15 +137,24 @@ public final class FieldParameters {
         FieldType type = field.getType();
         return type != FieldType.TEXT
                 && type != FieldType.SEARCH_AS_YOU_TYPE
+                && type != FieldType.SEMANTIC
                 && type != FieldType.MATCH_ONLY_TEXT
                 && (field.hasDocValues() ? field.getDocValues() : hasDocValuesByDefault(type));
     }
 
     static boolean hasDocValuesByDefault(FieldType type) {
         return switch (type) {
-            case BINARY, WILDCARD, COMPLETION, FLAT_OBJECT, PERCOLATOR, RANK_FEATURE, RANK_FEATURES -> false;
+            case BINARY, WILDCARD, COMPLETION, FLAT_OBJECT, PERCOLATOR, RANK_FEATURE, RANK_FEATURES, KNN_VECTOR ->
+                false;
             default -> true;
         };
+    }
+
+    /** Whether {@link VectorParameters} or {@link SemanticParameters} read the parameter. */
+    static boolean isOfVectors(FieldType type, String parameter) {
+        return type == FieldType.KNN_VECTOR
+                ? VectorParameters.NAMES.contains(parameter)
+                : type == FieldType.SEMANTIC && SemanticParameters.NAMES.contains(parameter);
     }
 
     static boolean accepts(FieldType type, String parameter) {
@@ -189,6 +198,10 @@ public final class FieldParameters {
                 ANY.contains(parameter)
                         || Set.of("index", "store", "doc_values").contains(parameter)
                         || parameter.equals("positive_score_impact");
+            case KNN_VECTOR ->
+                isOfVectors(type, parameter)
+                        || Set.of("type", "meta", "store", "doc_values").contains(parameter);
+            case SEMANTIC -> isOfVectors(type, parameter) || accepts(FieldType.TEXT, parameter);
             case OBJECT -> OBJECT.contains(parameter);
             case NESTED -> OBJECT.contains(parameter) || NESTED.contains(parameter);
             case ALIAS -> Set.of("type", "path").contains(parameter);

@@ -6,6 +6,7 @@ import io.diagon.coordinator.dsl.Json;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.index.FieldTypes;
+import io.diagon.index.SemanticFields;
 import io.diagon.protocol.common.GeoPoint;
 import io.diagon.protocol.common.Value;
 import io.diagon.protocol.mapping.Dynamic;
@@ -35,6 +36,12 @@ final class FieldParser {
         checkDepth(depth);
         List<FieldMapping> fields = new ArrayList<>();
         properties.members().forEach((name, definition) -> fields.add(parseField(name, definition, depth)));
+        for (FieldMapping field : List.copyOf(fields)) {
+            // A mapping that the API has returned names the object too.
+            if (field.hasSemantic() && !properties.members().containsKey(field.getName() + SemanticFields.SUFFIX)) {
+                fields.add(SemanticParameters.embeddingsOf(field));
+            }
+        }
         return DottedNames.expand(fields, depth);
     }
 
@@ -57,9 +64,17 @@ final class FieldParser {
             if (!FieldParameters.accepts(type, parameter.getKey())) {
                 throw unknown(name, type, parameter.getKey(), parameter.getValue());
             }
-            readParameter(field, parameter.getKey(), parameter.getValue(), depth);
+            if (!FieldParameters.isOfVectors(type, parameter.getKey())) {
+                readParameter(field, parameter.getKey(), parameter.getValue(), depth);
+            }
         }
         checkParameters(field);
+        if (type == FieldType.KNN_VECTOR) {
+            VectorParameters.read(field, definition);
+        }
+        if (type == FieldType.SEMANTIC) {
+            SemanticParameters.read(field, definition);
+        }
         if (type == FieldType.COMPLETION) {
             addCompletionDefaults(field);
         }
@@ -246,6 +261,7 @@ final class FieldParser {
         FieldMapping field = parseField(name, definition, depth + 1);
         if (FieldTypes.isObject(field.getType())
                 || field.getType() == FieldType.ALIAS
+                || field.getType() == FieldType.SEMANTIC
                 || field.getType() == FieldType.PERCOLATOR) {
             throw failure("Type [" + FieldParameters.name(field.getType()) + "] cannot be used in multi field");
         }

@@ -115,7 +115,7 @@ public final class MappingWriter {
             json.writeBooleanProperty("doc_values", field.getDocValues());
         }
         flag("store", field.getStore(), true);
-        if (field.hasNorms() && field.getNorms() != (type == FieldType.TEXT)) {
+        if (field.hasNorms() && field.getNorms() != (type == FieldType.TEXT || type == FieldType.SEMANTIC)) {
             json.writeBooleanProperty("norms", field.getNorms());
         }
         if (type == FieldType.JOIN && field.hasEagerGlobalOrdinals()) {
@@ -166,6 +166,9 @@ public final class MappingWriter {
             json.writeNumberProperty("position_increment_gap", field.getPositionIncrementGap());
         }
         flag("split_queries_on_whitespace", field.getSplitQueriesOnWhitespace(), true);
+        if (field.hasSemantic()) {
+            SemanticParameters.write(field, json);
+        }
         field.getOtherParametersMap().forEach(this::raw);
         texts("copy_to", field.getCopyToList(), true);
         if (field.hasEnablePositionIncrements()) {

@@ -1,6 +1,7 @@
 package io.diagon.coordinator.ingest;
 
 import io.diagon.cluster.ClusterState;
+import io.diagon.coordinator.embedding.Embeddings;
 import io.diagon.coordinator.ingest.document.IngestDocument;
 import io.diagon.coordinator.ingest.pipeline.OperationStats;
 import io.diagon.coordinator.ingest.pipeline.Pipeline;
@@ -37,10 +38,10 @@ public final class IngestPipelines implements AutoCloseable {
     private final Map<String, Parsed> parsed = new ConcurrentHashMap<>();
 
     /** @param threads how many documents go through pipelines at the same time */
-    public IngestPipelines(Supplier<ClusterState> state, Scripts scripts, int threads) {
+    public IngestPipelines(Supplier<ClusterState> state, Scripts scripts, Embeddings embeddings, int threads) {
         this.threads = new ScriptThreads("ingest", threads, MAX_TIME, scripts);
         this.state = state;
-        this.parser = Processors.parser(this::find, scripts);
+        this.parser = Processors.parser(this::find, scripts, embeddings);
     }
 
     /** Runs a task with pipelines on the threads for them, and waits for it. */

@@ -35,8 +35,8 @@ import java.util.TreeMap;
 /** Rejects the queries that {@code search.allow_expensive_queries: false} forbids, wherever they occur in a request. */
 public final class ExpensiveQueries {
     /** Types whose queries on many terms are slow. The others have an index for them, or few terms. */
-    private static final Set<FieldType> STRINGS =
-            EnumSet.of(FieldType.TEXT, FieldType.MATCH_ONLY_TEXT, FieldType.KEYWORD, FieldType.FLAT_OBJECT);
+    private static final Set<FieldType> STRINGS = EnumSet.of(
+            FieldType.TEXT, FieldType.MATCH_ONLY_TEXT, FieldType.SEMANTIC, FieldType.KEYWORD, FieldType.FLAT_OBJECT);
 
     private final Map<String, FieldType> types = new TreeMap<>();
 

@@ -2,6 +2,8 @@ package io.diagon.coordinator.search;
 
 import com.google.protobuf.ByteString;
 import io.diagon.coordinator.search.SearchHits.SearchHit;
+import io.diagon.error.ErrorCode;
+import io.diagon.error.SearchException;
 import io.diagon.protocol.search.SearchBody;
 import io.diagon.protocol.search.SearchContext;
 import io.diagon.protocol.search.ShardSearchRequest;
@@ -29,6 +31,9 @@ public final class Scrolls {
     public record Page(SearchResponse response, String scrollId) {}
 
     public Page start(SearchRequest request, long keepAliveMillis) {
+        if (request.body().hasFusion()) {
+            throw new SearchException(ErrorCode.ILLEGAL_ARGUMENT, "Scroll operation is not supported in hybrid query");
+        }
         PointsInTime.Opened opened = pointsInTime.open(request, keepAliveMillis, ByteString.EMPTY);
         SearchBody body = request.body();
         int sortFields = body.getShard().getSortCount();

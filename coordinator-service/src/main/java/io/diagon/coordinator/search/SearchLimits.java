@@ -46,6 +46,11 @@ public final class SearchLimits {
                 IndexSettings.MAX_RESULT_WINDOW,
                 settings,
                 "Result window is too large, from + size must be less than or equal to: [%2$d] but was [%1$d]. See the scroll api for a more efficient way to request large data sets. This limit");
+        check(
+                body.getFusion().getPaginationDepth(),
+                IndexSettings.MAX_RESULT_WINDOW,
+                settings,
+                "pagination_depth must be less than or equal to: [%2$d] but was [%1$d]. This limit");
         body.getFetch()
                 .getInnerHitsList()
                 .forEach(hits -> checkInner(hits, "Inner", "the inner hit definition's", settings));

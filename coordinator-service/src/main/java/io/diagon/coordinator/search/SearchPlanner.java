@@ -146,7 +146,10 @@ public final class SearchPlanner {
                 .setMaxBuckets(maxBuckets())
                 .setRestriction(variant.restriction)
                 .setQuery(filtered(boosted(query, variant.boost), variant.filters));
-        if (shards > 1) {
+        int hybridDepth = HybridReducer.depth(body);
+        if (hybridDepth > 0) { // no shard knows which of its hits are on the page
+            shard.setHybridDepth(hybridDepth).setSkip(0);
+        } else if (shards > 1) {
             fetchWithQuery(search, shards, shard);
         } else if (size > 0 && size <= MAX_INLINE_FETCH) {
             shard.setFetch(search.fetchSpec(shard));

@@ -205,7 +205,7 @@ public final class SearchService {
         long clock = metrics.phase(Phase.QUERY, start);
         requireResults(request, results);
         request.memory().add(heapBytes(results), "<reduce_aggs>");
-        SearchHits merged = TopHitsReducer.reduce(plan, request.steps().afterQuery(results.shardResults()));
+        SearchHits merged = TopHitsReducer.reduce(plan, HybridReducer.reduce(request.body(), results.shardResults()));
         List<PartialAggregation> aggregations = reduceAggregations(request.body(), results);
         long reduced = metrics.phase(Phase.REDUCE, clock);
         return fetchPhase

@@ -2,6 +2,7 @@ package io.diagon.coordinator.security;
 
 import io.diagon.coordinator.dsl.FieldCatalog;
 import io.diagon.index.FieldTypes;
+import io.diagon.index.SemanticFields;
 import io.diagon.index.Wildcards;
 import io.diagon.protocol.common.SourceFilter;
 import io.diagon.protocol.mapping.CompletionContext;
@@ -12,6 +13,7 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /**
  * Removes the fields from a mapping that a user may not see. These are the fields that the rules hide, and all that contain their values:
@@ -19,8 +21,8 @@ import java.util.Set;
  */
 final class VisibleFields {
     /** A hash is not a value of any other type, so other masked fields are unmapped. */
-    private static final Set<FieldType> STRINGS =
-            Set.of(FieldType.KEYWORD, FieldType.WILDCARD, FieldType.TEXT, FieldType.MATCH_ONLY_TEXT);
+    private static final Set<FieldType> STRINGS = Set.of(
+            FieldType.KEYWORD, FieldType.WILDCARD, FieldType.TEXT, FieldType.MATCH_ONLY_TEXT, FieldType.SEMANTIC);
 
     private static final Set<FieldType> WITH_ANY_MEMBERS =
             Set.of(FieldType.FLAT_OBJECT, FieldType.RANK_FEATURES, FieldType.PERCOLATOR);
@@ -113,8 +115,12 @@ final class VisibleFields {
                         && !covers(filter.getExcludesList(), name));
     }
 
+    /** The rules of a semantic field also cover its embeddings. */
     private static boolean covers(List<String> patterns, String name) {
         return withParents(name).stream()
+                .flatMap(path -> path.endsWith(SemanticFields.SUFFIX)
+                        ? Stream.of(path, path.substring(0, path.length() - SemanticFields.SUFFIX.length()))
+                        : Stream.of(path))
                 .anyMatch(path -> patterns.stream().anyMatch(pattern -> Wildcards.matches(pattern, path)));
     }
 

@@ -5,6 +5,7 @@ import io.diagon.coordinator.cluster.ClusterStateWatcher;
 import io.diagon.coordinator.cluster.MasterClient;
 import io.diagon.coordinator.cluster.NodeClient;
 import io.diagon.coordinator.crash.CrashingRequests;
+import io.diagon.coordinator.embedding.Embeddings;
 import io.diagon.coordinator.index.IndexCommands;
 import io.diagon.coordinator.index.IndexNames;
 import io.diagon.coordinator.ingest.IngestPipelines;
@@ -18,6 +19,7 @@ import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.index.Wildcards;
 import io.diagon.memory.RequestBreaker;
+import io.diagon.memory.RequestMemory;
 import io.diagon.protocol.cluster.ClusterCommand;
 import io.diagon.protocol.cluster.CreateIndexCommand;
 import io.diagon.protocol.cluster.IndexMetadata;
@@ -66,6 +68,7 @@ public final class BulkExecutor {
     private final CrashingRequests crashes;
     private final RequestBreaker breaker;
     private final IngestPhase ingest;
+    private final Embeddings embeddings;
     private final IdGenerator ids = new IdGenerator();
     /** When a write last waited in vain for a cluster state. */
     private volatile long lastMissedState = System.nanoTime() - MISSED_STATE_PAUSE.toNanos();
@@ -77,9 +80,11 @@ public final class BulkExecutor {
             WriteMetrics metrics,
             CrashingRequests crashes,
             RequestBreaker breaker,
-            IngestPipelines pipelines) {
+            IngestPipelines pipelines,
+            Embeddings embeddings) {
+        this.embeddings = embeddings;
         this.breaker = breaker;
-        PercolatorUpdates updates = new PercolatorUpdates(watcher::current, this::executeAll);
+        TranslatedUpdates updates = new TranslatedUpdates(watcher::current, this::executeAll);
         this.ingest = new IngestPhase(watcher::current, pipelines, breaker, updates::execute);
         this.watcher = watcher;
         this.master = master;
@@ -118,7 +123,25 @@ public final class BulkExecutor {
     private List<BulkItemResponse> executeAll(List<BulkItem> items, BulkOptions options) {
         long end = System.nanoTime() + options.timeout().toNanos();
         BulkItemResponse[] responses = new BulkItemResponse[items.size()];
-        List<RoutedItem> pending = route(items, responses, options);
+        List<RoutedItem> routed = route(items, responses, options);
+        try (RequestMemory added = breaker.open()) {
+            long start = System.nanoTime();
+            List<RoutedItem> embedded = new SemanticDocuments(embeddings, breaker, added).embed(routed, responses);
+            send(
+                    embedded,
+                    responses,
+                    options,
+                    end + (System.nanoTime() - start)); // the timeout is for primaries, not for models
+        }
+        for (BulkItemResponse response : responses) {
+            metrics.recordWrite(response.result().getOutcome());
+        }
+        return List.of(responses);
+    }
+
+    /** @param end when retries stop, as {@link System#nanoTime} */
+    private void send(List<RoutedItem> items, BulkItemResponse[] responses, BulkOptions options, long end) {
+        List<RoutedItem> pending = items;
         Duration backoff = FIRST_BACKOFF;
         while (!pending.isEmpty()) {
             ClusterState state = watcher.current();
@@ -143,10 +166,6 @@ public final class BulkExecutor {
                 backoff = backoff.compareTo(MAX_BACKOFF) < 0 ? backoff.multipliedBy(2) : MAX_BACKOFF;
             }
         }
-        for (BulkItemResponse response : responses) {
-            metrics.recordWrite(response.result().getOutcome());
-        }
-        return List.of(responses);
     }
 
     public BulkItemResponse execute(BulkItem item, BulkOptions options) {

@@ -7,6 +7,7 @@ import io.diagon.coordinator.dsl.QueryContext;
 import io.diagon.coordinator.dsl.query.QueryParser;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
+import io.diagon.index.FieldTypes;
 import io.diagon.memory.RequestBreaker;
 import io.diagon.memory.RequestMemory;
 import io.diagon.protocol.cluster.IndexMetadata;
@@ -43,22 +44,12 @@ final class PercolatorQueries {
     }
 
     static boolean has(IndexMetadata index) {
-        return has(index.getMapping().getPropertiesList());
-    }
-
-    private static boolean has(List<FieldMapping> fields) {
-        for (int i = 0; i < fields.size(); i++) { // without an iterator, because every write asks
-            FieldMapping field = fields.get(i);
-            if (field.getType() == FieldType.PERCOLATOR || has(field.getPropertiesList())) {
-                return true;
-            }
-        }
-        return false;
+        return FieldTypes.occursIn(FieldType.PERCOLATOR, index.getMapping().getPropertiesList());
     }
 
     private void addTypes(String prefix, List<FieldMapping> fields) {
         for (FieldMapping field : fields) {
-            if (has(List.of(field))) {
+            if (FieldTypes.occursIn(FieldType.PERCOLATOR, List.of(field))) {
                 types.put(prefix + field.getName(), field.getType());
                 addTypes(prefix + field.getName() + ".", field.getPropertiesList());
             }

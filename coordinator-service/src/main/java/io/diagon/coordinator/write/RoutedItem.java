@@ -1,5 +1,6 @@
 package io.diagon.coordinator.write;
 
+import com.google.protobuf.ByteString;
 import io.diagon.cluster.ClusterState;
 import io.diagon.coordinator.crash.RequestFingerprint;
 import io.diagon.coordinator.write.BulkExecutor.BulkItem;
@@ -63,6 +64,11 @@ record RoutedItem(int position, BulkItem item, WriteOperation operation, IndexMe
     /** Throws if a query is invalid. */
     RoutedItem withQueries(PercolatorQueries queries) {
         return new RoutedItem(position, item, queries.parse(operation), index, shard);
+    }
+
+    RoutedItem withSource(ByteString source) {
+        return new RoutedItem(
+                position, item, operation.toBuilder().setSource(source).build(), index, shard);
     }
 
     /** Whether the operation creates a missing index. OpenSearch creates one for all but deletes without an external version. */

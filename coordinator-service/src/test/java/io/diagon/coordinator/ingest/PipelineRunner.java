@@ -2,6 +2,8 @@ package io.diagon.coordinator.ingest;
 
 import com.google.protobuf.ByteString;
 import io.diagon.cluster.ClusterState;
+import io.diagon.coordinator.embedding.EmbeddingSettings;
+import io.diagon.coordinator.embedding.Embeddings;
 import io.diagon.coordinator.ingest.document.IngestDocument;
 import io.diagon.coordinator.ingest.pipeline.Pipeline;
 import io.diagon.coordinator.ingest.pipeline.ProcessorFailure;
@@ -16,7 +18,10 @@ import org.jspecify.annotations.Nullable;
 final class PipelineRunner {
     private final ClusterStateMessage.Builder state = ClusterStateMessage.newBuilder();
     private final IngestPipelines pipelines = new IngestPipelines(
-            () -> ClusterState.of(state.build()), new Scripts(_ -> ClusterState.of(state.build())), 1);
+            () -> ClusterState.of(state.build()),
+            new Scripts(_ -> ClusterState.of(state.build())),
+            new Embeddings(EmbeddingSettings.NONE),
+            1);
 
     IngestPipelines pipelines() {
         return pipelines;

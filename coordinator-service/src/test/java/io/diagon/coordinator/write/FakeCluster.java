@@ -8,6 +8,8 @@ import io.diagon.coordinator.cluster.NodeClient;
 import io.diagon.coordinator.cluster.NodeConnections;
 import io.diagon.coordinator.cluster.TestClient;
 import io.diagon.coordinator.crash.CrashingRequests;
+import io.diagon.coordinator.embedding.EmbeddingSettings;
+import io.diagon.coordinator.embedding.Embeddings;
 import io.diagon.coordinator.ingest.IngestPipelines;
 import io.diagon.coordinator.metrics.WriteMetrics;
 import io.diagon.coordinator.routing.NodeLoad;
@@ -88,6 +90,7 @@ public final class FakeCluster implements AutoCloseable, ClusterStateWatcher.Sou
     }
 
     BulkExecutor writes() {
+        Embeddings embeddings = new Embeddings(EmbeddingSettings.NONE);
         return new BulkExecutor(
                 watcher,
                 new MasterClient(
@@ -98,7 +101,8 @@ public final class FakeCluster implements AutoCloseable, ClusterStateWatcher.Sou
                 new WriteMetrics(new SimpleMeterRegistry()),
                 crashes,
                 RequestBreaker.unlimited(),
-                new IngestPipelines(watcher::current, new Scripts(_ -> ClusterState.UNKNOWN), 1));
+                new IngestPipelines(watcher::current, new Scripts(_ -> ClusterState.UNKNOWN), embeddings, 1),
+                embeddings);
     }
 
     public DocumentReader reads() {

@@ -145,6 +145,11 @@ public final class JournaledEngines implements EngineProvider {
         }
 
         @Override
+        public void cacheVectors(boolean cached) {
+            calls.run(Phase.OTHER, () -> engine.cacheVectors(cached));
+        }
+
+        @Override
         public void verify() {
             calls.run(Phase.OTHER, engine::verify);
         }

@@ -107,6 +107,20 @@ public final class ShardAdminGrpcService extends ShardAdminServiceGrpc.ShardAdmi
     }
 
     @Override
+    public void warmUpVectors(ShardsRequest request, StreamObserver<ShardsResponse> observer) {
+        Calls.answer(
+                observer,
+                () -> each(request.getShardsList(), shard -> shard.engine().cacheVectors(true)));
+    }
+
+    @Override
+    public void evictVectors(ShardsRequest request, StreamObserver<ShardsResponse> observer) {
+        Calls.answer(
+                observer,
+                () -> each(request.getShardsList(), shard -> shard.engine().cacheVectors(false)));
+    }
+
+    @Override
     public void analyze(NodeAnalyzeRequest request, StreamObserver<AnalyzeResponse> observer) {
         Calls.answer(
                 observer,

@@ -214,6 +214,11 @@ final class RemoteEngine implements ShardEngine {
     }
 
     @Override
+    public void cacheVectors(boolean cached) {
+        throw readOnly();
+    }
+
+    @Override
     public void verify() {
         throw readOnly();
     }

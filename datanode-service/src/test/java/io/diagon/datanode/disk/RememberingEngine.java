@@ -203,6 +203,9 @@ final class RememberingEngine implements ShardEngine {
     }
 
     @Override
+    public void cacheVectors(boolean cached) {}
+
+    @Override
     public void verify() {}
 
     @Override

@@ -115,6 +115,9 @@ public final class FakeEngine implements ShardEngine {
     }
 
     @Override
+    public void cacheVectors(boolean cached) {}
+
+    @Override
     public void verify() {}
 
     @Override

@@ -144,6 +144,11 @@ public final class InMemoryShardEngine implements ShardEngine {
     }
 
     @Override
+    public void cacheVectors(boolean cached) {
+        // There are no vectors.
+    }
+
+    @Override
     public void verify() {
         // There are no files.
     }

@@ -57,6 +57,8 @@ public final class IndexCreation {
             FieldType.PERCOLATOR,
             FieldType.RANK_FEATURE,
             FieldType.RANK_FEATURES,
+            FieldType.KNN_VECTOR,
+            FieldType.SEMANTIC,
             FieldType.OBJECT,
             FieldType.NESTED,
             FieldType.ALIAS);

@@ -1,12 +1,14 @@
 package io.diagon.master.index;
 
 import com.google.protobuf.Descriptors.FieldDescriptor;
+import com.google.protobuf.Message;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.index.FieldTypes;
 import io.diagon.protocol.mapping.FieldMapping;
 import io.diagon.protocol.mapping.FieldType;
 import io.diagon.protocol.mapping.IndexMapping;
+import io.diagon.protocol.mapping.VectorMapping;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -133,18 +135,30 @@ public final class MappingMerge {
             merged.setField(parameter, update.getField(parameter));
         } else if (name.equals("norms") && !update.getNorms()) {
             merged.setField(parameter, update.getField(parameter));
+        } else if (name.equals("vector")) {
+            VectorMapping.getDescriptor().getFields().stream()
+                    .filter(own -> !own.getName().equals("ef_search"))
+                    .forEach(own -> requireEqual(known.getVector(), update.getVector(), own, path));
+            merged.setVector(update.getVector());
         } else if (UPDATABLE.contains(name)) {
             boolean unset = parameter.hasPresence() && !update.hasField(parameter);
             if (!unset) {
                 merged.setField(parameter, update.getField(parameter));
             }
         } else {
-            throw conflict("Mapper for [" + path + "] conflicts with existing mapper:\n\tCannot update parameter ["
-                    + name + "] from [" + text(known, parameter) + "] to [" + text(update, parameter) + "]");
+            requireEqual(known, update, parameter, path);
         }
     }
 
-    private static String text(FieldMapping mapping, FieldDescriptor parameter) {
+    private static void requireEqual(Message known, Message update, FieldDescriptor parameter, String path) {
+        if (!known.getField(parameter).equals(update.getField(parameter))) {
+            throw conflict("Mapper for [" + path + "] conflicts with existing mapper:\n\tCannot update parameter ["
+                    + parameter.getName() + "] from [" + text(known, parameter) + "] to [" + text(update, parameter)
+                    + "]");
+        }
+    }
+
+    private static String text(Message mapping, FieldDescriptor parameter) {
         String text = String.valueOf(mapping.getField(parameter)).strip();
         return text.isEmpty() ? "default" : text;
     }

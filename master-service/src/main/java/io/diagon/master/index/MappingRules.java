@@ -56,6 +56,10 @@ final class MappingRules {
                 throw parsingError("Field [" + field.getName() + "] is defined more than once");
             }
         }
+        if (mapping.getDynamicTemplatesList().stream()
+                .anyMatch(template -> template.getMapping().hasSemantic())) {
+            throw parsingError("a dynamic template can not create [semantic] fields");
+        }
         rules.addAll(mapping.getPropertiesList(), "", 1);
         rules.fields.forEach(rules::checkReferences);
         long nested = rules.fields.values().stream()
@@ -137,6 +141,10 @@ final class MappingRules {
 
     private void checkCopyTo(String target) {
         FieldMapping field = fields.get(target);
+        if (field != null && field.hasSemantic()) {
+            throw illegalArgument(
+                    "Cannot copy to the semantic field [" + target + "], because only its own text is embedded");
+        }
         if (field != null && FieldTypes.isObject(field.getType())) {
             throw illegalArgument("Cannot copy to field [" + target + "] since it is mapped as an object");
         }

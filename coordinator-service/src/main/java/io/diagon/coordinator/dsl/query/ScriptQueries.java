@@ -24,8 +24,11 @@ final class ScriptQueries {
 
     static Query scriptScore(Json body, QueryContext context) {
         Query.Builder query = Query.newBuilder();
+        Json script = body.required("script");
         FunctionScoreQuery.Builder score = scoredBy(
-                context.script(body.required("script"), Script.Context.SCORE),
+                VectorQueries.isKnnScore(script)
+                        ? ScoreFunction.newBuilder().setKnnScore(VectorQueries.knnScore(script))
+                        : ScoreFunction.newBuilder().setScript(context.script(script, Script.Context.SCORE)),
                 QueryParser.parseNested(body.required("query"), context));
         body.members().forEach((key, value) -> {
             switch (key) {
@@ -47,16 +50,17 @@ final class ScriptQueries {
         // With a minimum score, documents without a result do not match even where scores are not needed.
         return (scores
                         ? query.setFunctionScore(
-                                scoredBy(function, Queries.matchAll()).setMinScore(0))
+                                scoredBy(ScoreFunction.newBuilder().setScript(function), Queries.matchAll())
+                                        .setMinScore(0))
                         : query.setScript(function))
                 .build();
     }
 
-    private static FunctionScoreQuery.Builder scoredBy(Script script, Query query) {
+    private static FunctionScoreQuery.Builder scoredBy(ScoreFunction.Builder function, Query query) {
         return FunctionScoreQuery.newBuilder()
                 .setScriptScore(true)
                 .setQuery(query)
                 .setBoostMode(FunctionScoreQuery.BoostMode.BOOST_REPLACE)
-                .addFunctions(ScoreFunction.newBuilder().setScript(script));
+                .addFunctions(function);
     }
 }

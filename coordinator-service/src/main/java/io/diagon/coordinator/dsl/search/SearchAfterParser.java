@@ -102,6 +102,8 @@ final class SearchAfterParser {
                     SEARCH_AS_YOU_TYPE,
                     RANK_FEATURE,
                     RANK_FEATURES,
+                    KNN_VECTOR,
+                    SEMANTIC,
                     OBJECT,
                     NESTED,
                     ALIAS,

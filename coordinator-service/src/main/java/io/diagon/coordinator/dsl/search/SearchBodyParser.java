@@ -7,6 +7,7 @@ import io.diagon.coordinator.dsl.QueryContext;
 import io.diagon.coordinator.dsl.QueryParameters;
 import io.diagon.coordinator.dsl.SourceFilters;
 import io.diagon.coordinator.dsl.aggregation.AggregationParser;
+import io.diagon.coordinator.dsl.query.HybridQueries;
 import io.diagon.coordinator.dsl.query.QueryParser;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
@@ -116,6 +117,9 @@ public final class SearchBodyParser {
                             + (fetch.getSource() ? "if [_source] is requested" : "when using the [fields] option"));
         }
         CollapseParser.validate(body);
+        if (body.hasFusion()) {
+            HybridQueries.validate(body);
+        }
         if (shard.getRescoresCount() > 0 && shard.getSortCount() + shard.getSearchAfterCount() > 0) {
             throw new SearchException(
                     ErrorCode.ILLEGAL_ARGUMENT,
@@ -135,7 +139,10 @@ public final class SearchBodyParser {
     public static void readMember(String key, Json value, SearchBody.Builder body, QueryContext context) {
         ShardSearchRequest.Builder shard = body.getShardBuilder();
         switch (key) {
-            case "query" -> shard.setQuery(QueryParser.parseNested(value, context));
+            case "query" -> {
+                shard.setQuery(QueryParser.parseNested(value, context));
+                value.find("hybrid").ifPresent(hybrid -> body.setFusion(HybridQueries.fusionOf(hybrid)));
+            }
             case "post_filter" -> shard.setPostFilter(QueryParser.parseNested(value, context));
             case "from" -> body.setFrom(from(value));
             case "size" -> shard.setSize(size(value));

@@ -1,5 +1,6 @@
 package io.diagon.coordinator.ingest.processors;
 
+import io.diagon.coordinator.embedding.Embeddings;
 import io.diagon.coordinator.ingest.document.FieldPath;
 import io.diagon.coordinator.ingest.document.IngestDocument;
 import io.diagon.coordinator.ingest.pipeline.FieldName;
@@ -28,7 +29,8 @@ public final class Processors {
      *
      * @param pipelines finds a pipeline by its id, for processors that call it
      */
-    public static PipelineParser parser(Function<String, @Nullable Pipeline> pipelines, Scripts scripts) {
+    public static PipelineParser parser(
+            Function<String, @Nullable Pipeline> pipelines, Scripts scripts, Embeddings embeddings) {
         Map<String, Operation.Factory> factories = new TreeMap<>();
         PipelineParser parser = new PipelineParser(factories, scripts);
         factories.put("acl_routing", RoutingOperations::byAccess);
@@ -64,6 +66,7 @@ public final class Processors {
         factories.put("split", ListOperations::split);
         factories.put("split_to_fields", ListOperations::splitToFields);
         factories.put("temporal_routing", RoutingOperations::byTime);
+        factories.put("text_embedding", options -> new TextEmbedding(options, embeddings));
         factories.put("trim", TextOperations::trim);
         factories.put("udf", options -> udf(options, scripts));
         factories.put("uppercase", TextOperations::uppercase);

@@ -111,7 +111,7 @@ final class NodesEndpoint implements RestEndpoint {
                 .toList();
     }
 
-    private static void writeHeader(ClusterState state, int total, int failed, JsonGenerator json) {
+    static void writeHeader(ClusterState state, int total, int failed, JsonGenerator json) {
         json.writeObjectPropertyStart("_nodes");
         json.writeNumberProperty("total", total);
         json.writeNumberProperty("successful", total - failed);

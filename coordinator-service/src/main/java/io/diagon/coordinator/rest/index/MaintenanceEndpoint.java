@@ -26,7 +26,7 @@ import java.util.function.Function;
 import org.springframework.stereotype.Component;
 import tools.jackson.core.JsonGenerator;
 
-/** The maintenance of shards: {@code _refresh}, {@code _flush}, {@code _forcemerge}, {@code _upgrade}, {@code _cache/clear}. */
+/** The maintenance of shards: {@code _refresh}, {@code _flush}, {@code _forcemerge}, {@code _upgrade}, {@code _cache/clear}, and {@code warmup} and {@code clear_cache} of vectors. */
 @Component
 final class MaintenanceEndpoint implements RestEndpoint {
     private static final Duration TIMEOUT = Duration.ofMinutes(5);
@@ -46,6 +46,20 @@ final class MaintenanceEndpoint implements RestEndpoint {
     @Override
     public void register(RestRoutes routes) {
         String indices = IndexParameters.NAMES;
+        routes.on(
+                RestMethod.GET,
+                "/_plugins/_knn/warmup/{index}",
+                Action.KNN_WARMUP,
+                request ->
+                        run(request, ShardBroadcast::request, ShardAdminServiceGrpc.getWarmUpVectorsMethod(), TIMEOUT),
+                indices);
+        routes.on(
+                RestMethod.POST,
+                "/_plugins/_knn/clear_cache/{index}",
+                Action.KNN_CLEAR_CACHE,
+                request ->
+                        run(request, ShardBroadcast::request, ShardAdminServiceGrpc.getEvictVectorsMethod(), TIMEOUT),
+                indices);
         for (String prefix : List.of("", "/{index}")) {
             for (RestMethod method : List.of(RestMethod.POST, RestMethod.GET)) {
                 routes.on(method, prefix + "/_refresh", Action.REFRESH, this::refresh, indices);

@@ -8,8 +8,10 @@ import io.diagon.coordinator.dsl.FieldCatalog;
 import io.diagon.coordinator.dsl.IndexedDocuments;
 import io.diagon.coordinator.dsl.Json;
 import io.diagon.coordinator.dsl.QueryContext;
+import io.diagon.coordinator.dsl.VectorContext;
 import io.diagon.coordinator.dsl.query.QueryParser;
 import io.diagon.coordinator.dsl.search.SearchBodyParser;
+import io.diagon.coordinator.embedding.Embeddings;
 import io.diagon.coordinator.rest.BlockingRequiredException;
 import io.diagon.coordinator.routing.IndexResolver;
 import io.diagon.coordinator.routing.ResolvedIndex;
@@ -45,9 +47,12 @@ final class SearchRequestBuilder {
     private final Supplier<ClusterState> state;
     private final DocumentReader reader;
     private final SearchPipelines pipelines;
+    private final Embeddings embeddings;
 
     /** @param reader reads the documents that queries name */
-    SearchRequestBuilder(ClusterStateWatcher watcher, DocumentReader reader, SearchPipelines pipelines) {
+    SearchRequestBuilder(
+            ClusterStateWatcher watcher, DocumentReader reader, SearchPipelines pipelines, Embeddings embeddings) {
+        this.embeddings = embeddings;
         this.state = watcher::current;
         this.pipelines = pipelines;
         this.reader = reader;
@@ -91,7 +96,8 @@ final class SearchRequestBuilder {
                 return indices.stream().map(index -> index.index().getName()).toList();
             }
         };
-        QueryContext context = new QueryContext(fields, nowMillis, lenientQueryStrings, now, documents);
+        QueryContext context =
+                new QueryContext(fields, nowMillis, lenientQueryStrings, now, vectors(indices), documents);
         SearchBody.Builder search = SearchBodyParser.defaults(nowMillis);
         if (parameters.requiresExactTotal()) {
             SearchBodyParser.trackTotalHits(-1, search);
@@ -135,6 +141,24 @@ final class SearchRequestBuilder {
                 new Cancellation(),
                 parameters.fanOut(),
                 steps);
+    }
+
+    private VectorContext vectors(List<ResolvedIndex> indices) {
+        return new VectorContext() {
+            @Override
+            public float[] embed(String model, String text) {
+                return embeddings.ofQuery(model, text, BlockingRequiredException::checkThread);
+            }
+
+            @Override
+            public int efSearch() {
+                return indices.stream()
+                        .mapToInt(index ->
+                                IndexSettings.KNN_EF_SEARCH.in(index.index().getSettingsMap()))
+                        .max()
+                        .orElse(0);
+            }
+        };
     }
 
     private @Nullable ByteString readDocument(Access access, IndexedDocuments.Reference wanted, RequestMemory memory) {

@@ -116,7 +116,7 @@ final class RequestSteps {
         return JsonMaps.cast((Map<?, ?>) Objects.requireNonNull(ctx.get(name)));
     }
 
-    private static Json json(Object value) {
+    static Json json(Object value) {
         return Json.parse(JsonMaps.write(value).toByteArray());
     }
 }

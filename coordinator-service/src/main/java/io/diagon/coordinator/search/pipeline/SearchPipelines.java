@@ -7,7 +7,6 @@ import io.diagon.coordinator.dsl.QueryContext;
 import io.diagon.coordinator.ingest.pipeline.ProcessorOptions;
 import io.diagon.coordinator.routing.ResolvedIndex;
 import io.diagon.coordinator.script.ScriptThreads;
-import io.diagon.coordinator.search.QueryPhase.ShardQueryResult;
 import io.diagon.coordinator.search.SearchResponse;
 import io.diagon.coordinator.search.SearchSteps;
 import io.diagon.error.ErrorCode;
@@ -29,26 +28,17 @@ import org.jspecify.annotations.Nullable;
 public final class SearchPipelines {
     private static final int MAX_PROCESSORS = 100;
 
-    /** A processor between the query phase and the fetch phase. It sees the hits of all shards, for example to normalize their scores. */
-    @FunctionalInterface
-    public interface PhaseResultsStep {
-        void apply(List<ShardQueryResult> results);
-    }
-
     private record Configured<T>(T step, boolean ignoresFailure) {}
 
     private record Pipeline(
             List<Configured<Consumer<PipelineSearch>>> request,
-            List<Configured<PhaseResultsStep>> phaseResults,
+            List<Configured<Consumer<PipelineSearch>>> phaseResults,
             List<Configured<ResponseSteps.Step>> response) {}
 
     private final ScriptThreads threads;
-    private final Map<String, Function<ProcessorOptions, PhaseResultsStep>> phaseResultsTypes;
 
-    public SearchPipelines(
-            ScriptThreads threads, Map<String, Function<ProcessorOptions, PhaseResultsStep>> phaseResultsTypes) {
+    public SearchPipelines(ScriptThreads threads) {
         this.threads = threads;
-        this.phaseResultsTypes = phaseResultsTypes;
     }
 
     /**
@@ -95,22 +85,16 @@ public final class SearchPipelines {
         var _ = threads.call(_ -> parse(pipeline.getDefinition()));
     }
 
-    /** Runs the request processors, which change the body, and returns the other ones. Blocks. */
+    /** Runs the request and phase results processors, which change the body, and returns the response processors. Blocks. */
     public SearchSteps start(ByteString definition, SearchBody.Builder body, QueryContext context) {
         PipelineSearch search = new PipelineSearch(body, context, new HashMap<>());
         Pipeline pipeline = threads.call(_ -> {
             Pipeline parsed = parse(definition);
             run(parsed.request, step -> step.accept(search));
+            run(parsed.phaseResults, step -> step.accept(search));
             return parsed;
         });
         return new SearchSteps() {
-            @Override
-            public List<ShardQueryResult> afterQuery(List<ShardQueryResult> results) {
-                List<ShardQueryResult> changed = new ArrayList<>(results);
-                run(pipeline.phaseResults, step -> step.apply(changed));
-                return changed;
-            }
-
             @Override
             public SearchResponse afterFetch(SearchResponse response) {
                 return pipeline.response.isEmpty()
@@ -147,7 +131,7 @@ public final class SearchPipelines {
         var _ = options.number("version", 0);
         Pipeline pipeline = new Pipeline(
                 parse(options, "request_processors", RequestSteps.types(threads.scripts())),
-                parse(options, "phase_results_processors", phaseResultsTypes),
+                parse(options, "phase_results_processors", PhaseResultsSteps.TYPES),
                 parse(options, "response_processors", ResponseSteps.TYPES));
         options.requireAllRead("the pipeline");
         return pipeline;

@@ -6,6 +6,8 @@ import io.diagon.coordinator.write.BulkExecutor.BulkItemResponse;
 import io.diagon.coordinator.write.BulkExecutor.BulkOptions;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
+import io.diagon.index.FieldTypes;
+import io.diagon.protocol.mapping.FieldType;
 import io.diagon.protocol.node.RefreshPolicy;
 import io.diagon.protocol.write.WriteOperation;
 import io.diagon.protocol.write.WriteResult;
@@ -17,15 +19,15 @@ import java.util.function.BiFunction;
 import java.util.function.Supplier;
 
 /**
- * Executes updates of documents that may have queries for the percolator. The primary merges the document, as for other updates. But it can not parse
- * the queries in it, so it returns the document, and the coordinator writes it. All other operations are executed as they are.
+ * Executes updates in indices with percolator or semantic fields. The primary merges the document, as for other updates. But it can neither parse
+ * queries nor embed texts, so it returns the document, and the coordinator writes it. All other operations are executed as they are.
  */
-final class PercolatorUpdates {
+final class TranslatedUpdates {
     private final Supplier<ClusterState> state;
     private final BiFunction<List<BulkItem>, BulkOptions, List<BulkItemResponse>> executor;
 
     /** @param executor executes operations that are not such updates */
-    PercolatorUpdates(
+    TranslatedUpdates(
             Supplier<ClusterState> state, BiFunction<List<BulkItem>, BulkOptions, List<BulkItemResponse>> executor) {
         this.state = state;
         this.executor = executor;
@@ -33,14 +35,14 @@ final class PercolatorUpdates {
 
     /** Executes the operations in their order, because several may be on the same document. */
     List<BulkItemResponse> execute(List<BulkItem> items, BulkOptions options) {
-        Map<String, Boolean> indices = new HashMap<>(); // whether they have a percolator field
+        Map<String, Boolean> indices = new HashMap<>(); // whether they have such a field
         List<BulkItemResponse> responses = new ArrayList<>(items.size());
         int executed = 0;
         for (int i = 0; i < items.size(); i++) {
             BulkItem item = items.get(i);
             if (item.operation().getType() == WriteOperation.Type.UPDATE
                     && item.rejection() == null
-                    && indices.computeIfAbsent(item.index(), this::hasPercolator)) {
+                    && indices.computeIfAbsent(item.index(), this::needsCoordinator)) {
                 if (executed < i) {
                     responses.addAll(executor.apply(items.subList(executed, i), options));
                 }
@@ -57,10 +59,13 @@ final class PercolatorUpdates {
         return responses;
     }
 
-    private boolean hasPercolator(String name) {
+    private boolean needsCoordinator(String name) {
         try {
             return WriteTarget.find(state.get(), name, false)
-                    .filter(target -> PercolatorQueries.has(target.index()))
+                    .filter(target -> PercolatorQueries.has(target.index())
+                            || FieldTypes.occursIn(
+                                    FieldType.SEMANTIC,
+                                    target.index().getMapping().getPropertiesList()))
                     .isPresent();
         } catch (SearchException invalid) {
             return false; // reported when the operation is routed
