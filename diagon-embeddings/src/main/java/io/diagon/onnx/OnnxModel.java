@@ -33,10 +33,6 @@ final class OnnxModel implements EmbeddingModel {
 
     OnnxModel(byte[] model, InputStream tokenizerJson, Pooling pooling) throws IOException {
         this.pooling = pooling;
-        // The library finds its native code through this loader.
-        Thread thread = Thread.currentThread();
-        ClassLoader outer = thread.getContextClassLoader();
-        thread.setContextClassLoader(OnnxModel.class.getClassLoader());
         try (OrtSession.SessionOptions options = new OrtSession.SessionOptions()) {
             tokenizer = HuggingFaceTokenizer.newInstance(
                     tokenizerJson, Map.of("padding", "false", "truncation", "true", "maxLength", "" + MAX_TOKENS));
@@ -44,8 +40,6 @@ final class OnnxModel implements EmbeddingModel {
             session = environment.createSession(model, options);
         } catch (OrtException | RuntimeException invalid) {
             throw new IOException(invalid.getMessage(), invalid);
-        } finally {
-            thread.setContextClassLoader(outer);
         }
     }
 

@@ -1,5 +1,10 @@
 package io.diagon.onnx;
 
+import java.util.Comparator;
+import java.util.stream.Stream;
+
+import ai.djl.huggingface.tokenizers.jni.LibUtils;
+
 import io.diagon.embedding.EmbeddingModel;
 import io.diagon.embedding.ModelRuntime;
 import io.diagon.embedding.ModelRuntime.Pooling;
@@ -14,21 +19,27 @@ import java.util.Objects;
 public final class OnnxRuntime implements ModelRuntime {
     private static final String BUILT_IN = "/all-minilm-l6-v2-q";
 
-    public OnnxRuntime() {
+    public OnnxRuntime() throws IOException {
         // Otherwise the library of the tokenizer downloads native code and reports its use.
         System.setProperty("ai.djl.offline", "true");
         System.setProperty("OPT_OUT_TRACKING", "true");
-        // It unpacks its native code into the home directory by default, which containers can not write to.
-        if (System.getProperty("DJL_CACHE_DIR") == null) {
-            System.setProperty("DJL_CACHE_DIR", temporaryDirectory().toString());
-        }
+        loadTokenizers();
     }
 
-    private static Path temporaryDirectory() {
+    /** By default, the library unpacks its native code into the home directory, which containers can not write to. */
+    private static void loadTokenizers() throws IOException {
+        Path directory = Files.createTempDirectory("diagon-tokenizers");
+        System.setProperty("DJL_CACHE_DIR", directory.toString());
+        Thread thread = Thread.currentThread();
+        ClassLoader outer = thread.getContextClassLoader();
+        thread.setContextClassLoader(OnnxRuntime.class.getClassLoader()); // it finds the code through this loader
         try {
-            return Files.createTempDirectory("diagon-tokenizer");
-        } catch (IOException unwritable) {
-            throw new UncheckedIOException(unwritable);
+            LibUtils.checkStatus();
+        } finally {
+            thread.setContextClassLoader(outer);
+            try (Stream<Path> files = Files.walk(directory)) {
+                files.sorted(Comparator.reverseOrder()).forEach(file -> file.toFile().delete());
+            }
         }
     }
 

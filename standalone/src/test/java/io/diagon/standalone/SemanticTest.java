@@ -72,6 +72,14 @@ class SemanticTest extends SharedClusterTest {
     }
 
     @Test
+    void anUpsertThatCreatesItsIndexIsEmbedded() throws Exception {
+        send("PUT", "/_index_template/new", """
+            {"index_patterns": ["new"], "template": {"mappings": {"properties": {"plot": {"type": "semantic"}}}}}""");
+        send("POST", "/new/_update/1?refresh=true", "{\"doc_as_upsert\": true, \"doc\": " + plot(SHARK) + "}");
+        assertThat(best("new", "plot", "dangerous fish")).isEqualTo("1");
+    }
+
+    @Test
     void theEndOfALongTextIsFoundByItsChunk() throws Exception {
         String longText = (SPACE + " ").repeat(45) + COOK;
         create(
@@ -87,7 +95,8 @@ class SemanticTest extends SharedClusterTest {
     @Test
     void theProcessorFillsAVectorField() throws Exception {
         send("PUT", "/_ingest/pipeline/embed", """
-            {"processors": [{"text_embedding": {"model_id": "all-minilm-l6-v2", "field_map": {"plot": "vector", "more": {"tags": "vectors"}}}}]}""");
+            {"processors": [{"text_embedding": {"model_id": "all-minilm-l6-v2", "field_map": {"plot": "vector", "more": {"tags": "vectors"}}}},
+                {"script": {"source": "ctx.dimension = ctx.vector?.size()"}}]}""");
         send("PUT", "/piped", """
             {"settings": {"default_pipeline": "embed"}, "mappings": {"properties": {"vector": {"type": "knn_vector", "dimension": 384}}}}""");
         index("piped", List.of(plot(SPACE), plot(SHARK), "{\"more\": {\"tags\": [\"a\", \"b\"]}}"));

@@ -15,6 +15,7 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JsonGenerator;
 import tools.jackson.core.ObjectWriteContext;
+import tools.jackson.core.io.NumberInput;
 import tools.jackson.core.json.JsonFactory;
 
 /**
@@ -220,7 +221,7 @@ public record Json(Kind kind, Map<String, Json> members, List<Json> elements, St
 
     public double asDouble() {
         try {
-            return Double.parseDouble(numericText());
+            return NumberInput.parseDouble(numericText(), true); // several times faster than the JDK for the digits of vectors
         } catch (NumberFormatException malformed) {
             throw error(ErrorCode.NUMBER_FORMAT, "For input string: \"" + text + "\"");
         }

@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.ServiceLoader;
+import java.util.ServiceConfigurationError;
 import java.util.concurrent.ConcurrentHashMap;
 
 /** Opens each model when it is first used. Thread-safe. */
@@ -60,7 +61,7 @@ final class Models implements AutoCloseable {
             ModelRuntime runtime = RUNTIMES.computeIfAbsent(
                     Objects.requireNonNull(settings.module()).toAbsolutePath(), Models::load);
             return model.directory() == null ? runtime.builtIn() : runtime.open(model.directory(), model.pooling());
-        } catch (IOException | UncheckedIOException | LinkageError failed) {
+        } catch (IOException | UncheckedIOException | ServiceConfigurationError | LinkageError failed) {
             throw new SearchException(
                     ErrorCode.ILLEGAL_ARGUMENT, "failed to open model [" + id + "]: " + failed, failed);
         }

@@ -1,5 +1,8 @@
 package io.diagon.coordinator.write;
 
+import io.diagon.protocol.mapping.FieldMapping;
+import io.diagon.index.IndexTemplates;
+
 import io.diagon.cluster.ClusterState;
 import io.diagon.coordinator.write.BulkExecutor.BulkItem;
 import io.diagon.coordinator.write.BulkExecutor.BulkItemResponse;
@@ -61,12 +64,11 @@ final class TranslatedUpdates {
 
     private boolean needsCoordinator(String name) {
         try {
-            return WriteTarget.find(state.get(), name, false)
-                    .filter(target -> PercolatorQueries.has(target.index())
-                            || FieldTypes.occursIn(
-                                    FieldType.SEMANTIC,
-                                    target.index().getMapping().getPropertiesList()))
-                    .isPresent();
+            List<FieldMapping> fields = WriteTarget.find(state.get(), name, false)
+                    .map(target -> target.index().getMapping())
+                    .orElseGet(() -> IndexTemplates.forIndex(state.get(), name, false).getMapping()) // an upsert creates the index
+                    .getPropertiesList();
+            return FieldTypes.occursIn(FieldType.PERCOLATOR, fields) || FieldTypes.occursIn(FieldType.SEMANTIC, fields);
         } catch (SearchException invalid) {
             return false; // reported when the operation is routed
         }

@@ -166,6 +166,9 @@ public final class HybridQueries {
                         || sort.stream().anyMatch(SortField::getScore))) {
             throw invalid("a hybrid query has scores only if hits are sorted by descending _score alone");
         }
+        if (body.getShard().hasMinScore() && body.getShard().getSize() == 0) {
+            throw invalid("[min_score] of a hybrid query applies only to hits, but [size] is 0");
+        }
         if (isByScore && body.getShard().getSearchAfterCount() > 0) {
             throw invalid(
                     "[search_after] of a hybrid query needs a sort by fields; use [from] and [pagination_depth] to page by score");

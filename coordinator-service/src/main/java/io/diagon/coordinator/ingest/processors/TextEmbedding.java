@@ -64,7 +64,8 @@ final class TextEmbedding implements Operation {
             objects.forEach(object -> add(object, path, target, document));
         } else if (value instanceof Map<?, ?> object && path.size() > 1) {
             add(object.get(path.getFirst()), path.subList(1, path.size()), target, document);
-        } else if (value instanceof Map<?, ?> object && object.get(path.getFirst()) instanceof Object source) {
+        } else if (value instanceof Map<?, ?> object && object.get(path.getFirst()) != null) {
+            Object source = object.get(path.getFirst());
             JsonMaps.cast(object)
                     .put(
                             target,
