@@ -58,6 +58,7 @@
             <configuration>
               <outputDirectory>${project.build.directory}/module</outputDirectory>
               <includeScope>runtime</includeScope>
+              <excludeGroupIds>io.netty</excludeGroupIds>
               <stripVersion>true</stripVersion>
             </configuration>
           </execution>

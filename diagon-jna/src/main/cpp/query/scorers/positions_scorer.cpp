@@ -16,7 +16,9 @@ float PositionsScore::operator()(const Intervals& found, uint32_t doc) const noe
   }
   for (const Interval& span : found)
     frequency = static_cast<float>(static_cast<double>(frequency) + 1.0 / (1.0 + static_cast<double>(span.width)));
-  return Bm25::score(weight, frequency, similarity->norm_inverse[norms == nullptr ? kNoNorm : norms[doc]]);
+  // With field_masking_span, a document may match without having the field of the norms.
+  const uint8_t norm = norms == nullptr || norms[doc] == 0 ? kNoNorm : norms[doc];
+  return Bm25::score(weight, frequency, similarity->norm_inverse[norm]);
 }
 
 void PositionsScorer::read(uint32_t terms, std::vector<uint32_t>& positions) {

@@ -117,6 +117,13 @@ class PositionQueriesTest extends SharedClusterTest {
     }
 
     @Test
+    void aDocumentWithoutTheMaskingFieldScoresLikeOneWithOneWord() throws Exception {
+        index("masked", List.of("{\"t\": \"a\"}", "{\"t\": \"a\", \"u\": \"x\"}"));
+        String masked = "{\"field_masking_span\": {\"field\": \"u\", \"query\": {\"span_term\": {\"t\": \"a\"}}}}";
+        assertThat(scoredHits("/masked/_search", "{\"query\": {\"span_or\": {\"clauses\": [" + masked + "]}}}")).matches("0=(.*) 1=\\1");
+    }
+
+    @Test
     void termsAreHighlightedWhereTheyMatch() throws Exception {
         String highlight = "{\"highlight\": {\"number_of_fragments\": 0, \"fields\": {\"t\": {}}}, \"query\": ";
         assertThat(send("GET", "/texts/_search", highlight + near(term("b") + "]") + "}"))

@@ -1,5 +1,7 @@
 package io.diagon.standalone;
 
+import java.util.Collections;
+
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
@@ -57,6 +59,14 @@ class SemanticTest extends SharedClusterTest {
         send("POST", "/_reindex?refresh=true", "{\"source\": {\"index\": \"films\"}, \"dest\": {\"index\": \"copy\"}}");
         assertThat(best("copy", "plot", "dangerous fish")).isEqualTo("0");
         assertThat(statistic("embedded_chunks")).isEqualTo(chunks);
+    }
+
+    @Test
+    void aNeuralQueryHasMoreHitsInAHybridQuery() throws Exception {
+        create("many", "{\"plot\": {\"type\": \"semantic\"}}", Collections.nCopies(12, plot(COOK)).toArray(String[]::new));
+        String neural = "{\"neural\": {\"plot\": {\"query_text\": \"food\"}}}";
+        assertThat(send("POST", "/many/_count", "{\"query\": " + neural + "}")).contains("\"count\":10");
+        assertThat(send("POST", "/many/_count", "{\"query\": {\"hybrid\": {\"queries\": [" + neural + "]}}}")).contains("\"count\":12");
     }
 
     @Test

@@ -1,5 +1,7 @@
 package io.diagon.coordinator.search;
 
+import io.diagon.coordinator.dsl.query.HybridQueries;
+
 import io.diagon.coordinator.search.QueryPhase.ShardQueryResult;
 import io.diagon.protocol.common.ValueFormat;
 import io.diagon.protocol.search.ScoreFusion;
@@ -25,8 +27,6 @@ import org.jspecify.annotations.Nullable;
  * all shards, and combines them for each document. The formulas are those of OpenSearch's neural search plugin.
  */
 final class HybridReducer {
-    /** Without a pipeline, the pages up to this hit are parts of one ranking. OpenSearch has no default for this case. */
-    private static final int DEFAULT_DEPTH = 100;
     /** The normalized score of the last hit, which has to be more than that of a document without a match. */
     private static final float LEAST_SCORE = 0.001f;
 
@@ -63,7 +63,7 @@ final class HybridReducer {
         if (fusion.getPaginationDepth() > 0) {
             return fusion.getPaginationDepth();
         }
-        return fusion.getOrigin() == ScoreFusion.Origin.PIPELINE ? window : Math.max(window, DEFAULT_DEPTH);
+        return fusion.getOrigin() == ScoreFusion.Origin.PIPELINE ? window : Math.max(window, HybridQueries.DEFAULT_DEPTH);
     }
 
     static List<ShardQueryResult> reduce(SearchBody body, List<ShardQueryResult> results) {
