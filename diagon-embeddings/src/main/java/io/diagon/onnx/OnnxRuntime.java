@@ -1,19 +1,16 @@
 package io.diagon.onnx;
 
-import java.util.Comparator;
-import java.util.stream.Stream;
-
 import ai.djl.huggingface.tokenizers.jni.LibUtils;
-
 import io.diagon.embedding.EmbeddingModel;
 import io.diagon.embedding.ModelRuntime;
 import io.diagon.embedding.ModelRuntime.Pooling;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Comparator;
 import java.util.Objects;
+import java.util.stream.Stream;
 
 /** Opens the model of this module, or one in a directory. */
 public final class OnnxRuntime implements ModelRuntime {
@@ -38,7 +35,8 @@ public final class OnnxRuntime implements ModelRuntime {
         } finally {
             thread.setContextClassLoader(outer);
             try (Stream<Path> files = Files.walk(directory)) {
-                files.sorted(Comparator.reverseOrder()).forEach(file -> file.toFile().delete());
+                files.sorted(Comparator.reverseOrder())
+                        .forEach(file -> file.toFile().delete());
             }
         }
     }

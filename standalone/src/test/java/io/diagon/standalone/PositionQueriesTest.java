@@ -120,7 +120,8 @@ class PositionQueriesTest extends SharedClusterTest {
     void aDocumentWithoutTheMaskingFieldScoresLikeOneWithOneWord() throws Exception {
         index("masked", List.of("{\"t\": \"a\"}", "{\"t\": \"a\", \"u\": \"x\"}"));
         String masked = "{\"field_masking_span\": {\"field\": \"u\", \"query\": {\"span_term\": {\"t\": \"a\"}}}}";
-        assertThat(scoredHits("/masked/_search", "{\"query\": {\"span_or\": {\"clauses\": [" + masked + "]}}}")).matches("0=(.*) 1=\\1");
+        assertThat(scoredHits("/masked/_search", "{\"query\": {\"span_or\": {\"clauses\": [" + masked + "]}}}"))
+                .matches("0=(.*) 1=\\1");
     }
 
     @Test

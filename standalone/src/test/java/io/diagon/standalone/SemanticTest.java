@@ -1,9 +1,8 @@
 package io.diagon.standalone;
 
-import java.util.Collections;
-
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.Collections;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -63,10 +62,14 @@ class SemanticTest extends SharedClusterTest {
 
     @Test
     void aNeuralQueryHasMoreHitsInAHybridQuery() throws Exception {
-        create("many", "{\"plot\": {\"type\": \"semantic\"}}", Collections.nCopies(12, plot(COOK)).toArray(String[]::new));
+        create(
+                "many",
+                "{\"plot\": {\"type\": \"semantic\"}}",
+                Collections.nCopies(12, plot(COOK)).toArray(String[]::new));
         String neural = "{\"neural\": {\"plot\": {\"query_text\": \"food\"}}}";
         assertThat(send("POST", "/many/_count", "{\"query\": " + neural + "}")).contains("\"count\":10");
-        assertThat(send("POST", "/many/_count", "{\"query\": {\"hybrid\": {\"queries\": [" + neural + "]}}}")).contains("\"count\":12");
+        assertThat(send("POST", "/many/_count", "{\"query\": {\"hybrid\": {\"queries\": [" + neural + "]}}}"))
+                .contains("\"count\":12");
     }
 
     @Test

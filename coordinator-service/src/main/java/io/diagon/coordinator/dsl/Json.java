@@ -221,7 +221,8 @@ public record Json(Kind kind, Map<String, Json> members, List<Json> elements, St
 
     public double asDouble() {
         try {
-            return NumberInput.parseDouble(numericText(), true); // several times faster than the JDK for the digits of vectors
+            return NumberInput.parseDouble(
+                    numericText(), true); // several times faster than the JDK for the digits of vectors
         } catch (NumberFormatException malformed) {
             throw error(ErrorCode.NUMBER_FORMAT, "For input string: \"" + text + "\"");
         }

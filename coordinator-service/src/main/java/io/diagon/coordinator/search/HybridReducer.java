@@ -1,7 +1,6 @@
 package io.diagon.coordinator.search;
 
 import io.diagon.coordinator.dsl.query.HybridQueries;
-
 import io.diagon.coordinator.search.QueryPhase.ShardQueryResult;
 import io.diagon.protocol.common.ValueFormat;
 import io.diagon.protocol.search.ScoreFusion;
@@ -63,7 +62,9 @@ final class HybridReducer {
         if (fusion.getPaginationDepth() > 0) {
             return fusion.getPaginationDepth();
         }
-        return fusion.getOrigin() == ScoreFusion.Origin.PIPELINE ? window : Math.max(window, HybridQueries.DEFAULT_DEPTH);
+        return fusion.getOrigin() == ScoreFusion.Origin.PIPELINE
+                ? window
+                : Math.max(window, HybridQueries.DEFAULT_DEPTH);
     }
 
     static List<ShardQueryResult> reduce(SearchBody body, List<ShardQueryResult> results) {

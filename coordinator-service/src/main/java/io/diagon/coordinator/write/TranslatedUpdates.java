@@ -1,8 +1,5 @@
 package io.diagon.coordinator.write;
 
-import io.diagon.protocol.mapping.FieldMapping;
-import io.diagon.index.IndexTemplates;
-
 import io.diagon.cluster.ClusterState;
 import io.diagon.coordinator.write.BulkExecutor.BulkItem;
 import io.diagon.coordinator.write.BulkExecutor.BulkItemResponse;
@@ -10,6 +7,8 @@ import io.diagon.coordinator.write.BulkExecutor.BulkOptions;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.index.FieldTypes;
+import io.diagon.index.IndexTemplates;
+import io.diagon.protocol.mapping.FieldMapping;
 import io.diagon.protocol.mapping.FieldType;
 import io.diagon.protocol.node.RefreshPolicy;
 import io.diagon.protocol.write.WriteOperation;
@@ -66,7 +65,8 @@ final class TranslatedUpdates {
         try {
             List<FieldMapping> fields = WriteTarget.find(state.get(), name, false)
                     .map(target -> target.index().getMapping())
-                    .orElseGet(() -> IndexTemplates.forIndex(state.get(), name, false).getMapping()) // an upsert creates the index
+                    .orElseGet(() -> IndexTemplates.forIndex(state.get(), name, false)
+                            .getMapping()) // an upsert creates the index
                     .getPropertiesList();
             return FieldTypes.occursIn(FieldType.PERCOLATOR, fields) || FieldTypes.occursIn(FieldType.SEMANTIC, fields);
         } catch (SearchException invalid) {

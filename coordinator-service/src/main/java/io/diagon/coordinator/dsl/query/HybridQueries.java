@@ -1,8 +1,5 @@
 package io.diagon.coordinator.dsl.query;
 
-import java.util.Map;
-import java.util.stream.Stream;
-
 import io.diagon.coordinator.dsl.Json;
 import io.diagon.coordinator.dsl.Queries;
 import io.diagon.coordinator.dsl.QueryContext;
@@ -18,7 +15,9 @@ import io.diagon.protocol.search.SearchBodyOrBuilder;
 import io.diagon.protocol.search.SortField;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * Parses {@code hybrid}. It becomes a {@code bool} query that matches what one of its queries does, so totals, aggregations, sorts and highlights need
@@ -62,9 +61,11 @@ public final class HybridQueries {
     private static Json withDefaultK(Json query) {
         Json neural = query.find("neural").orElse(Json.EMPTY_OBJECT);
         for (Map.Entry<String, Json> field : neural.members().entrySet()) {
-            if (Stream.of("k", "max_distance", "min_score").noneMatch(field.getValue().members()::containsKey)) {
+            if (Stream.of("k", "max_distance", "min_score")
+                    .noneMatch(field.getValue().members()::containsKey)) {
                 Json k = Json.scalar(Json.Kind.INTEGER, Integer.toString(DEFAULT_DEPTH));
-                return query.with("neural", neural.with(field.getKey(), field.getValue().with("k", k)));
+                return query.with(
+                        "neural", neural.with(field.getKey(), field.getValue().with("k", k)));
             }
         }
         return query;
