@@ -21,6 +21,8 @@ import org.apache.lucene.util.Version;
 public final class VectorBenchmark {
     private static final int SEGMENTS = 10;
     private static final int PASSES = 7;
+    /** The passes over a few hundred queries are too short for the JIT compiler. */
+    private static final long WARM_UP_NANOS = 4_000_000_000L;
 
     /** @param filter one of {@link VectorCorpus#FILTERS}; 0: none */
     private record Case(String name, int filter, List<Set<Integer>> nearest) {}
@@ -112,14 +114,15 @@ public final class VectorBenchmark {
                     .map(query -> index.prepare(query, recall.efSearch(), searches.filter))
                     .toList());
         }
+        for (List<Engine.Search> side : prepared) {
+            for (long nanos = 0; nanos < WARM_UP_NANOS; ) {
+                nanos += nanosOf(side);
+            }
+        }
         double[][] micros = new double[2][PASSES];
         for (int turn = 0; turn < 2 * PASSES; turn++) {
-            long start = Stopwatch.cpuNanos();
-            for (Engine.Search search : prepared.get(turn % 2)) {
-                var _ = search.run();
-            }
             micros[turn % 2][turn / 2] =
-                    (Stopwatch.cpuNanos() - start) / 1e3 / corpus.queries().size();
+                    nanosOf(prepared.get(turn % 2)) / 1e3 / corpus.queries().size();
         }
         Arrays.stream(micros).forEach(Arrays::sort);
         row(
@@ -127,6 +130,14 @@ public final class VectorBenchmark {
                 new double[] {micros[0][PASSES / 2], micros[1][PASSES / 2]},
                 recalls.get(0),
                 recalls.get(1));
+    }
+
+    private static long nanosOf(List<Engine.Search> pass) throws Exception {
+        long start = Stopwatch.cpuNanos();
+        for (Engine.Search search : pass) {
+            var _ = search.run();
+        }
+        return Stopwatch.cpuNanos() - start;
     }
 
     private static void row(String name, double[] values, Object theirNote, Object ourNote) {

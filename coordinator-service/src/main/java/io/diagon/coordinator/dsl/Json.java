@@ -221,8 +221,8 @@ public record Json(Kind kind, Map<String, Json> members, List<Json> elements, St
 
     public double asDouble() {
         try {
-            return NumberInput.parseDouble(
-                    numericText(), true); // several times faster than the JDK for the digits of vectors
+            // For the many digits in vectors, this parser is several times faster than that of the JDK.
+            return NumberInput.parseDouble(numericText(), true);
         } catch (NumberFormatException malformed) {
             throw error(ErrorCode.NUMBER_FORMAT, "For input string: \"" + text + "\"");
         }
