@@ -49,6 +49,19 @@
         <artifactId>maven-dependency-plugin</artifactId>
         <version>3.9.0</version>
         <executions>
+          <!-- The jar of ONNX Runtime has 139 MB, and 15 MB of them are for Linux. They become a part of our jar. -->
+          <execution>
+            <id>runtime-for-linux</id>
+            <phase>prepare-package</phase>
+            <goals>
+              <goal>unpack-dependencies</goal>
+            </goals>
+            <configuration>
+              <outputDirectory>${project.build.outputDirectory}</outputDirectory>
+              <includeArtifactIds>onnxruntime</includeArtifactIds>
+              <excludes>**/osx-*/**,**/win-*/**,_manifest/**,META-INF/**</excludes>
+            </configuration>
+          </execution>
           <execution>
             <id>module</id>
             <phase>package</phase>
@@ -59,6 +72,7 @@
               <outputDirectory>${project.build.directory}/module</outputDirectory>
               <includeScope>runtime</includeScope>
               <excludeGroupIds>io.netty</excludeGroupIds>
+              <excludeArtifactIds>onnxruntime</excludeArtifactIds>
               <stripVersion>true</stripVersion>
             </configuration>
           </execution>

@@ -1,14 +1,16 @@
 #include "query/knn_search.h"
-#include "vectors/quantizer.h"
 
 #include <algorithm>
 #include <array>
 #include <cmath>
 #include <deque>
 #include <limits>
-#include <queue>
+#include <optional>
 #include <set>
 #include <tuple>
+#include <utility>
+
+#include "vectors/quantizer.h"
 
 namespace diagon {
 namespace {
@@ -16,8 +18,6 @@ namespace {
 constexpr float kInfinity = std::numeric_limits<float>::infinity();
 // A graph search takes as long for each candidate that it keeps as a scan does for this many codes.
 constexpr double kCodesPerCandidate = 50;
-// OpenSearch searches exactly if the vectors that match a filter have at most this many values together.
-constexpr double kExactValues = 2'048'000;
 
 struct SegmentSearch {
   SegmentSearch(const QueryContext& context, uint32_t index, const VectorField& field, KnnFilter filter)
@@ -46,8 +46,8 @@ class NearestSearch {
   NearestSearch(const QueryContext& context, const FieldDef& field, VectorScorer& scorer, const KnnOptions& options)
       : context_(context), type_(*field.vector), scorer_(scorer), options_(options) {
     if (options.k == 0) limit_ = code_distance_at(type_.space, options.min_score);
-    std::vector<float> rotated, residual;
-    if (is_estimated_) {
+    std::vector<float> rotated;
+    if (type_.has_codes() && !type_.is_binary()) {
       normalize(type_, scorer.query().data(), rotated);
       rotate(rotated);
     }
@@ -61,17 +61,20 @@ class NearestSearch {
       else if (type_.is_binary())
         segment.query.values.assign(scorer.query().begin(), scorer.query().end());
       else if (type_.has_codes())
-        segment.query = make_query(type_, residual = rotated, vectors->center());
+        segment.query = make_query(type_, rotated, vectors->center());
     }
   }
   ~NearestSearch() { context_.memory->release(reserved_); }
 
   KnnMatches run() {
+    candidates_.reserve(4 * CodeQuery::kMaxBatch);
     search_graphs();
     for (SegmentSearch& segment : segments_) {
       if (segment.width == 0) continue;
-      std::ranges::sort(segment.found, {}, &Neighbor::ordinal);
-      for (Neighbor neighbor : segment.found) offer(segment, neighbor.ordinal(), neighbor.distance());
+      std::vector<uint32_t> ordinals(segment.found.size());
+      std::ranges::transform(segment.found, ordinals.begin(), &Neighbor::ordinal);
+      std::ranges::sort(ordinals);
+      offer(segment, ordinals);
     }
     for (const SegmentSearch& segment : segments_) {
       if (segment.width == 0) scan(segment);
@@ -80,13 +83,15 @@ class NearestSearch {
   }
 
  private:
+  using Group = std::pair<uint32_t, uint32_t>;  // the number of the segment, and the group in it
+
   struct Candidate {
     Neighbor least;  // the least distance that the vector can have
     const SegmentSearch* segment;
     float score = 0;
 
     uint32_t ordinal() const { return least.ordinal(); }
-    std::pair<uint32_t, uint32_t> group() const { return {segment->number, segment->group(ordinal())}; }
+    Group group() const { return {segment->number, segment->group(ordinal())}; }
   };
 
   void reserve(uint64_t bytes) {
@@ -123,8 +128,7 @@ class NearestSearch {
     const VectorField& vectors = segment.vectors;
     const double accepted = segment.accepted.estimated_count();
     if (vectors.graph().links == nullptr || accepted <= kCodesPerCandidate * width * vectors.count() / accepted ||
-        (options_.filter.weight != nullptr && accepted * type_.dimension <= kExactValues) ||
-        context_.deadline->expired())
+        segment.accepted.are_few() || context_.deadline->expired())
       return;
     GraphSearch search(vectors.codes(), vectors.graph());
     GraphSearch::Accepts accepts;
@@ -150,63 +154,72 @@ class NearestSearch {
 
   void scan(const SegmentSearch& segment) {
     std::array<uint32_t, kBatch> ordinals;
-    std::array<float, CodeQuery::kMaxBatch> distances;
-    for (uint32_t from = 0; from < segment.vectors.count();) {
-      if (from % (4 * kBatch) == 0 && context_.deadline->expired()) return;
-      const uint32_t count = segment.accepted.next_batch(from, ordinals.data());
-      for (uint32_t first = 0; first < count; first += CodeQuery::kMaxBatch) {
-        const auto part = std::span(ordinals).subspan(first, std::min<size_t>(distances.size(), count - first));
-        if (type_.has_codes()) {
-          segment.query.distances(segment.vectors.codes(), part, distances.data());
-        } else {
-          for (size_t i = 0; i < part.size(); ++i)
-            distances[i] = code_distance_at(type_.space, scorer_.score(segment.vectors.values(part[i])));
-        }
-        for (size_t i = 0; i < part.size(); ++i) offer(segment, part[i], distances[i]);
+    for (uint32_t from = 0; from < segment.vectors.count() && !context_.deadline->expired();)
+      offer(segment, std::span(ordinals).first(segment.accepted.next_batch(from, ordinals.data())));
+  }
+
+  // Keeps the vectors that may be matches. The ordinals of a segment ascend.
+  void offer(const SegmentSearch& segment, std::span<const uint32_t> all) {
+    std::array<float, CodeQuery::kMaxBatch> distances, errors, least;
+    std::array<uint32_t, CodeQuery::kMaxBatch> near;
+    for (size_t first = 0; first < all.size(); first += near.size()) {
+      const auto ordinals = all.subspan(first, std::min(near.size(), all.size() - first));
+      estimate(segment, ordinals, distances.data(), errors.data());
+      for (size_t i = 0; i < ordinals.size(); ++i)  // the estimates of huge values overflow
+        least[i] = std::isfinite(distances[i] - errors[i]) ? distances[i] - errors[i] : -kInfinity;
+      size_t count = 0;
+      for (uint32_t i = 0; i < ordinals.size(); ++i) {
+        near[count] = i;
+        count += least[i] <= limit_;  // a branch would be mispredicted
       }
+      for (uint32_t i : std::span(near).first(count))
+        keep({{least[i], ordinals[i]}, &segment}, least[i] > -kInfinity ? distances[i] + errors[i] : kInfinity);
     }
   }
 
-  // Keeps the vector if it may be a match. The ordinals of a segment ascend.
-  void offer(const SegmentSearch& segment, uint32_t ordinal, float distance) {
-    const float error = is_estimated_ ? segment.query.error(segment.vectors.codes(), ordinal) : 0;
-    if (!(distance - error > limit_ && distance < kInfinity)) keep(segment, ordinal, distance, error);
+  void estimate(const SegmentSearch& segment, std::span<const uint32_t> ordinals, float* distances, float* errors) {
+    if (type_.has_codes()) return segment.query.distances(segment.vectors.codes(), ordinals, distances, errors);
+    for (size_t i = 0; i < ordinals.size(); ++i) {
+      distances[i] = code_distance_at(type_.space, scorer_.score(segment.vectors.values(ordinals[i])));
+      errors[i] = 0;
+    }
   }
 
-  [[gnu::noinline]] void keep(const SegmentSearch& segment, uint32_t ordinal, float distance, float error) {
+  void keep(const Candidate& candidate, float greatest) {
     if (candidates_.size() % kBatch == 0) reserve(kBatch * sizeof(Candidate));
-    const bool is_known = std::isfinite(distance - error);  // huge values overflow
-    const Candidate candidate{{is_known ? distance - error : -kInfinity, ordinal}, &segment};
-    const bool is_new_group = candidates_.empty() || candidates_.back().group() != candidate.group();
     candidates_.push_back(candidate);
-    if (options_.k == 0 || !is_new_group || !is_known) return;
-    greatest_.push(distance + error);
-    if (greatest_.size() > options_.k) greatest_.pop();
-    if (greatest_.size() == options_.k) limit_ = greatest_.top();
+    if (greatest < limit_ && std::exchange(last_group_, candidate.group()) != candidate.group()) lower_limit(greatest);
+  }
+
+  // One more group has a vector that is at most this far away.
+  void lower_limit(float distance) {
+    if (options_.k == 0) return;
+    keep_nearest(greatest_, options_.k, {distance, 0});
+    if (greatest_.size() == options_.k) limit_ = std::min(limit_, greatest_.front().distance());
   }
 
   // Returns the best match of each group, the best first.
   std::vector<Candidate> rescore() {
     std::erase_if(candidates_, [this](const Candidate& each) { return each.least.distance() > limit_; });
     std::ranges::sort(candidates_, {}, &Candidate::least);
-    std::priority_queue<float, std::vector<float>, std::greater<>> best;  // the k highest scores
+    greatest_.clear();
+    // The first read of a page is slow, and these reads overlap.
+    for (size_t i = 0; i < std::min<size_t>(candidates_.size(), 32); ++i) prefetch(values_of(candidates_[i]), 1);
     size_t scored = 0;
     for (; scored < candidates_.size() && !(candidates_[scored].least.distance() > limit_); ++scored) {
       if (scored % kBatch == kBatch - 1 && context_.deadline->expired()) break;
       if (scored + 1 < candidates_.size()) prefetch(values_of(candidates_[scored + 1]), type_.bytes());
       Candidate& candidate = candidates_[scored];
       candidate.score = scorer_.score(values_of(candidate));
-      if (options_.k == 0 || context_.nested != nullptr) continue;
-      best.push(candidate.score);
-      if (best.size() > options_.k) best.pop();
-      if (best.size() == options_.k) limit_ = std::min(limit_, code_distance_at(type_.space, best.top()));
+      if (context_.nested == nullptr) lower_limit(code_distance_at(type_.space, candidate.score));
     }
     candidates_.resize(scored);
     std::ranges::sort(candidates_, {}, [](const Candidate& each) {
       return std::tuple(-each.score, each.segment->number, each.ordinal());
     });
     std::vector<Candidate> matches;
-    std::set<std::pair<uint32_t, uint32_t>> groups;
+    matches.reserve(std::min<size_t>(options_.k, scored));
+    std::set<Group> groups;
     for (const Candidate& candidate : candidates_) {
       if (options_.k == 0 ? candidate.score < options_.min_score : matches.size() == options_.k) break;
       if (context_.nested == nullptr || groups.insert(candidate.group()).second) matches.push_back(candidate);
@@ -244,13 +257,13 @@ class NearestSearch {
 
   const QueryContext& context_;
   const VectorType type_;
-  const bool is_estimated_ = type_.has_codes() && !type_.is_binary();
   VectorScorer& scorer_;
   const KnnOptions& options_;
   std::deque<SegmentSearch> segments_;
   std::vector<Candidate> candidates_;
-  std::priority_queue<float> greatest_;  // the greatest distances that the k nearest groups can have
-  float limit_ = kInfinity;              // no match is farther away
+  std::vector<Neighbor> greatest_;   // a heap of the greatest distances that the k nearest groups can have
+  float limit_ = kInfinity;          // no match is farther away
+  std::optional<Group> last_group_;  // that was added to greatest_
   uint64_t reserved_ = 0;
 };
 

@@ -30,29 +30,31 @@ template <typename F>
 // Four codes share the loads of the query and the final sums.
 [[gnu::target("avx2")]] void avx2_code_products(const int8_t* query, const Codes& codes,
                                                 std::span<const uint32_t> ordinals, int32_t* out) noexcept {
-  constexpr size_t kBlocksPerSum = 4;  // 4 * 4 products of 15 and 128 fit into 16 bits
   const size_t blocks = codes.stride / kBlockBytes, count = ordinals.size();
   const auto* values = reinterpret_cast<const __m256i*>(query);
   const __m256i half = _mm256_set1_epi8(15), ones = _mm256_set1_epi16(1);
-  for (size_t first = 0, fetched = 0; first < count; first += 4) {
-    for (; fetched < std::min(first + 4 + kAhead, count); ++fetched)
-      prefetch(codes.at(ordinals[fetched]), codes.stride);
+  for (size_t i = 0; i < std::min(kAhead, count); ++i) prefetch(codes.at(ordinals[i]), codes.stride);
+  for (size_t first = 0; first < count; first += 4) {
+    if (first + kAhead < count) {
+      const char* next[4];
+      for (size_t i = 0; i < 4; ++i) next[i] = codes.at(ordinals[std::min(first + kAhead + i, count - 1)]);
+      for (size_t at = 0; at < codes.stride; at += 64) {
+        for (const char* each : next) __builtin_prefetch(each + at);
+      }
+      for (const char* each : next) __builtin_prefetch(each + codes.stride - 1);
+    }
     const __m256i* code[4];
     for (size_t i = 0; i < 4; ++i)
       code[i] = reinterpret_cast<const __m256i*>(codes.at(ordinals[std::min(first + i, count - 1)]));
     __m256i sums[4] = {};
-    for (size_t block = 0; block < blocks;) {
-      __m256i narrow[4] = {};
-      for (const size_t end = std::min(block + kBlocksPerSum, blocks); block < end; ++block) {
-        const __m256i low = _mm256_loadu_si256(values + 2 * block), high = _mm256_loadu_si256(values + 2 * block + 1);
-        for (size_t i = 0; i < 4; ++i) {
-          const __m256i levels = _mm256_loadu_si256(code[i] + block);
-          narrow[i] = _mm256_add_epi16(
-              narrow[i], _mm256_add_epi16(_mm256_maddubs_epi16(levels & half, low),
-                                          _mm256_maddubs_epi16(_mm256_srli_epi16(levels, 4) & half, high)));
-        }
+    for (size_t block = 0; block < blocks; ++block) {
+      const __m256i low = _mm256_loadu_si256(values + 2 * block), high = _mm256_loadu_si256(values + 2 * block + 1);
+      for (size_t i = 0; i < 4; ++i) {
+        const __m256i levels = _mm256_loadu_si256(code[i] + block);
+        const __m256i narrow = _mm256_add_epi16(_mm256_maddubs_epi16(levels & half, low),
+                                                _mm256_maddubs_epi16(_mm256_srli_epi16(levels, 4) & half, high));
+        sums[i] = _mm256_add_epi32(sums[i], _mm256_madd_epi16(narrow, ones));
       }
-      for (size_t i = 0; i < 4; ++i) sums[i] = _mm256_add_epi32(sums[i], _mm256_madd_epi16(narrow[i], ones));
     }
     const __m256i all = _mm256_hadd_epi32(_mm256_hadd_epi32(sums[0], sums[1]), _mm256_hadd_epi32(sums[2], sums[3]));
     _mm_storeu_si128(reinterpret_cast<__m128i*>(out + first),
@@ -112,28 +114,32 @@ void CodeQuery::assign(const Codes& codes, uint32_t ordinal) {
     }
   }
   sum = std::accumulate(values.begin(), values.end(), 0);
-  step = codes.scale(ordinal) / 2;
-  offset = codes.offset(ordinal);
+  step = codes.factors(ordinal).scale / 2;
+  offset = codes.factors(ordinal).offset;
 }
 
-void CodeQuery::distances(const Codes& codes, std::span<const uint32_t> ordinals, float* out) const noexcept {
+void CodeQuery::distances(const Codes& codes, std::span<const uint32_t> ordinals, float* __restrict out,
+                          float* __restrict errors) const noexcept {
   if (codes.is_binary) {
     for_each_code(codes, ordinals, [&](size_t i, const char* code) {
       out[i] = static_cast<float>(hamming_distance(reinterpret_cast<const char*>(values.data()), code, codes.stride));
     });
+    if (errors != nullptr) std::fill_n(errors, ordinals.size(), 0.0f);
     return;
   }
   std::array<int32_t, kMaxBatch> products;
-  const Codes own = codes;  // the compiler does not know that `out` is something else
-  const float own_offset = offset, own_step = step;
-  const int32_t center = 15 * sum;  // a level l stands for l - 7.5 steps
+  std::array<Codes::Factors, kMaxBatch> factors;  // side by side, so that the arithmetic is vectorized
+  const int32_t center = 15 * sum;                // a level l stands for l - 7.5 steps
   for (size_t first = 0; first < ordinals.size(); first += products.size()) {
     const auto part = ordinals.subspan(first, std::min(products.size(), ordinals.size() - first));
     code_products(values.data(), codes, part, products.data());
+    for (size_t i = 0; i < part.size(); ++i) factors[i] = codes.factors(part[i]);
     for (size_t i = 0; i < part.size(); ++i) {
       const auto twice = static_cast<float>(2 * products[i] - center);
-      out[first + i] = own_offset + own.offset(part[i]) - twice * (own_step * own.scale(part[i]));
+      out[first + i] = offset + factors[i].offset - twice * (step * factors[i].scale);
     }
+    for (size_t i = 0; errors != nullptr && i < part.size(); ++i)
+      errors[first + i] = error_per_scale * factors[i].scale + rounding_error;
   }
 }
 

@@ -23,7 +23,10 @@ namespace diagon {
 // Distances are squared for l2, 2 - 2 cos for cosinesimil, and -2 times the product for innerproduct. A binary vector
 // is its own code, with the exact Hamming distance.
 struct Codes {
-  static constexpr uint32_t kBlockDimensions = 64, kFactorBytes = 8;
+  struct Factors {
+    float offset, scale;
+  };
+  static constexpr uint32_t kBlockDimensions = 64, kFactorBytes = sizeof(Factors);
 
   static uint32_t padded(uint32_t dimension) noexcept {
     return (dimension + kBlockDimensions - 1) / kBlockDimensions * kBlockDimensions;
@@ -33,19 +36,15 @@ struct Codes {
   }
 
   const char* at(uint32_t ordinal) const noexcept { return bytes + size_t{ordinal} * stride; }
-  float offset(uint32_t ordinal) const noexcept { return factor(at(ordinal) + stride - 8); }
-  float scale(uint32_t ordinal) const noexcept { return factor(at(ordinal) + stride - 4); }
+  Factors factors(uint32_t ordinal) const noexcept {
+    Factors found;
+    std::memcpy(&found, at(ordinal) + stride - sizeof(found), sizeof(found));
+    return found;
+  }
 
   const char* bytes = nullptr;
   uint32_t stride = 0;
   bool is_binary = false;
-
- private:
-  static float factor(const char* at) noexcept {
-    float value;
-    std::memcpy(&value, at, sizeof(value));
-    return value;
-  }
 };
 
 uint32_t hamming_distance(const char* a, const char* b, size_t bytes) noexcept;
@@ -71,12 +70,10 @@ struct CodeQuery {
 
   // Makes it the vector that a code stands for.
   void assign(const Codes& codes, uint32_t ordinal);
-  void distances(const Codes& codes, std::span<const uint32_t> ordinals, float* out) const noexcept;
-  // How far the estimate for a code that is not binary is from the distance at most: 4.5 standard deviations, which 7
+  // errors: null, or gets how far each estimate is from the distance at most. That is 4.5 standard deviations, which 7
   // in a million exceed.
-  float error(const Codes& codes, uint32_t ordinal) const noexcept {
-    return error_per_scale * codes.scale(ordinal) + rounding_error;
-  }
+  void distances(const Codes& codes, std::span<const uint32_t> ordinals, float* out,
+                 float* errors = nullptr) const noexcept;
 
   std::vector<int8_t> values;  // in multiples of `step`
   float step = 0;

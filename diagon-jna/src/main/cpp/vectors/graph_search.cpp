@@ -13,18 +13,22 @@ constexpr size_t kNearestStarts = 4;
 // visited than with one, but a search of 100,000 vectors takes a quarter less time.
 constexpr size_t kExpanded = 4;
 
-// Replaces the first element of a heap that has the greatest first.
-void replace_top(std::vector<Neighbor>& heap, Neighbor node) {
-  size_t at = 0;
-  for (size_t child = 1; child < heap.size(); at = child, child = 2 * child + 1) {
-    child += child + 1 < heap.size() && heap[child] < heap[child + 1];
-    if (heap[child] < node) break;
-    heap[at] = heap[child];
-  }
-  heap[at] = node;
-}
-
 }  // namespace
+
+void keep_nearest(std::vector<Neighbor>& heap, size_t size, Neighbor node) {
+  if (heap.size() < size) {
+    heap.push_back(node);
+    std::ranges::push_heap(heap);
+  } else if (node < heap.front()) {
+    size_t at = 0;
+    for (size_t child = 1; child < size; at = child, child = 2 * child + 1) {
+      child += child + 1 < size && heap[child] < heap[child + 1];
+      if (heap[child] < node) break;
+      heap[at] = heap[child];
+    }
+    heap[at] = node;
+  }
+}
 
 std::vector<uint32_t> Graph::entries_of(uint32_t count) {
   const auto step = static_cast<uint32_t>(std::sqrt(count)) + 1;
@@ -55,10 +59,7 @@ void GraphSearch::add(Neighbor node, uint32_t width, const Accepts& accepts) {
   prefetch(reinterpret_cast<const char*>(graph_.slots(node.ordinal()).data()), graph_.degree * sizeof(uint32_t));
   candidates_.push_back(node);
   std::ranges::push_heap(candidates_, std::greater{});
-  if (accepts && !accepts(node.ordinal())) return;
-  if (found_.size() == width) return replace_top(found_, node);
-  found_.push_back(node);
-  std::ranges::push_heap(found_);
+  if (!accepts || accepts(node.ordinal())) keep_nearest(found_, width, node);
 }
 
 bool GraphSearch::run(const CodeQuery& query, std::span<const uint32_t> starts, uint32_t width, const Accepts& accepts,

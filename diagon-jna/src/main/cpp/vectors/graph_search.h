@@ -32,6 +32,9 @@ class Neighbor {
   uint64_t key_ = 0;
 };
 
+// Adds to a heap that has the farthest first and keeps the nearest `size`, which is at least 1.
+void keep_nearest(std::vector<Neighbor>& heap, size_t size, Neighbor node);
+
 // A navigable graph over the vectors of a segment, like the lowest layer of HNSW. It has no upper layers. A search
 // starts at the nearest of about sqrt(count) entry nodes instead, which takes about as long, and lets a merge keep a
 // graph whatever was deleted from it.

@@ -1,10 +1,19 @@
 #include "vectors/quantizer.h"
-#include "vectors/lanes.h"
 
 #include <algorithm>
 #include <array>
 #include <cmath>
 #include <numeric>
+
+#include "vectors/lanes.h"
+
+// Compiles a function for AVX2 too. Its loops work value by value, so the results have the same bits. The loader
+// selects the version before a sanitizer has started.
+#if defined(__x86_64__) && !defined(__clang__) && !defined(__SANITIZE_ADDRESS__) && !defined(__SANITIZE_THREAD__)
+#define DIAGON_ALSO_AVX2 [[gnu::target_clones("avx2", "default")]]
+#else
+#define DIAGON_ALSO_AVX2
+#endif
 
 namespace diagon {
 namespace {
@@ -31,19 +40,22 @@ const std::array<float, kRounds * kMaxPadded>& random_signs() {
   return signs;
 }
 
-// The orthonormal Walsh-Hadamard transform. The size is a power of two, at least 4.
-void hadamard(float* values, size_t size) noexcept {
+// The orthonormal Walsh-Hadamard transform. The size is a power of two, at least 8.
+DIAGON_ALSO_AVX2 void hadamard(float* values, size_t size) noexcept {
   const float scale = 1 / std::sqrt(static_cast<float>(size));
-  for (float* at = values; at < values + size; at += 4) {
-    const float a = at[0] + at[1], b = at[0] - at[1], c = at[2] + at[3], d = at[2] - at[3];
-    at[0] = (a + c) * scale, at[1] = (b + d) * scale, at[2] = (a - c) * scale, at[3] = (b - d) * scale;
+  using Wide = float __attribute__((vector_size(32), aligned(4), may_alias));
+  for (float* at = values; at < values + size; at += 8) {
+    Wide x = *reinterpret_cast<Wide*>(at);
+    x = __builtin_shufflevector(x, x, 1, 0, 3, 2, 5, 4, 7, 6) + x * Wide{1, -1, 1, -1, 1, -1, 1, -1};
+    x = (__builtin_shufflevector(x, x, 2, 3, 0, 1, 6, 7, 4, 5) + x * Wide{1, 1, -1, -1, 1, 1, -1, -1}) * scale;
+    *reinterpret_cast<Wide*>(at) =
+        __builtin_shufflevector(x, x, 4, 5, 6, 7, 0, 1, 2, 3) + x * Wide{1, 1, 1, 1, -1, -1, -1, -1};
   }
-
-  for (size_t half = 4; half < size; half *= 2) {
+  for (size_t half = 8; half < size; half *= 2) {
     for (size_t first = 0; first < size; first += 2 * half) {
-      for (size_t at = first; at < first + half; at += 4) {
-        Lanes &low = *reinterpret_cast<Lanes*>(values + at), &high = *reinterpret_cast<Lanes*>(values + at + half);
-        const Lanes difference = low - high;
+      for (size_t at = first; at < first + half; at += 8) {
+        Wide &low = *reinterpret_cast<Wide*>(values + at), &high = *reinterpret_cast<Wide*>(values + at + half);
+        const Wide difference = low - high;
         low += high;
         high = difference;
       }
@@ -51,11 +63,11 @@ void hadamard(float* values, size_t size) noexcept {
   }
 }
 
-// Subtracts the center, and returns the squared length of what is left. If that is not finite, it leaves zeros.
-float to_residual(std::span<float> vector, std::span<const float> center) noexcept {
-  for (size_t i = 0; i < vector.size(); ++i) vector[i] -= center[i];
-  const float squares = dot_product(vector.data(), vector.data(), vector.size());
-  if (!std::isnormal(squares)) std::ranges::fill(vector, 0.0f);
+// Writes the vector minus the center, and returns its squared length. If that is not finite, it writes zeros.
+DIAGON_ALSO_AVX2 float to_residual(const float* vector, std::span<const float> center, float* residual) noexcept {
+  for (size_t i = 0; i < center.size(); ++i) residual[i] = vector[i] - center[i];
+  const float squares = dot_product(residual, residual, center.size());
+  if (!std::isnormal(squares)) std::fill_n(residual, center.size(), 0.0f);
   return squares;
 }
 
@@ -63,7 +75,7 @@ float to_residual(std::span<float> vector, std::span<const float> center) noexce
 
 // A transform needs a power of two. So each round transforms the first values, then the last ones, and then mixes the
 // two halves, in case these parts hardly overlap.
-void rotate(std::span<float> vector) noexcept {
+DIAGON_ALSO_AVX2 void rotate(std::span<float> vector) noexcept {
   const size_t size = vector.size(), part = std::bit_floor(size), half = size / 2;
   float* values = vector.data();
   for (size_t round = 0; round < kRounds; ++round) {
@@ -91,7 +103,7 @@ void normalize(const VectorType& type, const char* stored, std::vector<float>& o
 }
 
 void make_code(const VectorType& type, std::span<float> vector, std::span<const float> center, char* code) noexcept {
-  const float squares = to_residual(vector, center);
+  const float squares = to_residual(vector.data(), center, vector.data());
   const float per_step =
       std::isnormal(squares) ? std::sqrt(static_cast<float>(vector.size())) / std::sqrt(squares) / kStep : 0;
   float product = 0;  // of the values and their levels
@@ -112,18 +124,22 @@ void make_code(const VectorType& type, std::span<float> vector, std::span<const 
   std::memcpy(code, factors, sizeof(factors));
 }
 
-CodeQuery make_query(const VectorType& type, std::span<float> vector, std::span<const float> center) {
+DIAGON_ALSO_AVX2 CodeQuery make_query(const VectorType& type, std::span<const float> vector,
+                                      std::span<const float> center) {
   const bool is_product = type.space == v1::INNERPRODUCT;
-  const float product = dot_product(vector.data(), center.data(), center.size());
-  const float center_norm = std::sqrt(dot_product(center.data(), center.data(), center.size()));
-  const float squares = to_residual(vector, center), norm = std::sqrt(squares);
+  const float product = is_product ? dot_product(vector.data(), center.data(), center.size()) : 0;
+  const float center_norm =  // at most
+      type.space == v1::COSINESIMIL ? 1 : std::sqrt(dot_product(center.data(), center.data(), center.size()));
+  std::array<float, kMaxPadded> buffer;
+  const auto residual = std::span(buffer).first(vector.size());
+  const float squares = to_residual(vector.data(), center, residual.data()), norm = std::sqrt(squares);
   int32_t largest_bits = 0;  // positive floats are ordered like their bits, and this loop is vectorized
-  for (float value : vector) largest_bits = std::max(largest_bits, std::bit_cast<int32_t>(value) & INT32_MAX);
+  for (float value : residual) largest_bits = std::max(largest_bits, std::bit_cast<int32_t>(value) & INT32_MAX);
   const auto largest = std::bit_cast<float>(largest_bits);
   const float per_step = largest > 0 ? 127 / largest : 0;
   CodeQuery query;
   query.values.resize(vector.size());
-  std::ranges::transform(vector, query.values.begin(), [per_step](float value) {
+  std::ranges::transform(residual, query.values.begin(), [per_step](float value) {
     return static_cast<int8_t>(static_cast<int32_t>(value * per_step + 128.5f) - 128);
   });
   query.sum = std::accumulate(query.values.begin(), query.values.end(), 0);

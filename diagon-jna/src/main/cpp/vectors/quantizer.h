@@ -17,9 +17,9 @@ void normalize(const VectorType& type, const char* stored, std::vector<float>& o
 // of the file format.
 void rotate(std::span<float> vector) noexcept;
 
-// Both take a vector and the center of a segment that are normalized and rotated, and overwrite the vector. `code` has
-// room for Codes::stride_of(type) bytes.
+// Both take a vector and the center of a segment that are normalized and rotated. make_code overwrites the vector.
+// `code` has room for Codes::stride_of(type) bytes.
 void make_code(const VectorType& type, std::span<float> vector, std::span<const float> center, char* code) noexcept;
-CodeQuery make_query(const VectorType& type, std::span<float> vector, std::span<const float> center);
+CodeQuery make_query(const VectorType& type, std::span<const float> vector, std::span<const float> center);
 
 }  // namespace diagon

@@ -18,9 +18,9 @@ namespace diagon {
 //   type     a VectorType
 //   docs     u32: the document of each vector. Missing if every document has one
 //   values   the vectors: f32, or bytes. A search reads only those of its best candidates
-//   center   f32: the mean of the vectors, padded and rotated. Missing, like codes, for binary vectors and for l1 and
-//   linf codes    see Codes links    u32, see Graph. Missing if there are few vectors, because reading all codes is
-//   then as fast
+//   center   f32: the mean of the vectors, padded and rotated. Missing, like codes, for binary vectors, l1 and linf
+//   codes    see Codes
+//   links    u32, see Graph. Missing if there are few vectors, because reading all codes is then as fast
 class VectorField {
  public:
   // The file must outlive this. Fails with kCorruptIndex if the sections do not fit together.

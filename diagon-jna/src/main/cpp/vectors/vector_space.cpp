@@ -1,7 +1,6 @@
 #include "vectors/vector_space.h"
 
 #include <algorithm>
-
 #include <cmath>
 #include <cstring>
 #include <limits>

@@ -67,11 +67,11 @@ TEST(CodesTest, EstimatesAreWithinTheirError) {
         const std::vector<float> a = draw(), b = draw();
         std::vector<float> values = rotated(a);
         make_code(type, values, center, code.data());
-        const CodeQuery query = make_query(type, values = rotated(b), center);
-        float estimate, distance = 0;
-        query.distances(codes, std::vector{0u}, &estimate);
+        const CodeQuery query = make_query(type, rotated(b), center);
+        float estimate, error, distance = 0;
+        query.distances(codes, std::vector{0u}, &estimate, &error);
         for (uint32_t d = 0; d < dimension; ++d) distance += (a[d] - b[d]) * (a[d] - b[d]);
-        outside += std::abs(estimate - distance) > query.error(codes, 0) + 1e-6f * distance;
+        outside += std::abs(estimate - distance) > error + 1e-6f * distance;
       }
       EXPECT_LE(outside, 1) << dimension << " dimensions, one value in " << sparseness;
     }

@@ -16,7 +16,8 @@ namespace diagon {
 
 using Vector = std::vector<float>;
 
-// A shard with the fields "v", "n" (the id modulo 100) and the nested "parts.v", and a model of its field "v".
+// A shard with the fields "v", "n" (the id modulo 100), "low" (whether n < 20) and the nested "parts.v", and a model of
+// its field "v".
 class VectorShard {
  public:
   explicit VectorShard(uint32_t dimension, v1::SpaceType space = v1::L2,
@@ -38,6 +39,7 @@ class VectorShard {
     vector.set_m(8);
     vector.set_ef_construction(50);
     add(mapping, "n", v1::LONG);
+    add(mapping, "low", v1::KEYWORD);
     *add(add(mapping, "parts", v1::NESTED), "v", v1::KNN_VECTOR).mutable_vector() = vector;
     if (sorted) config_.add_index_sort()->set_field("n");
     shard_ = std::make_unique<Shard>(directory_.path(), config_);
@@ -66,7 +68,8 @@ class VectorShard {
   void put_source(uint32_t id, const std::string& members) {
     auto& operation = *batch_.add_operations();
     operation.set_id(std::to_string(id));
-    operation.set_source("{" + members + "\"n\":" + std::to_string(id % 100) + "}");
+    operation.set_source("{" + members + (id % 100 < 20 ? "\"low\":\"yes\"," : "") +
+                         "\"n\":" + std::to_string(id % 100) + "}");
   }
   void remove(uint32_t id) {
     model_.erase(id);
@@ -93,7 +96,7 @@ class VectorShard {
   Shard& shard() { return *shard_; }
   const std::map<uint32_t, Vector>& model() const { return model_; }
 
-  // With max_n below 100, a filter keeps the documents with n < max_n.
+  // With max_n below 100, a filter keeps the documents with n < max_n. For 20 it is a term, whose matches are counted.
   static v1::Query knn(const Vector& vector, uint32_t k, uint32_t max_n = 100) {
     v1::Query query;
     v1::KnnQuery& knn = *query.mutable_knn();
@@ -101,6 +104,11 @@ class VectorShard {
     knn.mutable_vector()->Assign(vector.begin(), vector.end());
     knn.set_k(k);
     if (max_n == 100) return query;
+    if (max_n == 20) {
+      knn.mutable_filter()->mutable_term()->set_field("low");
+      knn.mutable_filter()->mutable_term()->mutable_value()->set_string_value("yes");
+      return query;
+    }
     knn.mutable_filter()->mutable_range()->set_field("n");
     knn.mutable_filter()->mutable_range()->mutable_to()->set_long_value(max_n);
     return query;
