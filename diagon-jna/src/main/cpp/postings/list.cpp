@@ -40,16 +40,25 @@ uint32_t PostingsList::find_block(uint32_t from, uint32_t doc) const noexcept {
 const uint8_t* PostingsList::unpack_short(uint32_t* docs, uint32_t* freqs) const noexcept {
   const uint8_t* at = bytes;
   uint32_t doc = UINT32_MAX;
-  for (uint32_t i = 0; i < doc_freq; ++i) {
-    uint64_t gap = read_vint(at, bytes_end);
-    if (total_term_freq != doc_freq) {
+  if (total_term_freq != doc_freq) {
+    for (uint32_t i = 0; i < doc_freq; ++i) {
+      const uint64_t gap = read_vint(at, bytes_end);
       freqs[i] = (gap & 1) != 0 ? 1 : static_cast<uint32_t>(read_vint(at, bytes_end)) + 2;
-      gap >>= 1;
-    } else {
-      freqs[i] = 1;
+      docs[i] = doc += static_cast<uint32_t>(gap >> 1) + 1;
     }
-    docs[i] = doc += static_cast<uint32_t>(gap) + 1;
+    return at;
   }
+  // The CPU can not predict the lengths of the gaps, so this loop takes each byte without a branch.
+  const uint32_t count = doc_freq;
+  uint32_t i = 0;
+  for (uint32_t shift = 0; i < count && at < bytes_end; ++at) {
+    const uint32_t byte = *at, ends = (byte >> 7) ^ 1;
+    docs[i] = doc += ((byte & 0x7F) << (shift & 31)) + ends;
+    i += ends;
+    shift = (shift + 7) & (ends - 1);
+  }
+  for (; i < count; ++i) docs[i] = ++doc;  // of a list that is cut off
+  std::fill_n(freqs, count, 1u);
   return at;
 }
 

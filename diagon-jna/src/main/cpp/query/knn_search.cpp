@@ -172,8 +172,14 @@ class NearestSearch {
         near[count] = i;
         count += least[i] <= limit_;  // a branch would be mispredicted
       }
-      for (uint32_t i : std::span(near).first(count))
-        keep({{least[i], ordinals[i]}, &segment}, least[i] > -kInfinity ? distances[i] + errors[i] : kInfinity);
+      for (uint32_t i : std::span(near).first(count)) {
+        if (!(distances[i] + errors[i] < limit_ && least[i] > -kInfinity)) continue;
+        const Group group{segment.number, segment.group(ordinals[i])};
+        if (std::exchange(last_group_, group) != group) lower_limit(distances[i] + errors[i]);
+      }
+      for (uint32_t i : std::span(near).first(count)) {
+        if (least[i] <= limit_) keep({{least[i], ordinals[i]}, &segment});
+      }
     }
   }
 
@@ -185,10 +191,9 @@ class NearestSearch {
     }
   }
 
-  void keep(const Candidate& candidate, float greatest) {
+  void keep(const Candidate& candidate) {
     if (candidates_.size() % kBatch == 0) reserve(kBatch * sizeof(Candidate));
     candidates_.push_back(candidate);
-    if (greatest < limit_ && std::exchange(last_group_, candidate.group()) != candidate.group()) lower_limit(greatest);
   }
 
   // One more group has a vector that is at most this far away.

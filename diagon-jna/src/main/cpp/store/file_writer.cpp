@@ -11,7 +11,9 @@
 namespace diagon {
 namespace {
 
-constexpr size_t kBuffer = 256 * 1024;
+// Linux caches each write of this size in one huge page, if the file system can. Searches that read a mapped file at
+// random then miss the TLB less often. A smaller buffer would save memory for each flush and merge.
+constexpr size_t kBuffer = 2 * 1024 * 1024;
 
 }  // namespace
 

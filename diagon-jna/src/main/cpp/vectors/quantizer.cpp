@@ -3,7 +3,6 @@
 #include <algorithm>
 #include <array>
 #include <cmath>
-#include <numeric>
 
 #include "vectors/lanes.h"
 
@@ -22,6 +21,8 @@ namespace {
 // 1960), and the error has the standard deviation kLevelError.
 constexpr float kStep = 0.3352f, kLevelError = 0.108f;
 constexpr float kErrorDeviations = 4.5f;
+
+using Wide = float __attribute__((vector_size(32), aligned(4), may_alias));
 
 // A sign for each dimension in each round of the rotation.
 constexpr size_t kRounds = 3, kMaxPadded = 16 * 1024;
@@ -43,7 +44,6 @@ const std::array<float, kRounds * kMaxPadded>& random_signs() {
 // The orthonormal Walsh-Hadamard transform. The size is a power of two, at least 8.
 DIAGON_ALSO_AVX2 void hadamard(float* values, size_t size) noexcept {
   const float scale = 1 / std::sqrt(static_cast<float>(size));
-  using Wide = float __attribute__((vector_size(32), aligned(4), may_alias));
   for (float* at = values; at < values + size; at += 8) {
     Wide x = *reinterpret_cast<Wide*>(at);
     x = __builtin_shufflevector(x, x, 1, 0, 3, 2, 5, 4, 7, 6) + x * Wide{1, -1, 1, -1, 1, -1, 1, -1};
@@ -65,8 +65,16 @@ DIAGON_ALSO_AVX2 void hadamard(float* values, size_t size) noexcept {
 
 // Writes the vector minus the center, and returns its squared length. If that is not finite, it writes zeros.
 DIAGON_ALSO_AVX2 float to_residual(const float* vector, std::span<const float> center, float* residual) noexcept {
-  for (size_t i = 0; i < center.size(); ++i) residual[i] = vector[i] - center[i];
-  const float squares = dot_product(residual, residual, center.size());
+  Wide sums[4] = {};
+  for (size_t first = 0; first < center.size(); first += 32) {
+    for (size_t part = 0, at = first; part < 4; ++part, at += 8) {
+      const Wide values = *reinterpret_cast<const Wide*>(vector + at) - *reinterpret_cast<const Wide*>(&center[at]);
+      *reinterpret_cast<Wide*>(residual + at) = values;
+      sums[part] += values * values;
+    }
+  }
+  const Wide all = (sums[0] + sums[1]) + (sums[2] + sums[3]);
+  const float squares = ((all[0] + all[1]) + (all[2] + all[3])) + ((all[4] + all[5]) + (all[6] + all[7]));
   if (!std::isnormal(squares)) std::fill_n(residual, center.size(), 0.0f);
   return squares;
 }
@@ -130,7 +138,7 @@ DIAGON_ALSO_AVX2 CodeQuery make_query(const VectorType& type, std::span<const fl
   const float product = is_product ? dot_product(vector.data(), center.data(), center.size()) : 0;
   const float center_norm =  // at most
       type.space == v1::COSINESIMIL ? 1 : std::sqrt(dot_product(center.data(), center.data(), center.size()));
-  std::array<float, kMaxPadded> buffer;
+  alignas(32) std::array<float, kMaxPadded> buffer;
   const auto residual = std::span(buffer).first(vector.size());
   const float squares = to_residual(vector.data(), center, residual.data()), norm = std::sqrt(squares);
   int32_t largest_bits = 0;  // positive floats are ordered like their bits, and this loop is vectorized
@@ -139,10 +147,13 @@ DIAGON_ALSO_AVX2 CodeQuery make_query(const VectorType& type, std::span<const fl
   const float per_step = largest > 0 ? 127 / largest : 0;
   CodeQuery query;
   query.values.resize(vector.size());
-  std::ranges::transform(residual, query.values.begin(), [per_step](float value) {
-    return static_cast<int8_t>(static_cast<int32_t>(value * per_step + 128.5f) - 128);
+  int32_t sum = 0;
+  std::ranges::transform(residual, query.values.begin(), [per_step, &sum](float value) {
+    const int32_t steps = static_cast<int32_t>(value * per_step + 128.5f) - 128;
+    sum += steps;
+    return static_cast<int8_t>(steps);
   });
-  query.sum = std::accumulate(query.values.begin(), query.values.end(), 0);
+  query.sum = sum;
   query.step = largest / 127;
   query.offset = is_product ? -2 * product : squares;
   // The rotation rounds in proportion to the vectors, which may be much longer than their residuals.
