@@ -4,8 +4,8 @@
 
 namespace diagon {
 
-// Four floats at any address, which every CPU adds with one instruction.
-using Lanes = float __attribute__((vector_size(16), aligned(4), may_alias));
+// Four floats at any address, which every CPU adds with one instruction. Clang lowers the alignment only of a typedef.
+typedef float Lanes __attribute__((vector_size(16), aligned(4), may_alias));
 
 // Returns the sum of term(a[i], b[i]), in 16 lanes. The order is fixed, so all CPUs give the same bits.
 template <typename Term>

@@ -22,7 +22,7 @@ namespace {
 constexpr float kStep = 0.3352f, kLevelError = 0.108f;
 constexpr float kErrorDeviations = 4.5f;
 
-using Wide = float __attribute__((vector_size(32), aligned(4), may_alias));
+typedef float Wide __attribute__((vector_size(32), aligned(4), may_alias));
 
 // A sign for each dimension in each round of the rotation.
 constexpr size_t kRounds = 3, kMaxPadded = 16 * 1024;
