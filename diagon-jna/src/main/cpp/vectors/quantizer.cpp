@@ -126,10 +126,10 @@ void make_code(const VectorType& type, std::span<float> vector, std::span<const 
       *code++ = static_cast<char>(low | high << 4);
     }
   }
-  const float factors[] = {
+  const Codes::Factors factors{
       type.space == v1::INNERPRODUCT ? -2 * dot_product(vector.data(), center.data(), center.size()) : squares,
       product > 0 ? squares / product : squares};
-  std::memcpy(code, factors, sizeof(factors));
+  std::memcpy(code, &factors, sizeof(factors));
 }
 
 DIAGON_ALSO_AVX2 CodeQuery make_query(const VectorType& type, std::span<const float> vector,

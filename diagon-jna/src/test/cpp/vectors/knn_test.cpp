@@ -30,9 +30,9 @@ TEST(KnnTest, SmallSegmentsGiveTheExactNeighborsInEverySpace) {
           if (round == 4) shard.shard().force_merge(1, false);
           if (round == 8) shard.reopen();
           const Vector query = shard.random_vector();
-          const uint32_t k = round % 4 == 0 ? 1000 : 1 + shard.random()() % 20, max_n = round % 2 == 0   ? 100
-                                                                                        : round % 4 == 1 ? 20
-                                                                                                         : 30;
+          const uint32_t k = round % 4 == 0 ? 1000 : 1 + shard.random()() % 20;
+          constexpr uint32_t kMaxN[] = {100, 20, 100, 30};
+          const uint32_t max_n = kMaxN[round % 4];
           const auto hits = shard.find(VectorShard::knn(query, k, max_n));
           expect_scores(hits, shard.best_scores(query, k, max_n));
           for (const auto& [id, score] : hits)
