@@ -13,7 +13,7 @@ build:
 	$(MAVEN) package -DskipTests
 
 # OpenSearch, for the comparison of responses and speed
-OPENSEARCH = $(MAVEN) -q -f benchmarks/opensearch/pom.xml package
+OPENSEARCH = $(MAVEN) -q -f testing/benchmarks/opensearch/pom.xml package
 
 # All tests but the long ones, or only TEST: a Java class or a C++ file. Tests whose tools are missing are skipped with a message.
 ifdef TEST
@@ -32,7 +32,7 @@ test-full:
 	scripts/prerequisites valgrind clang-16 lld-16 rustc libstd-rust-dev-wasm32 lld-14
 	$(OPENSEARCH)
 	PATH="$$(scripts/prometheus):$$PATH" $(MAVEN) verify -Ddiagon.tests=full
-	cluster-tests/spring-ai/run
+	testing/cluster/spring-ai/run
 
 # Records the number of instructions of searches, with which the tests compare
 instructions:
@@ -54,14 +54,14 @@ fuzz:
 	scripts/prerequisites clang-16 libclang-rt-16-dev
 	diagon-jna/fuzz-native diagon-jna/target/native-fuzz $(FUZZ)
 
-BENCHMARK = "$$(scripts/jdk)/bin/java" -Xmx4g -cp 'benchmarks/target/classes:benchmarks/target/lib/*'
+BENCHMARK = "$$(scripts/jdk)/bin/java" -Xmx4g -cp 'testing/benchmarks/target/classes:testing/benchmarks/target/lib/*'
 
-# BENCH: options such as "docs=200000 classes=term,or variants=one"; see benchmarks/README.md
+# BENCH: options such as "docs=200000 classes=term,or variants=one"; see testing/benchmarks/README.md
 bench: build bench-vectors
 	$(BENCHMARK) --add-modules jdk.incubator.vector --enable-native-access=ALL-UNNAMED \
 	  io.diagon.benchmarks.engine.EngineBenchmark $(BENCH)
 
-# VECTORS: options such as "docs=100000,1000000 vectors=FILE queries=FILE"; see benchmarks/README.md
+# VECTORS: options such as "docs=100000,1000000 vectors=FILE queries=FILE"; see testing/benchmarks/README.md
 bench-vectors: build
 	$(BENCHMARK) --add-modules jdk.incubator.vector --enable-native-access=ALL-UNNAMED \
 	  io.diagon.benchmarks.engine.VectorBenchmark $(VECTORS)
@@ -79,7 +79,7 @@ bench-hybrid: build
 bench-cluster: build
 	$(BENCHMARK) io.diagon.benchmarks.cluster.ClusterBenchmark $(BENCH)
 
-# BENCH: options such as "docs=100000 shards=4 classes=match,all queries=20"; see benchmarks/README.md
+# BENCH: options such as "docs=100000 shards=4 classes=match,all queries=20"; see testing/benchmarks/README.md
 bench-rest: build
 	$(OPENSEARCH)
 	$(BENCHMARK) io.diagon.benchmarks.rest.RestBenchmark $(BENCH)

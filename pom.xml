@@ -17,20 +17,20 @@
   </licenses>
 
   <modules>
-    <module>search-protocol</module>
+    <module>libraries/protocol</module>
+    <module>libraries/node</module>
+    <module>libraries/scripts</module>
+    <module>libraries/embeddings</module>
+    <module>libraries/console</module>
     <module>diagon-jna</module>
-    <module>diagon-kubernetes</module>
-    <module>diagon-scripts</module>
-    <module>diagon-tls</module>
-    <module>diagon-embeddings</module>
-    <module>console</module>
     <module>master-service</module>
     <module>coordinator-service</module>
     <module>datanode-service</module>
     <module>standalone</module>
-    <module>chart-tests</module>
-    <module>cluster-tests</module>
-    <module>benchmarks</module>
+    <module>testing/chart</module>
+    <module>testing/cluster</module>
+    <module>testing/benchmarks</module>
+    <module>testing/comparison</module>
   </modules>
 
   <properties>
@@ -105,7 +105,7 @@
       </dependency>
       <dependency>
         <groupId>io.diagon</groupId>
-        <artifactId>search-protocol</artifactId>
+        <artifactId>diagon-protocol</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>
@@ -115,17 +115,12 @@
       </dependency>
       <dependency>
         <groupId>io.diagon</groupId>
-        <artifactId>diagon-kubernetes</artifactId>
+        <artifactId>diagon-node</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>
         <groupId>io.diagon</groupId>
         <artifactId>diagon-scripts</artifactId>
-        <version>${project.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>io.diagon</groupId>
-        <artifactId>diagon-tls</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

@@ -13,7 +13,7 @@
   <dependencies>
     <dependency>
       <groupId>io.diagon</groupId>
-      <artifactId>search-protocol</artifactId>
+      <artifactId>diagon-protocol</artifactId>
     </dependency>
     <dependency>
       <groupId>com.cronutils</groupId>
@@ -25,11 +25,7 @@
     </dependency>
     <dependency>
       <groupId>io.diagon</groupId>
-      <artifactId>diagon-kubernetes</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>io.diagon</groupId>
-      <artifactId>diagon-tls</artifactId>
+      <artifactId>diagon-node</artifactId>
     </dependency>
     <dependency>
       <groupId>io.diagon</groupId>
@@ -111,7 +107,7 @@
     </dependency>
     <dependency>
       <groupId>io.diagon</groupId>
-      <artifactId>diagon-kubernetes</artifactId>
+      <artifactId>diagon-node</artifactId>
       <version>${project.version}</version>
       <type>test-jar</type>
       <scope>test</scope>

@@ -13,7 +13,7 @@
   <dependencies>
     <dependency>
       <groupId>io.diagon</groupId>
-      <artifactId>search-protocol</artifactId>
+      <artifactId>diagon-protocol</artifactId>
     </dependency>
     <dependency>
       <groupId>software.amazon.awssdk</groupId>
@@ -63,11 +63,7 @@
     </dependency>
     <dependency>
       <groupId>io.diagon</groupId>
-      <artifactId>diagon-kubernetes</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>io.diagon</groupId>
-      <artifactId>diagon-tls</artifactId>
+      <artifactId>diagon-node</artifactId>
     </dependency>
     <dependency>
       <groupId>org.springframework.boot</groupId>
@@ -99,7 +95,7 @@
     </dependency>
     <dependency>
       <groupId>io.diagon</groupId>
-      <artifactId>diagon-kubernetes</artifactId>
+      <artifactId>diagon-node</artifactId>
       <version>${project.version}</version>
       <type>test-jar</type>
       <scope>test</scope>

@@ -20,7 +20,7 @@
   <dependencies>
     <dependency>
       <groupId>io.diagon</groupId>
-      <artifactId>search-protocol</artifactId>
+      <artifactId>diagon-protocol</artifactId>
     </dependency>
     <dependency>
       <groupId>net.java.dev.jna</groupId>

@@ -1,4 +1,4 @@
-# Rendered from helm/diagon by chart-tests; change the chart instead.
+# Rendered from helm/diagon by testing/chart; change the chart instead.
 ---
 apiVersion: v1
 kind: Namespace

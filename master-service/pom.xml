@@ -13,15 +13,11 @@
   <dependencies>
     <dependency>
       <groupId>io.diagon</groupId>
-      <artifactId>search-protocol</artifactId>
+      <artifactId>diagon-protocol</artifactId>
     </dependency>
     <dependency>
       <groupId>io.diagon</groupId>
-      <artifactId>diagon-kubernetes</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>io.diagon</groupId>
-      <artifactId>diagon-tls</artifactId>
+      <artifactId>diagon-node</artifactId>
     </dependency>
     <dependency>
       <groupId>org.springframework.boot</groupId>
@@ -62,7 +58,7 @@
     </dependency>
     <dependency>
       <groupId>io.diagon</groupId>
-      <artifactId>diagon-kubernetes</artifactId>
+      <artifactId>diagon-node</artifactId>
       <version>${project.version}</version>
       <type>test-jar</type>
       <scope>test</scope>

@@ -39,7 +39,7 @@ find_path(HWY_INCLUDE hwy/highway.h REQUIRED)
 find_library(HWY_LIBRARY hwy REQUIRED)
 
 # The protobuf messages, for the lite runtime without descriptors and reflection.
-set(proto_root ${CMAKE_CURRENT_SOURCE_DIR}/../../../../search-protocol/src/main/proto)
+set(proto_root ${CMAKE_CURRENT_SOURCE_DIR}/../../../../libraries/protocol/src/main/proto)
 set(proto_out ${CMAKE_CURRENT_BINARY_DIR}/proto)
 set(proto_sources)
 file(MAKE_DIRECTORY ${proto_out})

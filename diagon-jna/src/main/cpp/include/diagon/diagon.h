@@ -3,7 +3,7 @@
  *
  * Requests and responses are protobuf messages (package diagon.v1), passed by address and length. The engine reads a
  * request during the call and does not keep it. Functions that return int32_t return DIAGON_OK or the number of an
- * error code (search-protocol, io.diagon.error.ErrorCode), unless they say otherwise. After an error, diagon_last_error
+ * error code (libraries/protocol, io.diagon.error.ErrorCode), unless they say otherwise. After an error, diagon_last_error
  * returns its message on the same thread. No function throws, prints or aborts.
  *
  * Handles are opaque numbers. A handle that is closed, or was never opened, gives an error. All functions may be called

@@ -33,7 +33,7 @@ record StandaloneCluster(List<Integer> ports, Path directory) {
             "--diagon.masters=127.0.0.1:" + ports.get(2),
             "--diagon.master-http=http://127.0.0.1:" + ports.get(1),
             "--diagon.path.data=" + directory,
-            "--diagon.embeddings.module=../diagon-embeddings/target/module",
+            "--diagon.embeddings.module=../libraries/embeddings/target/module",
         };
     }
 

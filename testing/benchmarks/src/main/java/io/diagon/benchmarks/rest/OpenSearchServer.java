@@ -1,0 +1,79 @@
+package io.diagon.benchmarks.rest;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+
+/** An OpenSearch cluster with the unchanged distribution. */
+final class OpenSearchServer extends ProcessServer {
+    /** Where {@code testing/benchmarks/opensearch/pom.xml} unpacks the distribution. */
+    static final Path DISTRIBUTION = Path.of("testing/benchmarks/opensearch/target/opensearch");
+
+    private static final String NOBODY = "nobody";
+
+    private OpenSearchServer(Path directory, int port) {
+        super(directory, port);
+    }
+
+    /** @param heap of each node's JVM, such as 4g */
+    static OpenSearchServer start(int nodes, String heap) throws IOException, InterruptedException {
+        return start(DISTRIBUTION, nodes, heap);
+    }
+
+    static OpenSearchServer start(Path distribution, int nodes, String heap) throws IOException, InterruptedException {
+        int[] ports = freePorts(1 + nodes);
+        OpenSearchServer server = new OpenSearchServer(Files.createTempDirectory("opensearch-benchmark"), ports[0]);
+        List<String> addresses = Arrays.stream(ports)
+                .skip(1)
+                .mapToObj(port -> "127.0.0.1:" + port)
+                .toList();
+        for (int i = 0; i < nodes; i++) {
+            // Clients use only the first node, as with Diagon's coordinator.
+            server.startNode(distribution, i, heap, i == 0 ? ports[0] : 0, ports[1 + i], addresses);
+        }
+        server.awaitStart("/_cluster/health?wait_for_status=yellow&wait_for_nodes=" + nodes);
+        return server;
+    }
+
+    private void startNode(
+            Path distribution, int number, String heap, int httpPort, int transportPort, List<String> addresses)
+            throws IOException, InterruptedException {
+        Path home = directory().resolve("node-" + number);
+        run("cp", "-r", distribution.toString(), home.toString());
+        List<String> command = new ArrayList<>();
+        if (System.getProperty("user.name").equals("root")) {
+            // OpenSearch refuses to run as root.
+            run("chown", "-R", NOBODY, directory().toString());
+            command.addAll(List.of("setpriv", "--reuid", NOBODY, "--clear-groups"));
+        }
+        command.addAll(List.of(
+                home.resolve("bin/opensearch").toString(),
+                "-Enode.name=node-" + number,
+                "-Ehttp.port=" + httpPort,
+                "-Etransport.port=" + transportPort,
+                "-Ediscovery.seed_hosts=" + String.join(",", addresses),
+                "-Ecluster.initial_cluster_manager_nodes=node-0",
+                "-Epath.repo=" + directory().resolve("repositories"),
+                "-Escript.disable_max_compilations_rate=true",
+                "-Ecluster.routing.allocation.disk.threshold_enabled=false"));
+        ProcessBuilder builder = new ProcessBuilder(command).directory(home.toFile());
+        builder.environment()
+                .putAll(Map.of(
+                        "OPENSEARCH_JAVA_HOME",
+                        System.getProperty("java.home"),
+                        "OPENSEARCH_JAVA_OPTS",
+                        "-Xms" + heap + " -Xmx" + heap));
+        start(builder);
+    }
+
+    private static void run(String... command) throws IOException, InterruptedException {
+        int code = new ProcessBuilder(command).inheritIO().start().waitFor();
+        if (code != 0) {
+            throw new IOException(String.join(" ", command) + " failed with " + code);
+        }
+    }
+}
