@@ -319,7 +319,7 @@ config:
 # -- Configuration that all nodes apply without a restart, such as `logging: {level: {io.diagon: debug}}`
 dynamicConfig: {}
 
-# Coordinators store the repository and the policy when they start. See docs/operations/snapshots.md.
+# Coordinators store the repository and the policy when they start. See docs/guides/operations/snapshots.md.
 snapshots:
   # -- Register a repository and take snapshots into it
   enabled: false
@@ -577,7 +577,7 @@ monitoring:
     # -- Additional labels of all alerts, for routing
     additionalAlertLabels: {}
     # -- URL of the runbooks. The chart adds `/<Alert>.md`
-    runbookBaseUrl: https://diagon.io/docs/runbooks
+    runbookBaseUrl: https://diagon.io/docs/guides/runbooks
     # -- Alerts to remove, such as `DiagonClusterYellow: true`
     disabled: {}
     # -- Changes of `for` or `severity` of alerts, such as `DiagonClusterYellow: {for: 1h, severity: info}`

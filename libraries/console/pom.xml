@@ -128,7 +128,7 @@
         <filtering>true</filtering>
       </resource>
       <resource>
-        <directory>../../docs/runbooks</directory>
+        <directory>../../docs/guides/runbooks</directory>
         <targetPath>console/runbooks</targetPath>
       </resource>
     </resources>

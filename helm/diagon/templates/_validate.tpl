@@ -17,12 +17,12 @@
 {{- $masters := int (dig "spec" "replicas" 0 ($running | default dict)) -}}
 {{- /* 0 means that no master is installed, or that all were stopped by hand, as for a restore. */ -}}
 {{- if and (gt $masters 0) (ne $masters (int $values.master.replicas)) -}}
-{{- $problems = append $problems (printf "master.replicas is %d, but this cluster was created with %d masters, and their number cannot change while they run: set %d, or see docs/operations/scale.md" (int $values.master.replicas) $masters $masters) -}}
+{{- $problems = append $problems (printf "master.replicas is %d, but this cluster was created with %d masters, and their number cannot change while they run: set %d, or see docs/guides/operations/scale.md" (int $values.master.replicas) $masters $masters) -}}
 {{- end -}}
 {{- /* A rolling update would stop at the first master, which cannot join the others. */ -}}
 {{- $secure := dig "spec" "template" "spec" "volumes" list ($running | default dict) | toJson | contains "\"secret-transport\"" -}}
 {{- if and (gt $masters 0) (ne $secure $values.security.enabled) -}}
-{{- $problems = append $problems (printf "security.enabled is %t, but this cluster was created with %t, and nodes with and without TLS cannot communicate: set %t, or stop the cluster first, see docs/operations/security.md" $values.security.enabled $secure $secure) -}}
+{{- $problems = append $problems (printf "security.enabled is %t, but this cluster was created with %t, and nodes with and without TLS cannot communicate: set %t, or stop the cluster first, see docs/guides/operations/security.md" $values.security.enabled $secure $secure) -}}
 {{- end -}}
 {{- end -}}
 {{- if gt (int $values.master.podDisruptionBudget.maxUnavailable) (div (sub (int $values.master.replicas) 1) 2 | max 1 | int) -}}

@@ -23,7 +23,7 @@ tests:
             exp_annotations:
               summary: A shard has no primary
               description: "Cluster bad is red: at least one shard has no started primary. Searches miss its documents, and writes to it fail."
-              runbook_url: https://diagon.io/docs/runbooks/DiagonClusterRed.md
+              runbook_url: https://diagon.io/docs/guides/runbooks/DiagonClusterRed.md
   - name: DiagonClusterYellow
     interval: 1m
     input_series:
@@ -45,7 +45,7 @@ tests:
             exp_annotations:
               summary: Replicas are missing
               description: "Cluster bad has been yellow for 15 minutes: all data is available, but some shards have fewer replicas than their index settings ask for."
-              runbook_url: https://diagon.io/docs/runbooks/DiagonClusterYellow.md
+              runbook_url: https://diagon.io/docs/guides/runbooks/DiagonClusterYellow.md
   - name: DiagonShardsUnderReplicated
     interval: 1m
     input_series:
@@ -67,7 +67,7 @@ tests:
             exp_annotations:
               summary: Shards have too few in-sync copies
               description: "3 shards of cluster bad have too few in-sync copies: new writes are on fewer disks than configured."
-              runbook_url: https://diagon.io/docs/runbooks/DiagonShardsUnderReplicated.md
+              runbook_url: https://diagon.io/docs/guides/runbooks/DiagonShardsUnderReplicated.md
   - name: DiagonShardsAtRisk
     interval: 1m
     input_series:
@@ -89,7 +89,7 @@ tests:
             exp_annotations:
               summary: Shards may be lost with nodes that are shutting down
               description: 2 shards of cluster bad have all their in-sync copies on nodes that are shutting down. Do not delete the disks of these nodes.
-              runbook_url: https://diagon.io/docs/runbooks/DiagonShardsAtRisk.md
+              runbook_url: https://diagon.io/docs/guides/runbooks/DiagonShardsAtRisk.md
   - name: DiagonNodeMissing
     interval: 1m
     input_series:
@@ -116,7 +116,7 @@ tests:
             exp_annotations:
               summary: A node is missing
               description: Cluster bad has 2 nodes with the role data-node, fewer than within the last hour.
-              runbook_url: https://diagon.io/docs/runbooks/DiagonNodeMissing.md
+              runbook_url: https://diagon.io/docs/guides/runbooks/DiagonNodeMissing.md
   - name: DiagonRolloutStuck
     interval: 1m
     input_series:
@@ -145,7 +145,7 @@ tests:
             exp_annotations:
               summary: A rollout is stuck
               description: Nodes of cluster bad with the role data-node have run 2 different versions for an hour.
-              runbook_url: https://diagon.io/docs/runbooks/DiagonRolloutStuck.md
+              runbook_url: https://diagon.io/docs/guides/runbooks/DiagonRolloutStuck.md
   - name: DiagonConfigurationDrift
     interval: 1m
     input_series:
@@ -174,7 +174,7 @@ tests:
             exp_annotations:
               summary: Nodes of a role have different configurations
               description: Nodes of cluster bad with the role data-node have 2 different configurations.
-              runbook_url: https://diagon.io/docs/runbooks/DiagonConfigurationDrift.md
+              runbook_url: https://diagon.io/docs/guides/runbooks/DiagonConfigurationDrift.md
   - name: DiagonCertificateExpires
     interval: 1m
     input_series:
@@ -203,7 +203,7 @@ tests:
             exp_annotations:
               summary: A certificate expires within a month
               description: The transport certificate of cluster bad has 29d 23h 44m 30s left.
-              runbook_url: https://diagon.io/docs/runbooks/DiagonCertificateExpires.md
+              runbook_url: https://diagon.io/docs/guides/runbooks/DiagonCertificateExpires.md
   - name: DiagonSnapshotTooOld
     interval: 1m
     input_series:
@@ -227,4 +227,4 @@ tests:
             exp_annotations:
               summary: The last snapshot is older than a day
               description: Policy backup of cluster bad has made no whole snapshot for 1d 1h 16m 0s.
-              runbook_url: https://diagon.io/docs/runbooks/DiagonSnapshotTooOld.md
+              runbook_url: https://diagon.io/docs/guides/runbooks/DiagonSnapshotTooOld.md

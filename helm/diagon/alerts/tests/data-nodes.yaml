@@ -28,7 +28,7 @@ tests:
             exp_annotations:
               summary: A disk will be full within a day
               description: The disk of data node data-0 of cluster bad will be full within 24 hours if the trend continues.
-              runbook_url: https://diagon.io/docs/runbooks/DiagonDiskFillsUp.md
+              runbook_url: https://diagon.io/docs/guides/runbooks/DiagonDiskFillsUp.md
   - name: DiagonDiskAboveLowWatermark
     interval: 1m
     input_series:
@@ -51,7 +51,7 @@ tests:
             exp_annotations:
               summary: A data node gets no new shards
               description: "The disk of data node data-0 of cluster bad is above the low watermark (85 % by default): it gets no new shards."
-              runbook_url: https://diagon.io/docs/runbooks/DiagonDiskAboveLowWatermark.md
+              runbook_url: https://diagon.io/docs/guides/runbooks/DiagonDiskAboveLowWatermark.md
   - name: DiagonDiskAboveHighWatermark
     interval: 1m
     input_series:
@@ -74,7 +74,7 @@ tests:
             exp_annotations:
               summary: Shards move away from a full disk
               description: "The disk of data node data-0 of cluster bad is above the high watermark (90 % by default): its shards move to other nodes."
-              runbook_url: https://diagon.io/docs/runbooks/DiagonDiskAboveHighWatermark.md
+              runbook_url: https://diagon.io/docs/guides/runbooks/DiagonDiskAboveHighWatermark.md
   - name: DiagonDiskAboveFloodStage
     interval: 1m
     input_series:
@@ -97,7 +97,7 @@ tests:
             exp_annotations:
               summary: Writes are rejected because a disk is full
               description: "The disk of data node data-0 of cluster bad is above the flood stage (95 % by default): writes to all its indices are rejected."
-              runbook_url: https://diagon.io/docs/runbooks/DiagonDiskAboveFloodStage.md
+              runbook_url: https://diagon.io/docs/guides/runbooks/DiagonDiskAboveFloodStage.md
   - name: DiagonHeapFull
     interval: 1m
     input_series:
@@ -120,7 +120,7 @@ tests:
             exp_annotations:
               summary: A heap is nearly full after garbage collections
               description: The heap of node data-0 of cluster bad is 90% full after garbage collections.
-              runbook_url: https://diagon.io/docs/runbooks/DiagonHeapFull.md
+              runbook_url: https://diagon.io/docs/guides/runbooks/DiagonHeapFull.md
   - name: DiagonEngineMemoryFull
     interval: 1m
     input_series:
@@ -151,7 +151,7 @@ tests:
             exp_annotations:
               summary: The engine's memory is nearly full
               description: The engine of data node data-0 of cluster bad uses 95% of its memory limit. Above the limit, requests are rejected.
-              runbook_url: https://diagon.io/docs/runbooks/DiagonEngineMemoryFull.md
+              runbook_url: https://diagon.io/docs/guides/runbooks/DiagonEngineMemoryFull.md
   - name: DiagonContainerMemoryFull
     interval: 1m
     input_series:
@@ -178,7 +178,7 @@ tests:
             exp_annotations:
               summary: A container is close to its memory limit
               description: Node data-0 of cluster bad uses 97% of its container's memory limit. At the limit, the kernel kills the process.
-              runbook_url: https://diagon.io/docs/runbooks/DiagonContainerMemoryFull.md
+              runbook_url: https://diagon.io/docs/guides/runbooks/DiagonContainerMemoryFull.md
   - name: DiagonMemoryMaps
     interval: 1m
     input_series:
@@ -205,7 +205,7 @@ tests:
             exp_annotations:
               summary: A process is close to the limit of memory maps
               description: Node data-0 of cluster bad uses 91.56% of vm.max_map_count. At the limit, it cannot open new segments.
-              runbook_url: https://diagon.io/docs/runbooks/DiagonMemoryMaps.md
+              runbook_url: https://diagon.io/docs/guides/runbooks/DiagonMemoryMaps.md
   - name: DiagonRecoveryStuck
     interval: 1m
     input_series:
@@ -232,7 +232,7 @@ tests:
             exp_annotations:
               summary: A shard recovery is stuck
               description: A recovery on data node data-0 of cluster bad has been running for 36m 0s, and the node has received no data for 15 minutes.
-              runbook_url: https://diagon.io/docs/runbooks/DiagonRecoveryStuck.md
+              runbook_url: https://diagon.io/docs/guides/runbooks/DiagonRecoveryStuck.md
   - name: DiagonTranslogLarge
     interval: 1m
     input_series:
@@ -263,7 +263,7 @@ tests:
             exp_annotations:
               summary: Translogs are not flushed
               description: "The translogs of data node data-0 of cluster bad contain 4GiB that a restart must replay: more than twice the size that should trigger a flush."
-              runbook_url: https://diagon.io/docs/runbooks/DiagonTranslogLarge.md
+              runbook_url: https://diagon.io/docs/guides/runbooks/DiagonTranslogLarge.md
   - name: DiagonFsyncSlow
     interval: 1m
     input_series:
@@ -294,7 +294,7 @@ tests:
             exp_annotations:
               summary: A disk is slow to sync
               description: 1 % of the translog syncs of data node data-0 of cluster bad take more than 198ms.
-              runbook_url: https://diagon.io/docs/runbooks/DiagonFsyncSlow.md
+              runbook_url: https://diagon.io/docs/guides/runbooks/DiagonFsyncSlow.md
   - name: DiagonReplicationLag
     interval: 1m
     input_series:
@@ -317,7 +317,7 @@ tests:
             exp_annotations:
               summary: A replica is too slow for its primary
               description: An in-sync copy is 20000 operations behind a primary on data node data-0 of cluster bad. Writes to the shard wait for it.
-              runbook_url: https://diagon.io/docs/runbooks/DiagonReplicationLag.md
+              runbook_url: https://diagon.io/docs/guides/runbooks/DiagonReplicationLag.md
   - name: DiagonShardGivenUp
     interval: 1m
     input_series:
@@ -345,7 +345,7 @@ tests:
             exp_annotations:
               summary: A data node no longer opens a shard
               description: "Data node data-0 of cluster bad no longer opens 1 of its shard copies. The cause is: damaged."
-              runbook_url: https://diagon.io/docs/runbooks/DiagonShardGivenUp.md
+              runbook_url: https://diagon.io/docs/guides/runbooks/DiagonShardGivenUp.md
   - name: DiagonEngineCrashed
     interval: 1m
     input_series:
@@ -369,7 +369,7 @@ tests:
             exp_annotations:
               summary: The engine crashed a data node
               description: The engine crashed the previous process of data node data-0 of cluster bad while it worked on 1 shards.
-              runbook_url: https://diagon.io/docs/runbooks/DiagonEngineCrashed.md
+              runbook_url: https://diagon.io/docs/guides/runbooks/DiagonEngineCrashed.md
       - eval_time: 70m
         alertname: DiagonEngineCrashed
         exp_alerts: []

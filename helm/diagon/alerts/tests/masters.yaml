@@ -27,7 +27,7 @@ tests:
             exp_annotations:
               summary: No master is elected
               description: Cluster bad has no elected master, or no coordinator can reach it. Indices, mappings and shards cannot change. Searches and writes to started shards continue.
-              runbook_url: https://diagon.io/docs/runbooks/DiagonNoElectedMaster.md
+              runbook_url: https://diagon.io/docs/guides/runbooks/DiagonNoElectedMaster.md
   - name: DiagonMasterFlapping
     interval: 1m
     input_series:
@@ -49,7 +49,7 @@ tests:
             exp_annotations:
               summary: The elected master changes too often
               description: The elected master of cluster bad has changed 15 times within 15 minutes.
-              runbook_url: https://diagon.io/docs/runbooks/DiagonMasterFlapping.md
+              runbook_url: https://diagon.io/docs/guides/runbooks/DiagonMasterFlapping.md
   - name: DiagonMasterQuorumAtRisk
     interval: 1m
     input_series:
@@ -75,7 +75,7 @@ tests:
             exp_annotations:
               summary: The loss of one more master stops cluster state updates
               description: Only 2 masters of cluster bad are alive, which is just a majority.
-              runbook_url: https://diagon.io/docs/runbooks/DiagonMasterQuorumAtRisk.md
+              runbook_url: https://diagon.io/docs/guides/runbooks/DiagonMasterQuorumAtRisk.md
   - name: DiagonMasterCommandsPending
     interval: 1m
     input_series:
@@ -97,7 +97,7 @@ tests:
             exp_annotations:
               summary: Too many cluster state updates are pending
               description: 500 cluster state updates of cluster bad are pending. Changes of indices and mappings and the replacement of failed copies are delayed.
-              runbook_url: https://diagon.io/docs/runbooks/DiagonMasterCommandsPending.md
+              runbook_url: https://diagon.io/docs/guides/runbooks/DiagonMasterCommandsPending.md
   - name: DiagonDiscoveryStale
     interval: 1m
     input_series:
@@ -120,7 +120,7 @@ tests:
             exp_annotations:
               summary: A coordinator cannot reach the masters
               description: Coordinator coordinator-0 of cluster bad had its last response from a master 1m 30s ago. It works with an old cluster state.
-              runbook_url: https://diagon.io/docs/runbooks/DiagonDiscoveryStale.md
+              runbook_url: https://diagon.io/docs/guides/runbooks/DiagonDiscoveryStale.md
   - name: DiagonNoElectedMaster, as coordinators have it
     interval: 1m
     input_series:
@@ -144,4 +144,4 @@ tests:
             exp_annotations:
               summary: No master is elected
               description: Cluster bad has no elected master, or no coordinator can reach it. Indices, mappings and shards cannot change. Searches and writes to started shards continue.
-              runbook_url: https://diagon.io/docs/runbooks/DiagonNoElectedMaster.md
+              runbook_url: https://diagon.io/docs/guides/runbooks/DiagonNoElectedMaster.md

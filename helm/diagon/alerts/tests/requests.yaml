@@ -27,7 +27,7 @@ tests:
             exp_annotations:
               summary: Many searches fail
               description: 2% of the searches of cluster bad fail with 5xx. At this rate, the error budget of a month (0.1 %) is used up in two days.
-              runbook_url: https://diagon.io/docs/runbooks/DiagonSearchErrorsFast.md
+              runbook_url: https://diagon.io/docs/guides/runbooks/DiagonSearchErrorsFast.md
   - name: DiagonSearchErrorsSlow
     interval: 1m
     input_series:
@@ -53,7 +53,7 @@ tests:
             exp_annotations:
               summary: Some searches have been failing for hours
               description: 1% of the searches of cluster bad have been failing with 5xx for hours. At this rate, the error budget of a month (0.1 %) is used up in five days.
-              runbook_url: https://diagon.io/docs/runbooks/DiagonSearchErrorsSlow.md
+              runbook_url: https://diagon.io/docs/guides/runbooks/DiagonSearchErrorsSlow.md
   - name: DiagonSearchesRejected
     interval: 1m
     input_series:
@@ -79,7 +79,7 @@ tests:
             exp_annotations:
               summary: Searches are rejected
               description: 10% of the searches of cluster bad are rejected with 429, because the cluster is overloaded.
-              runbook_url: https://diagon.io/docs/runbooks/DiagonSearchesRejected.md
+              runbook_url: https://diagon.io/docs/guides/runbooks/DiagonSearchesRejected.md
   - name: DiagonWriteErrorsFast
     interval: 1m
     input_series:
@@ -105,7 +105,7 @@ tests:
             exp_annotations:
               summary: Many writes fail
               description: 2% of the writes of cluster bad fail with 5xx. At this rate, the error budget of a month (0.1 %) is used up in two days.
-              runbook_url: https://diagon.io/docs/runbooks/DiagonWriteErrorsFast.md
+              runbook_url: https://diagon.io/docs/guides/runbooks/DiagonWriteErrorsFast.md
   - name: DiagonWriteErrorsSlow
     interval: 1m
     input_series:
@@ -131,7 +131,7 @@ tests:
             exp_annotations:
               summary: Some writes have been failing for hours
               description: 1% of the writes of cluster bad have been failing with 5xx for hours. At this rate, the error budget of a month (0.1 %) is used up in five days.
-              runbook_url: https://diagon.io/docs/runbooks/DiagonWriteErrorsSlow.md
+              runbook_url: https://diagon.io/docs/guides/runbooks/DiagonWriteErrorsSlow.md
   - name: DiagonWritesRejected
     interval: 1m
     input_series:
@@ -157,7 +157,7 @@ tests:
             exp_annotations:
               summary: Writes are rejected
               description: 10% of the writes of cluster bad are rejected with 429, because the cluster is overloaded or a disk is full.
-              runbook_url: https://diagon.io/docs/runbooks/DiagonWritesRejected.md
+              runbook_url: https://diagon.io/docs/guides/runbooks/DiagonWritesRejected.md
   - name: DiagonSearchesPartial
     interval: 1m
     input_series:
@@ -183,7 +183,7 @@ tests:
             exp_annotations:
               summary: Searches return partial results
               description: 5% of the searches of cluster bad miss the results of some shards.
-              runbook_url: https://diagon.io/docs/runbooks/DiagonSearchesPartial.md
+              runbook_url: https://diagon.io/docs/guides/runbooks/DiagonSearchesPartial.md
   - name: DiagonSearchSlow
     interval: 1m
     input_series:
@@ -213,7 +213,7 @@ tests:
             exp_annotations:
               summary: Searches are slow
               description: 1 % of the searches of cluster bad take more than 4.92s.
-              runbook_url: https://diagon.io/docs/runbooks/DiagonSearchSlow.md
+              runbook_url: https://diagon.io/docs/guides/runbooks/DiagonSearchSlow.md
   - name: DiagonBulkSlow
     interval: 1m
     input_series:
@@ -243,7 +243,7 @@ tests:
             exp_annotations:
               summary: Bulk requests are slow
               description: 1 % of the bulk requests of cluster bad take more than 29.5s.
-              runbook_url: https://diagon.io/docs/runbooks/DiagonBulkSlow.md
+              runbook_url: https://diagon.io/docs/guides/runbooks/DiagonBulkSlow.md
   - name: DiagonBreakerOpen
     interval: 1m
     input_series:
@@ -266,4 +266,4 @@ tests:
             exp_annotations:
               summary: A coordinator no longer calls a data node
               description: A coordinator of cluster bad has opened its circuit breaker for data node data-1, because too many calls failed.
-              runbook_url: https://diagon.io/docs/runbooks/DiagonBreakerOpen.md
+              runbook_url: https://diagon.io/docs/guides/runbooks/DiagonBreakerOpen.md

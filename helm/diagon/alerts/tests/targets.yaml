@@ -27,7 +27,7 @@ tests:
             exp_annotations:
               summary: No master is scraped
               description: Prometheus has scraped no master of cluster bad for ten minutes. Other alerts about masters cannot fire.
-              runbook_url: https://diagon.io/docs/runbooks/DiagonMasterMetricsAbsent.md
+              runbook_url: https://diagon.io/docs/guides/runbooks/DiagonMasterMetricsAbsent.md
   - name: DiagonCoordinatorMetricsAbsent
     interval: 1m
     input_series:
@@ -53,7 +53,7 @@ tests:
             exp_annotations:
               summary: No coordinator is scraped
               description: Prometheus has scraped no coordinator of cluster bad for ten minutes. Other alerts about coordinators cannot fire.
-              runbook_url: https://diagon.io/docs/runbooks/DiagonCoordinatorMetricsAbsent.md
+              runbook_url: https://diagon.io/docs/guides/runbooks/DiagonCoordinatorMetricsAbsent.md
   - name: DiagonDataNodeMetricsAbsent
     interval: 1m
     input_series:
@@ -79,7 +79,7 @@ tests:
             exp_annotations:
               summary: No data node is scraped
               description: Prometheus has scraped no data node of cluster bad for ten minutes. Other alerts about data nodes cannot fire.
-              runbook_url: https://diagon.io/docs/runbooks/DiagonDataNodeMetricsAbsent.md
+              runbook_url: https://diagon.io/docs/guides/runbooks/DiagonDataNodeMetricsAbsent.md
   - name: DiagonTargetDown
     interval: 1m
     input_series:
@@ -104,7 +104,7 @@ tests:
             exp_annotations:
               summary: A node cannot be scraped
               description: Prometheus gets no response from 10.0.0.1:9300 (diagon-master) of cluster bad.
-              runbook_url: https://diagon.io/docs/runbooks/DiagonTargetDown.md
+              runbook_url: https://diagon.io/docs/guides/runbooks/DiagonTargetDown.md
   - name: DiagonNodeRestarts
     interval: 1m
     input_series:
@@ -127,4 +127,4 @@ tests:
             exp_annotations:
               summary: A node keeps restarting
               description: Node data-0 of cluster bad has started 3 times within an hour.
-              runbook_url: https://diagon.io/docs/runbooks/DiagonNodeRestarts.md
+              runbook_url: https://diagon.io/docs/guides/runbooks/DiagonNodeRestarts.md

@@ -126,9 +126,9 @@ class MetricsCatalogueTest {
         return missing;
     }
 
-    /** The tables in {@code docs/metrics.md}, by heading. */
+    /** The tables in {@code docs/reference/metrics.md}, by heading. */
     private static final class MetricsCatalogue {
-        private static final Path FILE = Path.of("..", "docs", "metrics.md");
+        private static final Path FILE = Path.of("..", "docs", "reference", "metrics.md");
         private static final Pattern WORD = Pattern.compile("`([^`]+)`");
 
         /**

@@ -133,7 +133,7 @@ class DocumentationTest {
 
     @Test
     void findsWhatDoesNotExist() {
-        assertThat(isFile("docs/metrics.md")).isTrue();
+        assertThat(isFile("docs/reference/metrics.md")).isTrue();
         assertThat(isFile("docs/no-such-file.md")).isFalse();
         assertThat(CLASSES).contains("DocumentationTest").doesNotContain("NoSuchClass");
     }

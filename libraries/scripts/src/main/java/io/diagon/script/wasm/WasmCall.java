@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A WASM function with the parameters of a request, for one thread. It copies the columns of a block into pages that it adds to the module's memory, so a
- * module needs no allocator. docs/functions.md describes the layout.
+ * module needs no allocator. docs/guides/functions.md describes the layout.
  */
 public final class WasmCall {
     private static final Set<ValueFormat.Kind> NO_NUMBERS =

@@ -125,7 +125,7 @@ class WasmFunctionTest {
 
     /** Runs the command in the first line of the example, with the first compiler that has the target and its linker. */
     private byte[] build(String example, String... compilers) throws Exception {
-        Path source = Files.copy(Path.of("../../docs/examples", example), directory.resolve(example));
+        Path source = Files.copy(Path.of("../../docs/guides/examples", example), directory.resolve(example));
         String arguments = Files.readAllLines(source).getFirst().split(" ", 3)[2];
         for (String compiler : compilers) {
             Process process = new ProcessBuilder("sh", "-c", compiler + " " + arguments)

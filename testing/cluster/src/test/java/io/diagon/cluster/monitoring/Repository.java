@@ -11,7 +11,7 @@ import java.util.stream.Stream;
 final class Repository {
     static final Path ROOT = root();
     static final Path CHART = ROOT.resolve("helm/diagon");
-    static final Path RUNBOOKS = ROOT.resolve("docs/runbooks");
+    static final Path RUNBOOKS = ROOT.resolve("docs/guides/runbooks");
 
     private Repository() {}
 
