@@ -14,7 +14,7 @@ ENV DIAGON_NETWORK_HOST=0.0.0.0
 RUN echo 'diagon:x:10001:' >>/etc/group && echo 'diagon:x:10001:10001::/var/lib/diagon:/usr/sbin/nologin' >>/etc/passwd && \
     install -d -o 10001 -g 10001 /opt/diagon /var/lib/diagon /etc/diagon
 WORKDIR /var/lib/diagon
-COPY docker/jvm.options /opt/diagon/
+COPY scripts/jvm/jvm.options /opt/diagon/
 
 FROM runtime AS layers
 WORKDIR /build
@@ -23,7 +23,7 @@ RUN for service in *; do java -Djarmode=tools -jar "$service/diagon.jar" extract
 
 # The layers of each service, starting with those that change least.
 FROM runtime AS master-service
-COPY docker/master.options /opt/diagon/
+COPY scripts/jvm/master.options /opt/diagon/
 COPY --from=layers /layers/master/dependencies/ /opt/diagon/master/
 COPY --from=layers /layers/master/snapshot-dependencies/ /opt/diagon/master/
 COPY --from=layers /layers/master/application/ /opt/diagon/master/
@@ -45,7 +45,7 @@ RUN apt-get update -qq && \
 COPY --from=layers /layers/datanode/dependencies/ /opt/diagon/datanode/
 COPY --from=layers /layers/datanode/snapshot-dependencies/ /opt/diagon/datanode/
 COPY target/images/native/${TARGETARCH}/ /opt/diagon/native/
-COPY docker/native.options /opt/diagon/
+COPY scripts/jvm/native.options /opt/diagon/
 COPY --from=layers /layers/datanode/application/ /opt/diagon/datanode/
 
 # Runs all three services to create their ahead-of-time caches.
@@ -53,8 +53,8 @@ FROM datanode-service AS trained
 RUN apt-get update -qq && apt-get install -y -qq --no-install-recommends curl openssl >/dev/null
 COPY --from=master-service /opt/diagon/ /opt/diagon/
 COPY --from=coordinator-service /opt/diagon/ /opt/diagon/
-COPY docker/train docker/training-requests helm/diagon/files/certificates.sh /usr/local/bin/
-RUN train
+COPY scripts/jvm/train-image scripts/jvm/training-requests helm/diagon/files/certificates.sh /usr/local/bin/
+RUN train-image
 
 FROM master-service AS master
 COPY --from=trained /opt/diagon/master/diagon.aot /opt/diagon/master/

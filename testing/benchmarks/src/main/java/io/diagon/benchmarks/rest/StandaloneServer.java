@@ -19,7 +19,7 @@ final class StandaloneServer extends ProcessServer {
         StandaloneServer server = new StandaloneServer(Files.createTempDirectory("diagon-benchmark"), ports[0]);
         server.start(new ProcessBuilder(List.of(
                 Path.of(System.getProperty("java.home"), "bin/java").toString(),
-                "@docker/jvm.options",
+                "@scripts/jvm/jvm.options",
                 // The heaps of a coordinator and a data node of bin/local-cluster together.
                 "-Xmx768m",
                 "-XX:+UseSerialGC",
