@@ -386,12 +386,4 @@ class IndexApisTest extends SharedClusterTest {
             }
         }
     }
-
-    @Test
-    void nodesHaveNoKeystorePassword() throws Exception {
-        assertThat(send("POST", "/_nodes/reload_secure_settings", "")).doesNotContain("reload_exception");
-        assertThat(send("POST", "/_nodes/_local/reload_secure_settings", "{\"secure_settings_password\": \"x\"}"))
-                .contains("\"total\":1,")
-                .contains("\"type\":\"security_exception\",\"reason\":\"Provided keystore password was incorrect\"");
-    }
 }

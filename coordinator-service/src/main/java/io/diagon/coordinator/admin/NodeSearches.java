@@ -16,8 +16,6 @@ import java.util.TreeMap;
 
 /** Collects the statistics of the searches that run on nodes. */
 public final class NodeSearches {
-    /** The workload group that every search belongs to. */
-    public static final String WORKLOAD_GROUP = "DEFAULT_WORKLOAD_GROUP";
 
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
@@ -30,11 +28,6 @@ public final class NodeSearches {
         this.client = client;
         this.own = own;
         this.ownId = ownId;
-    }
-
-    /** The id of this node. */
-    public String ownId() {
-        return ownId;
     }
 
     /** Returns the statistics of this node and of data nodes, by ascending id. Nodes that do not answer are left out. */

@@ -97,7 +97,6 @@ public enum Action {
     NODES_STATS(Scope.CLUSTER, "cluster:monitor/nodes/stats"),
     KNN_STATS(Scope.CLUSTER, "cluster:admin/knn_stats_action"),
     EMBEDDING_STATS(Scope.CLUSTER, "cluster:admin/opensearch/ml/stats/nodes"),
-    WORKLOAD_STATS(Scope.CLUSTER, "cluster:monitor/wlm/stats"),
     PROMETHEUS(Scope.CLUSTER, "cluster:monitor/prometheus/metrics"),
     REMOTE_INFO(Scope.CLUSTER, "cluster:monitor/remote/info"),
     EXPLAIN_ALLOCATION(Scope.CLUSTER, "cluster:monitor/allocation/explain"),
@@ -108,9 +107,6 @@ public enum Action {
     MANAGE_SEARCH_CONTEXTS(Scope.CLUSTER, "cluster:admin/search_contexts"),
     PUT_CLUSTER_SETTINGS(Scope.CLUSTER, "cluster:admin/settings/update"),
     REROUTE(Scope.CLUSTER, "cluster:admin/reroute"),
-    RELOAD_SECURE_SETTINGS(Scope.CLUSTER, "cluster:admin/nodes/reload_secure_settings"),
-    ADD_VOTING_EXCLUSIONS(Scope.CLUSTER, "cluster:admin/voting_config/add_exclusions"),
-    CLEAR_VOTING_EXCLUSIONS(Scope.CLUSTER, "cluster:admin/voting_config/clear_exclusions"),
 
     // Templates and stored code
     PUT_TEMPLATE(Scope.CLUSTER, "indices:admin/template/put"),

@@ -60,7 +60,7 @@ public final class SearchTasks implements AutoCloseable {
     }
 
     public SearchStats stats() {
-        return backpressure.stats().build();
+        return backpressure.stats();
     }
 
     @Override

@@ -81,7 +81,7 @@ public final class QueryPhase {
     }
 
     public SearchStats stats() {
-        return backpressure.stats().setRejected(pool.rejected()).build();
+        return backpressure.stats();
     }
 
     /**

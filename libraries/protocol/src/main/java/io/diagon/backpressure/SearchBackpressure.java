@@ -178,12 +178,9 @@ public final class SearchBackpressure {
         return searches.stream().mapToLong(resource).sum();
     }
 
-    /** What the searches have used. The caller adds those that were rejected. */
-    public synchronized SearchStats.Builder stats() {
+    /** The resources that the searches use, and the cancellations. */
+    public synchronized SearchStats stats() {
         Collection<? extends RunningSearch> searches = running.get();
-        double cpu = searches.stream()
-                .mapToDouble(search -> (double) search.cpuMillis() / Math.max(1, search.elapsedMillis()))
-                .sum();
         return SearchStats.newBuilder()
                 .setCompleted(completed.sum())
                 .setCancelled(cancelled)
@@ -192,11 +189,7 @@ public final class SearchBackpressure {
                 .setElapsedMillis(resource(Resource.ELAPSED, searches, RunningSearch::elapsedMillis))
                 .setHeapBytes(resource(Resource.HEAP, searches, RunningSearch::heapBytes))
                 .setRollingAvgHeapBytes((long) averageHeap)
-                .setCpuUsage(Math.min(1, cpu / Runtime.getRuntime().availableProcessors()))
-                .setHeapUsage(Math.min(
-                        1,
-                        (double) sum(searches, RunningSearch::heapBytes)
-                                / Runtime.getRuntime().maxMemory()));
+                .build();
     }
 
     private SearchStats.Resource resource(

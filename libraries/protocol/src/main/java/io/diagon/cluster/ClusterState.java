@@ -11,7 +11,6 @@ import io.diagon.protocol.cluster.NodeRole;
 import io.diagon.protocol.cluster.ShardRouting;
 import io.diagon.protocol.cluster.StateChange;
 import io.diagon.protocol.cluster.StoredCode;
-import io.diagon.protocol.cluster.VotingConfigExclusion;
 import io.diagon.protocol.cluster.WatchStateResponse;
 import io.diagon.protocol.lifecycle.Policy;
 import io.diagon.protocol.snapshot.SnapshotState;
@@ -38,7 +37,6 @@ import org.pcollections.TreePMap;
  * @param table the indices and their routing
  * @param templates by kind and name
  * @param storedCode by kind and id
- * @param votingConfigExclusions nodes that clients have excluded from elections
  * @param secret coordinators encrypt scroll and point in time ids with it; empty if the leader has an older version
  */
 public record ClusterState(
@@ -53,7 +51,6 @@ public record ClusterState(
         SortedMap<String, String> transientSettings,
         SortedMap<TemplateKey, IndexTemplate> templates,
         SortedMap<CodeKey, StoredCode> storedCode,
-        List<VotingConfigExclusion> votingConfigExclusions,
         SnapshotState snapshots,
         TreePMap<PolicyKey, Policy> policies,
         ByteString secret,
@@ -68,7 +65,6 @@ public record ClusterState(
         transientSettings = Collections.unmodifiableSortedMap(new TreeMap<>(transientSettings));
         templates = Collections.unmodifiableSortedMap(new TreeMap<>(templates));
         storedCode = Collections.unmodifiableSortedMap(new TreeMap<>(storedCode));
-        votingConfigExclusions = List.copyOf(votingConfigExclusions);
     }
 
     public static ClusterState of(ClusterStateMessage message) {
@@ -84,7 +80,6 @@ public record ClusterState(
                 new TreeMap<>(message.getTransientSettingsMap()),
                 keyed(message.getTemplatesList(), TemplateKey::of),
                 keyed(message.getStoredCodeList(), CodeKey::of),
-                message.getVotingConfigExclusionsList(),
                 message.getSnapshots(),
                 TreePMap.from(keyed(message.getPoliciesList(), PolicyKey::of)),
                 message.getSecret(),
@@ -105,7 +100,6 @@ public record ClusterState(
                 .putAllTransientSettings(transientSettings)
                 .addAllTemplates(templates.values())
                 .addAllStoredCode(storedCode.values())
-                .addAllVotingConfigExclusions(votingConfigExclusions)
                 .setSnapshots(snapshots)
                 .addAllPolicies(policies.values())
                 .setSecret(secret)
@@ -129,7 +123,6 @@ public record ClusterState(
                 transientSettings,
                 templates,
                 storedCode,
-                votingConfigExclusions,
                 snapshots,
                 policies,
                 secret,

@@ -9,7 +9,6 @@ import io.diagon.protocol.cluster.IndexTemplate;
 import io.diagon.protocol.cluster.Node;
 import io.diagon.protocol.cluster.StateChange;
 import io.diagon.protocol.cluster.StoredCode;
-import io.diagon.protocol.cluster.VotingConfigExclusion;
 import io.diagon.protocol.lifecycle.Policy;
 import io.diagon.protocol.record.ClusterRecord;
 import io.diagon.protocol.record.RecordBatch;
@@ -37,7 +36,6 @@ public final class ClusterStateBuilder {
     private SortedMap<String, String> transientSettings;
     private final SortedMap<TemplateKey, IndexTemplate> templates;
     private final SortedMap<CodeKey, StoredCode> storedCode;
-    private List<VotingConfigExclusion> votingConfigExclusions;
 
     private ClusterStateBuilder(ClusterState state) {
 
@@ -53,7 +51,6 @@ public final class ClusterStateBuilder {
         transientSettings = state.transientSettings();
         templates = new TreeMap<>(state.templates());
         storedCode = new TreeMap<>(state.storedCode());
-        votingConfigExclusions = state.votingConfigExclusions();
     }
 
     /** The state after the records. Its version is one higher. */
@@ -102,7 +99,6 @@ public final class ClusterStateBuilder {
                 builder.transientSettings,
                 builder.templates,
                 builder.storedCode,
-                builder.votingConfigExclusions,
                 builder.snapshots,
                 builder.policies,
                 builder.secret,
@@ -140,8 +136,6 @@ public final class ClusterStateBuilder {
                 storedCode.remove(new CodeKey(
                         record.getCodeRemoved().getKind(),
                         record.getCodeRemoved().getId()));
-            case VOTING_CONFIG_EXCLUSIONS_PUT ->
-                votingConfigExclusions = record.getVotingConfigExclusionsPut().getExclusionsList();
             case SECURITY_CHANGED -> {} // only the version changes, which wakes the coordinators
             case KIND_NOT_SET -> throw new IllegalStateException("unknown record, written by a newer version");
         }

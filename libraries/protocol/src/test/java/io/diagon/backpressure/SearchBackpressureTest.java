@@ -74,7 +74,7 @@ class SearchBackpressureTest {
                 .containsExactly(
                         "cancelled task with reason: cpu usage exceeded [31000ms], elapsed time exceeded [31000ms]",
                         "cancelled task with reason: cpu usage exceeded [16000ms]");
-        SearchStats stats = backpressure.stats().build();
+        SearchStats stats = backpressure.stats();
         assertThat(stats.getCancelled()).isEqualTo(2);
         assertThat(stats.getCpuMillis().getCancellations()).isEqualTo(2);
         assertThat(stats.getElapsedMillis().getCancellations()).isEqualTo(1);

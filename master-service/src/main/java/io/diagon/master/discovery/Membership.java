@@ -3,22 +3,16 @@ package io.diagon.master.discovery;
 import com.google.protobuf.ByteString;
 import io.diagon.cluster.ClusterState;
 import io.diagon.cluster.ShardCopies;
-import io.diagon.error.ErrorCode;
-import io.diagon.error.SearchException;
 import io.diagon.master.allocation.RoutingChanges;
 import io.diagon.master.state.Decision;
 import io.diagon.protocol.cluster.IndexMetadata;
 import io.diagon.protocol.cluster.Node;
 import io.diagon.protocol.cluster.NodeRole;
-import io.diagon.protocol.cluster.PutVotingConfigExclusionsCommand;
 import io.diagon.protocol.cluster.ShardRouting;
-import io.diagon.protocol.cluster.VotingConfigExclusion;
 import io.diagon.protocol.record.ClusterNamed;
 import io.diagon.protocol.record.ClusterRecord;
-import io.diagon.protocol.record.VotingConfigExclusions;
 import java.security.SecureRandom;
 import java.util.ArrayList;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.UUID;
@@ -28,7 +22,6 @@ import org.jspecify.annotations.Nullable;
 /** Decides the changes of the cluster state when nodes join or leave. */
 public final class Membership {
     private static final int SECRET_BYTES = 32;
-    private static final int MAX_VOTING_CONFIG_EXCLUSIONS = 10;
 
     private Membership() {}
 
@@ -143,25 +136,6 @@ public final class Membership {
     /** Masters send no heartbeats. Raft knows which of them answer. */
     public static boolean isMaster(Node node) {
         return node.getRolesList().contains(NodeRole.MASTER);
-    }
-
-    public static Decision excludeFromVoting(ClusterState state, PutVotingConfigExclusionsCommand command) {
-        Set<VotingConfigExclusion> exclusions =
-                new LinkedHashSet<>(command.getKeepOthers() ? state.votingConfigExclusions() : List.of());
-        exclusions.addAll(command.getExclusionsList());
-        if (exclusions.size() > MAX_VOTING_CONFIG_EXCLUSIONS) {
-            throw new SearchException(
-                    ErrorCode.ILLEGAL_ARGUMENT,
-                    "too many voting config exclusions [" + exclusions.size() + "], the maximum is ["
-                            + MAX_VOTING_CONFIG_EXCLUSIONS + "]");
-        }
-        if (List.copyOf(exclusions).equals(state.votingConfigExclusions())) {
-            return Decision.NOTHING;
-        }
-        return new Decision(List.of(ClusterRecord.newBuilder()
-                .setVotingConfigExclusionsPut(
-                        VotingConfigExclusions.newBuilder().addAllExclusions(exclusions))
-                .build()));
     }
 
     private static List<ClusterRecord> unassign(

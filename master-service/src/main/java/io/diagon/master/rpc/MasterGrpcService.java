@@ -234,8 +234,6 @@ public final class MasterGrpcService extends MasterServiceGrpc.MasterServiceImpl
             }
             case PUT_CODE -> state -> StoredCodeChanges.put(state, command.getPutCode());
             case DELETE_CODE -> state -> StoredCodeChanges.delete(state, command.getDeleteCode());
-            case PUT_VOTING_CONFIG_EXCLUSIONS ->
-                state -> Membership.excludeFromVoting(state, command.getPutVotingConfigExclusions());
             case REROUTE, KIND_NOT_SET ->
                 throw new SearchException(ErrorCode.ILLEGAL_ARGUMENT, "unknown cluster command");
         };

@@ -19,7 +19,6 @@ import io.diagon.protocol.cluster.Node;
 import io.diagon.protocol.cluster.NodeRole;
 import io.diagon.protocol.cluster.ShardRouting;
 import io.diagon.protocol.cluster.StoredCode;
-import io.diagon.protocol.cluster.VotingConfigExclusion;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -159,14 +158,6 @@ final class ClusterStateEndpoint implements RestEndpoint {
                     .forEach(node -> json.writeString(node.getId()));
             json.writeEndArray();
         }
-        json.writeArrayPropertyStart("voting_config_exclusions");
-        for (VotingConfigExclusion exclusion : state.votingConfigExclusions()) {
-            json.writeStartObject();
-            json.writeStringProperty("node_id", exclusion.getNodeId());
-            json.writeStringProperty("node_name", exclusion.getNodeName());
-            json.writeEndObject();
-        }
-        json.writeEndArray();
         json.writeEndObject();
     }
 

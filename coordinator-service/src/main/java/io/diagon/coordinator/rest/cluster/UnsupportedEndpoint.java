@@ -14,7 +14,7 @@ import org.springframework.stereotype.Component;
 /** Rejects the parts of the OpenSearch API that are not implemented. Without it, their paths would be read as index names. */
 @Component
 final class UnsupportedEndpoint implements RestEndpoint {
-    private static final List<String> APIS = List.of("_rank_eval", "_plugins", "_security", "_dangling");
+    private static final List<String> APIS = List.of("_rank_eval", "_plugins", "_security", "_dangling", "_wlm", "_list");
     private static final List<RestMethod> METHODS = List.of(
             RestMethod.GET, RestMethod.HEAD, RestMethod.POST, RestMethod.PUT, RestMethod.DELETE, RestMethod.PATCH);
 
@@ -25,8 +25,10 @@ final class UnsupportedEndpoint implements RestEndpoint {
         }
         refuse(routes, "/_plugins/_security/api/tenants", "tenants");
         refuse(routes, "/{index}/_rank_eval", "_rank_eval");
+        refuse(routes, "/_nodes/reload_secure_settings", "reload_secure_settings");
+        refuse(routes, "/_nodes/{node}/reload_secure_settings", "reload_secure_settings");
         refuse(routes, "/_cat/segment_replication", "_cat/segment_replication");
-        for (String name : List.of("routing", "decommission")) {
+        for (String name : List.of("routing", "decommission", "voting_config_exclusions")) {
             refuse(routes, "/_cluster/" + name, "_cluster/" + name);
         }
     }
