@@ -2,6 +2,7 @@ package io.diagon.coordinator.embedding;
 
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
+import io.diagon.coordinator.ingest.processors.TextEmbedder;
 import io.diagon.embedding.EmbeddingModel;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
@@ -24,7 +25,7 @@ import java.util.concurrent.atomic.LongAdder;
  * Embeds texts on bounded thread pools. Queries have their own pool, so they never wait for documents. Documents get half of the processors by default,
  * so that searches keep the others. Thread-safe.
  */
-public final class Embeddings implements AutoCloseable {
+public final class Embeddings implements TextEmbedder, AutoCloseable {
     private static final int BATCH = 16;
     private static final int MAX_WAITING_BATCHES = 1_000;
     private static final int REMOTE_THREADS = 8;
@@ -81,6 +82,7 @@ public final class Embeddings implements AutoCloseable {
     }
 
     /** @throws SearchException ILLEGAL_ARGUMENT if this coordinator does not have the model */
+    @Override
     public void require(String model) {
         var _ = models.settings(model);
     }
@@ -108,6 +110,12 @@ public final class Embeddings implements AutoCloseable {
         }
         queries.increment();
         return embedding;
+    }
+
+    @Override
+    public float[] ofText(String model, String text) {
+        List<String> parts = Chunks.of(text);
+        return Chunks.mean(parts, ofChunks(model, parts));
     }
 
     /** Returns the embedding of each chunk. Blocks. A call has at most one batch for each thread in the pool, so calls take turns. */

@@ -1,13 +1,13 @@
 package io.diagon.coordinator.ingest;
 
 import io.diagon.cluster.ClusterState;
-import io.diagon.coordinator.embedding.Embeddings;
 import io.diagon.coordinator.ingest.document.IngestDocument;
 import io.diagon.coordinator.ingest.pipeline.OperationStats;
 import io.diagon.coordinator.ingest.pipeline.Pipeline;
 import io.diagon.coordinator.ingest.pipeline.PipelineParser;
 import io.diagon.coordinator.ingest.pipeline.ProcessorFailure;
 import io.diagon.coordinator.ingest.processors.Processors;
+import io.diagon.coordinator.ingest.processors.TextEmbedder;
 import io.diagon.coordinator.script.ScriptThreads;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
@@ -38,7 +38,7 @@ public final class IngestPipelines implements AutoCloseable {
     private final Map<String, Parsed> parsed = new ConcurrentHashMap<>();
 
     /** @param threads how many documents go through pipelines at the same time */
-    public IngestPipelines(Supplier<ClusterState> state, Scripts scripts, Embeddings embeddings, int threads) {
+    public IngestPipelines(Supplier<ClusterState> state, Scripts scripts, TextEmbedder embeddings, int threads) {
         this.threads = new ScriptThreads("ingest", threads, MAX_TIME, scripts);
         this.state = state;
         this.parser = Processors.parser(this::find, scripts, embeddings);

@@ -1,6 +1,5 @@
 package io.diagon.coordinator.reduce;
 
-import io.diagon.coordinator.metrics.SearchMetrics;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.protocol.aggregation.Aggregation;
@@ -12,6 +11,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.IdentityHashMap;
 import java.util.List;
+import java.util.function.ObjLongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -35,16 +35,17 @@ public final class AggregationReducer {
      * Returns one result for each aggregation, in the order of the request.
      *
      * @param shards for each shard, its partial results in the same order; none if it has timed out
+     * @param mergeTimes gets the type of each aggregation and the nanoseconds of its merge
      */
     public List<PartialAggregation> reduce(
-            List<Aggregation> aggregations, List<List<PartialAggregation>> shards, SearchMetrics metrics) {
+            List<Aggregation> aggregations, List<List<PartialAggregation>> shards, ObjLongConsumer<String> mergeTimes) {
         List<List<PartialAggregation>> complete =
                 shards.stream().filter(shard -> !shard.isEmpty()).toList();
         List<PartialAggregation> reduced = new ArrayList<>(aggregations.size());
         for (int i = 0; i < aggregations.size(); i++) {
             long start = System.nanoTime();
             reduced.add(merge(aggregations.get(i), column(complete, i)));
-            metrics.merged(AggregationWriter.typeName(aggregations.get(i)), System.nanoTime() - start);
+            mergeTimes.accept(AggregationWriter.typeName(aggregations.get(i)), System.nanoTime() - start);
         }
         return reduced;
     }

@@ -220,7 +220,7 @@ public final class SearchService {
     private List<PartialAggregation> reduceAggregations(SearchBody body, QueryPhase.Results results) {
         AggregationReducer reducer = new AggregationReducer(planner.maxBuckets());
         List<PartialAggregation> merged = reducer.reduce(
-                body.getShard().getAggregationsList(), results.aggregations().partials(), metrics);
+                body.getShard().getAggregationsList(), results.aggregations().partials(), metrics::merged);
         Function<Scripts, List<PartialAggregation>> pipelines =
                 scripts -> new PipelineReducer(reducer, scripts).reduce(body.getAggregationsList(), merged);
         return PipelineReducer.hasScripts(body.getAggregationsList())

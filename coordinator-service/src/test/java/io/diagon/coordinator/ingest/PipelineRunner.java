@@ -2,11 +2,10 @@ package io.diagon.coordinator.ingest;
 
 import com.google.protobuf.ByteString;
 import io.diagon.cluster.ClusterState;
-import io.diagon.coordinator.embedding.EmbeddingSettings;
-import io.diagon.coordinator.embedding.Embeddings;
 import io.diagon.coordinator.ingest.document.IngestDocument;
 import io.diagon.coordinator.ingest.pipeline.Pipeline;
 import io.diagon.coordinator.ingest.pipeline.ProcessorFailure;
+import io.diagon.coordinator.ingest.processors.TextEmbedder;
 import io.diagon.protocol.cluster.ClusterStateMessage;
 import io.diagon.protocol.cluster.StoredCode;
 import io.diagon.script.JsonMaps;
@@ -20,7 +19,7 @@ final class PipelineRunner {
     private final IngestPipelines pipelines = new IngestPipelines(
             () -> ClusterState.of(state.build()),
             new Scripts(_ -> ClusterState.of(state.build())),
-            new Embeddings(EmbeddingSettings.NONE),
+            new NoModels(),
             1);
 
     IngestPipelines pipelines() {
@@ -54,5 +53,17 @@ final class PipelineRunner {
         return document.isDropped()
                 ? "dropped"
                 : JsonMaps.write(document.fields(), 64).toStringUtf8().replace('"', '\'');
+    }
+
+    private static final class NoModels implements TextEmbedder {
+        @Override
+        public void require(String model) {
+            throw new AssertionError("no test has a model");
+        }
+
+        @Override
+        public float[] ofText(String model, String text) {
+            throw new AssertionError("no test has a model");
+        }
     }
 }

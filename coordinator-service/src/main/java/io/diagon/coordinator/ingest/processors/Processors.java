@@ -1,6 +1,5 @@
 package io.diagon.coordinator.ingest.processors;
 
-import io.diagon.coordinator.embedding.Embeddings;
 import io.diagon.coordinator.ingest.document.FieldPath;
 import io.diagon.coordinator.ingest.document.IngestDocument;
 import io.diagon.coordinator.ingest.pipeline.FieldName;
@@ -30,7 +29,7 @@ public final class Processors {
      * @param pipelines finds a pipeline by its id, for processors that call it
      */
     public static PipelineParser parser(
-            Function<String, @Nullable Pipeline> pipelines, Scripts scripts, Embeddings embeddings) {
+            Function<String, @Nullable Pipeline> pipelines, Scripts scripts, TextEmbedder embeddings) {
         Map<String, Operation.Factory> factories = new TreeMap<>();
         PipelineParser parser = new PipelineParser(factories, scripts);
         factories.put("acl_routing", RoutingOperations::byAccess);

@@ -1,7 +1,5 @@
 package io.diagon.coordinator.ingest.processors;
 
-import io.diagon.coordinator.embedding.Chunks;
-import io.diagon.coordinator.embedding.Embeddings;
 import io.diagon.coordinator.ingest.document.FieldPath;
 import io.diagon.coordinator.ingest.document.IngestDocument;
 import io.diagon.coordinator.ingest.pipeline.Operation;
@@ -27,11 +25,11 @@ final class TextEmbedding implements Operation {
     /** @param path of the source field */
     private record Target(List<String> path, String name) {}
 
-    private final Embeddings embeddings;
+    private final TextEmbedder embeddings;
     private final String model;
     private final List<Target> targets = new ArrayList<>();
 
-    TextEmbedding(ProcessorOptions options, Embeddings embeddings) {
+    TextEmbedding(ProcessorOptions options, TextEmbedder embeddings) {
         this.embeddings = embeddings;
         model = options.text("model_id", SemanticFields.BUILT_IN_MODEL);
         embeddings.require(model);
@@ -85,9 +83,8 @@ final class TextEmbedding implements Operation {
                     "field [" + field + "] has a value that is not a string or is empty, cannot process it");
         }
         document.requireTime(System.nanoTime());
-        List<String> chunks = Chunks.of(text);
         List<Float> values = new ArrayList<>();
-        for (float each : Chunks.mean(chunks, embeddings.ofChunks(model, chunks))) {
+        for (float each : embeddings.ofText(model, text)) {
             values.add(each);
         }
         document.reserve((long) VALUE_CHARACTERS * values.size());
