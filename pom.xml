@@ -20,6 +20,9 @@
     <module>libraries/protocol</module>
     <module>libraries/node</module>
     <module>libraries/scripts</module>
+    <module>libraries/dsl</module>
+    <module>libraries/ingest</module>
+    <module>libraries/storage</module>
     <module>libraries/embeddings</module>
     <module>libraries/console</module>
     <module>diagon-jna</module>
@@ -121,6 +124,21 @@
       <dependency>
         <groupId>io.diagon</groupId>
         <artifactId>diagon-scripts</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.diagon</groupId>
+        <artifactId>diagon-dsl</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.diagon</groupId>
+        <artifactId>diagon-ingest</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.diagon</groupId>
+        <artifactId>diagon-storage</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

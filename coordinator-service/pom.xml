@@ -16,6 +16,14 @@
       <artifactId>diagon-protocol</artifactId>
     </dependency>
     <dependency>
+      <groupId>io.diagon</groupId>
+      <artifactId>diagon-dsl</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.diagon</groupId>
+      <artifactId>diagon-ingest</artifactId>
+    </dependency>
+    <dependency>
       <groupId>com.cronutils</groupId>
       <artifactId>cron-utils</artifactId>
     </dependency>
@@ -63,23 +71,6 @@
     <dependency>
       <groupId>tools.jackson.dataformat</groupId>
       <artifactId>jackson-dataformat-yaml</artifactId>
-    </dependency>
-    <!-- Ingest processors: grok, dissect, user_agent and html_strip -->
-    <dependency>
-      <groupId>org.opensearch</groupId>
-      <artifactId>opensearch-grok</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>org.opensearch</groupId>
-      <artifactId>opensearch-dissect</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>com.github.ua-parser</groupId>
-      <artifactId>uap-java</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>org.apache.lucene</groupId>
-      <artifactId>lucene-analysis-common</artifactId>
     </dependency>
     <dependency>
       <groupId>org.springframework.boot</groupId>

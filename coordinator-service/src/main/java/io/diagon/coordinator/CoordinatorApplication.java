@@ -1,6 +1,6 @@
 package io.diagon.coordinator;
 
-import io.diagon.cluster.DnsCache;
+import io.diagon.membership.DnsCache;
 import org.springframework.boot.SpringApplication;
 import org.springframework.boot.SpringBootConfiguration;
 import org.springframework.boot.actuate.autoconfigure.web.ManagementContextConfiguration;

@@ -3,7 +3,7 @@ package io.diagon.coordinator;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.diagon.cluster.ClusterState;
-import io.diagon.coordinator.cluster.ClusterStateWatcher;
+import io.diagon.coordinator.core.cluster.ClusterStateWatcher;
 import io.diagon.protocol.cluster.ClusterStateMessage;
 import io.diagon.protocol.cluster.IndexMetadata;
 import io.diagon.protocol.mapping.FieldMapping;

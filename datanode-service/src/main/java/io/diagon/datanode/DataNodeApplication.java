@@ -1,6 +1,6 @@
 package io.diagon.datanode;
 
-import io.diagon.cluster.DnsCache;
+import io.diagon.membership.DnsCache;
 import org.springframework.boot.SpringApplication;
 import org.springframework.boot.autoconfigure.SpringBootApplication;
 import org.springframework.context.annotation.FullyQualifiedAnnotationBeanNameGenerator;

@@ -3,8 +3,8 @@ package io.diagon.standalone;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.diagon.coordinator.rest.RestRoutes;
-import io.diagon.coordinator.security.Action;
+import io.diagon.coordinator.core.access.Action;
+import io.diagon.coordinator.http.RestRoutes;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URLEncoder;

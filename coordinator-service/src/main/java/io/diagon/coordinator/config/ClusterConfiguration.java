@@ -1,11 +1,11 @@
 package io.diagon.coordinator.config;
 
-import io.diagon.coordinator.cluster.ClusterStateWatcher;
-import io.diagon.coordinator.cluster.MasterClient;
-import io.diagon.coordinator.cluster.MasterHttpSource;
-import io.diagon.coordinator.cluster.NodeConnections;
-import io.diagon.coordinator.cluster.Registration;
-import io.diagon.coordinator.security.resources.SecuritySource;
+import io.diagon.coordinator.core.access.resources.SecuritySource;
+import io.diagon.coordinator.core.cluster.ClusterStateWatcher;
+import io.diagon.coordinator.core.cluster.MasterClient;
+import io.diagon.coordinator.core.cluster.MasterHttpSource;
+import io.diagon.coordinator.core.cluster.NodeConnections;
+import io.diagon.coordinator.core.cluster.Registration;
 import io.diagon.kubernetes.DynamicSettings;
 import io.diagon.tls.NetworkSettings;
 import io.micrometer.core.instrument.Gauge;

@@ -1,7 +1,7 @@
 package io.diagon.coordinator.config;
 
-import io.diagon.coordinator.embedding.EmbeddingSettings;
-import io.diagon.coordinator.embedding.Embeddings;
+import io.diagon.coordinator.core.embedding.EmbeddingSettings;
+import io.diagon.coordinator.core.embedding.Embeddings;
 import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;

@@ -1,6 +1,6 @@
 package io.diagon.coordinator.config;
 
-import io.diagon.coordinator.cluster.EventLoops;
+import io.diagon.coordinator.core.cluster.EventLoops;
 import io.diagon.protocol.cluster.Node;
 import io.diagon.protocol.cluster.NodeRole;
 import io.diagon.tls.CertificateRoles;

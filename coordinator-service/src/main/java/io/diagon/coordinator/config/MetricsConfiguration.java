@@ -1,10 +1,10 @@
 package io.diagon.coordinator.config;
 
 import io.diagon.cluster.BuildVersion;
-import io.diagon.coordinator.admin.ClusterMetrics;
-import io.diagon.coordinator.admin.StatsCollector;
-import io.diagon.coordinator.cluster.ClusterStateWatcher;
-import io.diagon.coordinator.cluster.Registration;
+import io.diagon.coordinator.core.admin.ClusterMetrics;
+import io.diagon.coordinator.core.admin.StatsCollector;
+import io.diagon.coordinator.core.cluster.ClusterStateWatcher;
+import io.diagon.coordinator.core.cluster.Registration;
 import io.diagon.metrics.ServiceCollector;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import java.util.Map;

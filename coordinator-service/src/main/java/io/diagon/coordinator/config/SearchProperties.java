@@ -1,6 +1,6 @@
 package io.diagon.coordinator.config;
 
-import io.diagon.coordinator.cluster.NodeClient.CallLimits;
+import io.diagon.coordinator.core.cluster.NodeClient.CallLimits;
 import java.time.Duration;
 import java.util.List;
 import org.springframework.boot.context.properties.ConfigurationProperties;

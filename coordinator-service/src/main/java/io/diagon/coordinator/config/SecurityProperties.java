@@ -1,6 +1,6 @@
 package io.diagon.coordinator.config;
 
-import io.diagon.coordinator.security.AuditLog;
+import io.diagon.coordinator.core.access.AuditLog;
 import java.util.List;
 import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.context.properties.bind.DefaultValue;

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.diagon.cluster.ClusterState;
 import io.diagon.coordinator.CoordinatorApplication;
-import io.diagon.coordinator.cluster.ClusterStateWatcher;
 import io.diagon.coordinator.config.SearchConfiguration.BucketLimit;
+import io.diagon.coordinator.core.cluster.ClusterStateWatcher;
 import io.diagon.kubernetes.FakeApiServer;
 import java.time.Duration;
 import java.util.Optional;

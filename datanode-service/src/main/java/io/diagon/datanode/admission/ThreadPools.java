@@ -1,6 +1,6 @@
 package io.diagon.datanode.admission;
 
-import io.diagon.datanode.DataNodeSettings;
+import io.diagon.datanode.settings.DataNodeSettings;
 import java.util.List;
 
 /** The thread pools of a node, one for each kind of work, so that no kind starves another. */

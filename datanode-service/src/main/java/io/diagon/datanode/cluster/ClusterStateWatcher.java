@@ -1,9 +1,9 @@
 package io.diagon.datanode.cluster;
 
 import io.diagon.cluster.ClusterState;
-import io.diagon.cluster.LeaderClient;
-import io.diagon.cluster.Membership;
 import io.diagon.error.SearchException;
+import io.diagon.membership.LeaderClient;
+import io.diagon.membership.Membership;
 import io.diagon.protocol.cluster.WatchStateRequest;
 import io.diagon.protocol.cluster.WatchStateResponse;
 import java.time.Duration;

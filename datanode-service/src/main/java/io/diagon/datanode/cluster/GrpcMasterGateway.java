@@ -1,9 +1,9 @@
 package io.diagon.datanode.cluster;
 
 import io.diagon.cluster.ClusterState;
-import io.diagon.cluster.LeaderClient;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
+import io.diagon.membership.LeaderClient;
 import io.diagon.protocol.cluster.ClusterCommand;
 import io.diagon.protocol.cluster.CommandResponse;
 import io.diagon.protocol.cluster.IndexMetadata;

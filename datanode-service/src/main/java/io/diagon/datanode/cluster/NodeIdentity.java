@@ -1,6 +1,6 @@
 package io.diagon.datanode.cluster;
 
-import io.diagon.datanode.disk.DurableFiles;
+import io.diagon.storage.DurableFiles;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.channels.FileChannel;

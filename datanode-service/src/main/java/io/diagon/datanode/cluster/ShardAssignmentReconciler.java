@@ -1,6 +1,5 @@
 package io.diagon.datanode.cluster;
 
-import io.diagon.cluster.LeaderClient;
 import io.diagon.cluster.ShardKey;
 import io.diagon.datanode.recovery.RecoveryProgress;
 import io.diagon.datanode.shard.IndexShard;
@@ -11,6 +10,7 @@ import io.diagon.datanode.shard.ShardState;
 import io.diagon.datanode.shard.ShardStore;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
+import io.diagon.membership.LeaderClient;
 import io.diagon.protocol.shard.ShardRecord;
 import java.time.Duration;
 import java.util.HashMap;

@@ -1,8 +1,8 @@
 package io.diagon.datanode.cluster;
 
-import io.diagon.cluster.LeaderClient;
 import io.diagon.datanode.shard.ShardAssignment;
 import io.diagon.error.SearchException;
+import io.diagon.membership.LeaderClient;
 import io.diagon.protocol.cluster.ClusterCommand;
 import io.diagon.protocol.cluster.CommandResponse;
 import io.diagon.protocol.cluster.ShardFailedCommand;

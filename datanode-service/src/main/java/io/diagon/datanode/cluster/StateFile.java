@@ -1,8 +1,8 @@
 package io.diagon.datanode.cluster;
 
 import io.diagon.cluster.ClusterState;
-import io.diagon.datanode.disk.DurableFiles;
 import io.diagon.protocol.cluster.WatchStateResponse;
+import io.diagon.storage.DurableFiles;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;

@@ -1,6 +1,6 @@
 package io.diagon.datanode.config;
 
-import io.diagon.datanode.DataNodeSettings;
+import io.diagon.datanode.settings.DataNodeSettings;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;

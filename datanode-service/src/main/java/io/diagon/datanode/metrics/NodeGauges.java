@@ -1,6 +1,5 @@
 package io.diagon.datanode.metrics;
 
-import io.diagon.datanode.DataNodeSettings;
 import io.diagon.datanode.admission.IndexingPressure;
 import io.diagon.datanode.admission.WorkerPool;
 import io.diagon.datanode.disk.DiskSpace;
@@ -9,6 +8,7 @@ import io.diagon.datanode.replication.PrimaryGroups;
 import io.diagon.datanode.search.OpenReaders;
 import io.diagon.datanode.search.ReaderLeases;
 import io.diagon.datanode.search.RequestCache;
+import io.diagon.datanode.settings.DataNodeSettings;
 import io.diagon.datanode.shard.CorruptionMarkers;
 import io.diagon.datanode.shard.IndexShard;
 import io.diagon.datanode.shard.ShardRegistry;

@@ -1,9 +1,9 @@
 package io.diagon.datanode.metrics;
 
-import io.diagon.cluster.ProcessCounters;
 import io.diagon.datanode.admission.IndexingPressure;
 import io.diagon.datanode.admission.WorkerPool;
 import io.diagon.datanode.disk.DiskSpace;
+import io.diagon.metrics.ProcessCounters;
 import io.diagon.protocol.shard.CorruptionMarker;
 import io.diagon.protocol.shard.JvmAndHost;
 import io.diagon.protocol.shard.NodeSample;

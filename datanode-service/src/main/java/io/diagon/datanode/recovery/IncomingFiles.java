@@ -1,10 +1,10 @@
 package io.diagon.datanode.recovery;
 
-import io.diagon.datanode.disk.DurableFiles;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.protocol.replication.FileChunk;
 import io.diagon.protocol.replication.StoredFile;
+import io.diagon.storage.DurableFiles;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.file.Files;

@@ -2,7 +2,6 @@ package io.diagon.datanode.repository;
 
 import com.google.protobuf.MessageLite;
 import com.google.protobuf.Parser;
-import io.diagon.datanode.disk.DurableFiles;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.protocol.repository.ShardManifest;
@@ -10,6 +9,8 @@ import io.diagon.protocol.repository.SnapshotMetadata;
 import io.diagon.protocol.snapshot.Repository;
 import io.diagon.protocol.snapshot.Snapshot;
 import io.diagon.settings.RepositorySettings;
+import io.diagon.storage.BlobStore;
+import io.diagon.storage.DurableFiles;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;

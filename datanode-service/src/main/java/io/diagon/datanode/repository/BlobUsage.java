@@ -8,6 +8,7 @@ import io.diagon.protocol.repository.ShardManifest;
 import io.diagon.protocol.snapshot.OperationResult;
 import io.diagon.protocol.snapshot.ShardSnapshot;
 import io.diagon.protocol.snapshot.Snapshot;
+import io.diagon.storage.BlobStore;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;

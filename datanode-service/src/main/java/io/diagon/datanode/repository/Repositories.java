@@ -2,6 +2,9 @@ package io.diagon.datanode.repository;
 
 import io.diagon.protocol.snapshot.Repository;
 import io.diagon.settings.RepositorySettings;
+import io.diagon.storage.BlobStore;
+import io.diagon.storage.FileBlobStore;
+import io.diagon.storage.S3BlobStore;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;

@@ -2,13 +2,14 @@ package io.diagon.datanode.repository;
 
 import com.google.protobuf.ByteString;
 import io.diagon.cluster.ShardKey;
-import io.diagon.datanode.disk.DurableFiles;
 import io.diagon.datanode.recovery.RateLimiter;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.protocol.repository.ShardManifest;
 import io.diagon.protocol.snapshot.ShardSnapshot;
 import io.diagon.settings.RepositorySettings;
+import io.diagon.storage.BlobStore;
+import io.diagon.storage.DurableFiles;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.lang.foreign.Arena;

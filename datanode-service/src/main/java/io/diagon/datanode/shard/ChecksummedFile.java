@@ -2,9 +2,9 @@ package io.diagon.datanode.shard;
 
 import com.google.protobuf.MessageLite;
 import com.google.protobuf.Parser;
-import io.diagon.datanode.disk.DurableFiles;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
+import io.diagon.storage.DurableFiles;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;

@@ -1,11 +1,11 @@
 package io.diagon.datanode.shard;
 
 import io.diagon.cluster.ShardKey;
-import io.diagon.datanode.disk.DurableFiles;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.protocol.common.ShardId;
 import io.diagon.protocol.shard.CorruptionMarker;
+import io.diagon.storage.DurableFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

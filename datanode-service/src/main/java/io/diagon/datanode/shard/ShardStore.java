@@ -1,7 +1,6 @@
 package io.diagon.datanode.shard;
 
 import io.diagon.cluster.ShardKey;
-import io.diagon.datanode.disk.DurableFiles;
 import io.diagon.datanode.translog.LogFile;
 import io.diagon.datanode.translog.Translog;
 import io.diagon.error.ErrorCode;
@@ -10,6 +9,7 @@ import io.diagon.protocol.common.ShardId;
 import io.diagon.protocol.shard.CorruptionMarker;
 import io.diagon.protocol.shard.ShardCrashes;
 import io.diagon.protocol.shard.ShardRecord;
+import io.diagon.storage.DurableFiles;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;

@@ -1,17 +1,17 @@
 package io.diagon.datanode.shutdown;
 
 import io.diagon.cluster.ClusterState;
-import io.diagon.cluster.LeaderClient;
-import io.diagon.cluster.Membership;
-import io.diagon.datanode.DataNodeSettings;
 import io.diagon.datanode.cluster.AppliedState;
 import io.diagon.datanode.cluster.NodeIdentity;
 import io.diagon.datanode.replication.PrimaryGroups;
+import io.diagon.datanode.settings.DataNodeSettings;
 import io.diagon.datanode.shard.ShardRegistry;
 import io.diagon.datanode.shard.ShardState;
 import io.diagon.datanode.shutdown.ShutdownRequests.Reply;
 import io.diagon.datanode.shutdown.ShutdownResult.Outcome;
 import io.diagon.error.SearchException;
+import io.diagon.membership.LeaderClient;
+import io.diagon.membership.Membership;
 import java.time.Duration;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;

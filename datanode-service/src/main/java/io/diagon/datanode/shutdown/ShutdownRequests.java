@@ -1,9 +1,9 @@
 package io.diagon.datanode.shutdown;
 
-import io.diagon.cluster.LeaderClient;
 import io.diagon.datanode.cluster.AppliedState;
 import io.diagon.datanode.cluster.NodeIdentity;
 import io.diagon.error.SearchException;
+import io.diagon.membership.LeaderClient;
 import io.diagon.protocol.cluster.ClusterCommand;
 import io.diagon.protocol.cluster.CommandResponse;
 import io.diagon.protocol.cluster.NodeShutdownCommand;

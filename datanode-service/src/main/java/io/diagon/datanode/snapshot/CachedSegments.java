@@ -1,9 +1,9 @@
 package io.diagon.datanode.snapshot;
 
-import io.diagon.datanode.disk.DurableFiles;
 import io.diagon.datanode.repository.ShardFiles;
 import io.diagon.engine.NativeBlocks;
 import io.diagon.protocol.repository.ShardManifest;
+import io.diagon.storage.DurableFiles;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.file.Path;

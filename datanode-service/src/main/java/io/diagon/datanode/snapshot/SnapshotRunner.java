@@ -1,7 +1,6 @@
 package io.diagon.datanode.snapshot;
 
 import io.diagon.cluster.ClusterState;
-import io.diagon.cluster.LeaderClient;
 import io.diagon.cluster.ShardCopies;
 import io.diagon.cluster.ShardKey;
 import io.diagon.cluster.Snapshots;
@@ -16,6 +15,7 @@ import io.diagon.engine.NativeShardEngine;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.GrpcFailures;
 import io.diagon.error.SearchException;
+import io.diagon.membership.LeaderClient;
 import io.diagon.protocol.cluster.ClusterCommand;
 import io.diagon.protocol.cluster.CommandResponse;
 import io.diagon.protocol.cluster.NodeRole;

@@ -1,7 +1,6 @@
 package io.diagon.datanode.split;
 
 import io.diagon.cluster.ClusterState;
-import io.diagon.cluster.LeaderClient;
 import io.diagon.cluster.ShardKey;
 import io.diagon.datanode.admission.WorkerPool;
 import io.diagon.datanode.cluster.AppliedState;
@@ -16,6 +15,7 @@ import io.diagon.error.ErrorCode;
 import io.diagon.error.GrpcFailures;
 import io.diagon.error.SearchException;
 import io.diagon.index.DocumentRouter;
+import io.diagon.membership.LeaderClient;
 import io.diagon.protocol.cluster.ClusterCommand;
 import io.diagon.protocol.cluster.IndexMetadata;
 import io.diagon.protocol.lifecycle.Split;

@@ -1,7 +1,6 @@
 package io.diagon.datanode.split;
 
 import io.diagon.cluster.ClusterState;
-import io.diagon.cluster.LeaderClient;
 import io.diagon.cluster.ShardKey;
 import io.diagon.datanode.admission.WorkerPool;
 import io.diagon.datanode.cluster.AppliedState;
@@ -11,6 +10,7 @@ import io.diagon.datanode.shard.DynamicMappingWriter;
 import io.diagon.datanode.shard.IndexShard;
 import io.diagon.datanode.shard.ShardRegistry;
 import io.diagon.index.DocumentRouter;
+import io.diagon.membership.LeaderClient;
 import io.diagon.protocol.cluster.IndexMetadata;
 import io.diagon.protocol.lifecycle.Split;
 import java.util.HashSet;

@@ -1,6 +1,6 @@
 package io.diagon.datanode.translog;
 
-import io.diagon.datanode.disk.DurableFiles;
+import io.diagon.storage.DurableFiles;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;

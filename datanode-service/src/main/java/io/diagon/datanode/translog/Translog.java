@@ -1,9 +1,9 @@
 package io.diagon.datanode.translog;
 
-import io.diagon.datanode.disk.DurableFiles;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.protocol.write.WriteOperation;
+import io.diagon.storage.DurableFiles;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -3,9 +3,9 @@ package io.diagon.datanode.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.diagon.cluster.LeaderClient;
-import io.diagon.cluster.MasterAddresses;
 import io.diagon.error.SearchException;
+import io.diagon.membership.LeaderClient;
+import io.diagon.membership.MasterAddresses;
 import io.diagon.protocol.cluster.HeartbeatRequest;
 import io.diagon.protocol.cluster.HeartbeatResponse;
 import io.diagon.protocol.cluster.MasterServiceGrpc;

@@ -2,8 +2,8 @@ package io.diagon.datanode.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.diagon.cluster.LeaderClient;
-import io.diagon.cluster.Membership;
+import io.diagon.membership.LeaderClient;
+import io.diagon.membership.Membership;
 import io.diagon.protocol.cluster.HeartbeatRequest;
 import io.diagon.protocol.cluster.HeartbeatResponse;
 import io.diagon.protocol.cluster.MasterServiceGrpc;

@@ -10,6 +10,7 @@ import io.diagon.protocol.node.RefreshPolicy;
 import io.diagon.protocol.node.ShardBulkResult;
 import io.diagon.protocol.write.WriteBatch;
 import io.diagon.protocol.write.WriteOperation;
+import io.diagon.storage.DurableFiles;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayDeque;

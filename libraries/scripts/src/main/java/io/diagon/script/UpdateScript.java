@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.protocol.script.Script;
+import io.diagon.script.runtime.JsonMaps;
 import io.diagon.script.sandbox.Sandbox;
 import java.util.HashMap;
 import java.util.Map;

@@ -1,6 +1,5 @@
 package io.diagon.master.config;
 
-import io.diagon.cluster.ProcessCounters;
 import io.diagon.kubernetes.DynamicSettings;
 import io.diagon.master.allocation.Allocator;
 import io.diagon.master.allocation.FloodStage;
@@ -13,6 +12,7 @@ import io.diagon.master.state.ClusterStateMachine;
 import io.diagon.master.state.CommandQueue;
 import io.diagon.master.state.RaftNode;
 import io.diagon.master.state.RaftPeers;
+import io.diagon.metrics.ProcessCounters;
 import io.diagon.protocol.cluster.Node;
 import io.diagon.protocol.cluster.NodeRole;
 import io.diagon.protocol.shard.NodeStats;

@@ -1,11 +1,11 @@
 package io.diagon.master.index;
 
 import io.diagon.cluster.ClusterState;
+import io.diagon.cluster.IndexTemplates;
 import io.diagon.cluster.ShardCopies;
 import io.diagon.cluster.Snapshots;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
-import io.diagon.index.IndexTemplates;
 import io.diagon.master.allocation.RoutingChanges;
 import io.diagon.master.state.Decision;
 import io.diagon.protocol.cluster.ChangeIndexStateCommand;

@@ -1,11 +1,11 @@
 package io.diagon.master.index;
 
 import io.diagon.cluster.ClusterState;
+import io.diagon.cluster.DataStreams;
+import io.diagon.cluster.IndexTemplates;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
-import io.diagon.index.DataStreams;
 import io.diagon.index.IndexSortSettings;
-import io.diagon.index.IndexTemplates;
 import io.diagon.master.state.Decision;
 import io.diagon.protocol.cluster.CreateIndexCommand;
 import io.diagon.protocol.cluster.DeleteIndexCommand;

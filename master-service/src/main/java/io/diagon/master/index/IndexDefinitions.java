@@ -1,7 +1,7 @@
 package io.diagon.master.index;
 
 import io.diagon.cluster.ClusterState;
-import io.diagon.index.IndexTemplates;
+import io.diagon.cluster.IndexTemplates;
 import io.diagon.master.state.Decision;
 import io.diagon.protocol.cluster.IndexMetadata;
 import io.diagon.protocol.mapping.AnalysisSettings;

@@ -1,10 +1,10 @@
 package io.diagon.master.index;
 
 import io.diagon.cluster.ClusterState;
+import io.diagon.cluster.DataStreams;
 import io.diagon.cluster.ShardCopies;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
-import io.diagon.index.DataStreams;
 import io.diagon.index.DocumentRouter;
 import io.diagon.master.state.Decision;
 import io.diagon.protocol.cluster.IndexMetadata;

@@ -1,9 +1,9 @@
 package io.diagon.master.index;
 
 import io.diagon.cluster.ClusterState;
+import io.diagon.cluster.DataStreams;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
-import io.diagon.index.DataStreams;
 import io.diagon.master.state.Decision;
 import io.diagon.protocol.cluster.AliasMetadata;
 import io.diagon.protocol.cluster.CreateIndexCommand;

@@ -2,9 +2,9 @@ package io.diagon.master.index;
 
 import io.diagon.cluster.ClusterState;
 import io.diagon.cluster.ClusterState.TemplateKey;
+import io.diagon.cluster.IndexTemplates;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
-import io.diagon.index.IndexTemplates;
 import io.diagon.index.Wildcards;
 import io.diagon.master.state.Decision;
 import io.diagon.protocol.cluster.DeleteTemplateCommand;

@@ -1,7 +1,6 @@
 package io.diagon.master.leader;
 
 import io.diagon.cluster.ClusterState;
-import io.diagon.cluster.MasterAddresses;
 import io.diagon.error.SearchException;
 import io.diagon.master.allocation.Allocator;
 import io.diagon.master.allocation.FloodStage;
@@ -15,6 +14,7 @@ import io.diagon.master.state.Decision;
 import io.diagon.master.state.Decision.Decider;
 import io.diagon.master.state.RaftNode;
 import io.diagon.master.state.RaftPeers;
+import io.diagon.membership.MasterAddresses;
 import io.diagon.metrics.LatencyBuckets;
 import io.diagon.protocol.cluster.Node;
 import io.diagon.protocol.cluster.NodeRole;

@@ -1,10 +1,10 @@
 package io.diagon.master.snapshot;
 
 import io.diagon.cluster.ClusterState;
+import io.diagon.cluster.DataStreams;
 import io.diagon.cluster.Snapshots;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
-import io.diagon.index.DataStreams;
 import io.diagon.master.index.ClusterSettingsChange;
 import io.diagon.master.index.IndexCreation;
 import io.diagon.master.index.PolicyChanges;

@@ -2,9 +2,9 @@ package io.diagon.script.painless;
 
 import io.diagon.error.SearchException;
 import io.diagon.protocol.script.Script;
-import io.diagon.script.CompiledScript;
-import io.diagon.script.ScriptErrors;
-import io.diagon.script.Variables;
+import io.diagon.script.runtime.CompiledScript;
+import io.diagon.script.runtime.ScriptErrors;
+import io.diagon.script.runtime.Variables;
 import io.diagon.script.sandbox.EmptyMatches;
 import io.diagon.script.sandbox.Metering;
 import io.diagon.script.sandbox.Sandbox;

@@ -1,6 +1,6 @@
 package io.diagon.script.painless;
 
-import io.diagon.script.Variables;
+import io.diagon.script.runtime.Variables;
 import java.util.Objects;
 import org.apache.lucene.util.BytesRef;
 import org.apache.lucene.util.StringHelper;

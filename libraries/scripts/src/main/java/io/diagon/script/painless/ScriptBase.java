@@ -1,7 +1,7 @@
 package io.diagon.script.painless;
 
 import io.diagon.protocol.script.Script;
-import io.diagon.script.Variables;
+import io.diagon.script.runtime.Variables;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;

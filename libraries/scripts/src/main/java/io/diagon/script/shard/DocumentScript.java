@@ -2,10 +2,10 @@ package io.diagon.script.shard;
 
 import io.diagon.block.DocumentBlock;
 import io.diagon.protocol.script.Script;
-import io.diagon.script.CompiledScript;
-import io.diagon.script.PlainValues;
 import io.diagon.script.Scripts;
-import io.diagon.script.Variables;
+import io.diagon.script.runtime.CompiledScript;
+import io.diagon.script.runtime.PlainValues;
+import io.diagon.script.runtime.Variables;
 import io.diagon.script.sandbox.Sandbox;
 import java.util.ArrayList;
 import java.util.List;

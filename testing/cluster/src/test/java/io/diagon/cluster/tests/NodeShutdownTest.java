@@ -3,7 +3,7 @@ package io.diagon.cluster.tests;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.diagon.datanode.DataNode;
-import io.diagon.datanode.DataNodeSettings;
+import io.diagon.datanode.settings.DataNodeSettings;
 import io.diagon.datanode.shard.NativeEngines;
 import io.diagon.datanode.shutdown.ShutdownReason;
 import io.diagon.datanode.shutdown.ShutdownResult;

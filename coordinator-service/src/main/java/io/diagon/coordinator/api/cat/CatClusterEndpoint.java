@@ -1,0 +1,233 @@
+package io.diagon.coordinator.api.cat;
+
+import io.diagon.cluster.ClusterState;
+import io.diagon.coordinator.api.cat.CatTable.Cell;
+import io.diagon.coordinator.api.cat.CatTable.Column;
+import io.diagon.coordinator.core.access.Action;
+import io.diagon.coordinator.core.admin.ClusterHealth;
+import io.diagon.coordinator.core.cluster.ClusterStateWatcher;
+import io.diagon.coordinator.http.IndexParameters;
+import io.diagon.coordinator.http.RestEndpoint;
+import io.diagon.coordinator.http.RestMethod;
+import io.diagon.coordinator.http.RestRequest;
+import io.diagon.coordinator.http.RestResponse;
+import io.diagon.coordinator.http.RestRoutes;
+import io.diagon.index.Wildcards;
+import io.diagon.protocol.cluster.AliasMetadata;
+import io.diagon.protocol.cluster.IndexTemplate;
+import io.diagon.protocol.cluster.Node;
+import java.time.Instant;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import org.springframework.stereotype.Component;
+
+/** {@code _cat} itself, and the tables that need only the cluster state: health, cluster manager and aliases. */
+@Component
+final class CatClusterEndpoint implements RestEndpoint {
+    private static final List<Column> HEALTH = List.of(
+            Column.text("epoch", "t,time", "seconds since 1970-01-01 00:00:00"),
+            Column.text("timestamp", "ts,hms,hhmmss", "time in HH:MM:SS"),
+            Column.text("cluster", "cl", "cluster name"),
+            Column.text("status", "st", "health status"),
+            Column.number("node.total", "nt,nodeTotal", "total number of nodes"),
+            Column.number("node.data", "nd,nodeData", "number of nodes that can store data"),
+            Column.text("discovered_cluster_manager", "dcm", "whether a cluster manager is known"),
+            Column.number("shards", "t,sh,shards.total,shardsTotal", "total number of shards"),
+            Column.number("pri", "p,shards.primary,shardsPrimary", "number of primary shards"),
+            Column.number("relo", "r,shards.relocating,shardsRelocating", "number of relocating nodes"),
+            Column.number("init", "i,shards.initializing,shardsInitializing", "number of initializing nodes"),
+            Column.number("unassign", "u,shards.unassigned,shardsUnassigned", "number of unassigned shards"),
+            Column.number("pending_tasks", "pt,pendingTasks", "number of pending tasks"),
+            Column.number("max_task_wait_time", "mtwt,maxTaskWaitTime", "wait time of longest task pending"),
+            Column.number("active_shards_percent", "asp,activeShardsPercent", "active number of shards in percent"));
+    private static final List<Column> MASTER = List.of(
+            Column.text("id", "", "node id"),
+            Column.text("host", "h", "host name"),
+            Column.text("ip", "", "ip address"),
+            Column.text("node", "n", "node name"));
+    private static final List<Column> ALIASES = List.of(
+            Column.text("alias", "a", "alias name"),
+            Column.text("index", "i,idx", "index alias points to"),
+            Column.text("filter", "f,fi", "filter"),
+            Column.text("routing.index", "ri,routingIndex", "index routing"),
+            Column.text("routing.search", "rs,routingSearch", "search routing"),
+            Column.text("is_write_index", "w,isWriteIndex", "write index"));
+
+    private static final List<Column> TEMPLATES = List.of(
+            Column.text("name", "n", "template name"),
+            Column.text("index_patterns", "t", "template index patterns"),
+            Column.text("order", "o,p", "template application order/priority number"),
+            Column.text("version", "v", "version"),
+            Column.text("composed_of", "c", "component templates comprising index template"));
+
+    /** Tables that have no rows: there are no plugins, and masters apply changes without a queue. */
+    private static final Map<String, List<Column>> EMPTY = Map.of(
+            "plugins",
+            List.of(
+                    Column.text("id", "", "unique node id").hidden(),
+                    Column.text("name", "n", "node name"),
+                    Column.text("component", "c", "component"),
+                    Column.text("version", "v", "component version"),
+                    Column.text("description", "d", "plugin details").hidden()),
+            "pending_tasks",
+            List.of(
+                    Column.number("insertOrder", "o", "task insertion order"),
+                    Column.number("timeInQueue", "t", "how long task has been in queue"),
+                    Column.text("priority", "p", "task priority"),
+                    Column.text("source", "s", "task source")));
+
+    private final ClusterStateWatcher watcher;
+
+    CatClusterEndpoint(ClusterStateWatcher watcher) {
+        this.watcher = watcher;
+    }
+
+    @Override
+    public void register(RestRoutes routes) {
+        routes.on(RestMethod.GET, "/_cat", Action.MAIN, request -> RestResponse.text(root()), "");
+        routes.on(RestMethod.GET, "/_cat/health", Action.HEALTH, this::health, CatResponse.PARAMETERS + ",ts");
+        routes.on(RestMethod.GET, "/_cat/master", Action.STATE, this::master, CatResponse.PARAMETERS);
+        routes.on(RestMethod.GET, "/_cat/cluster_manager", Action.STATE, this::master, CatResponse.PARAMETERS);
+        String aliases = CatResponse.PARAMETERS + "," + IndexParameters.NAMES;
+        routes.on(RestMethod.GET, "/_cat/aliases", Action.GET_ALIASES, this::aliases, aliases);
+        routes.on(RestMethod.GET, "/_cat/aliases/{alias}", Action.GET_ALIASES, this::aliases, aliases);
+        EMPTY.forEach((name, columns) -> routes.on(
+                RestMethod.GET,
+                "/_cat/" + name,
+                Action.STATE,
+                request -> CatResponse.of(request, new CatTable(columns)),
+                CatResponse.PARAMETERS));
+        routes.on(RestMethod.GET, "/_cat/templates", Action.GET_TEMPLATE, this::templates, CatResponse.PARAMETERS);
+        routes.on(
+                RestMethod.GET, "/_cat/templates/{name}", Action.GET_TEMPLATE, this::templates, CatResponse.PARAMETERS);
+    }
+
+    private static String root() {
+        String tables = List.of(
+                        "aliases",
+                        "aliases/{alias}",
+                        "allocation",
+                        "allocation/{nodes}",
+                        "cluster_manager",
+                        "count",
+                        "count/{index}",
+                        "fielddata",
+                        "fielddata/{fields}",
+                        "health",
+                        "indices",
+                        "indices/{index}",
+                        "master",
+                        "nodeattrs",
+                        "nodes",
+                        "pending_tasks",
+                        "plugins",
+                        "recovery",
+                        "recovery/{index}",
+                        "repositories",
+                        "segments",
+                        "segments/{index}",
+                        "shards",
+                        "shards/{index}",
+                        "snapshots/{repository}",
+                        "tasks",
+                        "templates",
+                        "templates/{name}",
+                        "thread_pool",
+                        "thread_pool/{thread_pool_patterns}")
+                .stream()
+                .map(table -> "/_cat/" + table + "\n")
+                .collect(Collectors.joining());
+        return "=^.^=\n" + tables;
+    }
+
+    private RestResponse health(RestRequest request) {
+        ClusterState state = watcher.current();
+        ClusterHealth health =
+                ClusterHealth.of(state, List.copyOf(state.indices().values()));
+        ClusterHealth.Counts counts = health.counts();
+        long seconds = Instant.now().getEpochSecond();
+        int first = request.flag("ts", true) ? 0 : 2; // without the two columns of the time
+        CatTable table = new CatTable(HEALTH.subList(first, HEALTH.size()));
+        List<Cell> row = List.of(
+                Cell.of(seconds),
+                Cell.timeOfDay(seconds),
+                Cell.of(state.clusterName()),
+                Cell.of(health.status().text()),
+                Cell.of(health.nodes()),
+                Cell.of(health.dataNodes()),
+                Cell.of(Boolean.toString(state.node(state.masterNodeId()) != null)),
+                Cell.of(counts.active()),
+                Cell.of(counts.activePrimary()),
+                Cell.of(counts.relocating()),
+                Cell.of(counts.initializing()),
+                Cell.of(counts.unassigned()),
+                Cell.of(0),
+                Cell.of("-"),
+                Cell.of(String.format(Locale.ROOT, "%.1f%%", counts.activePercent())));
+        table.add(row.subList(first, row.size()));
+        return CatResponse.of(request, table);
+    }
+
+    private RestResponse master(RestRequest request) {
+        ClusterState state = watcher.current();
+        Node master = state.node(state.masterNodeId());
+        CatTable table = new CatTable(MASTER);
+        table.add(
+                master == null
+                        ? List.of(Cell.of("-"), Cell.of("-"), Cell.of("-"), Cell.of("-"))
+                        : List.of(
+                                Cell.of(master.getId()),
+                                Cell.of(master.getHost()),
+                                Cell.of(master.getHost()),
+                                Cell.of(master.getName())));
+        return CatResponse.of(request, table);
+    }
+
+    private RestResponse templates(RestRequest request) {
+        String pattern = request.parameter("name", "*");
+        CatTable table = new CatTable(TEMPLATES);
+        watcher.current().templates().values().stream()
+                .filter(template -> template.getKind() != IndexTemplate.Kind.COMPONENT)
+                .filter(template -> Wildcards.matches(pattern, template.getName()))
+                .forEach(template -> table.add(List.of(
+                        Cell.of(template.getName()),
+                        Cell.of(template.getIndexPatternsList().toString()),
+                        Cell.of(template.getPriority()),
+                        template.hasVersion() ? Cell.of(template.getVersion()) : Cell.EMPTY,
+                        template.getKind() == IndexTemplate.Kind.LEGACY
+                                ? Cell.EMPTY
+                                : Cell.of(template.getComposedOfList().toString()))));
+        return CatResponse.of(request, table);
+    }
+
+    private RestResponse aliases(RestRequest request) {
+        List<String> names = request.list("alias");
+        boolean showsHidden = IndexParameters.read(request, IndexParameters.ALL).expandHidden();
+        CatTable table = new CatTable(ALIASES);
+        request.view(watcher.current())
+                .indices()
+                .values()
+                .forEach(index -> new TreeMap<>(index.getAliasesMap()).forEach((name, alias) -> {
+                    if (alias.getIsHidden() && !showsHidden) {
+                        return;
+                    }
+                    if (names.isEmpty() || names.stream().anyMatch(pattern -> Wildcards.matches(pattern, name))) {
+                        table.add(alias(name, index.getName(), alias));
+                    }
+                }));
+        return CatResponse.of(request, table);
+    }
+
+    private static List<Cell> alias(String name, String index, AliasMetadata alias) {
+        return List.of(
+                Cell.of(name),
+                Cell.of(index),
+                Cell.of(alias.getFilter().isEmpty() ? "-" : "*"),
+                Cell.of(alias.getIndexRouting().isEmpty() ? "-" : alias.getIndexRouting()),
+                Cell.of(alias.getSearchRouting().isEmpty() ? "-" : alias.getSearchRouting()),
+                Cell.of(alias.hasIsWriteIndex() ? Boolean.toString(alias.getIsWriteIndex()) : "-"));
+    }
+}

@@ -1,0 +1,133 @@
+package io.diagon.coordinator.api.cat;
+
+import io.diagon.cluster.ClusterState;
+import io.diagon.coordinator.api.cat.CatTable.Cell;
+import io.diagon.coordinator.api.cat.CatTable.Column;
+import io.diagon.coordinator.core.access.Action;
+import io.diagon.coordinator.core.admin.ClusterHealth;
+import io.diagon.coordinator.core.admin.StatsCollector;
+import io.diagon.coordinator.core.cluster.ClusterStateWatcher;
+import io.diagon.coordinator.http.IndexParameters;
+import io.diagon.coordinator.http.RestEndpoint;
+import io.diagon.coordinator.http.RestMethod;
+import io.diagon.coordinator.http.RestRequest;
+import io.diagon.coordinator.http.RestResponse;
+import io.diagon.coordinator.http.RestRoutes;
+import io.diagon.error.ErrorCode;
+import io.diagon.error.SearchException;
+import io.diagon.protocol.cluster.IndexMetadata;
+import io.diagon.protocol.shard.ShardStats;
+import java.time.Instant;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import org.springframework.stereotype.Component;
+
+/** {@code _cat/indices} and {@code _cat/count}. */
+@Component
+final class CatIndicesEndpoint implements RestEndpoint {
+    private static final List<Column> INDICES = List.of(
+            Column.text("health", "h", "current health status"),
+            Column.text("status", "s", "open/close status"),
+            Column.text("index", "i,idx", "index name"),
+            Column.text("uuid", "id", "index uuid"),
+            Column.number("pri", "p,shards.primary,shardsPrimary", "number of primary shards"),
+            Column.number("rep", "r,shards.replica,shardsReplica", "number of replica shards"),
+            Column.number("docs.count", "dc,docsCount", "available docs"),
+            Column.number("docs.deleted", "dd,docsDeleted", "deleted docs"),
+            Column.number("creation.date", "cd", "index creation date (millisecond value)")
+                    .hidden(),
+            Column.text("creation.date.string", "cds", "index creation date (as string)")
+                    .hidden(),
+            Column.number("store.size", "ss,storeSize", "store size of primaries & replicas"),
+            Column.number("pri.store.size", "", "store size of primaries"));
+    private static final List<Column> COUNT = List.of(
+            Column.text("epoch", "t,time", "seconds since 1970-01-01 00:00:00"),
+            Column.text("timestamp", "ts,hms,hhmmss", "time in HH:MM:SS"),
+            Column.number("count", "dc,docs.count,docsCount", "the document count"));
+
+    private final ClusterStateWatcher watcher;
+    private final StatsCollector stats;
+
+    CatIndicesEndpoint(ClusterStateWatcher watcher, StatsCollector stats) {
+        this.watcher = watcher;
+        this.stats = stats;
+    }
+
+    @Override
+    public void register(RestRoutes routes) {
+        String parameters = CatResponse.PARAMETERS + "," + IndexParameters.NAMES;
+        String indices = parameters + ",health,pri,include_unloaded_segments";
+        routes.on(RestMethod.GET, "/_cat/indices", Action.INDEX_STATS, this::indices, indices);
+        routes.on(RestMethod.GET, "/_cat/indices/{index}", Action.INDEX_STATS, this::indices, indices);
+        routes.on(RestMethod.GET, "/_cat/count", Action.SEARCH, this::count, parameters);
+        routes.on(RestMethod.GET, "/_cat/count/{index}", Action.SEARCH, this::count, parameters);
+    }
+
+    private static List<IndexMetadata> resolve(ClusterState state, RestRequest request) {
+        return IndexParameters.resolve(state, request, IndexParameters.OPEN_AND_CLOSED);
+    }
+
+    private RestResponse indices(RestRequest request) {
+        ClusterState state = request.view(watcher.current());
+        String wanted = request.parameter("health", "").toLowerCase(Locale.ROOT);
+        if (!Set.of("", "green", "yellow", "red").contains(wanted)) {
+            throw new SearchException(ErrorCode.ILLEGAL_ARGUMENT, "unknown cluster health status [" + wanted + "]");
+        }
+        List<IndexMetadata> indices = resolve(state, request);
+        Map<String, List<ShardStats>> shards = stats.ofIndices(state, indices).byIndex();
+        CatTable table = new CatTable(INDICES);
+        for (IndexMetadata index : indices) {
+            ClusterHealth.IndexHealth health = ClusterHealth.index(state, index);
+            if (!wanted.isEmpty() && !wanted.equals(health.status().text())) {
+                continue;
+            }
+            table.add(row(health, shards.getOrDefault(index.getUuid(), List.of()), request.parameter("bytes", "")));
+        }
+        return CatResponse.of(request, table);
+    }
+
+    private static List<Cell> row(ClusterHealth.IndexHealth health, List<ShardStats> shards, String unit) {
+        IndexMetadata index = health.index();
+        boolean open = index.getState() == IndexMetadata.State.OPEN;
+        boolean hasStats = open && !shards.isEmpty();
+        List<ShardStats> primaries = StatsCollector.primaries(shards);
+        return List.of(
+                Cell.of(health.status().text()),
+                Cell.of(open ? "open" : "close"),
+                Cell.of(index.getName()),
+                Cell.of(index.getUuid()),
+                Cell.of(index.getNumberOfShards()),
+                Cell.of(index.getNumberOfReplicas()),
+                hasStats ? Cell.of(StatsCollector.docs(shards)) : Cell.EMPTY,
+                hasStats
+                        ? Cell.of(primaries.stream()
+                                .mapToLong(shard -> shard.getEngine().getDeletedDocs())
+                                .sum())
+                        : Cell.EMPTY,
+                Cell.of(index.getCreationMillis()),
+                Cell.of(Instant.ofEpochMilli(index.getCreationMillis()).toString()),
+                hasStats ? Cell.bytes(storeBytes(shards), unit) : Cell.EMPTY,
+                hasStats ? Cell.bytes(storeBytes(primaries), unit) : Cell.EMPTY);
+    }
+
+    private static long storeBytes(List<ShardStats> shards) {
+        return shards.stream()
+                .mapToLong(shard -> shard.getEngine().getStoreBytes())
+                .sum();
+    }
+
+    private RestResponse count(RestRequest request) {
+        ClusterState state = request.view(watcher.current());
+        List<IndexMetadata> indices = resolve(state, request);
+        indices.forEach(index -> request.access().checkAllDocuments(index, "_cat/count"));
+        long count = stats.ofIndices(state, indices).byIndex().values().stream()
+                .mapToLong(StatsCollector::docs)
+                .sum();
+        long seconds = Instant.now().getEpochSecond();
+        CatTable table = new CatTable(COUNT);
+        table.add(List.of(Cell.of(seconds), Cell.timeOfDay(seconds), Cell.of(count)));
+        return CatResponse.of(request, table);
+    }
+}

@@ -1,0 +1,287 @@
+package io.diagon.coordinator.api.cat;
+
+import io.diagon.cluster.ClusterState;
+import io.diagon.coordinator.api.cat.CatTable.Cell;
+import io.diagon.coordinator.api.cat.CatTable.Column;
+import io.diagon.coordinator.core.access.Action;
+import io.diagon.coordinator.core.admin.StatsCollector;
+import io.diagon.coordinator.core.admin.ThreadPoolStats;
+import io.diagon.coordinator.core.cluster.ClusterStateWatcher;
+import io.diagon.coordinator.http.RestEndpoint;
+import io.diagon.coordinator.http.RestMethod;
+import io.diagon.coordinator.http.RestRequest;
+import io.diagon.coordinator.http.RestResponse;
+import io.diagon.coordinator.http.RestRoutes;
+import io.diagon.index.Wildcards;
+import io.diagon.protocol.cluster.Node;
+import io.diagon.protocol.cluster.NodeRole;
+import io.diagon.protocol.shard.JvmAndHost;
+import io.diagon.protocol.shard.NodeStats;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import org.springframework.stereotype.Component;
+
+/** {@code _cat/nodes}, {@code _cat/fielddata}, {@code _cat/thread_pool} and {@code _cat/nodeattrs}. Shard allocation awareness and filtering use the node attributes. */
+@Component
+final class CatNodesEndpoint implements RestEndpoint {
+    private static final List<Column> NODES = List.of(
+            Column.text("ip", "i", "ip address"),
+            Column.number("heap.current", "hc,heapCurrent", "used heap").hidden(),
+            Column.number("heap.percent", "hp,heapPercent", "used heap ratio"),
+            Column.number("heap.max", "hm,heapMax", "max configured heap").hidden(),
+            Column.number("ram.percent", "rp,ramPercent", "used machine memory ratio"),
+            Column.number("cpu", "", "recent cpu usage"),
+            Column.number("load_1m", "l", "1m load avg"),
+            Column.number("load_5m", "", "5m load avg"),
+            Column.number("load_15m", "", "15m load avg"),
+            Column.text(
+                    "node.role",
+                    "r,role,nodeRole",
+                    "m:cluster_manager eligible node, d:data node, -:coordinating node only"),
+            Column.text("node.roles", "rs,all roles", "names of the roles"),
+            Column.text("cluster_manager", "m,master", "*:current cluster manager"),
+            Column.text("name", "n", "node name"),
+            Column.text("id", "nodeId", "unique node id").hidden(),
+            Column.text("port", "po", "bound transport port").hidden(),
+            Column.text("version", "v", "version").hidden(),
+            Column.number("disk.total", "dt,diskTotal", "total disk space").hidden(),
+            Column.number("disk.used", "du,diskUsed", "used disk space").hidden(),
+            Column.number("disk.avail", "d,da,disk,diskAvail", "available disk space")
+                    .hidden(),
+            Column.number("disk.used_percent", "dup,diskUsedPercent", "used disk space percentage")
+                    .hidden(),
+            Column.number("file_desc.current", "fdc,fileDescriptorCurrent", "used file descriptors")
+                    .hidden(),
+            Column.number("file_desc.percent", "fdp,fileDescriptorPercent", "used file descriptor ratio")
+                    .hidden(),
+            Column.number("file_desc.max", "fdm,fileDescriptorMax", "max file descriptors")
+                    .hidden(),
+            Column.text("http_address", "http", "bound http address").hidden());
+    private static final List<Column> THREAD_POOLS = List.of(
+            Column.text("node_name", "nn", "node name"),
+            Column.text("node_id", "id", "persistent node id").hidden(),
+            Column.number("pid", "p", "process id").hidden(),
+            Column.text("host", "h", "host name").hidden(),
+            Column.text("ip", "i", "ip address").hidden(),
+            Column.number("port", "po", "bound transport port").hidden(),
+            Column.text("name", "n", "thread pool name"),
+            Column.text("type", "t", "thread pool type").hidden(),
+            Column.number("active", "a", "number of active threads"),
+            Column.number("size", "sz", "number of threads").hidden(),
+            Column.number("queue", "q", "number of tasks currently in queue"),
+            Column.number("rejected", "r", "number of rejected tasks"),
+            Column.number("completed", "c", "number of completed tasks").hidden());
+    private static final List<Column> NODE_ATTRIBUTES = List.of(
+            Column.text("node", "name", "node name"),
+            Column.text("id", "nodeId", "unique node id").hidden(),
+            Column.number("pid", "p", "process id").hidden(),
+            Column.text("host", "h", "host name"),
+            Column.text("ip", "i", "ip address"),
+            Column.number("port", "po", "bound transport port").hidden(),
+            Column.text("attr", "attr.name", "attribute description"),
+            Column.text("value", "attr.value", "attribute value"));
+
+    private static final List<Column> FIELDDATA = List.of(
+            Column.text("id", "", "node id"),
+            Column.text("host", "h", "host name"),
+            Column.text("ip", "", "ip address"),
+            Column.text("node", "n", "node name"),
+            Column.text("field", "f", "field name"),
+            Column.number("size", "s", "field data usage"));
+
+    private final ClusterStateWatcher watcher;
+    private final StatsCollector stats;
+
+    CatNodesEndpoint(ClusterStateWatcher watcher, StatsCollector stats) {
+        this.watcher = watcher;
+        this.stats = stats;
+    }
+
+    @Override
+    public void register(RestRoutes routes) {
+        routes.on(RestMethod.GET, "/_cat/nodes", Action.NODES_STATS, this::nodes, CatResponse.PARAMETERS + ",full_id");
+        routes.on(RestMethod.GET, "/_cat/nodeattrs", Action.NODES_INFO, this::attributes, CatResponse.PARAMETERS);
+        routes.on(
+                RestMethod.GET,
+                "/_cat/fielddata",
+                Action.NODES_STATS,
+                this::fielddata,
+                CatResponse.PARAMETERS + ",fields");
+        routes.on(
+                RestMethod.GET,
+                "/_cat/fielddata/{fields}",
+                Action.NODES_STATS,
+                this::fielddata,
+                CatResponse.PARAMETERS);
+        routes.on(RestMethod.GET, "/_cat/thread_pool", Action.NODES_STATS, this::threadPools, CatResponse.PARAMETERS);
+        routes.on(
+                RestMethod.GET,
+                "/_cat/thread_pool/{thread_pool_patterns}",
+                Action.NODES_STATS,
+                this::threadPools,
+                CatResponse.PARAMETERS);
+    }
+
+    private RestResponse nodes(RestRequest request) {
+        ClusterState state = watcher.current();
+        Map<Node, NodeStats> collected = stats.ofNodes(state).nodes();
+        CatTable table = new CatTable(NODES);
+        for (Node node : state.nodes().values()) {
+            NodeStats nodeStats = collected.get(node);
+            table.add(node(
+                    node,
+                    node.getId().equals(state.masterNodeId()),
+                    nodeStats == null ? null : nodeStats.getHost(),
+                    request.flag("full_id", false),
+                    request.parameter("bytes", "")));
+        }
+        return CatResponse.of(request, table);
+    }
+
+    /** The memory of text fields that aggregations and sorts have read. */
+    private RestResponse fielddata(RestRequest request) {
+        List<String> selected = request.list("fields");
+        CatTable table = new CatTable(FIELDDATA);
+        stats.ofNodes(watcher.current()).nodes().forEach((node, nodeStats) -> {
+            Map<String, Long> sizes = new TreeMap<>();
+            nodeStats.getShardsList().stream()
+                    .flatMap(shard -> shard.getEngine().getFielddataList().stream())
+                    .forEach(field -> sizes.merge(field.getField(), field.getBytes(), Long::sum));
+            sizes.forEach((field, bytes) -> {
+                if (selected.isEmpty() || selected.contains(field)) {
+                    table.add(List.of(
+                            Cell.of(node.getId()),
+                            Cell.of(node.getHost()),
+                            Cell.of(node.getHost()),
+                            Cell.of(node.getName()),
+                            Cell.of(field),
+                            Cell.bytes(bytes, request.parameter("bytes", ""))));
+                }
+            });
+        });
+        return CatResponse.of(request, table);
+    }
+
+    private RestResponse threadPools(RestRequest request) {
+        List<String> patterns = request.list("thread_pool_patterns");
+        CatTable table = new CatTable(THREAD_POOLS);
+        stats.ofNodes(watcher.current()).nodes().forEach((node, nodeStats) -> {
+            JvmAndHost host = nodeStats.getHost();
+            if (!node.getRolesList().contains(NodeRole.DATA)) {
+                return;
+            }
+            for (ThreadPoolStats pool : ThreadPoolStats.of(host)) {
+                if (patterns.isEmpty()
+                        || patterns.stream().anyMatch(pattern -> Wildcards.matches(pattern, pool.name()))) {
+                    table.add(List.of(
+                            Cell.of(node.getName()),
+                            Cell.of(node.getId()),
+                            Cell.of(host.getPid()),
+                            Cell.of(node.getHost()),
+                            Cell.of(node.getHost()),
+                            Cell.of(node.getGrpcPort()),
+                            Cell.of(pool.name()),
+                            Cell.of("fixed"),
+                            Cell.of(pool.active()),
+                            Cell.of(pool.threads()),
+                            Cell.of(pool.queue()),
+                            Cell.of(pool.rejected()),
+                            Cell.of(pool.completed())));
+                }
+            }
+        });
+        return CatResponse.of(request, table);
+    }
+
+    private static List<Cell> node(
+            Node node, boolean isMaster, @Nullable JvmAndHost nullableHost, boolean fullId, String unit) {
+        boolean hasStats = nullableHost != null;
+        JvmAndHost host = nullableHost == null ? JvmAndHost.getDefaultInstance() : nullableHost;
+        long diskTotal = host.getDiskTotalBytes();
+        long diskUsed = diskTotal - host.getDiskFreeBytes();
+        boolean hasDisk = diskTotal > 0;
+        return List.of(
+                Cell.of(node.getHost()),
+                hasStats ? Cell.bytes(host.getHeapUsedBytes(), unit) : Cell.EMPTY,
+                hasStats ? Cell.of(percent(host.getHeapUsedBytes(), host.getHeapMaxBytes())) : Cell.EMPTY,
+                hasStats ? Cell.bytes(host.getHeapMaxBytes(), unit) : Cell.EMPTY,
+                hasStats
+                        ? Cell.of(percent(
+                                host.getMemoryTotalBytes() - host.getMemoryFreeBytes(), host.getMemoryTotalBytes()))
+                        : Cell.EMPTY,
+                hasStats ? Cell.of(Math.round(host.getCpuPercent())) : Cell.EMPTY,
+                hasStats && host.getLoadAverage() >= 0 ? decimal(host.getLoadAverage()) : Cell.EMPTY,
+                host.getLoadAverage5M() > 0 ? decimal(host.getLoadAverage5M()) : Cell.EMPTY,
+                host.getLoadAverage15M() > 0 ? decimal(host.getLoadAverage15M()) : Cell.EMPTY,
+                Cell.of(letters(node)),
+                Cell.of(node.getRolesList().stream().map(CatNodesEndpoint::role).collect(Collectors.joining(","))),
+                Cell.of(isMaster ? "*" : "-"),
+                Cell.of(node.getName()),
+                Cell.of(
+                        fullId
+                                ? node.getId()
+                                : node.getId()
+                                        .substring(0, Math.min(4, node.getId().length()))),
+                Cell.of(node.getGrpcPort()),
+                Cell.of(node.getVersion()),
+                hasDisk ? Cell.bytes(diskTotal, unit) : Cell.EMPTY,
+                hasDisk ? Cell.bytes(diskUsed, unit) : Cell.EMPTY,
+                hasDisk ? Cell.bytes(host.getDiskFreeBytes(), unit) : Cell.EMPTY,
+                hasDisk ? decimal(100.0 * diskUsed / diskTotal) : Cell.EMPTY,
+                hasStats ? Cell.of(host.getOpenFiles()) : Cell.EMPTY,
+                hasStats ? Cell.of(percent(host.getOpenFiles(), host.getMaxFiles())) : Cell.EMPTY,
+                hasStats ? Cell.of(host.getMaxFiles()) : Cell.EMPTY,
+                node.getHttpPort() > 0 ? Cell.of(node.getHost() + ":" + node.getHttpPort()) : Cell.EMPTY);
+    }
+
+    private static Cell decimal(double value) {
+        return new Cell(String.format(Locale.ROOT, "%.2f", value), value);
+    }
+
+    private static long percent(long part, long whole) {
+        return whole <= 0 ? 0 : Math.round(100.0 * part / whole);
+    }
+
+    private static String letters(Node node) {
+        String letters = (node.getRolesList().contains(NodeRole.DATA) ? "d" : "")
+                + (node.getRolesList().contains(NodeRole.MASTER) ? "m" : "");
+        return letters.isEmpty() ? "-" : letters;
+    }
+
+    private static String role(NodeRole role) {
+        return switch (role) {
+            case MASTER -> "cluster_manager";
+            case DATA -> "data";
+            case COORDINATOR, NODE_ROLE_UNSPECIFIED, UNRECOGNIZED -> "-";
+        };
+    }
+
+    private RestResponse attributes(RestRequest request) {
+        CatTable table = new CatTable(NODE_ATTRIBUTES);
+        ClusterState state = watcher.current();
+        Map<Node, NodeStats> collected = stats.ofNodes(state).nodes();
+        List<Node> nodes = state.nodes().values().stream()
+                .sorted(Comparator.comparing(Node::getName))
+                .toList();
+        for (Node node : nodes) {
+            new TreeMap<>(node.getAttributesMap())
+                    .forEach((attribute, value) -> table.add(List.of(
+                            Cell.of(node.getName()),
+                            Cell.of(node.getId()),
+                            collected.containsKey(node)
+                                    ? Cell.of(collected.get(node).getHost().getPid())
+                                    : Cell.EMPTY,
+                            Cell.of(node.getHost()),
+                            Cell.of(node.getHost()),
+                            Cell.of(node.getGrpcPort()),
+                            Cell.of(attribute),
+                            Cell.of(value))));
+        }
+        return CatResponse.of(request, table);
+    }
+}

@@ -1,0 +1,120 @@
+package io.diagon.coordinator.api.cat;
+
+import io.diagon.coordinator.api.cat.CatTable.Cell;
+import io.diagon.coordinator.api.cat.CatTable.Column;
+import io.diagon.coordinator.api.cat.CatTable.SelectedColumn;
+import io.diagon.coordinator.http.RestRequest;
+import io.diagon.coordinator.http.RestResponse;
+import io.diagon.error.ErrorCode;
+import io.diagon.error.SearchException;
+import java.util.List;
+import tools.jackson.core.JsonGenerator;
+
+/** Renders a table as aligned text, or as JSON and its like, by the URL parameters that all {@code _cat} requests have. */
+final class CatResponse {
+    static final String PARAMETERS = "h,help,v,s,bytes,time,size,local,master_timeout,cluster_manager_timeout,timeout";
+
+    private CatResponse() {}
+
+    /**
+     * How a request wants the table.
+     *
+     * @param headers whether the first line has the names of the columns
+     * @param columns the selected columns; empty for the default columns
+     * @param sort the columns to sort by
+     */
+    private record Options(boolean headers, List<String> columns, List<String> sort) {}
+
+    static RestResponse of(RestRequest request, CatTable table) {
+        if (request.flag("help", false)) {
+            return RestResponse.text(help(table));
+        }
+        Options options = new Options(request.flag("v", false), request.list("h"), request.list("s"));
+        String format = request.parameter("format", "text");
+        return switch (format) {
+            case "text", "txt" -> RestResponse.text(text(table, options));
+            case "json", "yaml", "cbor", "smile" -> RestResponse.json(json -> json(table, options, json));
+            default ->
+                throw new SearchException(ErrorCode.ILLEGAL_ARGUMENT, "format is not supported [" + format + "]");
+        };
+    }
+
+    private static String text(CatTable table, Options options) {
+        List<SelectedColumn> selected = table.select(options.columns);
+        List<List<Cell>> rows = table.sortedRows(options.sort);
+        int[] widths = new int[selected.size()];
+        for (int i = 0; i < widths.length; i++) {
+            int position = selected.get(i).position();
+            widths[i] = options.headers ? selected.get(i).header().length() : 0;
+            for (List<Cell> row : rows) {
+                widths[i] = Math.max(widths[i], row.get(position).text().length());
+            }
+        }
+        StringBuilder out = new StringBuilder();
+        if (options.headers) {
+            for (int i = 0; i < widths.length; i++) {
+                appendCell(
+                        out,
+                        selected.get(i).header(),
+                        i,
+                        widths,
+                        table.columns().get(selected.get(i).position()).alignedRight());
+            }
+            out.append('\n');
+        }
+        for (List<Cell> row : rows) {
+            for (int i = 0; i < widths.length; i++) {
+                int position = selected.get(i).position();
+                appendCell(
+                        out,
+                        row.get(position).text(),
+                        i,
+                        widths,
+                        table.columns().get(position).alignedRight());
+            }
+            out.append('\n');
+        }
+        return out.toString();
+    }
+
+    /** Appends a cell with its padding. The last column has no padding after its text. */
+    private static void appendCell(StringBuilder out, String text, int column, int[] widths, boolean right) {
+        String padding = " ".repeat(widths[column] - text.length());
+        boolean last = column == widths.length - 1;
+        if (column > 0) {
+            out.append(' ');
+        }
+        out.append(right ? padding : "").append(text).append(right || last ? "" : padding);
+    }
+
+    private static void json(CatTable table, Options options, JsonGenerator json) {
+        List<SelectedColumn> selected = table.select(options.columns);
+        json.writeStartArray();
+        for (List<Cell> row : table.sortedRows(options.sort)) {
+            json.writeStartObject();
+            for (SelectedColumn column : selected) {
+                Cell cell = row.get(column.position());
+                if (cell.equals(Cell.EMPTY)) {
+                    json.writeNullProperty(column.header());
+                } else {
+                    json.writeStringProperty(column.header(), cell.text());
+                }
+            }
+            json.writeEndObject();
+        }
+        json.writeEndArray();
+    }
+
+    /** Lists the columns with their descriptions. */
+    private static String help(CatTable table) {
+        CatTable help = new CatTable(List.of(
+                Column.text("name", "", ""), Column.text("aliases", "", ""), Column.text("description", "", "")));
+        for (Column column : table.columns()) {
+            help.add(List.of(
+                    Cell.of(column.name()),
+                    Cell.of("| " + (column.aliases().isEmpty() ? "-" : String.join(",", column.aliases()))),
+                    Cell.of("| " + column.description())));
+        }
+        return text(help, new Options(false, List.of(), List.of()));
+    }
+}

@@ -1,0 +1,155 @@
+package io.diagon.coordinator.api.cat;
+
+import io.diagon.dsl.format.HumanReadable;
+import io.diagon.error.ErrorCode;
+import io.diagon.error.SearchException;
+import io.diagon.index.Wildcards;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+
+/** The table of a {@code _cat} response: all its columns and rows, before the request selects and sorts them. */
+final class CatTable {
+    /**
+     * A column of a table.
+     *
+     * @param aliases shorter names that a request can also use
+     * @param alignedRight whether the text is aligned to the right
+     * @param shownByDefault whether the column is shown if the request does not select columns
+     */
+    record Column(String name, List<String> aliases, boolean alignedRight, boolean shownByDefault, String description) {
+        /** @param aliases joined by commas */
+        static Column text(String name, String aliases, String description) {
+            return new Column(name, split(aliases), false, true, description);
+        }
+
+        /** @param aliases joined by commas */
+        static Column number(String name, String aliases, String description) {
+            return new Column(name, split(aliases), true, true, description);
+        }
+
+        Column hidden() {
+            return new Column(name, aliases, alignedRight, false, description);
+        }
+
+        private static List<String> split(String aliases) {
+            return aliases.isEmpty() ? List.of() : List.of(aliases.split(",", -1));
+        }
+
+        boolean isCalled(String other) {
+            return name.equals(other) || aliases.contains(other);
+        }
+    }
+
+    /**
+     * A value in a table.
+     *
+     * @param sortKey the number that the cell is sorted by; NaN if it is sorted by its text
+     */
+    record Cell(String text, double sortKey) implements Comparable<Cell> {
+        static final Cell EMPTY = new Cell("", Double.NaN);
+
+        static Cell of(String text) {
+            return new Cell(text, Double.NaN);
+        }
+
+        static Cell of(long number) {
+            return new Cell(Long.toString(number), number);
+        }
+
+        /** @param unit the parameter {@code bytes} of the request; empty for the most readable unit */
+        static Cell bytes(long bytes, String unit) {
+            return new Cell(HumanReadable.bytes(bytes, unit), bytes);
+        }
+
+        static Cell duration(long millis) {
+            return new Cell(HumanReadable.duration(millis), millis);
+        }
+
+        /** The time of day in UTC. */
+        static Cell timeOfDay(long epochSecond) {
+            long second = Math.floorMod(epochSecond, 86_400L);
+            return of(String.format(Locale.ROOT, "%02d:%02d:%02d", second / 3600, second / 60 % 60, second % 60));
+        }
+
+        @Override
+        public int compareTo(Cell other) {
+            boolean numbers = !Double.isNaN(sortKey) && !Double.isNaN(other.sortKey);
+            return numbers ? Double.compare(sortKey, other.sortKey) : text.compareTo(other.text);
+        }
+    }
+
+    /**
+     * A column that the response shows.
+     *
+     * @param header the name or the alias that the request used
+     */
+    record SelectedColumn(int position, String header) {}
+
+    private final List<Column> columns;
+    private final List<List<Cell>> rows = new ArrayList<>();
+
+    CatTable(List<Column> columns) {
+        this.columns = List.copyOf(columns);
+    }
+
+    /** @param row one cell for each column, in the order of the columns */
+    void add(List<Cell> row) {
+        if (row.size() != columns.size()) {
+            throw new IllegalArgumentException("a row of " + row.size() + " cells for " + columns.size() + " columns");
+        }
+        rows.add(List.copyOf(row));
+    }
+
+    /** @param names column names, aliases or patterns; empty for the default columns */
+    List<SelectedColumn> select(List<String> names) {
+        List<SelectedColumn> selected = new ArrayList<>();
+        if (names.isEmpty()) {
+            for (int i = 0; i < columns.size(); i++) {
+                if (columns.get(i).shownByDefault()) {
+                    selected.add(new SelectedColumn(i, columns.get(i).name()));
+                }
+            }
+        }
+        for (String name : names) {
+            for (int i = 0; i < columns.size(); i++) {
+                Column column = columns.get(i);
+                if (Wildcards.isPattern(name) ? Wildcards.matches(name, column.name()) : column.isCalled(name)) {
+                    selected.add(new SelectedColumn(i, Wildcards.isPattern(name) ? column.name() : name));
+                }
+            }
+        }
+        return selected;
+    }
+
+    /** @param keys column names, with {@code :desc} for descending order. Later keys order rows that are equal by the earlier ones. */
+    List<List<Cell>> sortedRows(List<String> keys) {
+        Comparator<List<Cell>> order = null;
+        for (String key : keys) {
+            int colon = key.lastIndexOf(':');
+            String name = colon < 0 ? key : key.substring(0, colon);
+            int position = position(name)
+                    .orElseThrow(() -> new SearchException(
+                            ErrorCode.UNSUPPORTED_OPERATION, "Unable to sort by unknown sort key `" + name + "`"));
+            Comparator<List<Cell>> byColumn = Comparator.comparing(row -> row.get(position));
+            byColumn = colon >= 0 && key.substring(colon + 1).equals("desc") ? byColumn.reversed() : byColumn;
+            order = order == null ? byColumn : order.thenComparing(byColumn);
+        }
+        return order == null ? List.copyOf(rows) : rows.stream().sorted(order).toList();
+    }
+
+    private Optional<Integer> position(String name) {
+        for (int i = 0; i < columns.size(); i++) {
+            if (columns.get(i).isCalled(name)) {
+                return Optional.of(i);
+            }
+        }
+        return Optional.empty();
+    }
+
+    List<Column> columns() {
+        return columns;
+    }
+}

@@ -1,0 +1,104 @@
+package io.diagon.coordinator.api.cat;
+
+import io.diagon.coordinator.api.cat.CatTable.Cell;
+import io.diagon.coordinator.api.cat.CatTable.Column;
+import io.diagon.coordinator.api.tasks.ClusterTasks;
+import io.diagon.coordinator.core.access.Action;
+import io.diagon.coordinator.core.tasks.TaskRegistry;
+import io.diagon.coordinator.http.RestEndpoint;
+import io.diagon.coordinator.http.RestMethod;
+import io.diagon.coordinator.http.RestRequest;
+import io.diagon.coordinator.http.RestResponse;
+import io.diagon.coordinator.http.RestRoutes;
+import io.diagon.dsl.json.Json;
+import io.diagon.protocol.cluster.Node;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import org.springframework.stereotype.Component;
+
+/** {@code _cat/tasks}. */
+@Component
+final class CatTasksEndpoint implements RestEndpoint {
+    private static final List<Column> TASKS = List.of(
+            Column.text("id", "", "id of the task with the node").hidden(),
+            Column.text("action", "ac", "task action"),
+            Column.text("task_id", "ti", "unique task id"),
+            Column.text("parent_task_id", "pti", "parent task id"),
+            Column.text("type", "ty", "task type"),
+            Column.text("start_time", "start", "start time in ms"),
+            Column.text("timestamp", "ts,hms,hhmmss", "start time in HH:MM:SS"),
+            Column.text("running_time_ns", "time", "running time ns").hidden(),
+            Column.text("running_time", "time", "running time"),
+            Column.text("node_id", "ni", "unique node id").hidden(),
+            Column.text("ip", "i", "ip address"),
+            Column.text("port", "po", "bound transport port").hidden(),
+            Column.text("node", "n", "node name"),
+            Column.text("version", "v", "version").hidden(),
+            Column.text("x_opaque_id", "x", "X-Opaque-ID header").hidden());
+    private static final Column DESCRIPTION = Column.text("description", "desc", "task action description");
+
+    private final ClusterTasks tasks;
+    private final TaskRegistry registry;
+
+    CatTasksEndpoint(ClusterTasks tasks, TaskRegistry registry) {
+        this.tasks = tasks;
+        this.registry = registry;
+    }
+
+    @Override
+    public void register(RestRoutes routes) {
+        routes.on(
+                RestMethod.GET,
+                "/_cat/tasks",
+                Action.LIST_TASKS,
+                request -> registry.call("cluster:monitor/tasks/lists", "", json -> {}, task -> list(request)),
+                CatResponse.PARAMETERS + ",nodes,actions,detailed,parent_task_id");
+    }
+
+    private RestResponse list(RestRequest request) {
+        boolean detailed = request.flag("detailed", false);
+        List<Column> columns = new ArrayList<>(TASKS);
+        if (detailed) {
+            columns.add(DESCRIPTION);
+        }
+        CatTable table = new CatTable(columns);
+        tasks.select(request, false)
+                .forEach((node, own) -> own.forEach((id, task) -> table.add(row(node, id, task.members(), detailed))));
+        return CatResponse.of(request, table);
+    }
+
+    /** {@link io.diagon.coordinator.core.tasks.Task} always writes these members. */
+    private static Json member(Map<String, Json> task, String name) {
+        return Objects.requireNonNull(task.get(name), name);
+    }
+
+    private static List<Cell> row(Node node, String id, Map<String, Json> task, boolean detailed) {
+        long start = member(task, "start_time_in_millis").asLong();
+        long nanos = member(task, "running_time_in_nanos").asLong();
+        Json opaqueId = member(task, "headers").members().get("X-Opaque-Id");
+        Json parent = task.get("parent_task_id");
+        List<Cell> row = new ArrayList<>(List.of(
+                Cell.of(member(task, "id").asLong()),
+                Cell.of(member(task, "action").asText()),
+                Cell.of(id),
+                Cell.of(parent == null ? "-" : parent.asText()),
+                Cell.of(member(task, "type").asText()),
+                Cell.of(start),
+                Cell.timeOfDay(Duration.ofMillis(start).toSeconds()),
+                Cell.of(nanos),
+                Cell.duration(Duration.ofNanos(nanos).toMillis()),
+                Cell.of(node.getId()),
+                Cell.of(node.getHost()),
+                Cell.of(node.getGrpcPort()),
+                Cell.of(node.getName()),
+                Cell.of(node.getVersion()),
+                opaqueId == null ? Cell.of("-") : Cell.of(opaqueId.asText())));
+        if (detailed) {
+            row.add(Cell.of(member(task, "description").asText()));
+        }
+        return row;
+    }
+}

@@ -1,0 +1,310 @@
+package io.diagon.coordinator.api.cluster;
+
+import io.diagon.cluster.ClusterState;
+import io.diagon.coordinator.core.access.Action;
+import io.diagon.coordinator.core.cluster.ClusterStateWatcher;
+import io.diagon.coordinator.core.index.SettingsWriter;
+import io.diagon.coordinator.http.IndexParameters;
+import io.diagon.coordinator.http.RestEndpoint;
+import io.diagon.coordinator.http.RestMethod;
+import io.diagon.coordinator.http.RestRequest;
+import io.diagon.coordinator.http.RestResponse;
+import io.diagon.coordinator.http.RestRoutes;
+import io.diagon.coordinator.http.UnrecognizedNames;
+import io.diagon.dsl.json.RawJson;
+import io.diagon.dsl.mapping.MappingWriter;
+import io.diagon.index.DocumentRouter;
+import io.diagon.protocol.cluster.IndexMetadata;
+import io.diagon.protocol.cluster.Node;
+import io.diagon.protocol.cluster.NodeRole;
+import io.diagon.protocol.cluster.ShardRouting;
+import io.diagon.protocol.cluster.StoredCode;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import org.springframework.stereotype.Component;
+import tools.jackson.core.JsonGenerator;
+
+/** {@code _cluster/state}, complete or limited to some metrics. */
+@Component
+final class ClusterStateEndpoint implements RestEndpoint {
+    private static final String PARAMETERS = IndexParameters.NAMES
+            + ",flat_settings,local,master_timeout,cluster_manager_timeout,wait_for_metadata_version,wait_for_timeout";
+    private static final Set<String> METRICS = Set.of(
+            "_all",
+            "version",
+            "master_node",
+            "cluster_manager_node",
+            "nodes",
+            "metadata",
+            "routing_table",
+            "routing_nodes",
+            "blocks",
+            "customs");
+
+    private final ClusterStateWatcher watcher;
+
+    ClusterStateEndpoint(ClusterStateWatcher watcher) {
+        this.watcher = watcher;
+    }
+
+    @Override
+    public void register(RestRoutes routes) {
+        routes.on(RestMethod.GET, "/_cluster/state", Action.STATE, this::state, PARAMETERS);
+        routes.on(RestMethod.GET, "/_cluster/state/{metric}", Action.STATE, this::state, PARAMETERS);
+        routes.on(RestMethod.GET, "/_cluster/state/{metric}/{index}", Action.STATE, this::state, PARAMETERS);
+    }
+
+    private RestResponse state(RestRequest request) {
+        ClusterState state = request.view(watcher.current());
+        List<String> metrics = request.list("metric");
+        UnrecognizedNames.reject(request.path(), "metric", metrics, METRICS);
+        List<IndexMetadata> indices = IndexParameters.resolve(state, request, IndexParameters.ALL);
+        return RestResponse.object(json -> write(state, indices, metrics, request.flag("flat_settings", false), json));
+    }
+
+    private static boolean isRequested(List<String> metrics, String metric) {
+        return metrics.isEmpty() || metrics.contains("_all") || metrics.contains(metric);
+    }
+
+    static void write(
+            ClusterState state, List<IndexMetadata> indices, List<String> metrics, boolean flat, JsonGenerator json) {
+        json.writeStringProperty("cluster_name", state.clusterName());
+        json.writeStringProperty("cluster_uuid", state.clusterUuid());
+        if (isRequested(metrics, "version")) {
+            json.writeNumberProperty("version", state.version());
+            json.writeStringProperty("state_uuid", state.clusterUuid() + "-" + state.term() + "-" + state.version());
+        }
+        if (isRequested(metrics, "master_node")) {
+            json.writeStringProperty("master_node", state.masterNodeId());
+        }
+        if (isRequested(metrics, "cluster_manager_node")) {
+            json.writeStringProperty("cluster_manager_node", state.masterNodeId());
+        }
+        if (isRequested(metrics, "blocks")) {
+            json.writeObjectPropertyStart("blocks");
+            blocks(indices, json);
+            json.writeEndObject();
+        }
+        if (isRequested(metrics, "nodes")) {
+            json.writeObjectPropertyStart("nodes");
+            state.nodes().values().forEach(node -> node(node, json));
+            json.writeEndObject();
+        }
+        if (isRequested(metrics, "metadata")) {
+            json.writeObjectPropertyStart("metadata");
+            json.writeStringProperty("cluster_uuid", state.clusterUuid());
+            writeCoordination(state, json);
+            writePipelines(state, json);
+            json.writeObjectPropertyStart("indices");
+            indices.forEach(index -> metadata(index, flat, json));
+            json.writeEndObject();
+            json.writeEndObject();
+        }
+        if (isRequested(metrics, "routing_table")) {
+            json.writeObjectPropertyStart("routing_table");
+            json.writeObjectPropertyStart("indices");
+            indices.forEach(index -> routing(index, state.shards(index.getUuid()), json));
+            json.writeEndObject();
+            json.writeEndObject();
+        }
+        if (isRequested(metrics, "routing_nodes")) {
+            json.writeObjectPropertyStart("routing_nodes");
+            copiesOf("", "unassigned", state, indices, json);
+            json.writeObjectPropertyStart("nodes");
+            state.nodes().values().stream()
+                    .filter(node -> node.getRolesList().contains(NodeRole.DATA))
+                    .forEach(node -> copiesOf(node.getId(), node.getId(), state, indices, json));
+            json.writeEndObject();
+            json.writeEndObject();
+        }
+    }
+
+    private static void writePipelines(ClusterState state, JsonGenerator json) {
+        writePipelines("ingest", state.code(StoredCode.Kind.INGEST_PIPELINE), json);
+        writePipelines("search_pipeline", state.code(StoredCode.Kind.SEARCH_PIPELINE), json);
+        List<StoredCode> scripts = state.code(StoredCode.Kind.SCRIPT);
+        if (!scripts.isEmpty()) {
+            json.writeObjectPropertyStart("stored_scripts");
+            scripts.forEach(script -> RawJson.write(json.writeName(script.getId()), script.getDefinition()));
+            json.writeEndObject();
+        }
+    }
+
+    private static void writePipelines(String name, List<StoredCode> pipelines, JsonGenerator json) {
+        if (!pipelines.isEmpty()) {
+            json.writeObjectPropertyStart(name);
+            json.writeArrayPropertyStart("pipeline");
+            pipelines.forEach(pipeline -> {
+                json.writeStartObject();
+                json.writeStringProperty("id", pipeline.getId());
+                json.writeName("config");
+                RawJson.write(json, pipeline.getDefinition());
+                json.writeEndObject();
+            });
+            json.writeEndArray();
+            json.writeEndObject();
+        }
+    }
+
+    private static void writeCoordination(ClusterState state, JsonGenerator json) {
+        json.writeObjectPropertyStart("cluster_coordination");
+        json.writeNumberProperty("term", state.term());
+        for (String config : List.of("last_committed_config", "last_accepted_config")) {
+            json.writeArrayPropertyStart(config);
+            state.nodes().values().stream()
+                    .filter(node -> node.getRolesList().contains(NodeRole.MASTER))
+                    .forEach(node -> json.writeString(node.getId()));
+            json.writeEndArray();
+        }
+        json.writeEndObject();
+    }
+
+    /** @param nodeId empty: unassigned copies */
+    private static void copiesOf(
+            String nodeId, String name, ClusterState state, List<IndexMetadata> indices, JsonGenerator json) {
+        json.writeArrayPropertyStart(name);
+        for (IndexMetadata index : indices) {
+            state.shards(index.getUuid()).stream()
+                    .filter(copy -> copy.getNodeId().equals(nodeId))
+                    .forEach(copy -> copy(index, copy, json));
+        }
+        json.writeEndArray();
+    }
+
+    /** A block as OpenSearch describes it. */
+    private record Block(String setting, int id, String description, List<String> levels) {}
+
+    private static final List<Block> BLOCKS = List.of(
+            new Block("read_only", 5, "index read-only (api)", List.of("write", "metadata_write")),
+            new Block("read", 7, "index read (api)", List.of("read")),
+            new Block("write", 8, "index write (api)", List.of("write")),
+            new Block("metadata", 9, "index metadata (api)", List.of("metadata_write", "metadata_read")),
+            new Block(
+                    "read_only_allow_delete",
+                    12,
+                    "index read-only / allow delete (api)",
+                    List.of("write", "metadata_write")));
+
+    private static void blocks(List<IndexMetadata> indices, JsonGenerator json) {
+        Map<String, List<Block>> blocked = new TreeMap<>();
+        for (IndexMetadata index : indices) {
+            List<Block> own = BLOCKS.stream()
+                    .filter(block -> index.getSettingsOrDefault("index.blocks." + block.setting, "false")
+                            .equals("true"))
+                    .toList();
+            if (!own.isEmpty()) {
+                blocked.put(index.getName(), own);
+            }
+        }
+        if (blocked.isEmpty()) {
+            return;
+        }
+        json.writeObjectPropertyStart("indices");
+        blocked.forEach((index, own) -> {
+            json.writeObjectPropertyStart(index);
+            for (Block block : own) {
+                json.writeObjectPropertyStart(Integer.toString(block.id));
+                json.writeStringProperty("description", block.description);
+                json.writeBooleanProperty("retryable", false);
+                json.writeArrayPropertyStart("levels");
+                block.levels.forEach(json::writeString);
+                json.writeEndArray();
+                json.writeEndObject();
+            }
+            json.writeEndObject();
+        });
+        json.writeEndObject();
+    }
+
+    static void node(Node node, JsonGenerator json) {
+        json.writeObjectPropertyStart(node.getId());
+        json.writeStringProperty("name", node.getName());
+        json.writeStringProperty("ephemeral_id", node.getEphemeralId());
+        json.writeStringProperty("transport_address", node.getHost() + ":" + node.getGrpcPort());
+        json.writeObjectPropertyStart("attributes");
+        node.getAttributesMap().forEach(json::writeStringProperty);
+        json.writeEndObject();
+        json.writeEndObject();
+    }
+
+    private static void metadata(IndexMetadata index, boolean flat, JsonGenerator json) {
+        json.writeObjectPropertyStart(index.getName());
+        json.writeNumberProperty(
+                "version", index.getMappingVersion() + index.getSettingsVersion() + index.getAliasesVersion());
+        json.writeNumberProperty("mapping_version", index.getMappingVersion());
+        json.writeNumberProperty("settings_version", index.getSettingsVersion());
+        json.writeNumberProperty("aliases_version", index.getAliasesVersion());
+        json.writeNumberProperty("routing_num_shards", DocumentRouter.routingShards(index));
+        json.writeStringProperty("state", index.getState() == IndexMetadata.State.OPEN ? "open" : "close");
+        json.writeName("settings");
+        SettingsWriter.write(SettingsWriter.of(index), flat, json);
+        json.writeObjectPropertyStart("mappings");
+        json.writeName("_doc");
+        MappingWriter.write(index.getMapping(), json, RawJson::write);
+        json.writeEndObject();
+        json.writeArrayPropertyStart("aliases");
+        index.getAliasesMap().keySet().stream().sorted().forEach(json::writeString);
+        json.writeEndArray();
+        json.writeObjectPropertyStart("primary_terms");
+        for (int shard = 0; shard < index.getPrimaryTermsCount(); shard++) {
+            json.writeNumberProperty(Integer.toString(shard), index.getPrimaryTerms(shard));
+        }
+        json.writeEndObject();
+        json.writeObjectPropertyStart("in_sync_allocations");
+        for (int shard = 0; shard < index.getInSyncCount(); shard++) {
+            json.writeArrayPropertyStart(Integer.toString(shard));
+            index.getInSync(shard).getAllocationIdsList().forEach(json::writeString);
+            json.writeEndArray();
+        }
+        json.writeEndObject();
+        json.writeEndObject();
+    }
+
+    private static void routing(IndexMetadata index, List<ShardRouting> copies, JsonGenerator json) {
+        json.writeObjectPropertyStart(index.getName());
+        json.writeObjectPropertyStart("shards");
+        for (int shard = 0; shard < index.getNumberOfShards(); shard++) {
+            json.writeArrayPropertyStart(Integer.toString(shard));
+            for (ShardRouting copy : copies) {
+                if (copy.getShard() == shard) {
+                    copy(index, copy, json);
+                }
+            }
+            json.writeEndArray();
+        }
+        json.writeEndObject();
+        json.writeEndObject();
+    }
+
+    static void copy(IndexMetadata index, ShardRouting copy, JsonGenerator json) {
+        json.writeStartObject();
+        json.writeStringProperty("state", copy.getState().name());
+        json.writeBooleanProperty("primary", copy.getPrimary());
+        nullable("node", copy.getNodeId(), json);
+        nullable("relocating_node", copy.getRelocatingNodeId(), json);
+        json.writeNumberProperty("shard", copy.getShard());
+        json.writeStringProperty("index", index.getName());
+        if (!copy.getAllocationId().isEmpty()) {
+            json.writeObjectPropertyStart("allocation_id");
+            json.writeStringProperty("id", copy.getAllocationId());
+            json.writeEndObject();
+        }
+        if (copy.getState() == ShardRouting.State.UNASSIGNED) {
+            json.writeObjectPropertyStart("unassigned_info");
+            json.writeStringProperty("reason", copy.getUnassignedReason());
+            json.writeStringProperty("details", copy.getUnassignedDetails());
+            json.writeEndObject();
+        }
+        json.writeEndObject();
+    }
+
+    private static void nullable(String name, String value, JsonGenerator json) {
+        if (value.isEmpty()) {
+            json.writeNullProperty(name);
+        } else {
+            json.writeStringProperty(name, value);
+        }
+    }
+}

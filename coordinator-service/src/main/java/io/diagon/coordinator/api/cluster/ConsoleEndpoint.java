@@ -1,0 +1,102 @@
+package io.diagon.coordinator.api.cluster;
+
+import io.diagon.coordinator.core.access.Action;
+import io.diagon.coordinator.core.access.Identity;
+import io.diagon.coordinator.core.admin.StatsCollector;
+import io.diagon.coordinator.core.cluster.ClusterStateWatcher;
+import io.diagon.coordinator.core.cluster.NodeClient;
+import io.diagon.coordinator.http.RestEndpoint;
+import io.diagon.coordinator.http.RestMethod;
+import io.diagon.coordinator.http.RestRequest;
+import io.diagon.coordinator.http.RestResponse;
+import io.diagon.coordinator.http.RestRoutes;
+import io.diagon.dsl.aggregation.AggregationParser;
+import io.diagon.dsl.query.QueryParser;
+import io.diagon.protocol.cluster.Node;
+import io.diagon.protocol.shard.NodeSample;
+import io.diagon.protocol.shard.NodeSamples;
+import io.diagon.settings.IndexSettings;
+import java.util.Collection;
+import java.util.Map;
+import org.springframework.stereotype.Component;
+import tools.jackson.core.JsonGenerator;
+
+/** What the console needs and the API of OpenSearch lacks. The responses may change between versions. */
+@Component
+final class ConsoleEndpoint implements RestEndpoint {
+    private final ClusterStateWatcher watcher;
+    private final StatsCollector stats;
+
+    ConsoleEndpoint(ClusterStateWatcher watcher, StatsCollector stats) {
+        this.watcher = watcher;
+        this.stats = stats;
+    }
+
+    @Override
+    public void register(RestRoutes routes) {
+        routes.on(RestMethod.GET, "/_console/api", Action.CONSOLE, request -> api(routes, request), "");
+        routes.on(RestMethod.GET, "/_console/samples", Action.NODES_STATS, this::samples, "after");
+    }
+
+    /** The routes that the user may use, and the words that the editor completes. */
+    private static RestResponse api(RestRoutes routes, RestRequest request) {
+        Identity user = request.access().user();
+        return RestResponse.object(json -> {
+            json.writeStringProperty("user", user.name());
+            json.writeObjectPropertyStart("routes");
+            routes.actions().forEach((route, action) -> {
+                if (action != Action.UNSUPPORTED && user.privileges().permits(action)) {
+                    json.writeStringProperty(route, String.join(",", routes.parameters(route)));
+                }
+            });
+            json.writeEndObject();
+            writeNames("queries", QueryParser.names(), json);
+            writeNames("aggregations", AggregationParser.names(), json);
+            json.writeObjectPropertyStart("index_defaults");
+            IndexSettings.catalogue().defaults().forEach(json::writeStringProperty);
+            json.writeEndObject();
+        });
+    }
+
+    private static void writeNames(String property, Collection<String> names, JsonGenerator json) {
+        json.writeArrayPropertyStart(property);
+        names.forEach(json::writeString);
+        json.writeEndArray();
+    }
+
+    /** The load of each data node in the last minutes. A node that does not respond has null. */
+    private RestResponse samples(RestRequest request) {
+        Map<Node, NodeClient.Outcome<NodeSamples>> nodes = stats.samples(watcher.current(), request.number("after", 0));
+        return RestResponse.object(json -> nodes.forEach((node, outcome) -> {
+            json.writeName(node.getId());
+            if (outcome instanceof NodeClient.Answered<NodeSamples>(NodeSamples samples)) {
+                json.writeStartArray();
+                samples.getSamplesList().forEach(sample -> write(sample, json));
+                json.writeEndArray();
+            } else {
+                json.writeNull();
+            }
+        }));
+    }
+
+    private static void write(NodeSample sample, JsonGenerator json) {
+        json.writeStartObject();
+        json.writeNumberProperty("millis", sample.getMillis());
+        json.writeNumberProperty("span", sample.getSpanMillis());
+        json.writeNumberProperty("indexed", sample.getIndexed());
+        json.writeObjectPropertyStart("searches");
+        sample.getSearchesMap().forEach((nanos, count) -> json.writeNumberProperty(nanos.toString(), count));
+        json.writeEndObject();
+        write("heap", sample.getHeap(), json);
+        write("engine", sample.getEngine(), json);
+        write("disk", sample.getDisk(), json);
+        json.writeEndObject();
+    }
+
+    private static void write(String name, NodeSample.Usage usage, JsonGenerator json) {
+        json.writeArrayPropertyStart(name)
+                .writeNumber(usage.getUsedBytes())
+                .writeNumber(usage.getLimitBytes())
+                .writeEndArray();
+    }
+}

@@ -1,0 +1,217 @@
+package io.diagon.coordinator.api.cluster;
+
+import io.diagon.cluster.ClusterState;
+import io.diagon.coordinator.core.access.Action;
+import io.diagon.coordinator.core.admin.ClusterHealth;
+import io.diagon.coordinator.core.admin.ClusterHealth.Counts;
+import io.diagon.coordinator.core.admin.ClusterHealth.IndexHealth;
+import io.diagon.coordinator.core.admin.ClusterHealth.ShardHealth;
+import io.diagon.coordinator.core.admin.ClusterHealth.Status;
+import io.diagon.coordinator.core.cluster.ClusterStateWatcher;
+import io.diagon.coordinator.core.index.IndexOptions;
+import io.diagon.coordinator.http.IndexParameters;
+import io.diagon.coordinator.http.RestEndpoint;
+import io.diagon.coordinator.http.RestMethod;
+import io.diagon.coordinator.http.RestRequest;
+import io.diagon.coordinator.http.RestResponse;
+import io.diagon.coordinator.http.RestRoutes;
+import io.diagon.error.ErrorCode;
+import io.diagon.error.SearchException;
+import io.diagon.protocol.cluster.IndexMetadata;
+import java.time.Duration;
+import java.util.List;
+import java.util.Locale;
+import java.util.function.Predicate;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.springframework.stereotype.Component;
+import tools.jackson.core.JsonGenerator;
+
+/**
+ * {@code _cluster/health}, which can wait until the cluster fulfils the {@code wait_for} parameters. Also two lists that are always empty: masters apply
+ * changes without a queue of pending tasks, and a cluster has no connections to remote clusters.
+ */
+@Component
+final class HealthEndpoint implements RestEndpoint {
+    private static final String PARAMETERS = IndexParameters.NAMES
+            + ",level,local,timeout,master_timeout,cluster_manager_timeout,wait_for_status,wait_for_nodes,wait_for_active_shards,"
+            + "wait_for_no_relocating_shards,wait_for_no_initializing_shards,wait_for_events,wait_for_relocating_shards";
+
+    /** Indices that do not exist yet can be waited for. */
+    private static final IndexOptions LENIENT = new IndexOptions(true, true, true, true, true);
+
+    private final ClusterStateWatcher watcher;
+
+    HealthEndpoint(ClusterStateWatcher watcher) {
+        this.watcher = watcher;
+    }
+
+    @Override
+    public void register(RestRoutes routes) {
+        routes.on(RestMethod.GET, "/_cluster/health", Action.HEALTH, this::health, PARAMETERS);
+        routes.on(RestMethod.GET, "/_cluster/health/{index}", Action.HEALTH, this::health, PARAMETERS);
+        routes.on(
+                RestMethod.GET,
+                "/_cluster/pending_tasks",
+                Action.PENDING_TASKS,
+                request -> RestResponse.object(
+                        json -> json.writeArrayPropertyStart("tasks").writeEndArray()),
+                "local,master_timeout,cluster_manager_timeout");
+        routes.on(RestMethod.GET, "/_remote/info", Action.REMOTE_INFO, request -> RestResponse.object(json -> {}), "");
+    }
+
+    private RestResponse health(RestRequest request) {
+        Predicate<ClusterState> condition = condition(request);
+        boolean reached = watcher.await(condition, request.time("timeout", Duration.ofSeconds(30)));
+        ClusterState state = watcher.current();
+        if (!state.known()) {
+            throw new SearchException(ErrorCode.MASTER_NOT_DISCOVERED, "cluster manager not discovered");
+        }
+        ClusterHealth health = ClusterHealth.of(state, indices(state, request));
+        return RestResponse.object(
+                reached ? 200 : 408,
+                json -> write(state, health, !reached, request.parameter("level", "cluster"), json));
+    }
+
+    /** The health of the whole cluster names no index, so it also counts those that the user may not see. */
+    private static List<IndexMetadata> indices(ClusterState state, RestRequest request) {
+        boolean namesIndices =
+                request.has("index") || !request.parameter("level", "cluster").equals("cluster");
+        return IndexParameters.resolve(namesIndices ? request.view(state) : state, request, LENIENT);
+    }
+
+    private static Predicate<ClusterState> condition(RestRequest request) {
+        Predicate<ClusterState> condition = ClusterState::known;
+        String index = request.parameter("index", "_all");
+        if (!index.equals("_all") && index.indexOf('*') < 0) {
+            condition = condition.and(
+                    state -> request.list("index").stream().allMatch(name -> exists(request.view(state), name)));
+        }
+        if (request.has("wait_for_status")) {
+            Status expected = status(request.parameter("wait_for_status", ""));
+            condition = condition.and(state -> health(state, request).status().atLeast(expected));
+        }
+        if (request.flag("wait_for_no_relocating_shards", false)) {
+            condition = condition.and(state -> health(state, request).counts().relocating() == 0);
+        }
+        if (request.flag("wait_for_no_initializing_shards", false)) {
+            condition = condition.and(state -> health(state, request).counts().initializing() == 0);
+        }
+        if (request.has("wait_for_active_shards")) {
+            if (request.parameter("wait_for_active_shards", "").equals("all")) {
+                condition = condition.and(state -> {
+                    Counts counts = health(state, request).counts();
+                    return counts.initializing() + counts.unassigned() == 0;
+                });
+            } else {
+                long expected = request.number("wait_for_active_shards", 0);
+                condition =
+                        condition.and(state -> health(state, request).counts().active() >= expected);
+            }
+        }
+        if (request.has("wait_for_nodes")) {
+            NodeCount expected = NodeCount.parse(request.parameter("wait_for_nodes", ""));
+            condition = condition.and(state -> expected.test(state.nodes().size()));
+        }
+        return condition;
+    }
+
+    private static boolean exists(ClusterState state, String name) {
+        return state.indices().containsKey(name)
+                || state.indices().values().stream().anyMatch(candidate -> candidate.containsAliases(name));
+    }
+
+    private static ClusterHealth health(ClusterState state, RestRequest request) {
+        return ClusterHealth.of(state, indices(state, request));
+    }
+
+    private static Status status(String text) {
+        try {
+            return Status.valueOf(text.toUpperCase(Locale.ROOT));
+        } catch (IllegalArgumentException unknown) {
+            throw new SearchException(
+                    ErrorCode.ILLEGAL_ARGUMENT, "unknown cluster health status [" + text + "]", unknown);
+        }
+    }
+
+    private void write(ClusterState state, ClusterHealth health, boolean timedOut, String level, JsonGenerator json) {
+        json.writeStringProperty("cluster_name", state.clusterName());
+        json.writeStringProperty("status", health.status().text());
+        json.writeBooleanProperty("timed_out", timedOut);
+        json.writeNumberProperty("number_of_nodes", health.nodes());
+        json.writeNumberProperty("number_of_data_nodes", health.dataNodes());
+        boolean master = watcher.isConnected() && state.node(state.masterNodeId()) != null;
+        json.writeBooleanProperty("discovered_master", master);
+        json.writeBooleanProperty("discovered_cluster_manager", master);
+        counts(health.counts(), json);
+        json.writeNumberProperty("delayed_unassigned_shards", health.counts().delayed());
+        json.writeNumberProperty("number_of_pending_tasks", 0);
+        json.writeNumberProperty("number_of_in_flight_fetch", 0);
+        json.writeNumberProperty("task_max_waiting_in_queue_millis", 0);
+        json.writeNumberProperty(
+                "active_shards_percent_as_number", health.counts().activePercent());
+        if (!level.equals("cluster")) {
+            json.writeObjectPropertyStart("indices");
+            health.indices().forEach(index -> index(index, level.equals("shards"), json));
+            json.writeEndObject();
+        }
+    }
+
+    private static void counts(Counts counts, JsonGenerator json) {
+        json.writeNumberProperty("active_primary_shards", counts.activePrimary());
+        json.writeNumberProperty("active_shards", counts.active());
+        json.writeNumberProperty("relocating_shards", counts.relocating());
+        json.writeNumberProperty("initializing_shards", counts.initializing());
+        json.writeNumberProperty("unassigned_shards", counts.unassigned());
+    }
+
+    private static void index(IndexHealth health, boolean shards, JsonGenerator json) {
+        json.writeObjectPropertyStart(health.index().getName());
+        json.writeStringProperty("status", health.status().text());
+        json.writeNumberProperty("number_of_shards", health.index().getNumberOfShards());
+        json.writeNumberProperty("number_of_replicas", health.index().getNumberOfReplicas());
+        counts(health.counts(), json);
+        if (shards) {
+            json.writeObjectPropertyStart("shards");
+            for (ShardHealth shard : health.shards()) {
+                json.writeObjectPropertyStart(Integer.toString(shard.shard()));
+                json.writeStringProperty("status", shard.status().text());
+                json.writeBooleanProperty("primary_active", shard.counts().activePrimary() > 0);
+                json.writeNumberProperty("active_shards", shard.counts().active());
+                json.writeNumberProperty("relocating_shards", shard.counts().relocating());
+                json.writeNumberProperty("initializing_shards", shard.counts().initializing());
+                json.writeNumberProperty("unassigned_shards", shard.counts().unassigned());
+                json.writeEndObject();
+            }
+            json.writeEndObject();
+        }
+        json.writeEndObject();
+    }
+
+    /** The condition of {@code wait_for_nodes}, such as {@code 3}, {@code >=3} or {@code ge(3)}. */
+    private record NodeCount(String comparison, int count) {
+        private static final Pattern SYNTAX =
+                Pattern.compile("(?:(>=|<=|>|<)?\\s*(\\d+))|(?:(ge|le|gt|lt)\\((\\d+)\\))", Pattern.CASE_INSENSITIVE);
+
+        static NodeCount parse(String text) {
+            Matcher matcher = SYNTAX.matcher(text.trim());
+            if (!matcher.matches()) {
+                throw new SearchException(ErrorCode.ILLEGAL_ARGUMENT, "malformed number of nodes [" + text + "]");
+            }
+            if (matcher.group(4) != null) {
+                return new NodeCount(matcher.group(3).toLowerCase(Locale.ROOT), Integer.parseInt(matcher.group(4)));
+            }
+            return new NodeCount(matcher.group(1) == null ? "" : matcher.group(1), Integer.parseInt(matcher.group(2)));
+        }
+
+        boolean test(int nodes) {
+            return switch (comparison) {
+                case ">=", "ge" -> nodes >= count;
+                case "<=", "le" -> nodes <= count;
+                case ">", "gt" -> nodes > count;
+                case "<", "lt" -> nodes < count;
+                default -> nodes == count;
+            };
+        }
+    }
+}

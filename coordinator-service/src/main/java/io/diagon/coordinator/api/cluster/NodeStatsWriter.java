@@ -1,0 +1,235 @@
+package io.diagon.coordinator.api.cluster;
+
+import io.diagon.cluster.ClusterState;
+import io.diagon.coordinator.core.admin.ThreadPoolStats;
+import io.diagon.protocol.cluster.IndexMetadata;
+import io.diagon.protocol.shard.CorruptionMarker;
+import io.diagon.protocol.shard.JvmAndHost;
+import io.diagon.protocol.shard.NodeStats;
+import io.diagon.protocol.shard.UncleanShutdown;
+import java.util.List;
+import java.util.Locale;
+import java.util.Set;
+import java.util.function.Predicate;
+import tools.jackson.core.JsonGenerator;
+
+/** Writes the statistics of a node: its process, its machine, and problems with its shard copies. */
+final class NodeStatsWriter {
+    private NodeStatsWriter() {}
+
+    /** What a request can select. Nodes have no statistics for the metrics that are not written here. */
+    static final Set<String> METRICS = Set.of(
+            "indices",
+            "os",
+            "process",
+            "jvm",
+            "thread_pool",
+            "fs",
+            "transport",
+            "http",
+            "breaker",
+            "script",
+            "discovery",
+            "ingest",
+            "adaptive_selection",
+            "script_cache",
+            "indexing_pressure",
+            "search_backpressure");
+
+    /** @param metrics empty for all */
+    static void write(JvmAndHost host, boolean isData, Set<String> metrics, JsonGenerator json) {
+        Predicate<String> isWanted = metric -> metrics.isEmpty() || metrics.contains(metric);
+        if (isWanted.test("os")) {
+            writeMachine(host, json);
+        }
+        if (isWanted.test("process")) {
+            writeProcess(host, json);
+        }
+        if (isWanted.test("jvm")) {
+            writeJvm(host, json);
+        }
+        if (isData && isWanted.test("thread_pool")) {
+            writeThreadPools(host, json);
+        }
+        if (isWanted.test("fs")) {
+            writeDisk(host, json);
+        }
+        if (host.getPublishedStates() > 0 && isWanted.test("discovery")) {
+            writeDiscovery(host, json);
+        }
+        if (isData && isWanted.test("indexing_pressure")) {
+            writeIndexingPressure(host, json);
+        }
+    }
+
+    private static void writeMachine(JvmAndHost host, JsonGenerator json) {
+        json.writeObjectPropertyStart("os");
+        json.writeObjectPropertyStart("cpu");
+        json.writeNumberProperty("percent", Math.round(host.getCpuPercent()));
+        if (host.getLoadAverage() >= 0) {
+            json.writeObjectPropertyStart("load_average");
+            json.writeNumberProperty("1m", host.getLoadAverage());
+            json.writeEndObject();
+        }
+        json.writeEndObject();
+        json.writeObjectPropertyStart("mem");
+        json.writeNumberProperty("total_in_bytes", host.getMemoryTotalBytes());
+        json.writeNumberProperty("free_in_bytes", host.getMemoryFreeBytes());
+        json.writeNumberProperty("used_in_bytes", host.getMemoryTotalBytes() - host.getMemoryFreeBytes());
+        json.writeEndObject();
+        json.writeEndObject();
+    }
+
+    private static void writeProcess(JvmAndHost host, JsonGenerator json) {
+        json.writeObjectPropertyStart("process");
+        json.writeNumberProperty("id", host.getPid());
+        json.writeNumberProperty("open_file_descriptors", host.getOpenFiles());
+        json.writeNumberProperty("max_file_descriptors", host.getMaxFiles());
+        json.writeObjectPropertyStart("mem");
+        json.writeNumberProperty("resident_in_bytes", host.getResidentBytes());
+        json.writeEndObject();
+        json.writeEndObject();
+    }
+
+    private static void writeJvm(JvmAndHost host, JsonGenerator json) {
+        json.writeObjectPropertyStart("jvm");
+        json.writeNumberProperty("uptime_in_millis", host.getUptimeMillis());
+        json.writeObjectPropertyStart("mem");
+        json.writeNumberProperty("heap_used_in_bytes", host.getHeapUsedBytes());
+        json.writeNumberProperty("heap_committed_in_bytes", host.getHeapCommittedBytes());
+        json.writeNumberProperty("heap_max_in_bytes", host.getHeapMaxBytes());
+        json.writeNumberProperty("non_heap_used_in_bytes", host.getNonHeapUsedBytes());
+        json.writeEndObject();
+        json.writeObjectPropertyStart("threads");
+        json.writeNumberProperty("count", host.getThreads());
+        json.writeEndObject();
+        json.writeObjectPropertyStart("buffer_pools");
+        json.writeObjectPropertyStart("direct");
+        json.writeNumberProperty("count", host.getDirectBuffers());
+        json.writeNumberProperty("used_in_bytes", host.getDirectBufferBytes());
+        json.writeEndObject();
+        json.writeEndObject();
+        json.writeEndObject();
+    }
+
+    private static void writeThreadPools(JvmAndHost host, JsonGenerator json) {
+        json.writeObjectPropertyStart("thread_pool");
+        for (ThreadPoolStats pool : ThreadPoolStats.of(host)) {
+            json.writeObjectPropertyStart(pool.name());
+            json.writeNumberProperty("threads", pool.threads());
+            json.writeNumberProperty("queue", pool.queue());
+            json.writeNumberProperty("active", pool.active());
+            json.writeNumberProperty("rejected", pool.rejected());
+            json.writeNumberProperty("completed", pool.completed());
+            json.writeEndObject();
+        }
+        json.writeEndObject();
+    }
+
+    private static void writeDisk(JvmAndHost host, JsonGenerator json) {
+        json.writeObjectPropertyStart("fs");
+        json.writeObjectPropertyStart("total");
+        writeSpace(host, json);
+        json.writeEndObject();
+        json.writeArrayPropertyStart("data");
+        json.writeStartObject();
+        json.writeStringProperty("path", host.getDataPath());
+        json.writeStringProperty("type", host.getDiskType());
+        writeSpace(host, json);
+        json.writeEndObject();
+        json.writeEndArray();
+        json.writeEndObject();
+    }
+
+    private static void writeSpace(JvmAndHost host, JsonGenerator json) {
+        json.writeNumberProperty("total_in_bytes", host.getDiskTotalBytes());
+        json.writeNumberProperty("free_in_bytes", host.getDiskFreeBytes());
+        json.writeNumberProperty("available_in_bytes", host.getDiskFreeBytes());
+    }
+
+    /** Masters send whole cluster states. A node applies a state before it asks for the next, so none are waiting. */
+    private static void writeDiscovery(JvmAndHost host, JsonGenerator json) {
+        json.writeObjectPropertyStart("discovery");
+        json.writeObjectPropertyStart("cluster_state_queue");
+        for (String state : List.of("total", "pending", "committed")) {
+            json.writeNumberProperty(state, 0);
+        }
+        json.writeEndObject();
+        json.writeObjectPropertyStart("published_cluster_states");
+        json.writeNumberProperty("full_states", host.getPublishedStates());
+        json.writeNumberProperty("incompatible_diffs", 0);
+        json.writeNumberProperty("compatible_diffs", 0);
+        json.writeEndObject();
+        json.writeEndObject();
+    }
+
+    /** Data nodes limit the write requests of their primaries. Replicas execute what a primary has accepted. */
+    private static void writeIndexingPressure(JvmAndHost host, JsonGenerator json) {
+        json.writeObjectPropertyStart("indexing_pressure");
+        json.writeObjectPropertyStart("memory");
+        json.writeObjectPropertyStart("current");
+        writePressure(host.getWriteRequestBytes(), json);
+        json.writeEndObject();
+        json.writeObjectPropertyStart("total");
+        writePressure(host.getWriteRequestTotalBytes(), json);
+        json.writeNumberProperty("coordinating_rejections", 0);
+        json.writeNumberProperty("primary_rejections", host.getWriteRequestRejected());
+        json.writeNumberProperty("replica_rejections", 0);
+        json.writeEndObject();
+        json.writeNumberProperty("limit_in_bytes", host.getWriteRequestLimitBytes());
+        json.writeEndObject();
+        json.writeEndObject();
+    }
+
+    private static void writePressure(long bytes, JsonGenerator json) {
+        json.writeNumberProperty("combined_coordinating_and_primary_in_bytes", bytes);
+        json.writeNumberProperty("coordinating_in_bytes", 0);
+        json.writeNumberProperty("primary_in_bytes", bytes);
+        json.writeNumberProperty("replica_in_bytes", 0);
+        json.writeNumberProperty("all_in_bytes", bytes);
+    }
+
+    /** Writes the copies that the node does not open because they are corrupt or quarantined. */
+    static void writeCorruptedCopies(NodeStats stats, ClusterState state, JsonGenerator json) {
+        json.writeArrayPropertyStart("corrupted");
+        for (CorruptionMarker copy : stats.getCorruptionMarkersList()) {
+            json.writeStartObject();
+            json.writeStringProperty("index", indexName(copy.getShard().getIndexUuid(), state));
+            json.writeNumberProperty("shard", copy.getShard().getNumber());
+            json.writeStringProperty("allocation_id", copy.getAllocationId());
+            json.writeStringProperty("cause", copy.getCause().name().toLowerCase(Locale.ROOT));
+            json.writeStringProperty("reason", copy.getReason());
+            json.writeNumberProperty("timestamp", copy.getMillis());
+            json.writeStringProperty("path", copy.getPath());
+            json.writeEndObject();
+        }
+        json.writeEndArray();
+    }
+
+    /** Writes the engine calls that were running when the previous process of the node died. */
+    static void writeUncleanShutdown(UncleanShutdown shutdown, ClusterState state, JsonGenerator json) {
+        json.writeObjectPropertyStart("unclean_shutdown");
+        json.writeNumberProperty("timestamp", shutdown.getFoundMillis());
+        if (!shutdown.getCrashReport().isEmpty()) {
+            json.writeStringProperty("crash_report", shutdown.getCrashReport());
+        }
+        json.writeArrayPropertyStart("calls");
+        for (UncleanShutdown.Call call : shutdown.getCallsList()) {
+            json.writeStartObject();
+            String uuid = call.getShard().getIndexUuid();
+            if (!uuid.isEmpty()) {
+                json.writeStringProperty("index", indexName(uuid, state));
+                json.writeNumberProperty("shard", call.getShard().getNumber());
+            }
+            json.writeStringProperty("phase", call.getPhase().toLowerCase(Locale.ROOT));
+            json.writeStringProperty("request", call.getRequest());
+            json.writeEndObject();
+        }
+        json.writeEndArray();
+        json.writeEndObject();
+    }
+
+    private static String indexName(String uuid, ClusterState state) {
+        return state.indexByUuid(uuid).map(IndexMetadata::getName).orElse(uuid);
+    }
+}

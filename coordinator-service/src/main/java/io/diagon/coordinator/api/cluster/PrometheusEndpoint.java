@@ -1,0 +1,34 @@
+package io.diagon.coordinator.api.cluster;
+
+import io.diagon.coordinator.core.access.Action;
+import io.diagon.coordinator.core.admin.ClusterMetrics;
+import io.diagon.coordinator.http.RestEndpoint;
+import io.diagon.coordinator.http.RestMethod;
+import io.diagon.coordinator.http.RestResponse;
+import io.diagon.coordinator.http.RestRoutes;
+import io.diagon.metrics.Exposition;
+import java.nio.charset.StandardCharsets;
+import org.springframework.boot.actuate.endpoint.annotation.ReadOperation;
+import org.springframework.boot.actuate.endpoint.web.annotation.WebEndpoint;
+import org.springframework.stereotype.Component;
+
+/** {@code _prometheus/metrics}, the path of the Prometheus exporter plugin for OpenSearch. The port of the metrics has the same as {@code /actuator/opensearch}, without a login. */
+@Component
+@WebEndpoint(id = "opensearch")
+final class PrometheusEndpoint implements RestEndpoint {
+    private final Exposition exposition;
+
+    PrometheusEndpoint(ClusterMetrics metrics) {
+        this.exposition = new Exposition(metrics::collect, System::nanoTime);
+    }
+
+    @Override
+    public void register(RestRoutes routes) {
+        routes.on(RestMethod.GET, "/_prometheus/metrics", Action.PROMETHEUS, request -> RestResponse.text(text()), "");
+    }
+
+    @ReadOperation(produces = Exposition.CONTENT_TYPE)
+    public String text() {
+        return new String(exposition.text(), StandardCharsets.UTF_8);
+    }
+}

@@ -1,0 +1,142 @@
+package io.diagon.coordinator.api.cluster;
+
+import io.diagon.cluster.ClusterState;
+import io.diagon.coordinator.core.access.Action;
+import io.diagon.coordinator.core.cluster.ClusterStateWatcher;
+import io.diagon.coordinator.core.cluster.MasterClient;
+import io.diagon.coordinator.http.RestEndpoint;
+import io.diagon.coordinator.http.RestMethod;
+import io.diagon.coordinator.http.RestRequest;
+import io.diagon.coordinator.http.RestResponse;
+import io.diagon.coordinator.http.RestRoutes;
+import io.diagon.coordinator.http.TimeoutParameters;
+import io.diagon.dsl.json.Json;
+import io.diagon.protocol.cluster.AllocationDecision;
+import io.diagon.protocol.cluster.ClusterCommand;
+import io.diagon.protocol.cluster.CommandResponse;
+import io.diagon.protocol.cluster.RerouteCommand;
+import io.diagon.protocol.cluster.RerouteCommand.Step;
+import io.diagon.protocol.cluster.RerouteResponse;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import org.springframework.stereotype.Component;
+import tools.jackson.core.JsonGenerator;
+
+/** {@code _cluster/reroute}. */
+@Component
+final class RerouteEndpoint implements RestEndpoint {
+    private static final List<String> METRICS =
+            List.of("version", "master_node", "cluster_manager_node", "nodes", "routing_table");
+
+    private final ClusterStateWatcher watcher;
+    private final MasterClient master;
+
+    RerouteEndpoint(ClusterStateWatcher watcher, MasterClient master) {
+        this.watcher = watcher;
+        this.master = master;
+    }
+
+    @Override
+    public void register(RestRoutes routes) {
+        routes.on(
+                RestMethod.POST,
+                "/_cluster/reroute",
+                Action.REROUTE,
+                this::reroute,
+                "dry_run,explain,retry_failed,metric,timeout,master_timeout,cluster_manager_timeout");
+    }
+
+    private RestResponse reroute(RestRequest request) {
+        RerouteCommand.Builder command = RerouteCommand.newBuilder();
+        boolean dryRun = request.flag("dry_run", false);
+        boolean explain = request.flag("explain", false);
+        List<Json> commands = new ArrayList<>();
+        if (request.hasBody()) {
+            Json body = request.json();
+            Json list = body.members().get("commands");
+            if (list != null) {
+                commands.addAll(list.asList());
+            }
+            command.addAllSteps(RerouteParser.parse(body, request.view(watcher.current())));
+            dryRun |= flag(body, "dry_run");
+            explain |= flag(body, "explain");
+        }
+        command.setDryRun(dryRun).setExplain(explain).setRetryFailed(request.flag("retry_failed", false));
+        CommandResponse answer = master.execute(
+                ClusterCommand.newBuilder().setReroute(command).build(), TimeoutParameters.master(request));
+        RerouteResponse rerouteAnswer = answer.getReroute();
+        ClusterState newState =
+                request.view(rerouteAnswer.hasState() ? ClusterState.of(rerouteAnswer.getState()) : watcher.current());
+        List<String> metrics = request.has("metric") ? request.list("metric") : METRICS;
+        return RestResponse.object(json -> {
+            json.writeBooleanProperty("acknowledged", answer.getAcknowledged());
+            if (!metrics.equals(List.of("none"))) {
+                json.writeObjectPropertyStart("state");
+                ClusterStateEndpoint.write(
+                        newState, List.copyOf(newState.indices().values()), metrics, false, json);
+                json.writeEndObject();
+            }
+            if (command.getExplain()) {
+                json.writeArrayPropertyStart("explanations");
+                rerouteAnswer
+                        .getExplanationsList()
+                        .forEach(explanation -> explanation(command, commands, explanation, json));
+                json.writeEndArray();
+            }
+        });
+    }
+
+    private static boolean flag(Json body, String name) {
+        Json value = body.members().get(name);
+        return value != null && value.asBoolean();
+    }
+
+    private static void explanation(
+            RerouteCommand.Builder command,
+            List<Json> commands,
+            RerouteResponse.Explanation explanation,
+            JsonGenerator json) {
+        json.writeStartObject();
+        if (explanation.getStep() < command.getStepsCount()) {
+            Step step = command.getSteps(explanation.getStep());
+            Map<String, Json> given = commands.get(explanation.getStep())
+                    .members()
+                    .values()
+                    .iterator()
+                    .next()
+                    .members();
+            json.writeStringProperty("command", step.getType().name().toLowerCase(Locale.ROOT));
+            json.writeObjectPropertyStart("parameters");
+            json.writeStringProperty("index", step.getShard().getIndexName());
+            json.writeNumberProperty("shard", step.getShard().getNumber());
+            switch (step.getType()) {
+                case CANCEL -> json.writeBooleanProperty("allow_primary", step.getAllowPrimary());
+                case ALLOCATE_STALE_PRIMARY, ALLOCATE_EMPTY_PRIMARY ->
+                    json.writeBooleanProperty("accept_data_loss", step.getAcceptDataLoss());
+                case MOVE, ALLOCATE_REPLICA, UNRECOGNIZED -> {}
+            }
+            // Nodes are called what the request calls them: by their id or their name.
+            for (String parameter : List.of("node", "from_node", "to_node")) {
+                Json node = given.get(parameter);
+                if (node != null) {
+                    json.writeStringProperty(parameter, node.asText());
+                }
+            }
+            json.writeEndObject();
+        }
+        json.writeArrayPropertyStart("decisions");
+        explanation.getDecisionsList().forEach(decision -> decision(decision, json));
+        json.writeEndArray();
+        json.writeEndObject();
+    }
+
+    static void decision(AllocationDecision decision, JsonGenerator json) {
+        json.writeStartObject();
+        json.writeStringProperty("decider", decision.getDecider());
+        json.writeStringProperty("decision", decision.getVerdict().name());
+        json.writeStringProperty("explanation", decision.getExplanation());
+        json.writeEndObject();
+    }
+}

@@ -1,0 +1,141 @@
+package io.diagon.coordinator.api.cluster;
+
+import io.diagon.cluster.ClusterState;
+import io.diagon.cluster.ShardCopies;
+import io.diagon.coordinator.core.access.Action;
+import io.diagon.coordinator.core.cluster.ClusterStateWatcher;
+import io.diagon.coordinator.core.cluster.Preference;
+import io.diagon.coordinator.core.index.IndexResolver;
+import io.diagon.coordinator.core.index.ResolvedIndex;
+import io.diagon.coordinator.core.search.SearchSlice;
+import io.diagon.coordinator.http.IndexParameters;
+import io.diagon.coordinator.http.RestEndpoint;
+import io.diagon.coordinator.http.RestMethod;
+import io.diagon.coordinator.http.RestRequest;
+import io.diagon.coordinator.http.RestResponse;
+import io.diagon.coordinator.http.RestRoutes;
+import io.diagon.dsl.FieldCatalog;
+import io.diagon.dsl.QueryContext;
+import io.diagon.dsl.json.Json;
+import io.diagon.dsl.json.RawJson;
+import io.diagon.dsl.search.SearchBodyParser;
+import io.diagon.index.DocumentRouter;
+import io.diagon.index.Wildcards;
+import io.diagon.protocol.cluster.IndexMetadata;
+import io.diagon.protocol.cluster.ShardRouting;
+import io.diagon.protocol.search.SearchBody;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedSet;
+import java.util.stream.Stream;
+import org.springframework.stereotype.Component;
+import tools.jackson.core.JsonGenerator;
+
+/** {@code _search_shards}: the shards that a search would ask, and the filters of its aliases. */
+@Component
+final class SearchShardsEndpoint implements RestEndpoint {
+    private static final String PARAMETERS = IndexParameters.NAMES + ",routing,preference,local";
+
+    private final ClusterStateWatcher watcher;
+
+    SearchShardsEndpoint(ClusterStateWatcher watcher) {
+        this.watcher = watcher;
+    }
+
+    @Override
+    public void register(RestRoutes routes) {
+        for (RestMethod method : List.of(RestMethod.GET, RestMethod.POST)) {
+            routes.on(method, "/_search_shards", Action.SEARCH_SHARDS, this::searchShards, PARAMETERS);
+            routes.on(method, "/{index}/_search_shards", Action.SEARCH_SHARDS, this::searchShards, PARAMETERS);
+        }
+    }
+
+    private RestResponse searchShards(RestRequest request) {
+        ClusterState state = request.view(watcher.current());
+        String expression = request.parameter("index", "_all");
+        List<ResolvedIndex> indices =
+                IndexResolver.resolve(state, expression, IndexParameters.read(request, IndexParameters.OPEN));
+        Preference preference = Preference.parse(request.parameter("preference", ""));
+        Optional<SearchSlice> slice = request.hasBody() ? slice(request.json(), indices) : Optional.empty();
+        record Shard(IndexMetadata index, List<ShardRouting> copies) {}
+        List<Shard> shards = new ArrayList<>();
+        for (ResolvedIndex index : indices) {
+            Set<String> routing = Set.copyOf(request.list("routing"));
+            SortedSet<Integer> numbers = preference.shards(
+                    DocumentRouter.shards(index.index(), routing.isEmpty() ? index.searchRouting() : routing));
+            int position = 0;
+            for (int number : numbers) {
+                int place = position++;
+                if (slice.isEmpty()
+                        || slice.get().inShard(place, numbers.size()).isPresent()) {
+                    List<ShardRouting> copies = state.shards(index.index().getUuid()).stream()
+                            .filter(copy -> copy.getShard() == number && ShardCopies.isActive(copy))
+                            .toList();
+                    shards.add(new Shard(index.index(), copies));
+                }
+            }
+        }
+        return RestResponse.object(json -> {
+            json.writeObjectPropertyStart("nodes");
+            shards.stream()
+                    .flatMap(shard -> shard.copies().stream())
+                    .map(copy -> state.node(copy.getNodeId()))
+                    .filter(Objects::nonNull)
+                    .distinct()
+                    .forEach(node -> ClusterStateEndpoint.node(node, json));
+            json.writeEndObject();
+            json.writeObjectPropertyStart("indices");
+            indices.forEach(index -> write(index, expression, json));
+            json.writeEndObject();
+            json.writeArrayPropertyStart("shards");
+            for (Shard shard : shards) {
+                json.writeStartArray();
+                shard.copies().forEach(copy -> ClusterStateEndpoint.copy(shard.index(), copy, json));
+                json.writeEndArray();
+            }
+            json.writeEndArray();
+        });
+    }
+
+    private static Optional<SearchSlice> slice(Json body, List<ResolvedIndex> indices) {
+        long now = System.currentTimeMillis();
+        FieldCatalog fields = new FieldCatalog(
+                () -> indices.stream().map(index -> index.index().getMapping()).toList());
+        SearchBody.Builder search = SearchBodyParser.defaults(now);
+        SearchBodyParser.parse(body, search, new QueryContext(fields, now));
+        return SearchSlice.of(search.getShard().getQuery());
+    }
+
+    private static void write(ResolvedIndex index, String expression, JsonGenerator json) {
+        json.writeObjectPropertyStart(index.index().getName());
+        List<String> aliases = index.index().getAliasesMap().keySet().stream()
+                .filter(alias -> isNamed(alias, expression))
+                .sorted()
+                .toList();
+        if (!aliases.isEmpty()) {
+            json.writeArrayPropertyStart("aliases");
+            aliases.forEach(json::writeString);
+            json.writeEndArray();
+        }
+        if (!index.aliasFilters().isEmpty()) {
+            List<Json> filters = index.aliasFilters().stream()
+                    .map(filter -> QueryNormalizer.normalize(Json.parse(filter.toByteArray())))
+                    .toList();
+            json.writeName("filter");
+            RawJson.write(json, (filters.size() == 1 ? filters.getFirst() : QueryNormalizer.anyOf(filters)).toBytes());
+        }
+        json.writeEndObject();
+    }
+
+    /** Whether the index expression names the alias, or has a pattern for it. A pattern for all indices has none. */
+    private static boolean isNamed(String alias, String expression) {
+        List<String> parts = List.of(expression.split(",", -1));
+        Stream<String> excluded =
+                parts.stream().filter(part -> part.startsWith("-")).map(part -> part.substring(1));
+        return parts.stream().anyMatch(part -> !part.equals("*") && Wildcards.matches(part, alias))
+                && excluded.noneMatch(part -> Wildcards.matches(part, alias));
+    }
+}

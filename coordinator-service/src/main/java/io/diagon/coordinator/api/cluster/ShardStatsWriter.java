@@ -1,0 +1,309 @@
+package io.diagon.coordinator.api.cluster;
+
+import io.diagon.coordinator.core.admin.StatsCollector;
+import io.diagon.coordinator.http.RestRequest;
+import io.diagon.coordinator.http.UnrecognizedNames;
+import io.diagon.dsl.format.HumanReadable;
+import io.diagon.index.Wildcards;
+import io.diagon.protocol.shard.EngineStats;
+import io.diagon.protocol.shard.FieldBytes;
+import io.diagon.protocol.shard.SearchGroupStats;
+import io.diagon.protocol.shard.ShardStats;
+import java.util.Collection;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import java.util.function.ToLongFunction;
+import java.util.stream.Stream;
+import tools.jackson.core.JsonGenerator;
+
+/** Writes the sums of shard statistics, grouped into the metrics of OpenSearch such as {@code docs} and {@code store}. */
+final class ShardStatsWriter {
+    private static final List<String> METRICS = List.of(
+            "docs",
+            "store",
+            "indexing",
+            "get",
+            "search",
+            "merge",
+            "refresh",
+            "flush",
+            "warmer",
+            "query_cache",
+            "fielddata",
+            "completion",
+            "segments",
+            "translog",
+            "request_cache",
+            "recovery");
+
+    /**
+     * What a request wants to see.
+     *
+     * @param metrics empty for all
+     * @param groups names and patterns of groups of searches
+     * @param fielddataFields names and patterns of text fields whose memory is written one by one
+     * @param completionFields the same for completion fields
+     * @param withFiles whether the sizes of files are written
+     * @param human whether clients read old names of human-readable values
+     */
+    record Selection(
+            Set<String> metrics,
+            List<String> groups,
+            List<String> fielddataFields,
+            List<String> completionFields,
+            boolean withFiles,
+            boolean human) {
+        static final Selection ALL = new Selection(Set.of(), List.of(), List.of(), List.of(), false, false);
+
+        /** @param variable the path variable with the metrics */
+        static Selection parse(RestRequest request, String variable) {
+            return new Selection(
+                    metrics(request, variable, METRICS),
+                    request.list("groups"),
+                    fields(request, "fielddata_fields"),
+                    fields(request, "completion_fields"),
+                    request.flag("include_segment_file_sizes", false),
+                    request.flag("human", false));
+        }
+
+        private static List<String> fields(RestRequest request, String parameter) {
+            return Stream.concat(request.list("fields").stream(), request.list(parameter).stream())
+                    .toList();
+        }
+
+        /** The metrics in a path variable; empty for all. */
+        static Set<String> metrics(RestRequest request, String variable, Collection<String> known) {
+            Set<String> metrics = new HashSet<>(request.list(variable));
+            if (metrics.remove("_all")) {
+                metrics.clear();
+            }
+            UnrecognizedNames.reject(request.path(), "metric", metrics, known);
+            return metrics;
+        }
+    }
+
+    private final List<ShardStats> shards;
+    private final Selection selection;
+    private final JsonGenerator json;
+
+    private ShardStatsWriter(List<ShardStats> shards, Selection selection, JsonGenerator json) {
+        this.shards = shards;
+        this.selection = selection;
+        this.json = json;
+    }
+
+    static void write(List<ShardStats> shards, Selection selection, JsonGenerator json) {
+        ShardStatsWriter writer = new ShardStatsWriter(shards, selection, json);
+        for (String metric : METRICS) {
+            if (selection.metrics().isEmpty() || selection.metrics().contains(metric)) {
+                json.writeObjectPropertyStart(metric.equals("merge") ? "merges" : metric);
+                writer.writeMetric(metric);
+                json.writeEndObject();
+            }
+        }
+    }
+
+    /** Writes the sums of the primaries, and those of all copies. */
+    static void writePrimariesAndTotal(List<ShardStats> shards, Selection selection, JsonGenerator json) {
+        json.writeObjectPropertyStart("primaries");
+        write(StatsCollector.primaries(shards), selection, json);
+        json.writeEndObject();
+        json.writeObjectPropertyStart("total");
+        write(shards, selection, json);
+        json.writeEndObject();
+    }
+
+    private void writeMetric(String metric) {
+        switch (metric) {
+            case "docs" -> {
+                sum("count", shard -> shard.getEngine().getDocs());
+                sum("deleted", shard -> shard.getEngine().getDeletedDocs());
+            }
+            case "store" -> {
+                sum("size_in_bytes", shard -> shard.getEngine().getStoreBytes());
+                json.writeNumberProperty("reserved_in_bytes", 0);
+            }
+            case "indexing" -> {
+                sum("index_total", ShardStats::getIndexTotal);
+                millis("index_time_in_millis", ShardStats::getIndexNanos);
+                sum("index_failed", ShardStats::getIndexFailed);
+                sum("delete_total", ShardStats::getDeleteTotal);
+                millis("delete_time_in_millis", ShardStats::getDeleteNanos);
+                sum("noop_update_total", ShardStats::getNoopUpdates);
+                writeStatuses();
+            }
+            case "get" -> {
+                sum("total", ShardStats::getGetTotal);
+                millis("time_in_millis", ShardStats::getGetNanos);
+                if (selection.human()) {
+                    json.writeStringProperty("getTime", HumanReadable.duration(toMillis(ShardStats::getGetNanos)));
+                }
+                sum("exists_total", shard -> shard.getGetTotal() - shard.getGetMissing());
+                sum("missing_total", ShardStats::getGetMissing);
+            }
+            case "search" -> writeSearch();
+            case "merge" -> {
+                sum("current", shard -> shard.getEngine().getPendingMerges());
+                sum("total", ShardStats::getMergeTotal);
+                millis("total_time_in_millis", ShardStats::getMergeNanos);
+                sum("total_docs", ShardStats::getMergeDocs);
+                sum("total_size_in_bytes", ShardStats::getMergeBytes);
+            }
+            case "refresh" -> {
+                sum("total", ShardStats::getRefreshTotal);
+                millis("total_time_in_millis", ShardStats::getRefreshNanos);
+            }
+            case "flush" -> {
+                sum("total", ShardStats::getFlushTotal);
+                sum("periodic", ShardStats::getPeriodicFlushes);
+                millis("total_time_in_millis", ShardStats::getFlushNanos);
+            }
+            // The engine has neither of the next two, so they take neither memory nor time.
+            case "warmer" -> zeros("current", "total", "total_time_in_millis");
+            case "query_cache" ->
+                zeros(
+                        "memory_size_in_bytes",
+                        "total_count",
+                        "hit_count",
+                        "miss_count",
+                        "cache_size",
+                        "cache_count",
+                        "evictions");
+            case "fielddata" -> {
+                writeFields(EngineStats::getFielddataList, "memory_size_in_bytes", selection.fielddataFields());
+                zeros("evictions"); // fielddata is kept as long as its segment
+            }
+            case "completion" ->
+                writeFields(EngineStats::getCompletionList, "size_in_bytes", selection.completionFields());
+            case "segments" -> writeSegments();
+            case "translog" -> {
+                // The part that is only kept for replicas is left out. OpenSearch keeps that history in its segments.
+                sum("operations", ShardStats::getTranslogUncommittedOperations);
+                sum("size_in_bytes", ShardStats::getTranslogUncommittedBytes);
+                sum("uncommitted_operations", ShardStats::getTranslogUncommittedOperations);
+                sum("uncommitted_size_in_bytes", ShardStats::getTranslogUncommittedBytes);
+                json.writeNumberProperty("earliest_last_modified_age", oldestTranslogAge());
+            }
+            case "request_cache" -> {
+                sum("memory_size_in_bytes", ShardStats::getRequestCacheBytes);
+                sum("evictions", ShardStats::getRequestCacheEvictions);
+                sum("hit_count", ShardStats::getRequestCacheHits);
+                sum("miss_count", ShardStats::getRequestCacheMisses);
+            }
+            case "recovery" ->
+                sum("current_as_target", shard -> shard.getState().equals("RECOVERING") ? 1 : 0);
+            default -> throw new IllegalStateException("unknown metric " + metric);
+        }
+    }
+
+    /** How many writes were answered with each class of HTTP status. */
+    private void writeStatuses() {
+        Map<Integer, Long> counts = new TreeMap<>();
+        shards.forEach(shard ->
+                shard.getWriteStatusesMap().forEach((status, count) -> counts.merge(status, count, Long::sum)));
+        json.writeObjectPropertyStart("doc_status");
+        counts.forEach((status, count) -> json.writeNumberProperty(status + "xx", count));
+        json.writeEndObject();
+    }
+
+    /** In milliseconds; 0 if there is no translog. */
+    private long oldestTranslogAge() {
+        long now = System.currentTimeMillis();
+        return shards.stream()
+                .filter(shard -> shard.getTranslogOldestMillis() > 0)
+                .mapToLong(shard -> Math.max(0, now - shard.getTranslogOldestMillis()))
+                .max()
+                .orElse(0);
+    }
+
+    private void writeSearch() {
+        sum("open_contexts", ShardStats::getOpenReaders);
+        sum("query_total", ShardStats::getQueryTotal);
+        millis("query_time_in_millis", ShardStats::getQueryNanos);
+        sum("query_current", ShardStats::getQueryCurrent);
+        sum("fetch_total", ShardStats::getFetchTotal);
+        millis("fetch_time_in_millis", ShardStats::getFetchNanos);
+        sum("scroll_total", ShardStats::getScrollTotal);
+        if (selection.groups().isEmpty()) {
+            return;
+        }
+        Map<String, SearchGroupStats.Builder> groups = new TreeMap<>();
+        for (ShardStats shard : shards) {
+            shard.getSearchGroupsMap().forEach((name, group) -> {
+                if (selection.groups().stream().anyMatch(wanted -> Wildcards.matches(wanted, name))) {
+                    SearchGroupStats.Builder sum = groups.computeIfAbsent(name, key -> SearchGroupStats.newBuilder());
+                    sum.setQueryTotal(sum.getQueryTotal() + group.getQueryTotal())
+                            .setQueryNanos(sum.getQueryNanos() + group.getQueryNanos());
+                }
+            });
+        }
+        json.writeObjectPropertyStart("groups");
+        groups.forEach((name, group) -> {
+            json.writeObjectPropertyStart(name);
+            json.writeNumberProperty("query_total", group.getQueryTotal());
+            json.writeNumberProperty("query_time_in_millis", TimeUnit.NANOSECONDS.toMillis(group.getQueryNanos()));
+            json.writeEndObject();
+        });
+        json.writeEndObject();
+    }
+
+    /** Writes the size of all fields, and that of each selected one. */
+    private void writeFields(Function<EngineStats, List<FieldBytes>> fields, String name, List<String> selected) {
+        Map<String, Long> sizes = new TreeMap<>();
+        for (ShardStats shard : shards) {
+            fields.apply(shard.getEngine())
+                    .forEach(field -> sizes.merge(field.getField(), field.getBytes(), Long::sum));
+        }
+        json.writeNumberProperty(
+                name, sizes.values().stream().mapToLong(Long::longValue).sum());
+        if (selected.isEmpty()) {
+            return;
+        }
+        json.writeObjectPropertyStart("fields");
+        sizes.forEach((field, bytes) -> {
+            if (selected.stream().anyMatch(pattern -> Wildcards.matches(pattern, field))) {
+                json.writeObjectPropertyStart(field);
+                json.writeNumberProperty(name, bytes);
+                json.writeEndObject();
+            }
+        });
+        json.writeEndObject();
+    }
+
+    private void writeSegments() {
+        sum("count", shard -> shard.getEngine().getSegments());
+        sum("memory_in_bytes", shard -> shard.getEngine().getMemoryBytes());
+        sum("index_writer_memory_in_bytes", shard -> shard.getEngine().getBufferBytes());
+        if (selection.withFiles()) {
+            json.writeObjectPropertyStart("file_sizes");
+            json.writeObjectPropertyStart("seg");
+            sum("size_in_bytes", shard -> shard.getEngine().getStoreBytes());
+            json.writeStringProperty("description", "Segments");
+            json.writeEndObject();
+            json.writeEndObject();
+        }
+    }
+
+    private void zeros(String... names) {
+        for (String name : names) {
+            json.writeNumberProperty(name, 0);
+        }
+    }
+
+    private void sum(String name, ToLongFunction<ShardStats> counter) {
+        json.writeNumberProperty(name, shards.stream().mapToLong(counter).sum());
+    }
+
+    private void millis(String name, ToLongFunction<ShardStats> nanos) {
+        json.writeNumberProperty(name, toMillis(nanos));
+    }
+
+    private long toMillis(ToLongFunction<ShardStats> nanos) {
+        return TimeUnit.NANOSECONDS.toMillis(shards.stream().mapToLong(nanos).sum());
+    }
+}

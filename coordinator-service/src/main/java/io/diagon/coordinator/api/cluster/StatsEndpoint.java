@@ -1,0 +1,203 @@
+package io.diagon.coordinator.api.cluster;
+
+import io.diagon.cluster.ClusterState;
+import io.diagon.cluster.ShardCopies;
+import io.diagon.coordinator.core.access.Action;
+import io.diagon.coordinator.core.admin.StatsCollector;
+import io.diagon.coordinator.core.cluster.ClusterStateWatcher;
+import io.diagon.coordinator.http.IndexParameters;
+import io.diagon.coordinator.http.RestEndpoint;
+import io.diagon.coordinator.http.RestMethod;
+import io.diagon.coordinator.http.RestRequest;
+import io.diagon.coordinator.http.RestResponse;
+import io.diagon.coordinator.http.RestRoutes;
+import io.diagon.protocol.cluster.IndexMetadata;
+import io.diagon.protocol.cluster.Node;
+import io.diagon.protocol.cluster.ShardRouting;
+import io.diagon.protocol.shard.SegmentStats;
+import io.diagon.protocol.shard.ShardStats;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import org.springframework.stereotype.Component;
+import tools.jackson.core.JsonGenerator;
+
+/** {@code _stats} and {@code _segments}. */
+@Component
+final class StatsEndpoint implements RestEndpoint {
+    private static final String PARAMETERS = IndexParameters.NAMES
+            + ",level,groups,completion_fields,fielddata_fields,fields,forbid_closed_indices,include_segment_file_sizes,"
+            + "include_unloaded_segments";
+
+    private final ClusterStateWatcher watcher;
+    private final StatsCollector stats;
+
+    StatsEndpoint(ClusterStateWatcher watcher, StatsCollector stats) {
+        this.watcher = watcher;
+        this.stats = stats;
+    }
+
+    @Override
+    public void register(RestRoutes routes) {
+        for (String prefix : List.of("", "/{index}")) {
+            routes.on(RestMethod.GET, prefix + "/_stats", Action.INDEX_STATS, this::stats, PARAMETERS);
+            routes.on(RestMethod.GET, prefix + "/_stats/{metric}", Action.INDEX_STATS, this::stats, PARAMETERS);
+            routes.on(
+                    RestMethod.GET,
+                    prefix + "/_segments",
+                    Action.SEGMENTS,
+                    this::segments,
+                    IndexParameters.NAMES + ",verbose");
+        }
+    }
+
+    private RestResponse stats(RestRequest request) {
+        ShardStatsWriter.Selection selection = ShardStatsWriter.Selection.parse(request, "metric");
+        ClusterState state = request.view(watcher.current());
+        List<IndexMetadata> indices = IndexParameters.resolve(state, request, IndexParameters.OPEN);
+        StatsCollector.Collected collected = stats.ofIndices(state, indices);
+        Map<String, List<ShardStats>> shards = collected.byIndex();
+        List<ShardStats> all = shards.values().stream().flatMap(List::stream).toList();
+        String level = request.parameter("level", "indices");
+        return RestResponse.object(json -> {
+            writeShardCounts(state, indices, all.size(), json);
+            json.writeObjectPropertyStart("_all");
+            ShardStatsWriter.writePrimariesAndTotal(all, selection, json);
+            json.writeEndObject();
+            if (level.equals("cluster")) {
+                return;
+            }
+            json.writeObjectPropertyStart("indices");
+            for (IndexMetadata index : indices) {
+                json.writeObjectPropertyStart(index.getName());
+                json.writeStringProperty("uuid", index.getUuid());
+                ShardStatsWriter.writePrimariesAndTotal(
+                        shards.getOrDefault(index.getUuid(), List.of()), selection, json);
+                if (level.equals("shards")) {
+                    writeCopies(state, index, collected, json, copy -> {
+                        ShardStatsWriter.write(List.of(copy), selection, json);
+                        writeCommit(copy, json);
+                    });
+                }
+                json.writeEndObject();
+            }
+            json.writeEndObject();
+        });
+    }
+
+    private static void writeShardCounts(
+            ClusterState state, List<IndexMetadata> indices, int successful, JsonGenerator json) {
+        json.writeObjectPropertyStart("_shards");
+        json.writeNumberProperty(
+                "total",
+                indices.stream()
+                        .mapToInt(index ->
+                                ShardCopies.expected(state, index.getUuid()).size())
+                        .sum());
+        json.writeNumberProperty("successful", successful);
+        json.writeNumberProperty("failed", 0);
+        json.writeEndObject();
+    }
+
+    /** Writes the copies of an index by the number of their shard. {@code content} writes what follows the routing of a copy. */
+    private static void writeCopies(
+            ClusterState state,
+            IndexMetadata index,
+            StatsCollector.Collected collected,
+            JsonGenerator json,
+            Consumer<ShardStats> content) {
+        Map<Integer, Map<ShardStats, Node>> byShard = new TreeMap<>();
+        collected.nodes().forEach((node, nodeStats) -> {
+            for (ShardStats copy : nodeStats.getShardsList()) {
+                if (copy.getShard().getIndexUuid().equals(index.getUuid())) {
+                    byShard.computeIfAbsent(copy.getShard().getNumber(), key -> new LinkedHashMap<>())
+                            .put(copy, node);
+                }
+            }
+        });
+        json.writeObjectPropertyStart("shards");
+        byShard.forEach((shard, copies) -> {
+            json.writeArrayPropertyStart(Integer.toString(shard));
+            copies.forEach((copy, node) -> {
+                json.writeStartObject();
+                json.writeObjectPropertyStart("routing");
+                json.writeStringProperty("state", copy.getState());
+                json.writeBooleanProperty("primary", copy.getPrimary());
+                json.writeStringProperty("node", node.getId());
+                String target = state.shards(index.getUuid()).stream()
+                        .filter(routing -> routing.getAllocationId().equals(copy.getAllocationId()))
+                        .map(ShardRouting::getRelocatingNodeId)
+                        .findFirst()
+                        .orElse("");
+                if (!target.isEmpty()) {
+                    json.writeStringProperty("relocating_node", target);
+                }
+                json.writeEndObject();
+                content.accept(copy);
+                json.writeEndObject();
+            });
+            json.writeEndArray();
+        });
+        json.writeEndObject();
+    }
+
+    private static void writeCommit(ShardStats copy, JsonGenerator json) {
+        long generation = copy.getEngine().getCommitGeneration();
+        json.writeObjectPropertyStart("commit");
+        json.writeStringProperty("id", copy.getAllocationId() + "/" + generation);
+        json.writeNumberProperty("generation", generation);
+        json.writeNumberProperty(
+                "num_docs",
+                copy.getEngine().getSearchableSegmentsList().stream()
+                        .filter(SegmentStats::getCommitted)
+                        .mapToLong(SegmentStats::getDocs)
+                        .sum());
+        json.writeEndObject();
+        json.writeObjectPropertyStart("seq_no");
+        json.writeNumberProperty("max_seq_no", copy.getMaxSeqNo());
+        json.writeNumberProperty("local_checkpoint", copy.getLocalCheckpoint());
+        json.writeNumberProperty("global_checkpoint", copy.getGlobalCheckpoint());
+        json.writeEndObject();
+    }
+
+    private RestResponse segments(RestRequest request) {
+        ClusterState state = request.view(watcher.current());
+        List<IndexMetadata> indices = IndexParameters.resolve(state, request, IndexParameters.OPEN);
+        StatsCollector.Collected collected = stats.ofIndices(state, indices);
+        int copies = collected.byIndex().values().stream().mapToInt(List::size).sum();
+        return RestResponse.object(json -> {
+            writeShardCounts(state, indices, copies, json);
+            json.writeObjectPropertyStart("indices");
+            for (IndexMetadata index : indices) {
+                json.writeObjectPropertyStart(index.getName());
+                writeCopies(state, index, collected, json, copy -> writeSegments(copy, json));
+                json.writeEndObject();
+            }
+            json.writeEndObject();
+        });
+    }
+
+    private static void writeSegments(ShardStats copy, JsonGenerator json) {
+        List<SegmentStats> segments = copy.getEngine().getSearchableSegmentsList();
+        json.writeNumberProperty(
+                "num_committed_segments",
+                segments.stream().filter(SegmentStats::getCommitted).count());
+        json.writeNumberProperty("num_search_segments", segments.size());
+        json.writeObjectPropertyStart("segments");
+        for (SegmentStats segment : segments) {
+            json.writeObjectPropertyStart(SegmentNames.of(segment));
+            json.writeNumberProperty("generation", segment.getGeneration());
+            json.writeNumberProperty("num_docs", segment.getDocs());
+            json.writeNumberProperty("deleted_docs", segment.getDeletedDocs());
+            json.writeNumberProperty("size_in_bytes", segment.getBytes());
+            json.writeNumberProperty("memory_in_bytes", 0); // segments are mapped files
+            json.writeBooleanProperty("committed", segment.getCommitted());
+            json.writeBooleanProperty("search", true);
+            json.writeBooleanProperty("compound", true);
+            json.writeEndObject();
+        }
+        json.writeEndObject();
+    }
+}

@@ -1,0 +1,62 @@
+package io.diagon.coordinator.api.document;
+
+import io.diagon.coordinator.core.access.Action;
+import io.diagon.coordinator.core.write.BulkExecutor;
+import io.diagon.coordinator.core.write.BulkExecutor.BulkItemResponse;
+import io.diagon.coordinator.core.write.BulkExecutor.BulkResponse;
+import io.diagon.coordinator.core.write.WriteMetrics;
+import io.diagon.coordinator.http.RestEndpoint;
+import io.diagon.coordinator.http.RestMethod;
+import io.diagon.coordinator.http.RestRequest;
+import io.diagon.coordinator.http.RestResponse;
+import io.diagon.coordinator.http.RestRoutes;
+import java.time.Duration;
+import java.util.List;
+import org.springframework.stereotype.Component;
+
+/** {@code _bulk}. */
+@Component
+final class BulkEndpoint implements RestEndpoint {
+    private static final String PARAMETERS = WriteParameters.BULK + ",batch_size," + SourceParameters.NAMES;
+
+    private final BulkExecutor executor;
+    private final WriteMetrics metrics;
+
+    BulkEndpoint(BulkExecutor executor, WriteMetrics metrics) {
+        this.executor = executor;
+        this.metrics = metrics;
+    }
+
+    @Override
+    public void register(RestRoutes routes) {
+        for (RestMethod method : List.of(RestMethod.POST, RestMethod.PUT)) {
+            routes.onLines(method, "/_bulk", Action.BULK, this::bulk, PARAMETERS);
+            routes.onLines(method, "/{index}/_bulk", Action.BULK, this::bulk, PARAMETERS);
+        }
+    }
+
+    private RestResponse bulk(RestRequest request) {
+        long start = System.nanoTime();
+        BulkParser.Defaults defaults = new BulkParser.Defaults(
+                request.parameter("index", ""),
+                request.parameter("routing", ""),
+                request.flag("require_alias", false),
+                request.parameters().get("pipeline"),
+                SourceParameters.ofUpdate(request));
+        BulkResponse bulk =
+                executor.executeBulk(BulkParser.parse(request.body(), defaults), WriteParameters.options(request));
+        List<BulkItemResponse> responses = bulk.items();
+        metrics.recordBulk(responses.size(), request.body().size());
+        long took = Duration.ofNanos(System.nanoTime() - start).toMillis();
+        return RestResponse.object(json -> {
+            json.writeNumberProperty("took", took);
+            if (bulk.ingestMillis() >= 0) {
+                json.writeNumberProperty("ingest_took", bulk.ingestMillis());
+            }
+            json.writeBooleanProperty("errors", responses.stream().anyMatch(BulkItemResponse::hasFailed));
+            json.writeArrayPropertyStart("items");
+            responses.forEach(response -> WriteResponseWriter.writeItem(response, json));
+            json.writeEndArray();
+        });
+    }
+}

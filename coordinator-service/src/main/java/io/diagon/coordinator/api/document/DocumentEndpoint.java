@@ -1,0 +1,115 @@
+package io.diagon.coordinator.api.document;
+
+import io.diagon.coordinator.core.access.Action;
+import io.diagon.coordinator.core.write.BulkExecutor;
+import io.diagon.coordinator.core.write.BulkExecutor.BulkItem;
+import io.diagon.coordinator.core.write.BulkExecutor.BulkItemResponse;
+import io.diagon.coordinator.core.write.WriteValidation;
+import io.diagon.coordinator.http.RestEndpoint;
+import io.diagon.coordinator.http.RestMethod;
+import io.diagon.coordinator.http.RestRequest;
+import io.diagon.coordinator.http.RestResponse;
+import io.diagon.coordinator.http.RestRoutes;
+import io.diagon.error.ErrorCode;
+import io.diagon.error.SearchException;
+import io.diagon.protocol.write.Update;
+import io.diagon.protocol.write.WriteOperation;
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
+import org.springframework.stereotype.Component;
+
+/** Writes of single documents: {@code _doc}, {@code _create}, {@code _update}. */
+@Component
+final class DocumentEndpoint implements RestEndpoint {
+    private static final String UPDATE =
+            WriteParameters.ONE + ",doc_as_upsert,retry_on_conflict,lang," + SourceParameters.NAMES;
+
+    private final BulkExecutor executor;
+
+    DocumentEndpoint(BulkExecutor executor) {
+        this.executor = executor;
+    }
+
+    @Override
+    public void register(RestRoutes routes) {
+        routes.on(RestMethod.PUT, "/{index}/_doc/{id}", Action.INDEX, this::index, WriteParameters.ONE);
+        routes.on(RestMethod.POST, "/{index}/_doc/{id}", Action.INDEX, this::index, WriteParameters.ONE);
+        routes.on(RestMethod.POST, "/{index}/_doc", Action.INDEX, this::index, WriteParameters.ONE);
+        routes.on(RestMethod.PUT, "/{index}/_create/{id}", Action.INDEX, this::create, WriteParameters.ONE);
+        routes.on(RestMethod.POST, "/{index}/_create/{id}", Action.INDEX, this::create, WriteParameters.ONE);
+        routes.on(RestMethod.POST, "/{index}/_update/{id}", Action.UPDATE, this::update, UPDATE);
+        routes.on(RestMethod.DELETE, "/{index}/_doc/{id}", Action.DELETE, this::delete, WriteParameters.ONE);
+    }
+
+    private RestResponse index(RestRequest request) {
+        String type = request.parameter("op_type", request.has("id") ? "index" : "create");
+        return switch (type) {
+            case "index" -> write(request, document(request, WriteOperation.Type.INDEX));
+            case "create" -> write(request, document(request, WriteOperation.Type.CREATE));
+            default ->
+                throw new SearchException(
+                        ErrorCode.ILLEGAL_ARGUMENT, "opType must be 'create' or 'index', found: [" + type + "]");
+        };
+    }
+
+    private RestResponse create(RestRequest request) {
+        return write(request, document(request, WriteOperation.Type.CREATE));
+    }
+
+    private RestResponse delete(RestRequest request) {
+        return write(request, operation(request, WriteOperation.Type.DELETE));
+    }
+
+    private RestResponse update(RestRequest request) {
+        if (!request.hasBody()) {
+            throw new SearchException(ErrorCode.PARSING, "request body is required");
+        }
+        Update.Builder update = UpdateParser.parse(request.body(), SourceParameters.ofUpdate(request))
+                .setRetryOnConflict((int) request.number("retry_on_conflict", 0));
+        update.setDocAsUpsert(request.flag("doc_as_upsert", update.getDocAsUpsert()));
+        return write(request, operation(request, WriteOperation.Type.UPDATE).setUpdate(update));
+    }
+
+    private static WriteOperation.Builder document(RestRequest request, WriteOperation.Type type) {
+        if (!request.hasBody()) {
+            throw new SearchException(ErrorCode.PARSING, "request body is required");
+        }
+        return operation(request, type).setSource(request.body());
+    }
+
+    private static WriteOperation.Builder operation(RestRequest request, WriteOperation.Type type) {
+        WriteOperation.Builder operation =
+                WriteOperation.newBuilder().setType(type).setId(request.parameter("id", ""));
+        WriteParameters.apply(request, operation);
+        return operation;
+    }
+
+    private RestResponse write(RestRequest request, WriteOperation.Builder operation) {
+        String index = request.variable("index");
+        WriteOperation built = operation.build();
+        WriteValidation.check(built, index).ifPresent(failure -> {
+            throw failure;
+        });
+        BulkItem item = new BulkItem(
+                index,
+                built,
+                request.flag("require_alias", false),
+                null,
+                request.parameters().get("pipeline"));
+        BulkItemResponse response = executor.execute(item, WriteParameters.options(request));
+        if (response.hasFailed()) {
+            throw new SearchException(response.result().getFailure());
+        }
+        RestResponse answer = RestResponse.object(
+                WriteResponseWriter.status(response), json -> WriteResponseWriter.writeMembers(response, json));
+        return answer.status() == 201 ? RestResponse.located(answer, location(response)) : answer;
+    }
+
+    private static String location(BulkItemResponse response) {
+        return "/" + encode(response.index()) + "/_doc/" + encode(response.id());
+    }
+
+    private static String encode(String text) {
+        return URLEncoder.encode(text, StandardCharsets.UTF_8).replace("+", "%20");
+    }
+}

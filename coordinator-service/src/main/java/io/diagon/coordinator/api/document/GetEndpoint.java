@@ -1,0 +1,129 @@
+package io.diagon.coordinator.api.document;
+
+import com.google.protobuf.ByteString;
+import io.diagon.cluster.ClusterState;
+import io.diagon.coordinator.core.access.Action;
+import io.diagon.coordinator.core.cluster.ClusterStateWatcher;
+import io.diagon.coordinator.core.search.DocumentReader;
+import io.diagon.coordinator.core.search.DocumentReader.GetItem;
+import io.diagon.coordinator.core.search.DocumentReader.GetResult;
+import io.diagon.coordinator.core.search.DocumentReader.ReadOptions;
+import io.diagon.coordinator.core.write.WriteValidation;
+import io.diagon.coordinator.http.RestEndpoint;
+import io.diagon.coordinator.http.RestMethod;
+import io.diagon.coordinator.http.RestRequest;
+import io.diagon.coordinator.http.RestResponse;
+import io.diagon.coordinator.http.RestRoutes;
+import io.diagon.error.ErrorCode;
+import io.diagon.error.SearchException;
+import io.diagon.protocol.cluster.IndexMetadata;
+import io.diagon.protocol.write.GetRequest;
+import io.diagon.protocol.write.GetResponse;
+import java.util.function.Function;
+import org.springframework.stereotype.Component;
+import tools.jackson.core.JsonGenerator;
+
+/** Reads of single documents: {@code _doc} and {@code _source}. */
+@Component
+final class GetEndpoint implements RestEndpoint {
+    private static final String PARAMETERS =
+            "routing,preference,realtime,refresh,version,version_type,stored_fields," + SourceParameters.NAMES;
+
+    private final DocumentReader reader;
+    private final ClusterStateWatcher watcher;
+
+    GetEndpoint(DocumentReader reader, ClusterStateWatcher watcher) {
+        this.reader = reader;
+        this.watcher = watcher;
+    }
+
+    @Override
+    public void register(RestRoutes routes) {
+        routes.onNonBlocking(RestMethod.GET, "/{index}/_doc/{id}", Action.GET, this::get, PARAMETERS);
+        routes.onNonBlocking(RestMethod.HEAD, "/{index}/_doc/{id}", Action.GET, this::exists, PARAMETERS);
+        routes.onNonBlocking(RestMethod.GET, "/{index}/_source/{id}", Action.GET, this::source, PARAMETERS);
+        routes.onNonBlocking(RestMethod.HEAD, "/{index}/_source/{id}", Action.GET, this::exists, PARAMETERS);
+    }
+
+    private RestResponse get(RestRequest request) {
+        SourceParameters source = SourceParameters.read(request);
+        return read(request, source.needsSource(), result -> {
+            GetResponse.Document document = result.orThrow();
+            return RestResponse.object(
+                    document.getFound() ? 200 : 404,
+                    json -> writeMembers(result, source, request.view(watcher.current()), json));
+        });
+    }
+
+    private RestResponse exists(RestRequest request) {
+        return read(
+                request, false, result -> RestResponse.exists(result.orThrow().getFound()));
+    }
+
+    private RestResponse source(RestRequest request) {
+        SourceParameters source = SourceParameters.read(request);
+        return read(request, true, result -> {
+            GetResponse.Document document = result.orThrow();
+            if (!document.getFound()) {
+                throw new SearchException(
+                        ErrorCode.RESOURCE_NOT_FOUND,
+                        "Document not found [" + result.index() + "]/["
+                                + result.item().document().getId() + "]");
+            }
+            if (document.getSource().isEmpty()) {
+                throw new SearchException(
+                        ErrorCode.RESOURCE_NOT_FOUND,
+                        "Source not found [" + result.index() + "]/["
+                                + result.item().document().getId() + "]");
+            }
+            return RestResponse.json(json -> source.write(document.getSource(), json));
+        });
+    }
+
+    private RestResponse read(RestRequest request, boolean includeSource, Function<GetResult, RestResponse> answer) {
+        GetRequest.Document.Builder document =
+                GetRequest.Document.newBuilder().setId(request.variable("id")).setSource(includeSource);
+        WriteParameters.setVersion(request, document::setVersion);
+        if (request.has("version_type")) {
+            document.setVersionType(WriteValidation.parseVersionType(request.parameter("version_type", "")));
+        }
+        GetItem item = new GetItem(request.variable("index"), request.parameter("routing", ""), document.build());
+        return new RestResponse.PendingResponse(
+                reader.start(item, options(request), request.memory()).then(answer));
+    }
+
+    static ReadOptions options(RestRequest request) {
+        return ReadOptions.of(
+                request.access(),
+                request.flag("realtime", true),
+                request.flag("refresh", false),
+                request.parameter("preference", ""));
+    }
+
+    /** Writes the members of a get response, also for {@code _mget}. */
+    static void writeMembers(GetResult result, SourceParameters source, ClusterState state, JsonGenerator json) {
+        GetResponse.Document document = result.orThrow();
+        json.writeStringProperty("_index", result.index());
+        json.writeStringProperty("_id", result.item().document().getId());
+        if (!document.getFound()) {
+            json.writeBooleanProperty("found", false);
+            return;
+        }
+        json.writeNumberProperty("_version", document.getVersion());
+        json.writeNumberProperty("_seq_no", document.getSeqNo());
+        json.writeNumberProperty("_primary_term", document.getPrimaryTerm());
+        if (!document.getRouting().isEmpty()) {
+            json.writeStringProperty("_routing", document.getRouting());
+        }
+        json.writeBooleanProperty("found", true);
+        if (source.isRequested() && !document.getSource().isEmpty()) {
+            json.writeName("_source");
+            source.write(document.getSource(), json);
+        }
+        IndexMetadata index = state.indices().get(result.index());
+        ByteString stored = document.getStoredFields().isEmpty() ? document.getSource() : document.getStoredFields();
+        if (index != null && !source.storedFields().isEmpty() && !stored.isEmpty()) {
+            StoredFields.write(source.storedFields(), index.getMapping(), stored, json);
+        }
+    }
+}

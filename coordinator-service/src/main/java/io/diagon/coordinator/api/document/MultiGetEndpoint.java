@@ -1,0 +1,176 @@
+package io.diagon.coordinator.api.document;
+
+import io.diagon.cluster.ClusterState;
+import io.diagon.coordinator.core.access.Action;
+import io.diagon.coordinator.core.cluster.ClusterStateWatcher;
+import io.diagon.coordinator.core.search.DocumentReader;
+import io.diagon.coordinator.core.search.DocumentReader.GetItem;
+import io.diagon.coordinator.core.search.DocumentReader.GetResult;
+import io.diagon.coordinator.core.write.WriteValidation;
+import io.diagon.coordinator.http.RestEndpoint;
+import io.diagon.coordinator.http.RestErrors;
+import io.diagon.coordinator.http.RestMethod;
+import io.diagon.coordinator.http.RestRequest;
+import io.diagon.coordinator.http.RestResponse;
+import io.diagon.coordinator.http.RestRoutes;
+import io.diagon.dsl.json.Json;
+import io.diagon.error.ErrorCode;
+import io.diagon.error.SearchException;
+import io.diagon.protocol.write.GetRequest;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import org.springframework.stereotype.Component;
+import tools.jackson.core.JsonGenerator;
+
+/** {@code _mget}. */
+@Component
+final class MultiGetEndpoint implements RestEndpoint {
+    private static final String PARAMETERS =
+            "routing,preference,realtime,refresh,stored_fields," + SourceParameters.NAMES;
+
+    private final DocumentReader reader;
+    private final ClusterStateWatcher watcher;
+
+    MultiGetEndpoint(DocumentReader reader, ClusterStateWatcher watcher) {
+        this.reader = reader;
+        this.watcher = watcher;
+    }
+
+    private record Item(GetItem item, SourceParameters source) {}
+
+    @Override
+    public void register(RestRoutes routes) {
+        for (RestMethod method : List.of(RestMethod.GET, RestMethod.POST)) {
+            routes.on(method, "/_mget", Action.MULTI_GET, this::get, PARAMETERS);
+            routes.on(method, "/{index}/_mget", Action.MULTI_GET, this::get, PARAMETERS);
+        }
+    }
+
+    private RestResponse get(RestRequest request) {
+        List<Item> items = items(request);
+        validate(items);
+        List<GetResult> results =
+                reader.read(items.stream().map(Item::item).toList(), GetEndpoint.options(request), request.memory());
+        ClusterState state = request.view(watcher.current());
+        return RestResponse.object(json -> {
+            json.writeArrayPropertyStart("docs");
+            for (int i = 0; i < results.size(); i++) {
+                json.writeStartObject();
+                writeDocument(results.get(i), items.get(i).source, state, json);
+                json.writeEndObject();
+            }
+            json.writeEndArray();
+        });
+    }
+
+    private static void validate(List<Item> items) {
+        List<String> errors = new ArrayList<>();
+        if (items.isEmpty()) {
+            errors.add("no documents to get");
+        }
+        for (int i = 0; i < items.size(); i++) {
+            GetItem item = items.get(i).item();
+            if (item.index().isEmpty()) {
+                errors.add("index is missing for doc " + i);
+            }
+            if (item.document().getId().isEmpty()) {
+                errors.add("id is missing for doc " + i);
+            }
+        }
+        if (!errors.isEmpty()) {
+            throw SearchException.validation(errors);
+        }
+    }
+
+    private static void writeDocument(
+            GetResult result, SourceParameters source, ClusterState state, JsonGenerator json) {
+        SearchException failure = result.failure();
+        if (failure == null) {
+            GetEndpoint.writeMembers(result, source, state, json);
+            return;
+        }
+        json.writeStringProperty("_index", result.index());
+        json.writeStringProperty("_id", result.item().document().getId());
+        writeError(failure, json);
+    }
+
+    static void writeError(SearchException failure, JsonGenerator json) {
+        json.writeObjectPropertyStart("error");
+        json.writeArrayPropertyStart("root_cause");
+        json.writeStartObject();
+        RestErrors.writeFailure(failure.toFailure(), json);
+        json.writeEndObject();
+        json.writeEndArray();
+        RestErrors.writeFailure(failure.toFailure(), json);
+        json.writeEndObject();
+    }
+
+    private static List<Item> items(RestRequest request) {
+        List<Item> items = new ArrayList<>();
+        SourceParameters source = SourceParameters.read(request);
+        Json body = request.json();
+        for (Map.Entry<String, Json> member : body.members().entrySet()) {
+            switch (member.getKey()) {
+                case "docs" ->
+                    member.getValue().asList().forEach(document -> items.add(item(document, request, source)));
+                case "ids" ->
+                    member.getValue()
+                            .asList()
+                            .forEach(id -> items.add(new Item(
+                                    getItem(
+                                            request.parameter("index", ""),
+                                            id.asText(),
+                                            request.parameter("routing", ""),
+                                            source.needsSource()),
+                                    source)));
+                default ->
+                    throw member.getValue()
+                            .error(
+                                    ErrorCode.PARSING,
+                                    "unknown key [" + member.getKey() + "] for a multi get, expected [docs] or [ids]");
+            }
+        }
+        return items;
+    }
+
+    private static Item item(Json definition, RestRequest request, SourceParameters otherwise) {
+        String index = request.parameter("index", "");
+        String routing = request.parameter("routing", "");
+        SourceParameters source = otherwise;
+        GetRequest.Document.Builder document = GetRequest.Document.newBuilder();
+        for (Map.Entry<String, Json> member : definition.members().entrySet()) {
+            Json value = member.getValue();
+            if (value.isNull()) {
+                continue;
+            }
+            switch (member.getKey()) {
+                case "_index" -> index = value.asText();
+                case "_id" -> document.setId(value.asText());
+                case "routing" -> routing = value.asText();
+                case "version" -> {
+                    if (value.asLong() != WriteParameters.ANY_VERSION) {
+                        document.setVersion(value.asLong());
+                    }
+                }
+                case "version_type" -> document.setVersionType(WriteValidation.parseVersionType(value.asText()));
+                case "_source" -> source = SourceParameters.read(value);
+                case "stored_fields" -> source = SourceParameters.stored(value);
+                default ->
+                    throw value.error(
+                            ErrorCode.PARSING, "unknown key [" + member.getKey() + "] for a document of a multi get");
+            }
+        }
+        return new Item(
+                new GetItem(
+                        index, routing, document.setSource(source.needsSource()).build()),
+                source);
+    }
+
+    private static GetItem getItem(String index, String id, String routing, boolean source) {
+        return new GetItem(
+                index,
+                routing,
+                GetRequest.Document.newBuilder().setId(id).setSource(source).build());
+    }
+}

@@ -1,0 +1,120 @@
+package io.diagon.coordinator.api.document;
+
+import io.diagon.coordinator.http.RestRequest;
+import io.diagon.dsl.json.Json;
+import io.diagon.error.ErrorCode;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What a request wants to know of the terms of a document.
+ *
+ * @param fields names or patterns; empty: the fields with {@code term_vector} in their mapping
+ * @param analyzers by field, instead of those of the mapping
+ * @param filter null: all terms
+ */
+record TermVectorOptions(
+        List<String> fields,
+        boolean positions,
+        boolean offsets,
+        boolean fieldStatistics,
+        boolean termStatistics,
+        Map<String, String> analyzers,
+        @Nullable Filter filter) {
+
+    /** Keeps the terms of a field with the highest tf-idf. */
+    record Filter(
+            int maxTerms,
+            int minTermFreq,
+            int maxTermFreq,
+            int minDocFreq,
+            int maxDocFreq,
+            int minLength,
+            int maxLength) {
+
+        static Filter parse(Json definition) {
+            int[] limits = {25, 1, Integer.MAX_VALUE, 1, Integer.MAX_VALUE, 0, Integer.MAX_VALUE};
+            List<String> names = List.of(
+                    "max_num_terms",
+                    "min_term_freq",
+                    "max_term_freq",
+                    "min_doc_freq",
+                    "max_doc_freq",
+                    "min_word_length",
+                    "max_word_length");
+            definition.members().forEach((name, value) -> {
+                int position = names.indexOf(name);
+                if (position < 0) {
+                    throw value.error(ErrorCode.PARSING, "unknown parameter [" + name + "] of [filter]");
+                }
+                limits[position] = value.asInt();
+            });
+            return new Filter(limits[0], limits[1], limits[2], limits[3], limits[4], limits[5], limits[6]);
+        }
+
+        boolean accepts(String term, long termFreq, long docFreq) {
+            int length = term.length();
+            return length >= minLength
+                    && (maxLength == 0 || length <= maxLength)
+                    && termFreq >= minTermFreq
+                    && termFreq <= maxTermFreq
+                    && docFreq >= Math.max(1, minDocFreq)
+                    && docFreq <= maxDocFreq;
+        }
+    }
+
+    static TermVectorOptions of(RestRequest request) {
+        return new TermVectorOptions(
+                request.list("fields"),
+                request.flag("positions", true),
+                request.flag("offsets", true),
+                request.flag("field_statistics", true),
+                request.flag("term_statistics", false),
+                Map.of(),
+                null);
+    }
+
+    /** Replaces the options that a request has in its body. */
+    TermVectorOptions with(Map<String, Json> members) {
+        TermVectorOptions all = this;
+        for (Map.Entry<String, Json> member : members.entrySet()) {
+            all = all.with(member.getKey(), member.getValue());
+        }
+        return all;
+    }
+
+    private TermVectorOptions with(String name, Json value) {
+        boolean flag =
+                switch (name) {
+                    case "positions", "offsets", "payloads", "field_statistics", "term_statistics" -> value.asBoolean();
+                    default -> false;
+                };
+        return new TermVectorOptions(
+                name.equals("fields") ? value.asTexts() : fields,
+                name.equals("positions") ? flag : positions,
+                name.equals("offsets") ? flag : offsets,
+                name.equals("field_statistics") ? flag : fieldStatistics,
+                name.equals("term_statistics") ? flag : termStatistics,
+                name.equals("per_field_analyzer") ? texts(value) : analyzers,
+                switch (name) {
+                    case "filter" -> Filter.parse(value);
+                    case "fields",
+                            "positions",
+                            "offsets",
+                            "payloads",
+                            "field_statistics",
+                            "term_statistics",
+                            "per_field_analyzer" -> filter;
+                    default ->
+                        throw value.error(ErrorCode.PARSING, "unknown parameter [" + name + "] for term vectors");
+                });
+    }
+
+    private static Map<String, String> texts(Json object) {
+        Map<String, String> texts = new HashMap<>();
+        object.members().forEach((name, value) -> texts.put(name, value.asText()));
+        return texts;
+    }
+}

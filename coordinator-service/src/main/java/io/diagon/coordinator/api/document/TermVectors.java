@@ -1,0 +1,266 @@
+package io.diagon.coordinator.api.document;
+
+import com.google.protobuf.ByteString;
+import io.diagon.cluster.ClusterState;
+import io.diagon.coordinator.core.admin.AnalyzeClient;
+import io.diagon.coordinator.core.cluster.ClusterStateWatcher;
+import io.diagon.coordinator.core.index.IndexResolver;
+import io.diagon.coordinator.core.search.SearchRequest;
+import io.diagon.coordinator.core.search.SearchService;
+import io.diagon.coordinator.http.IndexParameters;
+import io.diagon.coordinator.http.RestRequest;
+import io.diagon.dsl.FieldCatalog;
+import io.diagon.dsl.Queries;
+import io.diagon.dsl.json.Json;
+import io.diagon.dsl.search.SearchBodyParser;
+import io.diagon.error.SearchException;
+import io.diagon.index.Wildcards;
+import io.diagon.protocol.cluster.IndexMetadata;
+import io.diagon.protocol.common.Value;
+import io.diagon.protocol.mapping.FieldMapping;
+import io.diagon.protocol.mapping.FieldType;
+import io.diagon.protocol.query.BoolQuery;
+import io.diagon.protocol.query.Query;
+import io.diagon.protocol.query.TermQuery;
+import io.diagon.protocol.search.SearchBody;
+import io.diagon.protocol.search.TermStatistics;
+import io.diagon.protocol.shard.AnalyzeRequest;
+import io.diagon.protocol.shard.AnalyzeResponse;
+import io.diagon.settings.IndexSettings;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import org.springframework.stereotype.Component;
+import tools.jackson.core.JsonGenerator;
+
+/** Finds the terms of a document by analyzing its source again: term vectors are not stored. Their statistics are those of the document's shard. */
+@Component
+final class TermVectors {
+    private final ClusterStateWatcher watcher;
+    private final AnalyzeClient analyzer;
+    private final SearchService search;
+
+    TermVectors(ClusterStateWatcher watcher, AnalyzeClient analyzer, SearchService search) {
+        this.watcher = watcher;
+        this.analyzer = analyzer;
+        this.search = search;
+    }
+
+    /** The terms of one field, in ascending order. */
+    static final class FieldTerms {
+        private final SortedMap<String, List<AnalyzeResponse.Token>> terms;
+        private final Map<String, TermStatistics.Term> statistics = new HashMap<>();
+        private TermStatistics.Field field = TermStatistics.Field.getDefaultInstance();
+
+        FieldTerms(SortedMap<String, List<AnalyzeResponse.Token>> terms) {
+            this.terms = terms;
+        }
+
+        private void add(TermStatistics.Field part) {
+            field = part;
+            part.getTermsList().forEach(term -> statistics.put(term.getText().toStringUtf8(), term));
+        }
+
+        private TermStatistics.Term statistics(String term) {
+            return statistics.getOrDefault(term, TermStatistics.Term.getDefaultInstance());
+        }
+
+        void write(String name, TermVectorOptions options, JsonGenerator json) {
+            json.writeObjectPropertyStart(name);
+            if (options.fieldStatistics()) {
+                json.writeObjectPropertyStart("field_statistics");
+                json.writeNumberProperty("sum_doc_freq", field.getSumDocFreq());
+                json.writeNumberProperty("doc_count", field.getDocCount());
+                json.writeNumberProperty("sum_ttf", field.getSumTotalTermFreq());
+                json.writeEndObject();
+            }
+            Set<String> kept = kept(options);
+            json.writeObjectPropertyStart("terms");
+            terms.forEach((term, tokens) -> {
+                if (kept.contains(term)) {
+                    write(term, tokens, options, json);
+                }
+            });
+            json.writeEndObject();
+            json.writeEndObject();
+        }
+
+        private Set<String> kept(TermVectorOptions options) {
+            TermVectorOptions.Filter filter = options.filter();
+            if (filter == null) {
+                return terms.keySet();
+            }
+            return terms.entrySet().stream()
+                    .filter(entry -> filter.accepts(
+                            entry.getKey(),
+                            entry.getValue().size(),
+                            statistics(entry.getKey()).getDocFreq()))
+                    .map(Map.Entry::getKey)
+                    .sorted(Comparator.comparingDouble(this::score).reversed())
+                    .limit(filter.maxTerms())
+                    .collect(Collectors.toSet());
+        }
+
+        /** tf-idf with the inverse document frequency of Lucene's ClassicSimilarity. */
+        private double score(String term) {
+            double idf =
+                    Math.log((field.getDocCount() + 1.0) / (statistics(term).getDocFreq() + 1.0)) + 1;
+            return terms.getOrDefault(term, List.of()).size() * idf;
+        }
+
+        private void write(
+                String term, List<AnalyzeResponse.Token> tokens, TermVectorOptions options, JsonGenerator json) {
+            json.writeObjectPropertyStart(term);
+            if (options.termStatistics() && statistics(term).getDocFreq() > 0) {
+                json.writeNumberProperty("doc_freq", statistics(term).getDocFreq());
+                json.writeNumberProperty("ttf", statistics(term).getTotalTermFreq());
+            }
+            json.writeNumberProperty("term_freq", tokens.size());
+            if (options.positions() || options.offsets()) {
+                json.writeArrayPropertyStart("tokens");
+                for (AnalyzeResponse.Token token : tokens) {
+                    json.writeStartObject();
+                    if (options.positions()) {
+                        json.writeNumberProperty("position", token.getPosition());
+                    }
+                    if (options.offsets()) {
+                        json.writeNumberProperty("start_offset", token.getStartOffset());
+                        json.writeNumberProperty("end_offset", token.getEndOffset());
+                    }
+                    json.writeEndObject();
+                }
+                json.writeEndArray();
+            }
+            if (options.filter() != null) {
+                json.writeNumberProperty("score", (float) score(term));
+            }
+            json.writeEndObject();
+        }
+    }
+
+    /**
+     * Returns the terms by field.
+     *
+     * @param routing of the document; empty: any shard
+     * @param isGiven whether the request contains the document. Then all its fields are read unless the request names some.
+     */
+    Map<String, FieldTerms> read(
+            String indexName,
+            String routing,
+            Json document,
+            boolean isGiven,
+            TermVectorOptions options,
+            RestRequest rest) {
+        rest.access().checkExpression(watcher.current(), indexName);
+        ClusterState state = rest.view(watcher.current());
+        IndexMetadata index = IndexResolver.resolve(state, indexName, IndexParameters.OPEN).stream()
+                .findFirst()
+                .orElseThrow(() -> SearchException.noSuchIndex(indexName))
+                .index();
+        Map<String, String> paths = new TreeMap<>(); // of the values in the document, by field
+        FieldCatalog.forEachField(index.getMapping(), (name, field) -> {
+            field.getFieldsList().forEach(other -> {
+                if (isWanted(name + '.' + other.getName(), other, isGiven, options)) {
+                    paths.put(name + '.' + other.getName(), name);
+                }
+            });
+            if (isWanted(name, field, isGiven, options)) {
+                paths.putIfAbsent(name, name);
+            }
+        });
+        Map<String, FieldTerms> terms = new TreeMap<>();
+        paths.forEach((field, path) -> {
+            List<Json> values = document.valuesAt(path);
+            if (!values.isEmpty()) {
+                terms.put(field, new FieldTerms(analyze(state, index, field, values, options)));
+            }
+        });
+        if (options.fieldStatistics() || options.termStatistics() || options.filter() != null) {
+            addStatistics(index, routing, terms, rest);
+        }
+        return terms;
+    }
+
+    private static boolean isWanted(String name, FieldMapping field, boolean isGiven, TermVectorOptions options) {
+        boolean hasTerms = field.getType() == FieldType.TEXT || field.getType() == FieldType.KEYWORD;
+        if (!hasTerms || (field.hasIndex() && !field.getIndex())) {
+            return false;
+        }
+        if (!options.fields().isEmpty()) {
+            return options.fields().stream().anyMatch(pattern -> Wildcards.matches(pattern, name));
+        }
+        ByteString stored = field.getOtherParametersOrDefault("term_vector", ByteString.copyFromUtf8("\"no\""));
+        return isGiven || !stored.toStringUtf8().equals("\"no\"");
+    }
+
+    private SortedMap<String, List<AnalyzeResponse.Token>> analyze(
+            ClusterState state, IndexMetadata index, String field, List<Json> values, TermVectorOptions options) {
+        AnalyzeRequest.Builder request =
+                AnalyzeRequest.newBuilder().setMaxTokenCount(IndexSettings.MAX_TOKEN_COUNT.in(index.getSettingsMap()));
+        String analyzerName = options.analyzers().getOrDefault(field, "");
+        if (analyzerName.isEmpty()) {
+            request.setField(field);
+        } else {
+            request.setAnalyzer(analyzerName);
+        }
+        values.forEach(value -> request.addTexts(value.asText()));
+        SortedMap<String, List<AnalyzeResponse.Token>> terms = new TreeMap<>();
+        for (AnalyzeResponse.Token token :
+                analyzer.analyze(state, index, request.build()).getTokensList()) {
+            terms.computeIfAbsent(token.getText(), term -> new ArrayList<>()).add(token);
+        }
+        return terms;
+    }
+
+    /** Asks for the statistics in several requests if one query would have too many clauses. */
+    private void addStatistics(IndexMetadata index, String routing, Map<String, FieldTerms> terms, RestRequest rest) {
+        BoolQuery.Builder clauses = BoolQuery.newBuilder();
+        for (Map.Entry<String, FieldTerms> field : terms.entrySet()) {
+            for (String term : field.getValue().terms.keySet()) {
+                clauses.addShould(Query.newBuilder()
+                        .setTerm(TermQuery.newBuilder()
+                                .setField(field.getKey())
+                                .setValue(Value.newBuilder().setStringValue(term))));
+                if (clauses.getShouldCount() == Queries.MAX_CLAUSES) {
+                    addStatistics(index, routing, clauses, terms, rest);
+                    clauses.clear();
+                }
+            }
+        }
+        if (clauses.getShouldCount() > 0) {
+            addStatistics(index, routing, clauses, terms, rest);
+        }
+    }
+
+    private void addStatistics(
+            IndexMetadata index,
+            String routing,
+            BoolQuery.Builder clauses,
+            Map<String, FieldTerms> terms,
+            RestRequest rest) {
+        SearchBody.Builder body = SearchBodyParser.defaults(System.currentTimeMillis());
+        body.getShardBuilder().setQuery(Query.newBuilder().setBool(clauses));
+        SearchRequest request = new SearchRequest(
+                rest.access(),
+                List.of(new SearchRequest.Target(index, List.of(), routing.isEmpty() ? Set.of() : Set.of(routing))),
+                body.build(),
+                "",
+                true,
+                true,
+                null,
+                System.nanoTime(),
+                rest.memory());
+        for (TermStatistics.Field field : search.statistics(request).getFieldsList()) {
+            FieldTerms own = terms.get(field.getName());
+            if (own != null) {
+                own.add(field);
+            }
+        }
+    }
+}

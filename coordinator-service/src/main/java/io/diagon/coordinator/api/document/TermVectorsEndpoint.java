@@ -1,0 +1,211 @@
+package io.diagon.coordinator.api.document;
+
+import io.diagon.coordinator.core.access.Action;
+import io.diagon.coordinator.core.search.DocumentReader;
+import io.diagon.coordinator.core.search.DocumentReader.GetItem;
+import io.diagon.coordinator.core.search.DocumentReader.GetResult;
+import io.diagon.coordinator.http.RestEndpoint;
+import io.diagon.coordinator.http.RestMethod;
+import io.diagon.coordinator.http.RestRequest;
+import io.diagon.coordinator.http.RestResponse;
+import io.diagon.coordinator.http.RestRoutes;
+import io.diagon.dsl.json.Json;
+import io.diagon.error.ErrorCode;
+import io.diagon.error.SearchException;
+import io.diagon.protocol.write.GetRequest;
+import io.diagon.protocol.write.GetResponse;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+import org.springframework.stereotype.Component;
+import tools.jackson.core.JsonGenerator;
+
+/** {@code _termvectors} and {@code _mtermvectors}: the terms of a document that is stored, or that the request contains. */
+@Component
+final class TermVectorsEndpoint implements RestEndpoint {
+    private static final String PARAMETERS =
+            "routing,preference,realtime,fields,offsets,positions,payloads,field_statistics,term_statistics";
+
+    private final DocumentReader reader;
+    private final TermVectors vectors;
+
+    TermVectorsEndpoint(DocumentReader reader, TermVectors vectors) {
+        this.reader = reader;
+        this.vectors = vectors;
+    }
+
+    @Override
+    public void register(RestRoutes routes) {
+        for (RestMethod method : List.of(RestMethod.GET, RestMethod.POST)) {
+            routes.on(method, "/{index}/_termvectors", Action.TERM_VECTORS, this::one, PARAMETERS);
+            routes.on(method, "/{index}/_termvectors/{id}", Action.TERM_VECTORS, this::one, PARAMETERS);
+            routes.on(method, "/_mtermvectors", Action.MULTI_TERM_VECTORS, this::many, PARAMETERS + ",ids");
+            routes.on(method, "/{index}/_mtermvectors", Action.MULTI_TERM_VECTORS, this::many, PARAMETERS + ",ids");
+        }
+    }
+
+    /**
+     * The document of which terms are wanted.
+     *
+     * @param document given by the request; null: the stored one with the id
+     */
+    private record Item(
+            String index,
+            String id,
+            String routing,
+            @Nullable Json document,
+            TermVectorOptions options) {}
+
+    private RestResponse one(RestRequest request) {
+        TermVectorOptions options = TermVectorOptions.of(request);
+        Json body = request.hasBody() ? request.json() : null;
+        Item item = item(body == null ? Map.of() : body.members(), request, options);
+        Response response = read(item, request);
+        return RestResponse.object(response::write);
+    }
+
+    private RestResponse many(RestRequest request) {
+        TermVectorOptions options = TermVectorOptions.of(request);
+        List<Item> items = new ArrayList<>();
+        for (String id : request.list("ids")) {
+            items.add(new Item(request.parameter("index", ""), id, request.parameter("routing", ""), null, options));
+        }
+        Map<String, Json> members = request.hasBody() ? request.json().members() : Map.of();
+        Json parameters = members.get("parameters");
+        TermVectorOptions shared = parameters == null ? options : options.with(parameters.members());
+        members.forEach((name, value) -> {
+            switch (name) {
+                case "ids" ->
+                    value.asTexts()
+                            .forEach(id -> items.add(new Item(
+                                    request.parameter("index", ""),
+                                    id,
+                                    request.parameter("routing", ""),
+                                    null,
+                                    shared)));
+                case "docs" -> value.asList().forEach(doc -> items.add(item(doc.members(), request, shared)));
+                case "parameters" -> {}
+                default -> throw value.error(ErrorCode.PARSING, "unknown parameter [" + name + "]");
+            }
+        });
+        if (items.isEmpty()) {
+            throw SearchException.validation(List.of("multi term vectors: no documents requested"));
+        }
+        List<Response> responses = new ArrayList<>(items.size());
+        for (Item item : items) {
+            Response response;
+            try {
+                response = read(item, request);
+            } catch (SearchException failure) {
+                response = new Response(item, item.index, 0, false, 0, Map.of(), failure);
+            }
+            responses.add(response);
+        }
+        return RestResponse.object(json -> {
+            json.writeArrayPropertyStart("docs");
+            for (Response response : responses) {
+                json.writeStartObject();
+                response.write(json);
+                json.writeEndObject();
+            }
+            json.writeEndArray();
+        });
+    }
+
+    private static Item item(Map<String, Json> members, RestRequest request, TermVectorOptions shared) {
+        String index = request.parameter("index", "");
+        String id = request.parameter("id", "");
+        String routing = request.parameter("routing", "");
+        Json document = null;
+        Map<String, Json> options = new LinkedHashMap<>();
+        for (Map.Entry<String, Json> member : members.entrySet()) {
+            Json value = member.getValue();
+            switch (member.getKey()) {
+                case "_index" -> index = value.asText();
+                case "_id" -> id = value.asText();
+                case "routing", "_routing" -> routing = value.asText();
+                case "doc" -> document = value;
+                default -> options.put(member.getKey(), value);
+            }
+        }
+        if (id.isEmpty() == (document == null)) {
+            throw SearchException.validation(
+                    List.of(id.isEmpty() ? "id or doc is missing" : "id and doc are both set"));
+        }
+        return new Item(index, id, routing, document, shared.with(options));
+    }
+
+    /** @param terms by field */
+    private record Response(
+            Item item,
+            String index,
+            long version,
+            boolean found,
+            long tookMillis,
+            Map<String, TermVectors.FieldTerms> terms,
+            @Nullable SearchException failure) {
+
+        void write(JsonGenerator json) {
+            json.writeStringProperty("_index", index);
+            if (!item.id.isEmpty()) {
+                json.writeStringProperty("_id", item.id);
+            }
+            if (failure != null) {
+                MultiGetEndpoint.writeError(failure, json);
+                return;
+            }
+            json.writeNumberProperty("_version", version);
+            json.writeBooleanProperty("found", found);
+            json.writeNumberProperty("took", tookMillis);
+            if (found) {
+                json.writeObjectPropertyStart("term_vectors");
+                terms.forEach((field, own) -> own.write(field, item.options, json));
+                json.writeEndObject();
+            }
+        }
+    }
+
+    private Response read(Item item, RestRequest request) {
+        long start = System.nanoTime();
+        String index = item.index;
+        Json document = item.document;
+        long version = 0;
+        if (document == null) {
+            GetResult result = reader.read(
+                            List.of(new GetItem(
+                                    item.index,
+                                    item.routing,
+                                    GetRequest.Document.newBuilder()
+                                            .setId(item.id)
+                                            .setSource(true)
+                                            .build())),
+                            GetEndpoint.options(request),
+                            request.memory())
+                    .getFirst();
+            GetResponse.Document stored = result.orThrow();
+            index = result.index();
+            version = stored.getVersion();
+            document = stored.getFound() ? Json.parse(stored.getSource(), request.memory()) : null;
+        }
+        Map<String, TermVectors.FieldTerms> terms = document == null
+                ? Map.of()
+                : vectors.read(
+                        index,
+                        item.routing.isEmpty() ? item.id : item.routing,
+                        document,
+                        item.document != null,
+                        item.options,
+                        request);
+        return new Response(
+                item,
+                index,
+                version,
+                document != null,
+                Duration.ofNanos(System.nanoTime() - start).toMillis(),
+                terms,
+                null);
+    }
+}

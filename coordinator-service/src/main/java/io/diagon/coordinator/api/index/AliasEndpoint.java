@@ -1,0 +1,208 @@
+package io.diagon.coordinator.api.index;
+
+import io.diagon.coordinator.core.access.Action;
+import io.diagon.coordinator.core.index.AliasJson;
+import io.diagon.coordinator.core.index.IndexCommands;
+import io.diagon.coordinator.core.index.IndexResolver;
+import io.diagon.coordinator.core.index.ResolvedIndex;
+import io.diagon.coordinator.http.IndexParameters;
+import io.diagon.coordinator.http.RestEndpoint;
+import io.diagon.coordinator.http.RestMethod;
+import io.diagon.coordinator.http.RestRequest;
+import io.diagon.coordinator.http.RestResponse;
+import io.diagon.coordinator.http.RestRoutes;
+import io.diagon.coordinator.http.TimeoutParameters;
+import io.diagon.dsl.json.Json;
+import io.diagon.dsl.json.RawJson;
+import io.diagon.error.SearchException;
+import io.diagon.index.Wildcards;
+import io.diagon.protocol.cluster.AliasMetadata;
+import io.diagon.protocol.cluster.IndexMetadata;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+import org.springframework.stereotype.Component;
+import tools.jackson.core.JsonGenerator;
+
+/** {@code _alias} and {@code _aliases}. */
+@Component
+final class AliasEndpoint implements RestEndpoint {
+    private static final String PARAMETERS = TimeoutParameters.NAMES + "," + IndexParameters.NAMES + ",local";
+
+    private final IndexCommands commands;
+
+    AliasEndpoint(IndexCommands commands) {
+        this.commands = commands;
+    }
+
+    @Override
+    public void register(RestRoutes routes) {
+        routes.on(RestMethod.POST, "/_aliases", Action.CHANGE_ALIASES, this::update, PARAMETERS);
+        routes.on(RestMethod.GET, "/_aliases", Action.GET_ALIASES, this::get, PARAMETERS);
+        routes.on(RestMethod.GET, "/{index}/_aliases", Action.GET_ALIASES, this::get, PARAMETERS);
+        routes.on(RestMethod.GET, "/_alias", Action.GET_ALIASES, this::get, PARAMETERS);
+        routes.on(RestMethod.GET, "/{index}/_alias", Action.GET_ALIASES, this::get, PARAMETERS);
+        for (String path : List.of("/_alias/{name}", "/{index}/_alias/{name}")) {
+            routes.on(RestMethod.GET, path, Action.GET_ALIASES, this::get, PARAMETERS);
+            routes.on(RestMethod.HEAD, path, Action.GET_ALIASES, this::exists, PARAMETERS);
+        }
+        for (String plural : List.of("/{index}/_alias/{name}", "/{index}/_aliases/{name}")) {
+            routes.on(RestMethod.PUT, plural, Action.CHANGE_ALIASES, this::put, PARAMETERS);
+            routes.on(RestMethod.POST, plural, Action.CHANGE_ALIASES, this::put, PARAMETERS);
+            routes.on(RestMethod.DELETE, plural, Action.CHANGE_ALIASES, this::delete, PARAMETERS);
+        }
+        for (String path : List.of("/_alias", "/_aliases", "/{index}/_alias", "/{index}/_aliases")) {
+            routes.on(RestMethod.PUT, path, Action.CHANGE_ALIASES, this::put, PARAMETERS);
+        }
+        routes.on(RestMethod.PUT, "/_alias/{name}", Action.CHANGE_ALIASES, this::put, PARAMETERS);
+        routes.on(RestMethod.POST, "/_alias/{name}", Action.CHANGE_ALIASES, this::put, PARAMETERS);
+    }
+
+    private RestResponse update(RestRequest request) {
+        commands.updateAliases(
+                AliasActions.parse(commands.state(), request.access(), request.json()),
+                TimeoutParameters.master(request));
+        return RestResponse.acknowledged(true);
+    }
+
+    private RestResponse put(RestRequest request) {
+        Json body = request.hasBody() ? request.json() : null;
+        AliasMetadata metadata = body == null ? AliasMetadata.getDefaultInstance() : AliasJson.parsePut(body);
+        String index = member(body, "index", request.parameter("index", ""));
+        String alias = member(body, "alias", request.parameter("name", ""));
+        List<String> missing = new ArrayList<>();
+        if (index.isEmpty() && !request.has("name")) {
+            missing.add("One of [index] or [indices] is required");
+        }
+        if (alias.isEmpty()) {
+            missing.add("One of [alias] or [aliases] is required");
+        }
+        if (!missing.isEmpty()) {
+            throw SearchException.validation(missing);
+        }
+        commands.updateAliases(
+                AliasActions.add(commands.state(), request.access(), index.isEmpty() ? "_all" : index, alias, metadata),
+                TimeoutParameters.master(request));
+        return RestResponse.acknowledged(true);
+    }
+
+    /** The body overrides the path. */
+    private static String member(@Nullable Json body, String name, String otherwise) {
+        Json member = body == null ? null : body.members().get(name);
+        return member == null ? otherwise : member.asText();
+    }
+
+    private RestResponse delete(RestRequest request) {
+        commands.updateAliases(
+                AliasActions.remove(
+                        commands.state(), request.access(), request.variable("index"), request.list("name")),
+                TimeoutParameters.master(request));
+        return RestResponse.acknowledged(true);
+    }
+
+    private Map<IndexMetadata, SortedMap<String, AliasMetadata>> select(RestRequest request) {
+        List<ResolvedIndex> indices = IndexResolver.resolve(
+                request.view(commands.state()),
+                request.parameter("index", "_all"),
+                IndexParameters.read(request, IndexParameters.OPEN_AND_CLOSED));
+        List<String> names = request.list("name");
+        Map<IndexMetadata, SortedMap<String, AliasMetadata>> selected = new LinkedHashMap<>();
+        for (ResolvedIndex resolved : indices) {
+            SortedMap<String, AliasMetadata> aliases = new TreeMap<>();
+            resolved.index().getAliasesMap().forEach((name, alias) -> {
+                if (names.isEmpty() || isSelected(names, name)) {
+                    aliases.put(name, alias);
+                }
+            });
+            if (names.isEmpty() || !aliases.isEmpty()) {
+                selected.put(resolved.index(), aliases);
+            }
+        }
+        return selected;
+    }
+
+    /** Later names override earlier ones. A name after {@code -} excludes aliases. */
+    private static boolean isSelected(List<String> names, String alias) {
+        boolean selected = false;
+        for (String name : names) {
+            boolean excludes = name.startsWith("-");
+            if (matches(excludes ? name.substring(1) : name, alias)) {
+                selected = !excludes;
+            }
+        }
+        return selected;
+    }
+
+    private static boolean matches(String pattern, String alias) {
+        return pattern.equals("_all") || Wildcards.matches(pattern, alias);
+    }
+
+    private RestResponse exists(RestRequest request) {
+        try {
+            return RestResponse.exists(!select(request).isEmpty());
+        } catch (SearchException missing) {
+            return RestResponse.exists(false);
+        }
+    }
+
+    private RestResponse get(RestRequest request) {
+        Map<IndexMetadata, SortedMap<String, AliasMetadata>> selected = select(request);
+        List<String> missing = missing(request.list("name"), selected);
+        if (missing.isEmpty()) {
+            return RestResponse.object(json -> write(selected, json));
+        }
+        String what = (missing.size() > 1 ? "aliases [" : "alias [") + String.join(",", missing) + "] missing";
+        return RestResponse.object(404, json -> {
+            json.writeStringProperty("error", what);
+            json.writeNumberProperty("status", 404);
+            write(selected, json);
+        });
+    }
+
+    private static List<String> missing(
+            List<String> names, Map<IndexMetadata, SortedMap<String, AliasMetadata>> selected) {
+        List<String> missing = new ArrayList<>();
+        boolean afterPattern = false;
+        for (int i = 0; i < names.size(); i++) {
+            String name = names.get(i);
+            boolean isPattern = name.equals("_all") || Wildcards.isPattern(name);
+            // Only after a pattern does "-" exclude. Before, it is a part of the name.
+            boolean excludes = afterPattern && name.startsWith("-");
+            afterPattern |= isPattern;
+            if (!isPattern
+                    && !excludes
+                    && !isExcluded(name, names.subList(i + 1, names.size()))
+                    && selected.values().stream().noneMatch(aliases -> aliases.containsKey(name))) {
+                missing.add(name);
+            }
+        }
+        missing.sort(null);
+        return missing;
+    }
+
+    private static boolean isExcluded(String alias, List<String> later) {
+        int firstPattern = 0;
+        while (firstPattern < later.size() && !Wildcards.isPattern(later.get(firstPattern))) {
+            firstPattern++;
+        }
+        return later.subList(firstPattern, later.size()).stream()
+                .anyMatch(name -> name.startsWith("-") && matches(name.substring(1), alias));
+    }
+
+    private static void write(Map<IndexMetadata, SortedMap<String, AliasMetadata>> selected, JsonGenerator json) {
+        selected.forEach((index, aliases) -> {
+            json.writeObjectPropertyStart(index.getName());
+            json.writeObjectPropertyStart("aliases");
+            aliases.forEach((name, alias) -> {
+                json.writeName(name);
+                AliasJson.write(alias, json, RawJson::write);
+            });
+            json.writeEndObject();
+            json.writeEndObject();
+        });
+    }
+}

@@ -1,0 +1,344 @@
+package io.diagon.coordinator.api.index;
+
+import io.diagon.cluster.ClusterState;
+import io.diagon.cluster.DataStreams;
+import io.diagon.coordinator.api.tasks.TaskRunner;
+import io.diagon.coordinator.core.access.Action;
+import io.diagon.coordinator.core.admin.ShardBroadcast;
+import io.diagon.coordinator.core.index.AliasJson;
+import io.diagon.coordinator.core.index.CreateIndexParser;
+import io.diagon.coordinator.core.index.IndexCommands;
+import io.diagon.coordinator.core.index.IndexNames;
+import io.diagon.coordinator.core.index.IndexOptions;
+import io.diagon.coordinator.core.index.IndexResolver;
+import io.diagon.coordinator.core.index.ResolvedIndex;
+import io.diagon.coordinator.core.index.SettingsParser;
+import io.diagon.coordinator.core.index.SettingsWriter;
+import io.diagon.coordinator.http.IndexParameters;
+import io.diagon.coordinator.http.RestEndpoint;
+import io.diagon.coordinator.http.RestMethod;
+import io.diagon.coordinator.http.RestRequest;
+import io.diagon.coordinator.http.RestResponse;
+import io.diagon.coordinator.http.RestRoutes;
+import io.diagon.coordinator.http.TimeoutParameters;
+import io.diagon.dsl.json.RawJson;
+import io.diagon.dsl.mapping.MappingWriter;
+import io.diagon.error.ErrorCode;
+import io.diagon.error.SearchException;
+import io.diagon.index.Wildcards;
+import io.diagon.protocol.cluster.CreateIndexCommand;
+import io.diagon.protocol.cluster.IndexMetadata;
+import io.diagon.protocol.mapping.AnalysisSettings;
+import io.diagon.protocol.shard.ShardAdminServiceGrpc;
+import io.diagon.settings.IndexSettings;
+import java.net.URLDecoder;
+import java.nio.charset.StandardCharsets;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import org.springframework.stereotype.Component;
+import tools.jackson.core.JsonGenerator;
+
+/** {@code /{index}}, {@code _open} and {@code _close}: creates, returns, deletes, opens and closes indices. */
+@Component
+final class IndexEndpoint implements RestEndpoint {
+    private static final String GET =
+            TimeoutParameters.NAMES + "," + IndexParameters.NAMES + ",local,flat_settings,include_defaults";
+
+    private static final String OPEN_CLOSE =
+            TimeoutParameters.NAMES + "," + IndexParameters.NAMES + ",wait_for_active_shards";
+
+    private final IndexCommands commands;
+    private final ShardBroadcast broadcast;
+    private final TaskRunner tasks;
+
+    IndexEndpoint(IndexCommands commands, ShardBroadcast broadcast, TaskRunner tasks) {
+        this.broadcast = broadcast;
+        this.tasks = tasks;
+        this.commands = commands;
+    }
+
+    @Override
+    public void register(RestRoutes routes) {
+        routes.on(
+                RestMethod.PUT,
+                "/{index}",
+                Action.CREATE_INDEX,
+                this::create,
+                TimeoutParameters.NAMES + ",wait_for_active_shards");
+        routes.on(
+                RestMethod.GET,
+                "/_resolve/index/{index}",
+                Action.RESOLVE_INDEX,
+                this::resolveNames,
+                IndexParameters.NAMES);
+        routes.on(RestMethod.GET, "/{index}", Action.GET_INDEX, this::get, GET);
+        routes.on(RestMethod.HEAD, "/{index}", Action.GET_INDEX, this::exists, GET);
+        routes.on(
+                RestMethod.POST,
+                "/{index}/_open",
+                Action.OPEN_INDEX,
+                this::open,
+                OPEN_CLOSE + ",wait_for_completion,task_execution_timeout");
+        routes.on(RestMethod.POST, "/{index}/_close", Action.CLOSE_INDEX, this::close, OPEN_CLOSE);
+        routes.on(
+                RestMethod.PUT,
+                "/{index}/_block/{block}",
+                Action.ADD_BLOCK,
+                this::block,
+                TimeoutParameters.NAMES + "," + IndexParameters.NAMES);
+        routes.on(
+                RestMethod.DELETE,
+                "/{index}",
+                Action.DELETE_INDEX,
+                this::delete,
+                TimeoutParameters.NAMES + "," + IndexParameters.NAMES);
+    }
+
+    private RestResponse create(RestRequest request) {
+        String name = request.variable("index");
+        IndexNames.check(name);
+        CreateIndexCommand command = request.hasBody()
+                ? CreateIndexParser.parse(name, request.json()).build()
+                : CreateIndexCommand.newBuilder().setName(name).build();
+        String provided = URLDecoder.decode(request.path().replace("+", "%2B"), StandardCharsets.UTF_8)
+                .substring(1);
+        if (provided.startsWith("<")) {
+            command = command.toBuilder().setProvidedName(provided).build();
+        }
+        command.getAliasesMap()
+                .keySet()
+                .forEach(alias -> request.access()
+                        .checkAlias(
+                                alias, IndexMetadata.newBuilder().setName(name).build()));
+        int copies = request.activeShardCount(IndexSettings.WAIT_FOR_ACTIVE_SHARDS.in(command.getSettingsMap()));
+        boolean active =
+                commands.create(command, copies, TimeoutParameters.master(request), TimeoutParameters.nodes(request));
+        return RestResponse.object(json -> {
+            json.writeBooleanProperty("acknowledged", true);
+            json.writeBooleanProperty("shards_acknowledged", active);
+            json.writeStringProperty("index", name);
+        });
+    }
+
+    private RestResponse delete(RestRequest request) {
+        ClusterState state = request.view(commands.state());
+        List<IndexMetadata> indices = ConcreteIndices.resolve(
+                state,
+                request.variable("index"),
+                request.flag("ignore_unavailable", false),
+                request.flag("allow_no_indices", true));
+        commands.delete(indices, TimeoutParameters.master(request));
+        return RestResponse.acknowledged(true);
+    }
+
+    private RestResponse block(RestRequest request) {
+        String block = request.variable("block");
+        if (!List.of("read", "write", "read_only", "metadata").contains(block)) {
+            throw new SearchException(ErrorCode.ILLEGAL_ARGUMENT, "No block found with name " + block);
+        }
+        List<IndexMetadata> indices =
+                resolve(request).stream().map(ResolvedIndex::index).toList();
+        SettingsParser.Parsed setting = new SettingsParser.Parsed(
+                new TreeMap<>(Map.of("index.blocks." + block, "true")),
+                new TreeSet<>(),
+                AnalysisSettings.getDefaultInstance());
+        commands.putSettings(indices, setting, false, TimeoutParameters.master(request));
+        return RestResponse.object(json -> {
+            json.writeBooleanProperty("acknowledged", true);
+            json.writeBooleanProperty("shards_acknowledged", true);
+            json.writeArrayPropertyStart("indices");
+            for (IndexMetadata index : indices) {
+                json.writeStartObject();
+                json.writeStringProperty("name", index.getName());
+                json.writeBooleanProperty("blocked", true);
+                json.writeEndObject();
+            }
+            json.writeEndArray();
+        });
+    }
+
+    private RestResponse exists(RestRequest request) {
+        try {
+            List<ResolvedIndex> found = resolve(request);
+            boolean pattern = request.variable("index").indexOf('*') >= 0;
+            return RestResponse.exists(!found.isEmpty() || (pattern && request.flag("allow_no_indices", true)));
+        } catch (SearchException missing) {
+            return RestResponse.exists(false);
+        }
+    }
+
+    private List<ResolvedIndex> resolve(RestRequest request) {
+        return IndexResolver.resolve(
+                request.view(commands.state()),
+                request.variable("index"),
+                IndexParameters.read(request, IndexParameters.OPEN_AND_CLOSED));
+    }
+
+    /** {@code _resolve/index}: the indices and aliases with these names. */
+    private RestResponse resolveNames(RestRequest request) {
+        IndexOptions options = IndexParameters.read(request, IndexParameters.OPEN);
+        List<String> patterns = request.list("index");
+        List<IndexMetadata> indices = request.view(commands.state()).indices().values().stream()
+                .filter(index -> matches(patterns, index.getName()) && isIncluded(index, options))
+                .toList();
+        SortedMap<String, List<String>> aliases = new TreeMap<>();
+        request.view(commands.state())
+                .indices()
+                .values()
+                .forEach(index -> index.getAliasesMap().keySet().stream()
+                        .filter(alias -> matches(patterns, alias))
+                        .forEach(alias -> aliases.computeIfAbsent(alias, key -> new ArrayList<>())
+                                .add(index.getName())));
+        return RestResponse.object(json -> {
+            json.writeArrayPropertyStart("indices");
+            for (IndexMetadata index : indices) {
+                json.writeStartObject();
+                json.writeStringProperty("name", index.getName());
+                if (index.getAliasesCount() > 0) {
+                    texts(
+                            "aliases",
+                            index.getAliasesMap().keySet().stream().sorted().toList(),
+                            json);
+                }
+                texts("attributes", List.of(index.getState() == IndexMetadata.State.OPEN ? "open" : "closed"), json);
+                json.writeEndObject();
+            }
+            json.writeEndArray();
+            json.writeArrayPropertyStart("aliases");
+            aliases.forEach((alias, names) -> {
+                json.writeStartObject();
+                json.writeStringProperty("name", alias);
+                texts("indices", names, json);
+                json.writeEndObject();
+            });
+            json.writeEndArray();
+            json.writeArrayPropertyStart("data_streams");
+            ClusterState state = request.view(commands.state());
+            for (String name : DataStreams.matching(state, patterns)) {
+                List<IndexMetadata> backing = DataStreams.backingIndices(state, name);
+                json.writeStartObject().writeStringProperty("name", name);
+                texts(
+                        "backing_indices",
+                        backing.stream().map(IndexMetadata::getName).toList(),
+                        json);
+                json.writeStringProperty(
+                                "timestamp_field",
+                                backing.getLast().getBacking().getTimestampField())
+                        .writeEndObject();
+            }
+            json.writeEndArray();
+        });
+    }
+
+    private static boolean matches(List<String> patterns, String name) {
+        return patterns.stream().anyMatch(pattern -> pattern.equals("_all") || Wildcards.matches(pattern, name));
+    }
+
+    private static boolean isIncluded(IndexMetadata index, IndexOptions options) {
+        boolean isOpen = index.getState() == IndexMetadata.State.OPEN;
+        boolean isHidden = IndexSettings.HIDDEN.in(index.getSettingsMap());
+        return (isOpen ? options.expandOpen() : options.expandClosed()) && (!isHidden || options.expandHidden());
+    }
+
+    private static void texts(String name, List<String> texts, JsonGenerator json) {
+        json.writeArrayPropertyStart(name);
+        texts.forEach(json::writeString);
+        json.writeEndArray();
+    }
+
+    private RestResponse get(RestRequest request) {
+        if (request.variable("index").startsWith("_")
+                && !request.variable("index").equals("_all")) {
+            throw new SearchException(
+                    ErrorCode.INVALID_INDEX_NAME,
+                    "Invalid index name [" + request.variable("index") + "], must not start with '_'.");
+        }
+        List<ResolvedIndex> found = resolve(request);
+        return RestResponse.object(json -> {
+            for (ResolvedIndex resolved : found) {
+                index(resolved.index(), request, json);
+            }
+        });
+    }
+
+    private static void index(IndexMetadata index, RestRequest request, JsonGenerator json) {
+        json.writeObjectPropertyStart(index.getName());
+        json.writeObjectPropertyStart("aliases");
+        new TreeMap<>(index.getAliasesMap()).forEach((name, alias) -> {
+            json.writeName(name);
+            AliasJson.write(alias, json, RawJson::write);
+        });
+        json.writeEndObject();
+        json.writeName("mappings");
+        MappingWriter.write(index.getMapping(), json, RawJson::write);
+        json.writeName("settings");
+        SortedMap<String, List<String>> settings = SettingsWriter.of(index);
+        if (request.flag("human", false)) {
+            settings.put(
+                    "index.creation_date_string",
+                    List.of(Instant.ofEpochMilli(index.getCreationMillis()).toString()));
+            settings.put("index.version.created_string", List.of(SettingsWriter.API_VERSION));
+        }
+        SettingsWriter.write(settings, request.flag("flat_settings", false), json);
+        if (index.hasBacking()) {
+            json.writeStringProperty("data_stream", index.getBacking().getDataStream());
+        }
+        json.writeEndObject();
+    }
+
+    /** Opens or closes indices. A closed index keeps its shards on their nodes, but rejects searches and writes. */
+    private List<IndexMetadata> changeState(RestRequest request, IndexMetadata.State to) {
+        IndexOptions options = IndexParameters.read(request, IndexParameters.OPEN_AND_CLOSED);
+        // The request can name an index that is already closed.
+        IndexOptions withClosed = new IndexOptions(
+                options.ignoreUnavailable(), options.allowNoIndices(), true, true, options.expandHidden());
+        List<IndexMetadata> indices =
+                IndexResolver.resolve(request.view(commands.state()), request.variable("index"), withClosed).stream()
+                        .map(ResolvedIndex::index)
+                        .toList();
+        commands.changeState(indices, to, TimeoutParameters.master(request));
+        return indices;
+    }
+
+    private RestResponse open(RestRequest request) {
+        String description = "open indices [" + request.variable("index") + "]";
+        return tasks.run(request, "indices:admin/open", description, json -> {}, task -> {
+            changeState(request, IndexMetadata.State.OPEN);
+            return new RestResponse.JsonResponse(200, json -> {
+                json.writeStartObject();
+                json.writeBooleanProperty("acknowledged", true);
+                json.writeBooleanProperty("shards_acknowledged", true);
+                json.writeEndObject();
+            });
+        });
+    }
+
+    private RestResponse close(RestRequest request) {
+        List<IndexMetadata> closed = changeState(request, IndexMetadata.State.CLOSED);
+        // A closed index is committed, so that it opens without a replay. If this fails, the data nodes do it when the
+        // shards are idle.
+        broadcast.run(
+                request.view(commands.state()),
+                closed,
+                false,
+                ShardBroadcast::request,
+                ShardAdminServiceGrpc.getFlushMethod(),
+                TimeoutParameters.nodes(request));
+        return RestResponse.object(json -> {
+            json.writeBooleanProperty("acknowledged", true);
+            json.writeBooleanProperty("shards_acknowledged", true);
+            json.writeObjectPropertyStart("indices");
+            for (IndexMetadata index : closed) {
+                json.writeObjectPropertyStart(index.getName());
+                json.writeBooleanProperty("closed", true);
+                json.writeEndObject();
+            }
+            json.writeEndObject();
+        });
+    }
+}

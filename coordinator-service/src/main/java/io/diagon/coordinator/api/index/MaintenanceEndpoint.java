@@ -1,0 +1,194 @@
+package io.diagon.coordinator.api.index;
+
+import io.diagon.cluster.BuildVersion;
+import io.diagon.coordinator.api.tasks.TaskRunner;
+import io.diagon.coordinator.core.access.Action;
+import io.diagon.coordinator.core.admin.ShardBroadcast;
+import io.diagon.coordinator.core.index.IndexCommands;
+import io.diagon.coordinator.core.index.SettingsWriter;
+import io.diagon.coordinator.http.IndexParameters;
+import io.diagon.coordinator.http.RestEndpoint;
+import io.diagon.coordinator.http.RestErrors;
+import io.diagon.coordinator.http.RestMethod;
+import io.diagon.coordinator.http.RestRequest;
+import io.diagon.coordinator.http.RestResponse;
+import io.diagon.coordinator.http.RestRoutes;
+import io.diagon.error.SearchException;
+import io.diagon.protocol.cluster.IndexMetadata;
+import io.diagon.protocol.common.ShardId;
+import io.diagon.protocol.shard.ForceMergeRequest;
+import io.diagon.protocol.shard.ShardAdminServiceGrpc;
+import io.diagon.protocol.shard.ShardsResponse;
+import io.grpc.MethodDescriptor;
+import java.time.Duration;
+import java.util.List;
+import java.util.function.Function;
+import org.springframework.stereotype.Component;
+import tools.jackson.core.JsonGenerator;
+
+/** The maintenance of shards: {@code _refresh}, {@code _flush}, {@code _forcemerge}, {@code _upgrade}, {@code _cache/clear}, and {@code warmup} and {@code clear_cache} of vectors. */
+@Component
+final class MaintenanceEndpoint implements RestEndpoint {
+    private static final Duration TIMEOUT = Duration.ofMinutes(5);
+    /** A force merge of a large shard can take hours. */
+    private static final Duration MERGE_TIMEOUT = Duration.ofHours(12);
+
+    private final IndexCommands commands;
+    private final ShardBroadcast broadcast;
+    private final TaskRunner tasks;
+
+    MaintenanceEndpoint(IndexCommands commands, ShardBroadcast broadcast, TaskRunner tasks) {
+        this.tasks = tasks;
+        this.commands = commands;
+        this.broadcast = broadcast;
+    }
+
+    @Override
+    public void register(RestRoutes routes) {
+        String indices = IndexParameters.NAMES;
+        routes.on(
+                RestMethod.GET,
+                "/_plugins/_knn/warmup/{index}",
+                Action.KNN_WARMUP,
+                request ->
+                        run(request, ShardBroadcast::request, ShardAdminServiceGrpc.getWarmUpVectorsMethod(), TIMEOUT),
+                indices);
+        routes.on(
+                RestMethod.POST,
+                "/_plugins/_knn/clear_cache/{index}",
+                Action.KNN_CLEAR_CACHE,
+                request ->
+                        run(request, ShardBroadcast::request, ShardAdminServiceGrpc.getEvictVectorsMethod(), TIMEOUT),
+                indices);
+        for (String prefix : List.of("", "/{index}")) {
+            for (RestMethod method : List.of(RestMethod.POST, RestMethod.GET)) {
+                routes.on(method, prefix + "/_refresh", Action.REFRESH, this::refresh, indices);
+                routes.on(method, prefix + "/_flush", Action.FLUSH, this::flush, indices + ",force,wait_if_ongoing");
+            }
+            routes.on(
+                    RestMethod.POST,
+                    prefix + "/_forcemerge",
+                    Action.FORCE_MERGE,
+                    this::forceMerge,
+                    indices + ",max_num_segments,only_expunge_deletes,flush,primary_only,wait_for_completion");
+            routes.on(
+                    RestMethod.POST,
+                    prefix + "/_upgrade",
+                    Action.UPGRADE,
+                    this::upgrade,
+                    indices + ",wait_for_completion,only_ancient_segments");
+            routes.on(
+                    RestMethod.POST,
+                    prefix + "/_cache/clear",
+                    Action.CLEAR_CACHE,
+                    this::clearCache,
+                    indices + ",query,fielddata,request,fields,file");
+        }
+    }
+
+    private RestResponse refresh(RestRequest request) {
+        return run(request, ShardBroadcast::request, ShardAdminServiceGrpc.getRefreshMethod(), TIMEOUT);
+    }
+
+    private RestResponse flush(RestRequest request) {
+        if (request.flag("force", false) && !request.flag("wait_if_ongoing", true)) {
+            throw SearchException.validation(List.of("wait_if_ongoing must be true for a force flush"));
+        }
+        return run(request, ShardBroadcast::request, ShardAdminServiceGrpc.getFlushMethod(), TIMEOUT);
+    }
+
+    private RestResponse clearCache(RestRequest request) {
+        return run(request, ShardBroadcast::request, ShardAdminServiceGrpc.getClearCacheMethod(), TIMEOUT);
+    }
+
+    private RestResponse forceMerge(RestRequest request) {
+        int segments = (int) Math.max(0, request.number("max_num_segments", 0));
+        boolean expunge = request.flag("only_expunge_deletes", false);
+        boolean primaryOnly = request.flag("primary_only", false);
+        String description = "Force-merge indices " + request.list("index") + ", maxSegments["
+                + request.number("max_num_segments", -1) + "], onlyExpungeDeletes[" + expunge + "], flush["
+                + request.flag("flush", true) + "], primaryOnly[" + primaryOnly + "]";
+        return tasks.run(
+                request,
+                "indices:admin/forcemerge",
+                description,
+                json -> {},
+                task -> run(
+                        IndexParameters.resolve(request.view(commands.state()), request, IndexParameters.OPEN),
+                        primaryOnly,
+                        shards -> ForceMergeRequest.newBuilder()
+                                .addAllShards(shards)
+                                .setMaxNumSegments(segments)
+                                .setOnlyExpungeDeletes(expunge)
+                                .build(),
+                        ShardAdminServiceGrpc.getForceMergeMethod(),
+                        MERGE_TIMEOUT));
+    }
+
+    private <Q> RestResponse run(
+            RestRequest request,
+            Function<List<ShardId>, Q> message,
+            MethodDescriptor<Q, ShardsResponse> method,
+            Duration timeout) {
+        List<IndexMetadata> indices =
+                IndexParameters.resolve(request.view(commands.state()), request, IndexParameters.OPEN);
+        return run(indices, false, message, method, timeout);
+    }
+
+    private <Q> RestResponse.JsonResponse run(
+            List<IndexMetadata> indices,
+            boolean primaryOnly,
+            Function<List<ShardId>, Q> message,
+            MethodDescriptor<Q, ShardsResponse> method,
+            Duration timeout) {
+        ShardBroadcast.Result result = broadcast.run(commands.state(), indices, primaryOnly, message, method, timeout);
+        return new RestResponse.JsonResponse(200, json -> {
+            json.writeStartObject();
+            writeShards(result, json);
+            json.writeEndObject();
+        });
+    }
+
+    /** Segments need no upgrade: the engine reads only its own format, and merges write it. */
+    private RestResponse upgrade(RestRequest request) {
+        List<IndexMetadata> indices =
+                IndexParameters.resolve(request.view(commands.state()), request, IndexParameters.OPEN);
+        int shards = indices.stream().mapToInt(IndexMetadata::getNumberOfShards).sum();
+        return RestResponse.object(json -> {
+            writeShards(new ShardBroadcast.Result(shards, shards, List.of()), json);
+            json.writeObjectPropertyStart("upgraded_indices");
+            for (IndexMetadata index : indices) {
+                json.writeObjectPropertyStart(index.getName());
+                json.writeStringProperty("upgrade_version", SettingsWriter.CREATED_VERSION);
+                json.writeStringProperty(
+                        "oldest_lucene_segment_version",
+                        BuildVersion.of(MaintenanceEndpoint.class).replace("-SNAPSHOT", ""));
+                json.writeEndObject();
+            }
+            json.writeEndObject();
+        });
+    }
+
+    private static void writeShards(ShardBroadcast.Result result, JsonGenerator json) {
+        json.writeObjectPropertyStart("_shards");
+        json.writeNumberProperty("total", result.total());
+        json.writeNumberProperty("successful", result.successful());
+        json.writeNumberProperty("failed", result.failures().size());
+        if (!result.failures().isEmpty()) {
+            json.writeArrayPropertyStart("failures");
+            for (ShardBroadcast.ShardFailure failure : result.failures()) {
+                json.writeStartObject();
+                json.writeNumberProperty("shard", failure.shard().getNumber());
+                json.writeStringProperty("index", failure.shard().getIndexName());
+                json.writeStringProperty("node", failure.nodeId());
+                json.writeStringProperty("status", "INTERNAL_SERVER_ERROR");
+                json.writeObjectPropertyStart("reason");
+                RestErrors.writeFailure(failure.failure(), json);
+                json.writeEndObject();
+                json.writeEndObject();
+            }
+            json.writeEndArray();
+        }
+        json.writeEndObject();
+    }
+}

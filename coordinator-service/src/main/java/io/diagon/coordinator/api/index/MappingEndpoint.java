@@ -1,0 +1,128 @@
+package io.diagon.coordinator.api.index;
+
+import io.diagon.coordinator.core.access.Action;
+import io.diagon.coordinator.core.index.IndexCommands;
+import io.diagon.coordinator.http.IndexParameters;
+import io.diagon.coordinator.http.RestEndpoint;
+import io.diagon.coordinator.http.RestMethod;
+import io.diagon.coordinator.http.RestRequest;
+import io.diagon.coordinator.http.RestResponse;
+import io.diagon.coordinator.http.RestRoutes;
+import io.diagon.coordinator.http.TimeoutParameters;
+import io.diagon.dsl.FieldCatalog;
+import io.diagon.dsl.json.RawJson;
+import io.diagon.dsl.mapping.MappingParser;
+import io.diagon.dsl.mapping.MappingWriter;
+import io.diagon.error.ErrorCode;
+import io.diagon.error.SearchException;
+import io.diagon.index.Wildcards;
+import io.diagon.protocol.cluster.IndexMetadata;
+import io.diagon.protocol.mapping.FieldMapping;
+import io.diagon.protocol.mapping.FieldType;
+import java.util.List;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import org.springframework.stereotype.Component;
+
+/** {@code _mapping}. */
+@Component
+final class MappingEndpoint implements RestEndpoint {
+    private static final String PARAMETERS =
+            TimeoutParameters.NAMES + "," + IndexParameters.NAMES + ",local,include_defaults,write_index_only";
+
+    private final IndexCommands commands;
+
+    MappingEndpoint(IndexCommands commands) {
+        this.commands = commands;
+    }
+
+    @Override
+    public void register(RestRoutes routes) {
+        for (String name : List.of("_mapping", "_mappings")) {
+            routes.on(RestMethod.GET, "/" + name, Action.GET_MAPPING, this::get, PARAMETERS);
+            routes.on(RestMethod.GET, "/{index}/" + name, Action.GET_MAPPING, this::get, PARAMETERS);
+            routes.on(RestMethod.PUT, "/{index}/" + name, Action.PUT_MAPPING, this::put, PARAMETERS);
+            routes.on(RestMethod.POST, "/{index}/" + name, Action.PUT_MAPPING, this::put, PARAMETERS);
+            routes.on(
+                    RestMethod.GET, "/" + name + "/field/{fields}", Action.GET_FIELD_MAPPING, this::fields, PARAMETERS);
+            routes.on(
+                    RestMethod.GET,
+                    "/{index}/" + name + "/field/{fields}",
+                    Action.GET_FIELD_MAPPING,
+                    this::fields,
+                    PARAMETERS);
+        }
+    }
+
+    private List<IndexMetadata> resolve(RestRequest request) {
+        // A closed index is returned if the request names it.
+        boolean isPattern = Wildcards.isPattern(request.parameter("index", "*"));
+        return IndexParameters.resolve(
+                request.view(commands.state()),
+                request,
+                isPattern ? IndexParameters.OPEN : IndexParameters.OPEN_AND_CLOSED);
+    }
+
+    private RestResponse get(RestRequest request) {
+        List<IndexMetadata> indices = resolve(request);
+        return RestResponse.object(json -> indices.forEach(index -> {
+            json.writeObjectPropertyStart(index.getName());
+            json.writeName("mappings");
+            MappingWriter.write(index.getMapping(), json, RawJson::write);
+            json.writeEndObject();
+        }));
+    }
+
+    private RestResponse put(RestRequest request) {
+        List<IndexMetadata> indices =
+                IndexParameters.resolve(request.view(commands.state()), request, IndexParameters.OPEN_AND_CLOSED);
+        if (indices.isEmpty()) {
+            throw new SearchException(ErrorCode.INDEX_NOT_FOUND, "no such index [" + request.variable("index") + "]");
+        }
+        if (request.json().members().keySet().equals(Set.of("_doc"))) {
+            throw new SearchException(ErrorCode.ILLEGAL_ARGUMENT, "Types cannot be provided in put mapping requests");
+        }
+        commands.putMapping(indices, MappingParser.parse(request.json()), TimeoutParameters.master(request));
+        return RestResponse.acknowledged(true);
+    }
+
+    /** Adds the analyzer that a text field has if its mapping names none. */
+    private static FieldMapping withDefaults(FieldMapping field) {
+        boolean isText = field.getType() == FieldType.TEXT || field.getType() == FieldType.MATCH_ONLY_TEXT;
+        return isText && field.getAnalyzer().isEmpty()
+                ? field.toBuilder().setAnalyzer("default").build()
+                : field;
+    }
+
+    private RestResponse fields(RestRequest request) {
+        List<IndexMetadata> indices = resolve(request);
+        List<String> patterns = request.list("fields");
+        return RestResponse.object(json -> indices.forEach(index -> {
+            json.writeObjectPropertyStart(index.getName());
+            json.writeObjectPropertyStart("mappings");
+            SortedMap<String, FieldMapping> fields = new TreeMap<>();
+            FieldCatalog.forEachField(index.getMapping(), (name, field) -> {
+                if (field.getPropertiesCount() == 0) {
+                    fields.put(name, field);
+                }
+            });
+            fields.forEach((name, field) -> {
+                if (patterns.stream().anyMatch(pattern -> Wildcards.matches(pattern, name))) {
+                    json.writeObjectPropertyStart(name);
+                    json.writeStringProperty("full_name", name);
+                    json.writeObjectPropertyStart("mapping");
+                    json.writeName(field.getName());
+                    MappingWriter.writeField(
+                            request.flag("include_defaults", false) ? withDefaults(field) : field,
+                            json,
+                            RawJson::write);
+                    json.writeEndObject();
+                    json.writeEndObject();
+                }
+            });
+            json.writeEndObject();
+            json.writeEndObject();
+        }));
+    }
+}

@@ -1,0 +1,79 @@
+package io.diagon.coordinator.api.index;
+
+import io.diagon.coordinator.core.access.Action;
+import io.diagon.coordinator.core.index.IndexCommands;
+import io.diagon.coordinator.core.index.SettingsParser;
+import io.diagon.coordinator.core.index.SettingsWriter;
+import io.diagon.coordinator.http.IndexParameters;
+import io.diagon.coordinator.http.RestEndpoint;
+import io.diagon.coordinator.http.RestMethod;
+import io.diagon.coordinator.http.RestRequest;
+import io.diagon.coordinator.http.RestResponse;
+import io.diagon.coordinator.http.RestRoutes;
+import io.diagon.coordinator.http.TimeoutParameters;
+import io.diagon.dsl.json.Json;
+import io.diagon.protocol.cluster.IndexMetadata;
+import io.diagon.settings.IndexSettings;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import org.springframework.stereotype.Component;
+
+/** {@code _settings}. */
+@Component
+final class SettingsEndpoint implements RestEndpoint {
+    private static final String PARAMETERS = TimeoutParameters.NAMES + "," + IndexParameters.NAMES
+            + ",local,flat_settings,include_defaults,preserve_existing";
+
+    private final IndexCommands commands;
+
+    SettingsEndpoint(IndexCommands commands) {
+        this.commands = commands;
+    }
+
+    @Override
+    public void register(RestRoutes routes) {
+        routes.on(RestMethod.GET, "/_settings", Action.GET_SETTINGS, this::get, PARAMETERS);
+        routes.on(RestMethod.GET, "/_settings/{name}", Action.GET_SETTINGS, this::get, PARAMETERS);
+        routes.on(RestMethod.GET, "/{index}/_settings", Action.GET_SETTINGS, this::get, PARAMETERS);
+        routes.on(RestMethod.GET, "/{index}/_settings/{name}", Action.GET_SETTINGS, this::get, PARAMETERS);
+        routes.on(RestMethod.PUT, "/_settings", Action.PUT_SETTINGS, this::put, PARAMETERS);
+        routes.on(RestMethod.PUT, "/{index}/_settings", Action.PUT_SETTINGS, this::put, PARAMETERS);
+    }
+
+    private List<IndexMetadata> resolve(RestRequest request) {
+        return IndexParameters.resolve(request.view(commands.state()), request, IndexParameters.OPEN_AND_CLOSED);
+    }
+
+    private RestResponse get(RestRequest request) {
+        List<IndexMetadata> indices = resolve(request);
+        boolean flat = request.flag("flat_settings", false);
+        boolean defaults = request.flag("include_defaults", false);
+        List<String> names = request.list("name");
+        return RestResponse.object(json -> indices.forEach(index -> {
+            SortedMap<String, List<String>> settings = SettingsWriter.of(index);
+            json.writeObjectPropertyStart(index.getName());
+            json.writeName("settings");
+            SettingsWriter.write(SettingsWriter.select(settings, names), flat, json);
+            if (defaults) {
+                SortedMap<String, List<String>> others = new TreeMap<>();
+                IndexSettings.catalogue().defaults().forEach((name, value) -> others.put(name, List.of(value)));
+                others.keySet().removeAll(settings.keySet());
+                json.writeName("defaults");
+                SettingsWriter.write(SettingsWriter.select(others, names), flat, json);
+            }
+            json.writeEndObject();
+        }));
+    }
+
+    private RestResponse put(RestRequest request) {
+        Json body = request.json();
+        Json nested = body.members().size() == 1 ? body.members().get("settings") : null;
+        commands.putSettings(
+                resolve(request),
+                SettingsParser.parse(nested == null ? body : nested),
+                request.flag("preserve_existing", false),
+                TimeoutParameters.master(request));
+        return RestResponse.acknowledged(true);
+    }
+}

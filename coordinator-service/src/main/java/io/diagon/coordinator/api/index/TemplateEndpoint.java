@@ -1,0 +1,185 @@
+package io.diagon.coordinator.api.index;
+
+import io.diagon.cluster.ClusterState;
+import io.diagon.cluster.IndexTemplates;
+import io.diagon.coordinator.core.access.Action;
+import io.diagon.coordinator.core.index.IndexCommands;
+import io.diagon.coordinator.http.RestEndpoint;
+import io.diagon.coordinator.http.RestMethod;
+import io.diagon.coordinator.http.RestRequest;
+import io.diagon.coordinator.http.RestResponse;
+import io.diagon.coordinator.http.RestRoutes;
+import io.diagon.coordinator.http.TimeoutParameters;
+import io.diagon.dsl.json.RawJson;
+import io.diagon.error.ErrorCode;
+import io.diagon.error.SearchException;
+import io.diagon.index.Wildcards;
+import io.diagon.protocol.cluster.IndexTemplate;
+import io.diagon.protocol.cluster.IndexTemplate.Kind;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.springframework.stereotype.Component;
+import tools.jackson.core.JsonGenerator;
+
+/** {@code _index_template}, {@code _component_template} and {@code _template}. */
+@Component
+final class TemplateEndpoint implements RestEndpoint {
+    private static final String PUT = TimeoutParameters.NAMES + ",create,cause,order";
+    private static final String GET = TimeoutParameters.NAMES + ",local,flat_settings";
+    private static final String SIMULATED = "simulated template";
+
+    private final IndexCommands commands;
+
+    TemplateEndpoint(IndexCommands commands) {
+        this.commands = commands;
+    }
+
+    @Override
+    public void register(RestRoutes routes) {
+        register(
+                routes,
+                "/_index_template",
+                Kind.COMPOSABLE,
+                Action.PUT_INDEX_TEMPLATE,
+                Action.GET_INDEX_TEMPLATE,
+                Action.DELETE_INDEX_TEMPLATE);
+        register(
+                routes,
+                "/_component_template",
+                Kind.COMPONENT,
+                Action.PUT_COMPONENT_TEMPLATE,
+                Action.GET_COMPONENT_TEMPLATE,
+                Action.DELETE_COMPONENT_TEMPLATE);
+        register(routes, "/_template", Kind.LEGACY, Action.PUT_TEMPLATE, Action.GET_TEMPLATE, Action.DELETE_TEMPLATE);
+        routes.on(
+                RestMethod.POST,
+                "/_index_template/_simulate_index/{name}",
+                Action.SIMULATE_INDEX,
+                this::simulateIndex,
+                PUT);
+        routes.on(RestMethod.POST, "/_index_template/_simulate", Action.SIMULATE_TEMPLATE, this::simulate, PUT);
+        routes.on(RestMethod.POST, "/_index_template/_simulate/{name}", Action.SIMULATE_TEMPLATE, this::simulate, PUT);
+    }
+
+    private void register(RestRoutes routes, String path, Kind kind, Action put, Action get, Action delete) {
+        String named = path + "/{name}";
+        routes.on(RestMethod.PUT, named, put, request -> put(kind, request), PUT);
+        routes.on(RestMethod.POST, named, put, request -> put(kind, request), PUT);
+        routes.on(RestMethod.GET, path, get, request -> get(kind, request), GET);
+        routes.on(RestMethod.GET, named, get, request -> get(kind, request), GET);
+        routes.on(
+                RestMethod.HEAD,
+                named,
+                get,
+                request -> RestResponse.exists(!select(kind, request).isEmpty()),
+                GET);
+        routes.on(
+                RestMethod.DELETE,
+                named,
+                delete,
+                request -> {
+                    commands.deleteTemplate(kind, request.variable("name"), TimeoutParameters.master(request));
+                    return RestResponse.acknowledged(true);
+                },
+                TimeoutParameters.NAMES);
+    }
+
+    private RestResponse put(Kind kind, RestRequest request) {
+        IndexTemplate template = TemplateJson.parse(kind, request.variable("name"), request.json());
+        if (kind == Kind.LEGACY && request.has("order")) {
+            template =
+                    template.toBuilder().setPriority(request.number("order", 0)).build();
+        }
+        commands.putTemplate(template, request.flag("create", false), TimeoutParameters.master(request));
+        return RestResponse.acknowledged(true);
+    }
+
+    private List<IndexTemplate> select(Kind kind, RestRequest request) {
+        List<String> names = request.list("name");
+        return commands.state().templates(kind).stream()
+                .filter(template ->
+                        names.isEmpty() || names.stream().anyMatch(name -> Wildcards.matches(name, template.getName())))
+                .toList();
+    }
+
+    private RestResponse get(Kind kind, RestRequest request) {
+        List<IndexTemplate> templates = select(kind, request);
+        String name = request.parameter("name", "*");
+        boolean isMissing = templates.isEmpty() && !Wildcards.isPattern(name);
+        boolean flat = request.flag("flat_settings", false);
+        if (kind == Kind.LEGACY) {
+            return RestResponse.object(
+                    isMissing ? 404 : 200,
+                    json -> templates.forEach(template -> {
+                        json.writeName(template.getName());
+                        TemplateJson.write(template, flat, json, RawJson::write);
+                    }));
+        }
+        String member = kind == Kind.COMPONENT ? "component_template" : "index_template";
+        if (isMissing) {
+            throw new SearchException(
+                    ErrorCode.RESOURCE_NOT_FOUND, member.replace('_', ' ') + " matching [" + name + "] not found");
+        }
+        return RestResponse.object(json -> {
+            json.writeArrayPropertyStart(member + "s");
+            for (IndexTemplate template : templates) {
+                json.writeStartObject();
+                json.writeStringProperty("name", template.getName());
+                json.writeName(member);
+                TemplateJson.write(template, flat, json, RawJson::write);
+                json.writeEndObject();
+            }
+            json.writeEndArray();
+        });
+    }
+
+    /** What an index with this name would get, with the template of the body added to the existing ones. */
+    private RestResponse simulateIndex(RestRequest request) {
+        ClusterState state = commands.state();
+        Stream<IndexTemplate> added = request.hasBody()
+                ? Stream.of(TemplateJson.parse(Kind.COMPOSABLE, SIMULATED, request.json()))
+                : Stream.empty();
+        Optional<IndexTemplate> found = IndexTemplates.find(
+                Stream.concat(state.templates(Kind.COMPOSABLE).stream(), added).toList(),
+                request.variable("name"),
+                false);
+        return RestResponse.object(json -> found.ifPresent(template -> write(state, template, json)));
+    }
+
+    /** What a template would add to an index: that of the body, or an existing one. */
+    private RestResponse simulate(RestRequest request) {
+        ClusterState state = commands.state();
+        String name = request.parameter("name", SIMULATED);
+        IndexTemplate template = request.hasBody()
+                ? TemplateJson.parse(Kind.COMPOSABLE, name, request.json())
+                : state.templates(Kind.COMPOSABLE).stream()
+                        .filter(known -> known.getName().equals(name))
+                        .findFirst()
+                        .orElseThrow(() -> new SearchException(
+                                ErrorCode.ILLEGAL_ARGUMENT,
+                                "unable to simulate template [" + name + "] that does not exist"));
+        return RestResponse.object(json -> write(state, template, json));
+    }
+
+    private static void write(ClusterState state, IndexTemplate template, JsonGenerator json) {
+        json.writeObjectPropertyStart("template");
+        TemplateJson.writeMembers(IndexTemplates.compose(state, template), true, false, json, RawJson::write);
+        json.writeEndObject();
+        json.writeArrayPropertyStart("overlapping");
+        Stream.of(Kind.LEGACY, Kind.COMPOSABLE)
+                .flatMap(kind -> state.templates(kind).stream())
+                .filter(other ->
+                        other.getKind() == Kind.LEGACY || !other.getName().equals(template.getName()))
+                .filter(other -> IndexTemplates.overlap(other, template))
+                .forEach(other -> {
+                    json.writeStartObject();
+                    json.writeStringProperty("name", other.getName());
+                    json.writeArrayPropertyStart("index_patterns");
+                    other.getIndexPatternsList().forEach(json::writeString);
+                    json.writeEndArray();
+                    json.writeEndObject();
+                });
+        json.writeEndArray();
+    }
+}

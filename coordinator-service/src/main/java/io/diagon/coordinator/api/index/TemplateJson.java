@@ -1,0 +1,172 @@
+package io.diagon.coordinator.api.index;
+
+import com.google.protobuf.ByteString;
+import io.diagon.coordinator.core.index.AliasJson;
+import io.diagon.coordinator.core.index.DefinitionParser;
+import io.diagon.coordinator.core.index.SettingsWriter;
+import io.diagon.dsl.json.Json;
+import io.diagon.dsl.mapping.MappingWriter;
+import io.diagon.error.ErrorCode;
+import io.diagon.error.SearchException;
+import io.diagon.protocol.cluster.IndexDefinition;
+import io.diagon.protocol.cluster.IndexTemplate;
+import io.diagon.protocol.cluster.IndexTemplate.Kind;
+import java.util.List;
+import java.util.TreeMap;
+import java.util.function.BiConsumer;
+import tools.jackson.core.JsonGenerator;
+
+/** Parses and writes the JSON definitions of templates. */
+public final class TemplateJson {
+    private TemplateJson() {}
+
+    public static IndexTemplate parse(Kind kind, String name, Json body) {
+        if (!body.isObject()) {
+            throw body.error(ErrorCode.PARSING, "expected the definition of a template, an object");
+        }
+        IndexTemplate.Builder template =
+                IndexTemplate.newBuilder().setKind(kind).setName(name);
+        IndexDefinition.Builder definition = IndexDefinition.newBuilder();
+        body.members().forEach((member, value) -> {
+            boolean isKnown = readMember(template, member, value)
+                    || (kind == Kind.LEGACY
+                            ? DefinitionParser.readMember(definition, member, value)
+                            : member.equals("template") && readDefinition(definition, value));
+            if (!isKnown) {
+                throw value.error(ErrorCode.PARSING, "unknown key [" + member + "] in the template [" + name + "]");
+            }
+        });
+        DefinitionParser.checkFilters(definition);
+        if (kind != Kind.COMPONENT && template.getIndexPatternsCount() == 0) {
+            throw SearchException.validation(List.of("index patterns are missing"));
+        }
+        if (kind == Kind.LEGACY || body.members().containsKey("template")) {
+            template.setDefinition(definition);
+        } else if (kind == Kind.COMPONENT) {
+            throw body.error(ErrorCode.ILLEGAL_ARGUMENT, "Required [template]");
+        }
+        return template.build();
+    }
+
+    private static boolean readMember(IndexTemplate.Builder template, String name, Json value) {
+        boolean isLegacy = template.getKind() == Kind.LEGACY;
+        boolean isComposable = template.getKind() == Kind.COMPOSABLE;
+        if (value.isNull()) {
+            return !name.equals("template");
+        }
+        if (name.equals("index_patterns") && (isLegacy || isComposable)) {
+            value.asList().forEach(pattern -> template.addIndexPatterns(pattern.asText()));
+        } else if (name.equals(isLegacy ? "order" : "priority") && (isLegacy || isComposable)) {
+            template.setPriority(value.asLong());
+        } else if (name.equals("composed_of") && isComposable) {
+            value.asList().forEach(component -> template.addComposedOf(component.asText()));
+        } else if (name.equals("version")) {
+            template.setVersion(value.asLong());
+        } else if (name.equals("_meta") && !isLegacy) {
+            template.setMeta(value.toBytes());
+        } else if (name.equals("data_stream") && isComposable) {
+            value.allowOnly("data_stream_template", "timestamp_field");
+            template.setTimestampField(value.valuesAt("timestamp_field.name").stream()
+                    .map(Json::asText)
+                    .filter(field -> !field.isEmpty())
+                    .findFirst()
+                    .orElse("@timestamp"));
+        } else {
+            return false;
+        }
+        return true;
+    }
+
+    private static boolean readDefinition(IndexDefinition.Builder definition, Json value) {
+        value.members().forEach((member, inner) -> {
+            if (!DefinitionParser.readMember(definition, member, inner)) {
+                throw inner.error(ErrorCode.PARSING, "[template] unknown field [" + member + "]");
+            }
+        });
+        return true;
+    }
+
+    /**
+     * Writes the template without its name.
+     *
+     * @param flat whether settings are written flat
+     * @param raw writes JSON that is stored as bytes
+     */
+    public static void write(
+            IndexTemplate template, boolean flat, JsonGenerator json, BiConsumer<JsonGenerator, ByteString> raw) {
+        json.writeStartObject();
+        boolean isLegacy = template.getKind() == Kind.LEGACY;
+        if (isLegacy) {
+            json.writeNumberProperty("order", template.getPriority());
+            version(template, json);
+        }
+        if (template.getKind() != Kind.COMPONENT) {
+            texts("index_patterns", template.getIndexPatternsList(), json);
+        }
+        if (isLegacy) {
+            writeMembers(template.getDefinition(), true, flat, json, raw);
+        } else if (template.hasDefinition()) {
+            json.writeObjectPropertyStart("template");
+            writeMembers(template.getDefinition(), false, flat, json, raw);
+            json.writeEndObject();
+        }
+        if (template.getKind() == Kind.COMPOSABLE) {
+            texts("composed_of", template.getComposedOfList(), json);
+            if (template.hasPriority()) {
+                json.writeNumberProperty("priority", template.getPriority());
+            }
+        }
+        if (!isLegacy) {
+            version(template, json);
+        }
+        if (!template.getTimestampField().isEmpty()) {
+            json.writeObjectPropertyStart("data_stream")
+                    .writeObjectPropertyStart("timestamp_field")
+                    .writeStringProperty("name", template.getTimestampField())
+                    .writeEndObject()
+                    .writeEndObject();
+        }
+        if (!template.getMeta().isEmpty()) {
+            json.writeName("_meta");
+            raw.accept(json, template.getMeta());
+        }
+        json.writeEndObject();
+    }
+
+    private static void version(IndexTemplate template, JsonGenerator json) {
+        if (template.hasVersion()) {
+            json.writeNumberProperty("version", template.getVersion());
+        }
+    }
+
+    private static void texts(String name, List<String> texts, JsonGenerator json) {
+        json.writeArrayPropertyStart(name);
+        texts.forEach(json::writeString);
+        json.writeEndArray();
+    }
+
+    /** @param all whether empty members are written too */
+    public static void writeMembers(
+            IndexDefinition definition,
+            boolean all,
+            boolean flat,
+            JsonGenerator json,
+            BiConsumer<JsonGenerator, ByteString> raw) {
+        if (all || definition.getSettingsCount() > 0 || definition.hasAnalysis()) {
+            json.writeName("settings");
+            SettingsWriter.write(SettingsWriter.of(definition), flat, json);
+        }
+        if (all || definition.hasMapping()) {
+            json.writeName("mappings");
+            MappingWriter.write(definition.getMapping(), json, raw);
+        }
+        if (all || definition.getAliasesCount() > 0) {
+            json.writeObjectPropertyStart("aliases");
+            new TreeMap<>(definition.getAliasesMap()).forEach((name, alias) -> {
+                json.writeName(name);
+                AliasJson.write(alias, json, raw);
+            });
+            json.writeEndObject();
+        }
+    }
+}

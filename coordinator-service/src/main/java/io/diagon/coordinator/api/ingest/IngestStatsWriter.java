@@ -1,0 +1,60 @@
+package io.diagon.coordinator.api.ingest;
+
+import io.diagon.ingest.IngestPipelines;
+import io.diagon.ingest.pipeline.OperationStats;
+import io.diagon.ingest.pipeline.Pipeline;
+import io.diagon.ingest.pipeline.ProcessorStep;
+import tools.jackson.core.JsonGenerator;
+
+/** Writes the processors of the ingest pipelines and their statistics. Each coordinator only knows its own. */
+public final class IngestStatsWriter {
+    private IngestStatsWriter() {}
+
+    public static void writeTypes(IngestPipelines pipelines, JsonGenerator json) {
+        json.writeObjectPropertyStart("ingest");
+        json.writeArrayPropertyStart("processors");
+        pipelines.types().forEach(type -> {
+            json.writeStartObject();
+            json.writeStringProperty("type", type);
+            json.writeEndObject();
+        });
+        json.writeEndArray();
+        json.writeEndObject();
+    }
+
+    public static void writeStats(IngestPipelines pipelines, JsonGenerator json) {
+        json.writeObjectPropertyStart("ingest");
+        json.writeObjectPropertyStart("total");
+        write(pipelines.total(), json);
+        json.writeEndObject();
+        json.writeObjectPropertyStart("pipelines");
+        for (Pipeline pipeline : pipelines.used()) {
+            json.writeObjectPropertyStart(pipeline.id());
+            write(pipeline.stats(), json);
+            json.writeArrayPropertyStart("processors");
+            pipeline.steps().forEach(step -> write(step, json));
+            json.writeEndArray();
+            json.writeEndObject();
+        }
+        json.writeEndObject();
+        json.writeEndObject();
+    }
+
+    private static void write(ProcessorStep step, JsonGenerator json) {
+        json.writeStartObject();
+        json.writeObjectPropertyStart(step.type() + (step.tag() == null ? "" : ":" + step.tag()));
+        json.writeStringProperty("type", step.type());
+        json.writeObjectPropertyStart("stats");
+        write(step.stats(), json);
+        json.writeEndObject();
+        json.writeEndObject();
+        json.writeEndObject();
+    }
+
+    private static void write(OperationStats stats, JsonGenerator json) {
+        json.writeNumberProperty("count", stats.count());
+        json.writeNumberProperty("time_in_millis", stats.millis());
+        json.writeNumberProperty("current", stats.current());
+        json.writeNumberProperty("failed", stats.failed());
+    }
+}

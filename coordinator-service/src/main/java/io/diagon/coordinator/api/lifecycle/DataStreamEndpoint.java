@@ -1,0 +1,183 @@
+package io.diagon.coordinator.api.lifecycle;
+
+import io.diagon.cluster.ClusterState;
+import io.diagon.cluster.DataStreams;
+import io.diagon.cluster.ShardCopies;
+import io.diagon.coordinator.core.access.Action;
+import io.diagon.coordinator.core.admin.ClusterHealth;
+import io.diagon.coordinator.core.admin.StatsCollector;
+import io.diagon.coordinator.core.index.IndexBlocks;
+import io.diagon.coordinator.core.index.IndexCommands;
+import io.diagon.coordinator.core.index.IndexNames;
+import io.diagon.coordinator.http.IndexParameters;
+import io.diagon.coordinator.http.RestEndpoint;
+import io.diagon.coordinator.http.RestMethod;
+import io.diagon.coordinator.http.RestRequest;
+import io.diagon.coordinator.http.RestResponse;
+import io.diagon.coordinator.http.RestRoutes;
+import io.diagon.coordinator.http.TimeoutParameters;
+import io.diagon.error.SearchException;
+import io.diagon.index.Wildcards;
+import io.diagon.protocol.cluster.ClusterCommand;
+import io.diagon.protocol.cluster.CreateIndexCommand;
+import io.diagon.protocol.cluster.DeleteIndexCommand;
+import io.diagon.protocol.cluster.IndexMetadata;
+import io.diagon.protocol.lifecycle.BackingIndex;
+import io.diagon.protocol.shard.ShardStats;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.ToLongFunction;
+import org.springframework.stereotype.Component;
+
+/** {@code _data_stream}. */
+@Component
+final class DataStreamEndpoint implements RestEndpoint {
+    private final IndexCommands commands;
+    private final StatsCollector stats;
+    private final LatestTimestamps timestamps;
+
+    DataStreamEndpoint(IndexCommands commands, StatsCollector stats, LatestTimestamps timestamps) {
+        this.commands = commands;
+        this.stats = stats;
+        this.timestamps = timestamps;
+    }
+
+    @Override
+    public void register(RestRoutes routes) {
+        routes.on(
+                RestMethod.PUT,
+                "/_data_stream/{index}",
+                Action.CREATE_DATA_STREAM,
+                this::create,
+                TimeoutParameters.NAMES);
+        routes.on(
+                RestMethod.DELETE,
+                "/_data_stream/{index}",
+                Action.DELETE_DATA_STREAM,
+                this::delete,
+                TimeoutParameters.NAMES);
+        for (String path : List.of("/_data_stream", "/_data_stream/{index}")) {
+            routes.on(RestMethod.GET, path, Action.GET_DATA_STREAM, this::get, TimeoutParameters.NAMES);
+            routes.on(RestMethod.GET, path + "/_stats", Action.DATA_STREAM_STATS, this::stats, IndexParameters.NAMES);
+        }
+    }
+
+    private RestResponse create(RestRequest request) {
+        String name = request.variable("index");
+        IndexNames.check(name);
+        commands.create(
+                CreateIndexCommand.newBuilder()
+                        .setName(name)
+                        .setDataStream(true)
+                        .build(),
+                1,
+                TimeoutParameters.master(request),
+                TimeoutParameters.nodes(request));
+        return RestResponse.acknowledged(true);
+    }
+
+    /** The backing indices that the user may see, by data stream. */
+    private SortedMap<String, List<IndexMetadata>> select(RestRequest request) {
+        ClusterState view = request.view(commands.state());
+        List<String> patterns = request.has("index") ? request.list("index") : List.of("*");
+        SortedMap<String, List<IndexMetadata>> found = new TreeMap<>();
+        DataStreams.matching(view, patterns).forEach(name -> found.put(name, DataStreams.backingIndices(view, name)));
+        patterns.stream()
+                .filter(name -> !Wildcards.isPattern(name) && !name.equals("_all") && !found.containsKey(name))
+                .findFirst()
+                .ifPresent(name -> {
+                    throw SearchException.noSuchIndex(name);
+                });
+        return found;
+    }
+
+    private RestResponse delete(RestRequest request) {
+        Set<String> names = select(request).keySet();
+        for (String name : names) {
+            for (IndexMetadata index : DataStreams.backingIndices(commands.state(), name)) {
+                request.access().checkName(commands.state(), index.getName());
+                IndexBlocks.check(index, IndexBlocks.Level.DELETE);
+            }
+        }
+        commands.execute(
+                ClusterCommand.newBuilder()
+                        .setDeleteIndex(DeleteIndexCommand.newBuilder().addAllDataStreams(names)),
+                TimeoutParameters.master(request));
+        return RestResponse.acknowledged(true);
+    }
+
+    private RestResponse get(RestRequest request) {
+        SortedMap<String, List<IndexMetadata>> streams = select(request);
+        ClusterState state = commands.state();
+        return RestResponse.object(json -> {
+            json.writeArrayPropertyStart("data_streams");
+            streams.forEach((name, indices) -> {
+                BackingIndex newest = indices.getLast().getBacking();
+                json.writeStartObject()
+                        .writeStringProperty("name", name)
+                        .writeObjectPropertyStart("timestamp_field")
+                        .writeStringProperty("name", newest.getTimestampField())
+                        .writeEndObject()
+                        .writeArrayPropertyStart("indices");
+                indices.forEach(index -> json.writeStartObject()
+                        .writeStringProperty("index_name", index.getName())
+                        .writeStringProperty("index_uuid", index.getUuid())
+                        .writeEndObject());
+                json.writeEndArray()
+                        .writeNumberProperty("generation", newest.getGeneration())
+                        .writeStringProperty(
+                                "status",
+                                ClusterHealth.of(state, indices).status().name());
+                DataStreams.template(state, name)
+                        .ifPresent(template -> json.writeStringProperty("template", template.getName()));
+                json.writeEndObject();
+            });
+            json.writeEndArray();
+        });
+    }
+
+    private RestResponse stats(RestRequest request) {
+        SortedMap<String, List<IndexMetadata>> streams = select(request);
+        ClusterState state = commands.state();
+        List<IndexMetadata> all =
+                streams.values().stream().flatMap(List::stream).toList();
+        StatsCollector.Collected collected = stats.ofIndices(state, all);
+        Map<String, List<ShardStats>> byIndex = collected.byIndex();
+        ToLongFunction<List<IndexMetadata>> bytes = indices -> indices.stream()
+                .flatMap(index -> byIndex.getOrDefault(index.getUuid(), List.of()).stream())
+                .mapToLong(shard -> shard.getEngine().getStoreBytes())
+                .sum();
+        Map<String, Long> latest = new HashMap<>();
+        streams.forEach((name, indices) -> latest.put(
+                name, timestamps.of(name, indices.getLast().getBacking().getTimestampField(), request)));
+        return RestResponse.object(json -> {
+            json.writeObjectPropertyStart("_shards")
+                    .writeNumberProperty(
+                            "total",
+                            all.stream()
+                                    .mapToLong(index -> ShardCopies.expected(state, index.getUuid())
+                                            .size())
+                                    .sum())
+                    .writeNumberProperty(
+                            "successful",
+                            byIndex.values().stream().mapToLong(List::size).sum())
+                    .writeNumberProperty("failed", collected.failures().size())
+                    .writeEndObject();
+            json.writeNumberProperty("data_stream_count", streams.size())
+                    .writeNumberProperty("backing_indices", all.size())
+                    .writeNumberProperty("total_store_size_bytes", bytes.applyAsLong(all))
+                    .writeArrayPropertyStart("data_streams");
+            streams.forEach((name, indices) -> json.writeStartObject()
+                    .writeStringProperty("data_stream", name)
+                    .writeNumberProperty("backing_indices", indices.size())
+                    .writeNumberProperty("store_size_bytes", bytes.applyAsLong(indices))
+                    .writeNumberProperty("maximum_timestamp", latest.getOrDefault(name, 0L))
+                    .writeEndObject());
+            json.writeEndArray();
+        });
+    }
+}

@@ -1,0 +1,272 @@
+package io.diagon.coordinator.api.lifecycle;
+
+import io.diagon.coordinator.api.lifecycle.IndexCondition.Measure;
+import io.diagon.coordinator.api.snapshot.SnapshotCommands;
+import io.diagon.coordinator.api.snapshot.SnapshotOptions;
+import io.diagon.coordinator.core.admin.ShardBroadcast;
+import io.diagon.coordinator.core.index.AliasJson;
+import io.diagon.coordinator.core.index.IndexOptions;
+import io.diagon.coordinator.core.index.SettingsParser;
+import io.diagon.dsl.json.Json;
+import io.diagon.error.ErrorCode;
+import io.diagon.error.SearchException;
+import io.diagon.protocol.cluster.ClusterCommand;
+import io.diagon.protocol.cluster.IndexMetadata;
+import io.diagon.protocol.cluster.RolloverCommand;
+import io.diagon.protocol.cluster.UpdateAliasesCommand;
+import io.diagon.protocol.mapping.AnalysisSettings;
+import io.diagon.protocol.shard.ForceMergeRequest;
+import io.diagon.protocol.shard.ShardAdminServiceGrpc;
+import io.diagon.protocol.snapshot.Snapshot;
+import io.diagon.settings.IndexSettings;
+import io.diagon.settings.ValueType;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.ZoneOffset;
+import java.time.format.DateTimeFormatter;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.UnaryOperator;
+
+/** The actions of index policies. */
+final class IndexActions {
+    static final Duration TIMEOUT = Duration.ofSeconds(30);
+
+    private static final Duration MERGE_TIMEOUT = Duration.ofHours(12);
+    private static final DateTimeFormatter SNAPSHOT_TIME =
+            DateTimeFormatter.ofPattern("uuuu.MM.dd-HH:mm:ss.SSS", Locale.ROOT).withZone(ZoneOffset.UTC);
+    private static final Map<String, Measure> ROLLOVER_CONDITIONS = Map.of(
+            "min_index_age",
+            Measure.INDEX_AGE,
+            "min_doc_count",
+            Measure.DOCUMENTS,
+            "min_size",
+            Measure.SIZE,
+            "min_primary_shard_size",
+            Measure.PRIMARY_SHARD_SIZE);
+
+    private IndexActions() {}
+
+    static IndexAction parse(String name, Json options) {
+        return switch (name) {
+            case "rollover" -> rollover(options);
+            case "read_only", "read_write" ->
+                only(
+                        options,
+                        settings(Map.of(IndexSettings.WRITE_BLOCK.name(), Boolean.toString(name.equals("read_only")))));
+            case "replica_count" ->
+                only(
+                        options,
+                        settings(Map.of(
+                                IndexSettings.REPLICAS.name(),
+                                options.required("number_of_replicas").asText())),
+                        "number_of_replicas");
+            case "index_priority" ->
+                only(
+                        options,
+                        settings(Map.of(
+                                IndexSettings.PRIORITY.name(),
+                                options.required("priority").asText())),
+                        "priority");
+            case "force_merge" ->
+                only(
+                        options,
+                        forceMerge(ValueType.integer(1)
+                                .parse(options.required("max_num_segments").asText(), "max_num_segments")),
+                        "max_num_segments");
+            case "allocation" -> only(options, allocation(options), "require", "include", "exclude", "wait_for");
+            case "snapshot" ->
+                only(
+                        options,
+                        snapshot(
+                                options.required("repository").asText(),
+                                options.required("snapshot").asText()),
+                        "repository",
+                        "snapshot");
+            case "alias" -> only(options, aliases(options.required("actions")), "actions");
+            case "open", "close" ->
+                only(options, (index, cluster) -> {
+                    cluster.commands()
+                            .changeState(
+                                    List.of(index),
+                                    name.equals("open") ? IndexMetadata.State.OPEN : IndexMetadata.State.CLOSED,
+                                    TIMEOUT);
+                    return true;
+                });
+            case "delete" ->
+                only(options, (index, cluster) -> {
+                    cluster.commands().delete(List.of(index), TIMEOUT);
+                    return true;
+                });
+            default -> throw options.error(ErrorCode.UNSUPPORTED_OPERATION, "action is not supported [" + name + "]");
+        };
+    }
+
+    private static IndexAction only(Json options, IndexAction action, String... members) {
+        options.allowOnly("action", members);
+        return action;
+    }
+
+    private static IndexAction settings(Map<String, String> settings) {
+        IndexSettings.checkNew(settings);
+        return (index, cluster) -> {
+            cluster.commands()
+                    .putSettings(
+                            List.of(index),
+                            new SettingsParser.Parsed(
+                                    new TreeMap<>(settings), new TreeSet<>(), AnalysisSettings.getDefaultInstance()),
+                            false,
+                            TIMEOUT);
+            return true;
+        };
+    }
+
+    private static IndexAction rollover(Json options) {
+        List<IndexCondition> conditions = IndexCondition.parse(options.with("copy_alias", null), ROLLOVER_CONDITIONS);
+        boolean copiesAliases = options.flag("copy_alias", false);
+        return (index, cluster) -> {
+            String target = index.hasBacking()
+                    ? index.getBacking().getDataStream()
+                    : IndexSettings.ROLLOVER_ALIAS.in(index.getSettingsMap());
+            if (IndexSettings.ROLLOVER_SKIP.in(index.getSettingsMap()) || index.containsRolloverMillis(target)) {
+                return true;
+            }
+            if (target.isEmpty()) {
+                throw failed("Missing rollover_alias index setting [index=" + index.getName() + "]");
+            }
+            Rollovers.Plan plan = cluster.rollovers().plan(target, "", conditions, Json.EMPTY_OBJECT);
+            if (!plan.oldIndex().getName().equals(index.getName())) {
+                throw failed("Missing alias or not the write index when rollover [index=" + index.getName() + "]");
+            }
+            if (plan.isDue()) {
+                RolloverCommand.Builder command = plan.command().toBuilder();
+                if (copiesAliases && !index.hasBacking()) {
+                    index.getAliasesMap()
+                            .forEach((alias, metadata) -> command.getIndexBuilder()
+                                    .putAliases(
+                                            alias,
+                                            metadata.toBuilder()
+                                                    .clearIsWriteIndex()
+                                                    .build()));
+                }
+                cluster.commands().execute(ClusterCommand.newBuilder().setRollover(command), TIMEOUT);
+            }
+            return plan.isDue();
+        };
+    }
+
+    /** Blocks writes first, as OpenSearch does. */
+    private static IndexAction forceMerge(int segments) {
+        IndexAction readOnly = settings(Map.of(IndexSettings.WRITE_BLOCK.name(), "true"));
+        return (index, cluster) -> {
+            readOnly.run(index, cluster);
+            ShardBroadcast.Result result = cluster.broadcast()
+                    .run(
+                            cluster.commands().state(),
+                            List.of(index),
+                            false,
+                            shards -> ForceMergeRequest.newBuilder()
+                                    .addAllShards(shards)
+                                    .setMaxNumSegments(segments)
+                                    .build(),
+                            ShardAdminServiceGrpc.getForceMergeMethod(),
+                            MERGE_TIMEOUT);
+            if (!result.failures().isEmpty()) {
+                throw new SearchException(result.failures().getFirst().failure());
+            }
+            return result.successful() >= index.getNumberOfShards();
+        };
+    }
+
+    private static IndexAction allocation(Json options) {
+        Map<String, String> filters = new HashMap<>();
+        for (String kind : List.of("require", "include", "exclude")) {
+            options.find(kind)
+                    .ifPresent(attributes -> attributes
+                            .members()
+                            .forEach((attribute, value) ->
+                                    filters.put("index.routing.allocation." + kind + "." + attribute, value.asText())));
+        }
+        if (filters.isEmpty()) {
+            throw options.error(ErrorCode.ILLEGAL_ARGUMENT, "At least one allocation parameter need to be specified.");
+        }
+        if (options.flag("wait_for", false)) {
+            throw options.error(ErrorCode.UNSUPPORTED_OPERATION, "[wait_for] is not supported");
+        }
+        return settings(filters);
+    }
+
+    /** The name follows from the start of the attempt, so a repetition finds the snapshot. */
+    private static IndexAction snapshot(String repository, String prefix) {
+        UnaryOperator<String> forIndex = index -> prefix.replace("{{ctx.index}}", index);
+        SnapshotCommands.checkName(repository, forIndex.apply("index"));
+        return (index, cluster) -> {
+            long start = Math.max(
+                    index.getManaged().getActionMillis(), index.getManaged().getRetryMillis());
+            String name = forIndex.apply(index.getName()) + "-" + SNAPSHOT_TIME.format(Instant.ofEpochMilli(start))
+                    + "-" + Integer.toHexString(index.getName().hashCode());
+            if (cluster.repositories()
+                    .snapshots(repository, List.of(name), true)
+                    .isEmpty()) {
+                SnapshotOptions options = new SnapshotOptions(
+                        index.getName(), new IndexOptions(false, false, true, true, true), false, false, false, null);
+                cluster.snapshots()
+                        .await(cluster.snapshots()
+                                .create(
+                                        repository,
+                                        name,
+                                        options,
+                                        cluster.commands().state(),
+                                        TIMEOUT));
+            }
+            Snapshot snapshot = cluster.repositories()
+                    .snapshots(repository, List.of(name), false)
+                    .getFirst();
+            if (snapshot.getState() != Snapshot.State.IN_PROGRESS
+                    && (snapshot.getState() != Snapshot.State.SUCCESS || snapshot.getIndicesCount() == 0)) {
+                throw failed("snapshot does not have the whole index [" + name + "]");
+            }
+            return snapshot.getState() == Snapshot.State.SUCCESS;
+        };
+    }
+
+    private static IndexAction aliases(Json actions) {
+        List<UpdateAliasesCommand.Action> changes = new ArrayList<>();
+        for (Json action : actions.asList()) {
+            action.allowOnly("alias action", "add", "remove");
+            action.members()
+                    .forEach((type, body) -> body.find("alias")
+                            .orElseGet(() -> body.required("aliases"))
+                            .asTexts()
+                            .forEach(alias -> changes.add(UpdateAliasesCommand.Action.newBuilder()
+                                    .setType(
+                                            type.equals("add")
+                                                    ? UpdateAliasesCommand.Action.Type.ADD
+                                                    : UpdateAliasesCommand.Action.Type.REMOVE)
+                                    .setAlias(alias)
+                                    .setMetadata(AliasJson.parse(
+                                            body.with("alias", null).with("aliases", null)))
+                                    .build())));
+        }
+        return (index, cluster) -> {
+            cluster.commands()
+                    .updateAliases(
+                            changes.stream()
+                                    .map(change -> change.toBuilder()
+                                            .setIndexUuid(index.getUuid())
+                                            .build())
+                                    .toList(),
+                            TIMEOUT);
+            return true;
+        };
+    }
+
+    private static SearchException failed(String reason) {
+        return new SearchException(ErrorCode.ILLEGAL_INDEX_STATE, reason);
+    }
+}

@@ -1,0 +1,163 @@
+package io.diagon.coordinator.api.lifecycle;
+
+import io.diagon.coordinator.api.lifecycle.IndexCondition.Measure;
+import io.diagon.dsl.json.Json;
+import io.diagon.error.ErrorCode;
+import io.diagon.error.SearchException;
+import io.diagon.protocol.lifecycle.Policy;
+import io.diagon.settings.TimeValues;
+import io.diagon.settings.ValueType;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Function;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A policy of index state management. An index does the actions of its state one after the other, and then takes the first transition that is due.
+ *
+ * @param templates attach the policy to new indices
+ */
+public record IndexPolicy(String defaultState, Map<String, State> states, List<Template> templates) {
+    private static final Map<String, Measure> CONDITIONS = Map.of(
+            "min_index_age",
+            Measure.INDEX_AGE,
+            "min_rollover_age",
+            Measure.ROLLOVER_AGE,
+            "min_state_age",
+            Measure.STATE_AGE,
+            "min_doc_count",
+            Measure.DOCUMENTS,
+            "min_size",
+            Measure.SIZE);
+
+    public record State(List<Step> actions, List<Transition> transitions) {}
+
+    /**
+     * An action with its limits.
+     *
+     * @param timeoutMillis since the start of the action
+     * @param backoff {@code exponential}, {@code linear} or {@code constant}
+     */
+    public record Step(
+            String name, IndexAction action, long timeoutMillis, int retries, String backoff, long delayMillis) {
+        /** How long to wait after this number of failures. */
+        long delayMillis(int failures) {
+            return (long) (delayMillis
+                    * switch (backoff) {
+                        case "constant" -> 1.0;
+                        case "linear" -> failures;
+                        default -> Math.pow(2, failures - 1.0);
+                    });
+        }
+    }
+
+    /**
+     * @param conditions at most one; none: the transition is due at once
+     * @param schedule null: there is no cron condition
+     */
+    public record Transition(
+            String state,
+            List<IndexCondition> conditions,
+            @Nullable Schedule schedule) {}
+
+    public record Template(List<String> patterns, int priority) {}
+
+    public static IndexPolicy of(Policy policy) {
+        return parse(Json.parse(policy.getDefinition().toByteArray()));
+    }
+
+    public static IndexPolicy parse(Json policy) {
+        policy.allowOnly(
+                "policy",
+                "description",
+                "default_state",
+                "states",
+                "ism_template",
+                "error_notification",
+                "policy_id",
+                "last_updated_time",
+                "schema_version");
+        if (policy.find("error_notification").isPresent()) {
+            throw policy.error(ErrorCode.UNSUPPORTED_OPERATION, "[error_notification] is not supported");
+        }
+        Map<String, State> states = new LinkedHashMap<>();
+        for (Json state : policy.required("states").asList()) {
+            state.allowOnly("state", "name", "actions", "transitions");
+            if (states.put(
+                            state.required("name").asText(),
+                            new State(
+                                    each(state, "actions", IndexPolicy::step),
+                                    each(state, "transitions", IndexPolicy::transition)))
+                    != null) {
+                throw state.error(ErrorCode.ILLEGAL_ARGUMENT, "Policy cannot have duplicate state names");
+            }
+        }
+        IndexPolicy parsed = new IndexPolicy(
+                policy.required("default_state").asText(), states, each(policy, "ism_template", IndexPolicy::template));
+        Stream.concat(
+                        Stream.of(parsed.defaultState),
+                        states.values().stream()
+                                .flatMap(state -> state.transitions.stream())
+                                .map(Transition::state))
+                .forEach(parsed::state);
+        return parsed;
+    }
+
+    public State state(String name) {
+        State state = states.get(name);
+        if (state == null) {
+            throw new SearchException(ErrorCode.ILLEGAL_ARGUMENT, "Policy has no state [" + name + "]");
+        }
+        return state;
+    }
+
+    private static <T> List<T> each(Json object, String member, Function<Json, T> parse) {
+        return object.find(member).stream()
+                .flatMap(list -> list.asList().stream())
+                .map(parse)
+                .toList();
+    }
+
+    private static Step step(Json step) {
+        Map<String, Json> actions =
+                step.with("timeout", null).with("retry", null).members();
+        if (actions.size() != 1) {
+            throw step.error(
+                    ErrorCode.ILLEGAL_ARGUMENT, "an element of [actions] has exactly one action " + actions.keySet());
+        }
+        String name = actions.keySet().iterator().next();
+        Json retry = step.find("retry").orElse(Json.EMPTY_OBJECT);
+        retry.allowOnly("retry", "count", "backoff", "delay");
+        return new Step(
+                name,
+                IndexActions.parse(name, step.required(name)),
+                step.find("timeout")
+                        .map(time -> TimeValues.millis(time.asText(), "timeout"))
+                        .orElse(Long.MAX_VALUE),
+                retry.find("count").map(Json::asInt).orElse(3),
+                ValueType.choice("exponential", "constant", "linear")
+                        .parse(retry.find("backoff").map(Json::asText).orElse("exponential"), "backoff"),
+                TimeValues.millis(retry.find("delay").map(Json::asText).orElse("1m"), "delay"));
+    }
+
+    private static Transition transition(Json transition) {
+        transition.allowOnly("transition", "state_name", "conditions");
+        Json conditions = transition.find("conditions").orElse(Json.EMPTY_OBJECT);
+        if (conditions.members().size() > 1) {
+            throw conditions.error(ErrorCode.ILLEGAL_ARGUMENT, "Cannot provide more than one Transition condition");
+        }
+        return new Transition(
+                transition.required("state_name").asText(),
+                IndexCondition.parse(conditions.with("cron", null), CONDITIONS),
+                conditions.find("cron").map(Schedule::parse).orElse(null));
+    }
+
+    private static Template template(Json template) {
+        template.allowOnly("ism_template", "index_patterns", "priority", "last_updated_time");
+        return new Template(
+                template.required("index_patterns").asTexts(),
+                template.find("priority").map(Json::asInt).orElse(0));
+    }
+}

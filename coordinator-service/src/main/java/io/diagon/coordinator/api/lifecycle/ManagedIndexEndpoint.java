@@ -1,0 +1,232 @@
+package io.diagon.coordinator.api.lifecycle;
+
+import io.diagon.coordinator.core.access.Action;
+import io.diagon.coordinator.core.index.IndexCommands;
+import io.diagon.coordinator.http.IndexParameters;
+import io.diagon.coordinator.http.RestEndpoint;
+import io.diagon.coordinator.http.RestHandler;
+import io.diagon.coordinator.http.RestMethod;
+import io.diagon.coordinator.http.RestRequest;
+import io.diagon.coordinator.http.RestResponse;
+import io.diagon.coordinator.http.RestRoutes;
+import io.diagon.coordinator.http.TimeoutParameters;
+import io.diagon.dsl.json.Json;
+import io.diagon.dsl.json.RawJson;
+import io.diagon.error.ErrorCode;
+import io.diagon.error.SearchException;
+import io.diagon.protocol.cluster.IndexMetadata;
+import io.diagon.protocol.lifecycle.ManagedIndex;
+import io.diagon.protocol.lifecycle.Policy;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import org.springframework.stereotype.Component;
+import tools.jackson.core.JsonGenerator;
+
+/** {@code _plugins/_ism}: adds, changes, retries, removes and explains the policies of indices. */
+@Component
+final class ManagedIndexEndpoint implements RestEndpoint {
+    private static final String PATH = "/_plugins/_ism/";
+    private static final String NOT_MANAGED = "This index does not have a policy";
+
+    private final IndexCommands commands;
+    private final Policies policies;
+    private final ManagedIndices indices;
+
+    ManagedIndexEndpoint(IndexCommands commands, Policies policies, ManagedIndices indices) {
+        this.commands = commands;
+        this.policies = policies;
+        this.indices = indices;
+    }
+
+    @Override
+    public void register(RestRoutes routes) {
+        Map.<String, RestHandler>of(
+                        "add", this::add, "remove", this::remove, "change_policy", this::change, "retry", this::retry)
+                .forEach((name, handler) -> routes.on(
+                        RestMethod.POST,
+                        PATH + name + "/{index}",
+                        Action.MANAGE_INDEX,
+                        handler,
+                        TimeoutParameters.NAMES));
+        for (String path : List.of("explain", "explain/{index}")) {
+            routes.on(
+                    RestMethod.GET,
+                    PATH + path,
+                    Action.EXPLAIN_MANAGED_INDEX,
+                    this::explain,
+                    TimeoutParameters.NAMES + ",show_policy,local");
+        }
+    }
+
+    private Policy policy(Json body) {
+        return policies.get(Policy.Kind.INDEX, body.required("policy_id").asText());
+    }
+
+    private RestResponse add(RestRequest request) {
+        request.json().allowOnly("add", "policy_id");
+        Policy policy = policy(request.json());
+        return update(request, _ -> true, managed -> {
+            require(
+                    !managed.hasPolicy(),
+                    "This index already has a policy, use the update policy API to update index policies");
+            return ManagedIndices.begin(policy, "", System.currentTimeMillis());
+        });
+    }
+
+    private RestResponse remove(RestRequest request) {
+        return update(request, _ -> true, managed -> {
+            require(managed.hasPolicy(), NOT_MANAGED);
+            return ManagedIndex.newBuilder();
+        });
+    }
+
+    /** The new policy applies at once if it has the current state with the same actions, and otherwise when the actions of the state are done. */
+    private RestResponse change(RestRequest request) {
+        Json body = request.json();
+        body.allowOnly("change_policy", "policy_id", "state", "include");
+        Policy policy = policy(body);
+        IndexPolicy parsed = IndexPolicy.of(policy);
+        String state = body.find("state").map(Json::asText).orElse("");
+        parsed.state(state.isEmpty() ? parsed.defaultState() : state);
+        List<String> included =
+                body.valuesAt("include.state").stream().map(Json::asText).toList();
+        return update(request, managed -> included.isEmpty() || included.contains(managed.getState()), managed -> {
+            require(managed.hasPolicy(), NOT_MANAGED);
+            boolean fits = state.isEmpty()
+                    && parsed.states().containsKey(managed.getState())
+                    && actions(parsed, managed).equals(actions(IndexPolicy.of(managed.getPolicy()), managed));
+            return fits
+                    ? managed.toBuilder().setPolicy(policy).clearNextPolicy()
+                    : managed.toBuilder().setNextPolicy(policy).setNextState(state);
+        });
+    }
+
+    private static List<String> actions(IndexPolicy policy, ManagedIndex managed) {
+        return policy.state(managed.getState()).actions().stream()
+                .map(IndexPolicy.Step::name)
+                .toList();
+    }
+
+    private RestResponse retry(RestRequest request) {
+        Json body = request.optionalJson();
+        body.allowOnly("retry", "state");
+        return update(request, _ -> true, managed -> {
+            require(managed.getFailed(), "This index is not in failed state.");
+            ManagedIndex.Builder next = managed.toBuilder()
+                    .clearFailed()
+                    .clearRetries()
+                    .setActionMillis(System.currentTimeMillis())
+                    .setMessage("Pending retry of failed managed index");
+            body.find("state").map(Json::asText).ifPresent(state -> {
+                IndexPolicy.of(managed.getPolicy()).state(state);
+                next.setState(state).setStateMillis(next.getActionMillis()).clearAction();
+            });
+            return next;
+        });
+    }
+
+    private static void require(boolean holds, String otherwise) {
+        if (!holds) {
+            throw new SearchException(ErrorCode.ILLEGAL_ARGUMENT, otherwise);
+        }
+    }
+
+    private List<IndexMetadata> resolve(RestRequest request) {
+        return IndexParameters.resolve(request.view(commands.state()), request, IndexParameters.OPEN_AND_CLOSED);
+    }
+
+    private RestResponse update(
+            RestRequest request,
+            Predicate<ManagedIndex> isIncluded,
+            Function<ManagedIndex, ManagedIndex.Builder> edit) {
+        List<IndexMetadata> selected = resolve(request).stream()
+                .filter(index -> isIncluded.test(index.getManaged()))
+                .toList();
+        Map<IndexMetadata, String> failures = new LinkedHashMap<>();
+        for (IndexMetadata index : selected) {
+            try {
+                indices.update(index, edit);
+            } catch (SearchException failure) {
+                failures.put(index, failure.toFailure().getReason());
+            }
+        }
+        return RestResponse.object(json -> {
+            json.writeNumberProperty("updated_indices", selected.size() - failures.size())
+                    .writeBooleanProperty("failures", !failures.isEmpty())
+                    .writeArrayPropertyStart("failed_indices");
+            failures.forEach((index, reason) -> json.writeStartObject()
+                    .writeStringProperty("index_name", index.getName())
+                    .writeStringProperty("index_uuid", index.getUuid())
+                    .writeStringProperty("reason", reason)
+                    .writeEndObject());
+            json.writeEndArray();
+        });
+    }
+
+    private RestResponse explain(RestRequest request) {
+        List<IndexMetadata> selected = resolve(request).stream()
+                .filter(index -> request.has("index") || index.getManaged().hasPolicy())
+                .toList();
+        boolean showsPolicy = request.flag("show_policy", false);
+        return RestResponse.object(json -> {
+            selected.forEach(index -> explain(index, showsPolicy, json));
+            json.writeNumberProperty(
+                    "total_managed_indices",
+                    selected.stream()
+                            .filter(index -> index.getManaged().hasPolicy())
+                            .count());
+        });
+    }
+
+    private static void explain(IndexMetadata index, boolean showsPolicy, JsonGenerator json) {
+        ManagedIndex managed = index.getManaged();
+        String name = managed.hasPolicy() ? managed.getPolicy().getName() : null;
+        json.writeObjectPropertyStart(index.getName())
+                .writeStringProperty("index.plugins.index_state_management.policy_id", name)
+                .writeStringProperty("index.opendistro.index_state_management.policy_id", name);
+        if (name == null) {
+            json.writeNullProperty("enabled").writeEndObject();
+            return;
+        }
+        IndexPolicy.State state = IndexPolicy.of(managed.getPolicy()).state(managed.getState());
+        boolean isActing = managed.getAction() < state.actions().size();
+        boolean isCompleted = !isActing && state.transitions().isEmpty() && !managed.hasNextPolicy();
+        json.writeStringProperty("index", index.getName())
+                .writeStringProperty("index_uuid", index.getUuid())
+                .writeStringProperty("policy_id", name)
+                .writeNumberProperty("policy_seq_no", managed.getPolicy().getSeqNo())
+                .writeNumberProperty("policy_primary_term", 1)
+                .writeBooleanProperty("rolled_over", index.getRolloverMillisCount() > 0)
+                .writeNumberProperty("index_creation_date", index.getCreationMillis())
+                .writeBooleanProperty("policy_completed", isCompleted);
+        json.writeObjectPropertyStart("state")
+                .writeStringProperty("name", managed.getState())
+                .writeNumberProperty("start_time", managed.getStateMillis())
+                .writeEndObject();
+        json.writeObjectPropertyStart("action")
+                .writeStringProperty(
+                        "name",
+                        isActing ? state.actions().get(managed.getAction()).name() : "transition")
+                .writeNumberProperty("start_time", managed.getActionMillis())
+                .writeNumberProperty("index", isActing ? managed.getAction() : -1)
+                .writeBooleanProperty("failed", managed.getFailed())
+                .writeNumberProperty("consumed_retries", managed.getRetries())
+                .writeNumberProperty("last_retry_time", managed.getRetryMillis())
+                .writeEndObject();
+        json.writeObjectPropertyStart("retry_info")
+                .writeBooleanProperty("failed", managed.getFailed())
+                .writeNumberProperty("consumed_retries", managed.getRetries())
+                .writeEndObject();
+        json.writeObjectPropertyStart("info")
+                .writeStringProperty("message", managed.getMessage())
+                .writeEndObject();
+        if (showsPolicy) {
+            RawJson.write(json.writeName("policy"), managed.getPolicy().getDefinition());
+        }
+        json.writeBooleanProperty("enabled", !managed.getFailed() && !isCompleted)
+                .writeEndObject();
+    }
+}

@@ -1,0 +1,174 @@
+package io.diagon.coordinator.api.lifecycle;
+
+import io.diagon.cluster.ClusterState;
+import io.diagon.error.ErrorCode;
+import io.diagon.error.SearchException;
+import io.diagon.index.Wildcards;
+import io.diagon.protocol.cluster.ClusterCommand;
+import io.diagon.protocol.cluster.IndexMetadata;
+import io.diagon.protocol.cluster.ManageIndexCommand;
+import io.diagon.protocol.lifecycle.ManagedIndex;
+import io.diagon.protocol.lifecycle.Policy;
+import io.diagon.protocol.lifecycle.Split;
+import io.diagon.settings.IndexSettings;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+
+/** Moves indices through their policies. Each step is stored in the cluster state before the next begins. Thread-safe. */
+public final class ManagedIndices {
+    /** Ends a run in a policy whose transitions form a cycle. */
+    private static final int MAX_STEPS = 50;
+
+    private final IndexAction.Clients cluster;
+
+    public ManagedIndices(IndexAction.Clients cluster) {
+        this.cluster = cluster;
+    }
+
+    /** Changes the progress of an index for a user. The edit is repeated if the policy has taken a step meanwhile. */
+    public void update(IndexMetadata index, Function<ManagedIndex, ManagedIndex.Builder> edit) {
+        try {
+            store(index, edit.apply(index.getManaged()));
+        } catch (SearchException failure) {
+            Function<ClusterState, Optional<IndexMetadata>> newer = state -> state.indexByUuid(index.getUuid())
+                    .filter(next ->
+                            next.getManaged().getRevision() > index.getManaged().getRevision());
+            if (failure.code() != ErrorCode.VERSION_CONFLICT
+                    || !cluster.commands().await(state -> newer.apply(state).isPresent(), IndexActions.TIMEOUT)) {
+                throw failure;
+            }
+            update(newer.apply(cluster.commands().state()).orElseThrow(() -> failure), edit);
+        }
+    }
+
+    /** Fails with {@code VERSION_CONFLICT} if the progress of the index has changed since it was read. */
+    private void store(IndexMetadata index, ManagedIndex.Builder managed) {
+        cluster.commands()
+                .execute(
+                        ClusterCommand.newBuilder()
+                                .setManageIndex(ManageIndexCommand.newBuilder()
+                                        .setIndexUuid(index.getUuid())
+                                        .setManaged(managed.setRevision(
+                                                index.getManaged().getRevision()))),
+                        IndexActions.TIMEOUT);
+    }
+
+    /** @param state empty: the default state */
+    public static ManagedIndex.Builder begin(Policy policy, String state, long nowMillis) {
+        return ManagedIndex.newBuilder()
+                .setPolicy(policy)
+                .setState(state.isEmpty() ? IndexPolicy.of(policy).defaultState() : state)
+                .setStateMillis(nowMillis)
+                .setActionMillis(nowMillis)
+                .setMessage("Successfully initialized policy: " + policy.getName());
+    }
+
+    /** Gives each index the policy whose template matched best when the index was created. */
+    void attachPolicies(ClusterState state) {
+        record Match(IndexPolicy.Template template, Policy policy) {}
+        List<Match> templates = state.policies(Policy.Kind.INDEX).stream()
+                .flatMap(policy ->
+                        IndexPolicy.of(policy).templates().stream().map(template -> new Match(template, policy)))
+                .sorted(Comparator.comparingInt(match -> -match.template().priority()))
+                .toList();
+        for (IndexMetadata index :
+                templates.isEmpty() ? List.<IndexMetadata>of() : state.indices().values()) {
+            if (!index.hasManaged() && (index.hasBacking() || !IndexSettings.HIDDEN.in(index.getSettingsMap()))) {
+                String name = index.hasBacking() ? index.getBacking().getDataStream() : index.getName();
+                templates.stream()
+                        .filter(match -> match.policy().getUpdatedMillis() <= index.getCreationMillis()
+                                && match.template().patterns().stream()
+                                        .anyMatch(pattern -> Wildcards.matches(pattern, name)))
+                        .findFirst()
+                        .ifPresent(match -> store(index, begin(match.policy(), "", System.currentTimeMillis())));
+            }
+        }
+    }
+
+    /** Takes steps until the index has to wait. */
+    void run(String uuid) {
+        for (int step = 0; step < MAX_STEPS; step++) {
+            IndexMetadata index = cluster.commands()
+                    .state()
+                    .indexByUuid(uuid)
+                    .filter(ManagedIndices::isRunning)
+                    .orElse(null);
+            if (index == null) {
+                return;
+            }
+            ManagedIndex.Builder next = step(index, index.getManaged());
+            if (next.build().equals(index.getManaged())
+                    || cluster.commands().state().indexByUuid(uuid).isEmpty()) {
+                return;
+            }
+            store(index, next);
+            if (next.getAction() == index.getManaged().getAction()
+                    && next.getStateMillis() == index.getManaged().getStateMillis()) {
+                return;
+            }
+        }
+    }
+
+    static boolean isRunning(IndexMetadata index) {
+        return index.getManaged().hasPolicy()
+                && !index.getManaged().getFailed()
+                && index.getSplit().getPhase() != Split.Phase.RETIRED;
+    }
+
+    private ManagedIndex.Builder step(IndexMetadata index, ManagedIndex managed) {
+        IndexPolicy.State state = IndexPolicy.of(managed.getPolicy()).state(managed.getState());
+        long now = System.currentTimeMillis();
+        if (managed.getAction() < state.actions().size()) {
+            return act(index, state.actions().get(managed.getAction()), now);
+        }
+        if (managed.hasNextPolicy()) {
+            return begin(managed.getNextPolicy(), managed.getNextState(), now);
+        }
+        for (IndexPolicy.Transition transition : state.transitions()) {
+            if ((transition.schedule() == null || transition.schedule().next(managed.getActionMillis()) <= now)
+                    && transition.conditions().stream()
+                            .allMatch(condition -> condition.isMet(
+                                    index,
+                                    () -> cluster.stats()
+                                            .ofIndex(cluster.commands().state(), index),
+                                    now))) {
+                return begin(managed.getPolicy(), transition.state(), now)
+                        .setMessage("Transitioning to " + transition.state() + " [index=" + index.getName() + "]");
+            }
+        }
+        return managed.toBuilder()
+                .setMessage(
+                        state.transitions().isEmpty()
+                                ? "The policy is completed"
+                                : "Evaluating transition conditions [index=" + index.getName() + "]");
+    }
+
+    private ManagedIndex.Builder act(IndexMetadata index, IndexPolicy.Step step, long now) {
+        ManagedIndex.Builder next = index.getManaged().toBuilder();
+        if (now - next.getActionMillis() > step.timeoutMillis()) {
+            return next.setFailed(true).setMessage("Action timed out");
+        }
+        if (next.getRetries() > 0 && now - next.getRetryMillis() < step.delayMillis(next.getRetries())) {
+            return next;
+        }
+        try {
+            return step.action().run(index, cluster)
+                    ? next.setAction(next.getAction() + 1)
+                            .setActionMillis(System.currentTimeMillis())
+                            .clearRetries()
+                            .clearRetryMillis()
+                            .setMessage("Successfully completed " + step.name() + " [index=" + index.getName() + "]")
+                    : next.setMessage("Pending " + step.name() + " [index=" + index.getName() + "]");
+        } catch (SearchException failure) {
+            next.setMessage("Failed " + step.name() + ": " + failure.getMessage());
+            if (failure.code().retryable() || failure.code() == ErrorCode.SNAPSHOT_IN_PROGRESS) {
+                return next; // the action is right, and succeeds when the cluster is ready
+            }
+            return next.getRetries() < step.retries()
+                    ? next.setRetries(next.getRetries() + 1).setRetryMillis(now)
+                    : next.setFailed(true);
+        }
+    }
+}

@@ -1,0 +1,102 @@
+package io.diagon.coordinator.api.lifecycle;
+
+import io.diagon.cluster.ClusterState;
+import io.diagon.coordinator.core.index.IndexCommands;
+import io.diagon.dsl.json.Json;
+import io.diagon.error.ErrorCode;
+import io.diagon.error.SearchException;
+import io.diagon.index.Wildcards;
+import io.diagon.protocol.cluster.ClusterCommand;
+import io.diagon.protocol.lifecycle.Policy;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.Function;
+
+/** Stores policies in the cluster state. Thread-safe. */
+public final class Policies {
+    private final IndexCommands commands;
+
+    public Policies(IndexCommands commands) {
+        this.commands = commands;
+    }
+
+    public Policy get(Policy.Kind kind, String name) {
+        Policy policy = commands.state().policy(kind, name);
+        if (policy == null) {
+            throw new SearchException(ErrorCode.RESOURCE_NOT_FOUND, "Policy not found [" + name + "]");
+        }
+        return policy;
+    }
+
+    /** @param patterns of names; none: all */
+    public List<Policy> matching(Policy.Kind kind, List<String> patterns) {
+        return commands.state().policies(kind).stream()
+                .filter(policy -> patterns.isEmpty()
+                        || patterns.stream().anyMatch(pattern -> Wildcards.matches(pattern, policy.getName())))
+                .toList();
+    }
+
+    /** @param seqNo of the policy that this one replaces; negative: there must be none */
+    public Policy put(Policy.Kind kind, String name, Json definition, long seqNo) {
+        if (kind == Policy.Kind.INDEX) {
+            checkTemplates(name, IndexPolicy.parse(definition));
+        } else {
+            SnapshotPolicy.parse(name, definition);
+        }
+        return change(kind, name, known -> {
+            if ((known.getRevision() == 0 ? -1 : known.getSeqNo()) != seqNo) {
+                throw new SearchException(
+                        ErrorCode.VERSION_CONFLICT,
+                        "[" + name + "]: version conflict, "
+                                + (seqNo < 0 ? "document already exists" : "required seqNo [" + seqNo + "]"));
+            }
+            return known.toBuilder()
+                    .setDefinition(definition.toBytes())
+                    .setSeqNo(seqNo + 1)
+                    .setUpdatedMillis(System.currentTimeMillis());
+        });
+    }
+
+    public void delete(Policy policy) {
+        change(policy.getKind(), policy.getName(), known -> known.toBuilder().clearDefinition());
+    }
+
+    /** Repeats the edit if a job has stored its progress meanwhile. */
+    private Policy change(Policy.Kind kind, String name, Function<Policy, Policy.Builder> edit) {
+        while (true) {
+            ClusterState state = commands.state();
+            Policy changed = edit.apply(
+                            Objects.requireNonNullElse(state.policy(kind, name), Policy.getDefaultInstance()))
+                    .setKind(kind)
+                    .setName(name)
+                    .build();
+            try {
+                commands.execute(ClusterCommand.newBuilder().setPutPolicy(changed), IndexActions.TIMEOUT);
+                return changed;
+            } catch (SearchException failure) {
+                if (failure.code() != ErrorCode.VERSION_CONFLICT
+                        || !commands.await(next -> next.newerThan(state), IndexActions.TIMEOUT)) {
+                    throw failure;
+                }
+            }
+        }
+    }
+
+    /** Otherwise it would be left to chance which policy a new index gets. */
+    private void checkTemplates(String name, IndexPolicy policy) {
+        for (Policy other : commands.state().policies(Policy.Kind.INDEX)) {
+            boolean overlaps = IndexPolicy.of(other).templates().stream()
+                    .anyMatch(theirs -> policy.templates().stream()
+                            .anyMatch(own -> own.priority() == theirs.priority()
+                                    && own.patterns().stream()
+                                            .anyMatch(pattern -> theirs.patterns().stream()
+                                                    .anyMatch(their -> Wildcards.overlap(pattern, their)))));
+            if (overlaps && !other.getName().equals(name)) {
+                throw new SearchException(
+                        ErrorCode.ILLEGAL_ARGUMENT,
+                        "New policy " + name + " has an ISM template that matches one of policy [" + other.getName()
+                                + "], please use a different priority");
+            }
+        }
+    }
+}

@@ -1,0 +1,198 @@
+package io.diagon.coordinator.api.lifecycle;
+
+import io.diagon.coordinator.core.access.Action;
+import io.diagon.coordinator.http.RestEndpoint;
+import io.diagon.coordinator.http.RestMethod;
+import io.diagon.coordinator.http.RestRequest;
+import io.diagon.coordinator.http.RestResponse;
+import io.diagon.coordinator.http.RestRoutes;
+import io.diagon.dsl.json.Json;
+import io.diagon.dsl.json.RawJson;
+import io.diagon.protocol.lifecycle.Policy;
+import io.diagon.protocol.lifecycle.PolicyRun;
+import java.util.List;
+import java.util.Locale;
+import org.springframework.stereotype.Component;
+import tools.jackson.core.JsonGenerator;
+
+/** The policies of {@code _plugins/_ism} and {@code _plugins/_sm}. Responses have the members of a document, because OpenSearch stores policies in an index. */
+@Component
+final class PolicyEndpoint implements RestEndpoint {
+    private static final String ISM = "/_plugins/_ism/policies";
+    private static final String SM = "/_plugins/_sm/policies";
+    private static final String WRITE = "if_seq_no,if_primary_term,refresh";
+
+    private final Policies policies;
+
+    PolicyEndpoint(Policies policies) {
+        this.policies = policies;
+    }
+
+    @Override
+    public void register(RestRoutes routes) {
+        routes.on(RestMethod.PUT, ISM + "/{name}", Action.PUT_INDEX_POLICY, this::putIndexPolicy, WRITE);
+        register(routes, ISM, Policy.Kind.INDEX, Action.GET_INDEX_POLICY, Action.DELETE_INDEX_POLICY);
+        routes.on(RestMethod.POST, SM + "/{name}", Action.PUT_SNAPSHOT_POLICY, this::putSnapshotPolicy, WRITE);
+        routes.on(RestMethod.PUT, SM + "/{name}", Action.PUT_SNAPSHOT_POLICY, this::putSnapshotPolicy, WRITE);
+        routes.on(
+                RestMethod.POST,
+                SM + "/{name}/_start",
+                Action.PUT_SNAPSHOT_POLICY,
+                request -> enable(request, true),
+                "");
+        routes.on(
+                RestMethod.POST,
+                SM + "/{name}/_stop",
+                Action.PUT_SNAPSHOT_POLICY,
+                request -> enable(request, false),
+                "");
+        routes.on(RestMethod.GET, SM + "/{name}/_explain", Action.GET_SNAPSHOT_POLICY, this::explain, "");
+        register(routes, SM, Policy.Kind.SNAPSHOT, Action.GET_SNAPSHOT_POLICY, Action.DELETE_SNAPSHOT_POLICY);
+    }
+
+    private void register(RestRoutes routes, String path, Policy.Kind kind, Action get, Action delete) {
+        routes.on(RestMethod.GET, path, get, request -> list(kind, request), "from,size");
+        routes.on(
+                RestMethod.GET,
+                path + "/{name}",
+                get,
+                request -> {
+                    Policy policy = policies.get(kind, request.variable("name"));
+                    return RestResponse.object(json -> write(policy, false, json));
+                },
+                "");
+        routes.on(
+                RestMethod.DELETE,
+                path + "/{name}",
+                delete,
+                request -> {
+                    Policy policy = policies.get(kind, request.variable("name"));
+                    policies.delete(policy);
+                    return RestResponse.object(json -> writeId(policy, json).writeStringProperty("result", "deleted"));
+                },
+                "refresh");
+    }
+
+    private RestResponse putIndexPolicy(RestRequest request) {
+        request.access()
+                .requireEverywhere(Action.SEARCH, Action.DELETE_INDEX, Action.PUT_SETTINGS, Action.CHANGE_ALIASES);
+        request.json().allowOnly("policy", "policy");
+        return put(Policy.Kind.INDEX, request.json().required("policy"), request);
+    }
+
+    private RestResponse putSnapshotPolicy(RestRequest request) {
+        request.access().requireEverywhere(Action.SEARCH);
+        SnapshotPolicy.parse(request.variable("name"), request.json()).options().authorize(request.access());
+        return put(Policy.Kind.SNAPSHOT, request.json(), request);
+    }
+
+    private RestResponse put(Policy.Kind kind, Json definition, RestRequest request) {
+        Policy policy = policies.put(kind, request.variable("name"), definition, request.number("if_seq_no", -1));
+        return RestResponse.object(
+                policy.getSeqNo() == 0 ? 201 : 200, json -> write(policy, kind == Policy.Kind.INDEX, json));
+    }
+
+    private RestResponse enable(RestRequest request, boolean isEnabled) {
+        Policy policy = policies.get(Policy.Kind.SNAPSHOT, request.variable("name"));
+        policies.put(
+                policy.getKind(),
+                policy.getName(),
+                Json.parse(policy.getDefinition().toByteArray())
+                        .with("enabled", Json.scalar(Json.Kind.BOOLEAN, Boolean.toString(isEnabled))),
+                policy.getSeqNo());
+        return RestResponse.acknowledged(true);
+    }
+
+    private RestResponse list(Policy.Kind kind, RestRequest request) {
+        List<Policy> all = policies.matching(kind, List.of());
+        List<Policy> page = all.stream()
+                .skip(Math.max(0, request.number("from", 0)))
+                .limit(Math.max(0, request.number("size", 20)))
+                .toList();
+        return RestResponse.object(json -> {
+            json.writeArrayPropertyStart("policies");
+            for (Policy policy : page) {
+                write(policy, false, json.writeStartObject());
+                json.writeEndObject();
+            }
+            json.writeEndArray().writeNumberProperty("total_policies", all.size());
+        });
+    }
+
+    private static JsonGenerator writeId(Policy policy, JsonGenerator json) {
+        return json.writeStringProperty(
+                        "_id", policy.getName() + (policy.getKind() == Policy.Kind.INDEX ? "" : "-sm-policy"))
+                .writeNumberProperty("_version", policy.getSeqNo() + 1)
+                .writeNumberProperty("_seq_no", policy.getSeqNo())
+                .writeNumberProperty("_primary_term", 1);
+    }
+
+    /** @param isWrapped whether the definition is inside a second {@code policy} object */
+    private static void write(Policy policy, boolean isWrapped, JsonGenerator json) {
+        boolean isIndex = policy.getKind() == Policy.Kind.INDEX;
+        Json definition = Json.parse(policy.getDefinition().toByteArray())
+                .with(isIndex ? "policy_id" : "name", Json.scalar(Json.Kind.STRING, policy.getName()))
+                .with("last_updated_time", Json.scalar(Json.Kind.INTEGER, Long.toString(policy.getUpdatedMillis())));
+        if (!isIndex) {
+            definition = definition.with(
+                    "enabled", Json.scalar(Json.Kind.BOOLEAN, Boolean.toString(definition.flag("enabled", true))));
+        }
+        RawJson.write(
+                writeId(policy, json).writeName(isIndex ? "policy" : "sm_policy"),
+                (isWrapped ? Json.EMPTY_OBJECT.with("policy", definition) : definition).toBytes());
+    }
+
+    private RestResponse explain(RestRequest request) {
+        List<Policy> found = policies.matching(Policy.Kind.SNAPSHOT, request.list("name"));
+        return RestResponse.object(json -> {
+            json.writeArrayPropertyStart("policies");
+            for (Policy policy : found) {
+                SnapshotPolicy parsed = SnapshotPolicy.of(policy);
+                json.writeStartObject().writeStringProperty("name", policy.getName());
+                writeJob(
+                        "creation",
+                        parsed.creation().nextMillis(policy, policy.getCreation()),
+                        policy.getCreation(),
+                        json);
+                if (parsed.deletion() != null) {
+                    writeJob(
+                            "deletion",
+                            parsed.deletion().nextMillis(policy, policy.getDeletion()),
+                            policy.getDeletion(),
+                            json);
+                }
+                json.writeNumberProperty("policy_seq_no", policy.getSeqNo())
+                        .writeNumberProperty("policy_primary_term", 1)
+                        .writeBooleanProperty("enabled", parsed.isEnabled())
+                        .writeEndObject();
+            }
+            json.writeEndArray();
+        });
+    }
+
+    private static void writeJob(String name, long nextMillis, PolicyRun run, JsonGenerator json) {
+        boolean isRunning = run.getStatus() == PolicyRun.Status.IN_PROGRESS;
+        json.writeObjectPropertyStart(name)
+                .writeStringProperty(
+                        "current_state",
+                        !isRunning
+                                ? name.toUpperCase(Locale.ROOT) + "_START"
+                                : name.equals("creation") ? "CREATING" : "DELETING");
+        json.writeObjectPropertyStart("trigger")
+                .writeNumberProperty("time", nextMillis)
+                .writeEndObject();
+        if (run.getStatus() != PolicyRun.Status.NONE) {
+            json.writeObjectPropertyStart("latest_execution")
+                    .writeStringProperty("status", run.getStatus().name())
+                    .writeNumberProperty("start_time", run.getStartMillis());
+            if (!isRunning) {
+                json.writeNumberProperty("end_time", run.getEndMillis())
+                        .writeObjectPropertyStart("info")
+                        .writeStringProperty("message", run.getMessage())
+                        .writeEndObject();
+            }
+            json.writeEndObject();
+        }
+        json.writeEndObject();
+    }
+}

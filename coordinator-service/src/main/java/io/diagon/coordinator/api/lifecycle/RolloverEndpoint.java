@@ -1,0 +1,81 @@
+package io.diagon.coordinator.api.lifecycle;
+
+import io.diagon.coordinator.core.access.Action;
+import io.diagon.coordinator.core.index.IndexCommands;
+import io.diagon.coordinator.http.RestEndpoint;
+import io.diagon.coordinator.http.RestMethod;
+import io.diagon.coordinator.http.RestRequest;
+import io.diagon.coordinator.http.RestResponse;
+import io.diagon.coordinator.http.RestRoutes;
+import io.diagon.coordinator.http.TimeoutParameters;
+import io.diagon.dsl.json.Json;
+import io.diagon.protocol.cluster.ClusterCommand;
+import io.diagon.protocol.cluster.IndexMetadata;
+import java.util.List;
+import org.springframework.stereotype.Component;
+
+/** {@code _rollover}. */
+@Component
+final class RolloverEndpoint implements RestEndpoint {
+    private final IndexCommands commands;
+    private final Rollovers rollovers;
+
+    RolloverEndpoint(IndexCommands commands, Rollovers rollovers) {
+        this.commands = commands;
+        this.rollovers = rollovers;
+    }
+
+    @Override
+    public void register(RestRoutes routes) {
+        for (String path : List.of("/{index}/_rollover", "/{index}/_rollover/{new_index}")) {
+            routes.on(
+                    RestMethod.POST,
+                    path,
+                    Action.ROLLOVER,
+                    this::rollOver,
+                    TimeoutParameters.NAMES + ",dry_run,wait_for_active_shards");
+        }
+    }
+
+    private RestResponse rollOver(RestRequest request) {
+        Json body = request.optionalJson();
+        Rollovers.Plan plan = rollovers.plan(
+                request.variable("index"),
+                request.parameter("new_index", ""),
+                body.find("conditions").map(Rollovers::parseConditions).orElse(List.of()),
+                body.with("conditions", null));
+        request.access().checkName(commands.state(), plan.oldIndex().getName());
+        if (request.has("new_index")) {
+            request.access().checkName(commands.state(), plan.newIndex());
+        }
+        plan.command()
+                .getIndex()
+                .getAliasesMap()
+                .keySet()
+                .forEach(alias -> request.access()
+                        .checkAlias(
+                                alias,
+                                IndexMetadata.newBuilder()
+                                        .setName(plan.newIndex())
+                                        .build()));
+        boolean isDryRun = request.flag("dry_run", false);
+        boolean rolls = plan.isDue() && !isDryRun;
+        int copies = request.activeShardCount(1);
+        if (rolls) {
+            commands.execute(
+                    ClusterCommand.newBuilder().setRollover(plan.command()), TimeoutParameters.master(request));
+        }
+        boolean isActive = rolls && commands.awaitCopies(plan.newIndex(), copies, TimeoutParameters.nodes(request));
+        return RestResponse.object(json -> {
+            json.writeBooleanProperty("acknowledged", rolls)
+                    .writeBooleanProperty("shards_acknowledged", isActive)
+                    .writeStringProperty("old_index", plan.oldIndex().getName())
+                    .writeStringProperty("new_index", plan.newIndex())
+                    .writeBooleanProperty("rolled_over", rolls)
+                    .writeBooleanProperty("dry_run", isDryRun)
+                    .writeObjectPropertyStart("conditions");
+            plan.conditions().forEach(json::writeBooleanProperty);
+            json.writeEndObject();
+        });
+    }
+}

@@ -1,0 +1,119 @@
+package io.diagon.coordinator.api.lifecycle;
+
+import io.diagon.cluster.ClusterState;
+import io.diagon.cluster.DataStreams;
+import io.diagon.cluster.IndexTemplates;
+import io.diagon.coordinator.core.admin.StatsCollector;
+import io.diagon.coordinator.core.index.CreateIndexParser;
+import io.diagon.coordinator.core.index.IndexBlocks;
+import io.diagon.coordinator.core.index.IndexCommands;
+import io.diagon.dsl.format.DateMathNames;
+import io.diagon.dsl.json.Json;
+import io.diagon.error.ErrorCode;
+import io.diagon.error.SearchException;
+import io.diagon.protocol.cluster.IndexMetadata;
+import io.diagon.protocol.cluster.RolloverCommand;
+import io.diagon.protocol.shard.ShardStats;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/** Checks the conditions of a rollover, names the new index, and asks the master. Thread-safe. */
+public final class Rollovers {
+    private static final Pattern NUMBERED = Pattern.compile("(.*-)(\\d{1,18})(>?)");
+    private static final Map<String, IndexCondition.Measure> CONDITIONS = Map.of(
+            "max_age",
+            IndexCondition.Measure.INDEX_AGE,
+            "max_docs",
+            IndexCondition.Measure.DOCUMENTS,
+            "max_size",
+            IndexCondition.Measure.SIZE,
+            "max_primary_shard_size",
+            IndexCondition.Measure.PRIMARY_SHARD_SIZE);
+
+    private final IndexCommands commands;
+    private final StatsCollector stats;
+
+    public Rollovers(IndexCommands commands, StatsCollector stats) {
+        this.commands = commands;
+        this.stats = stats;
+    }
+
+    /**
+     * A rollover that was checked.
+     *
+     * @param conditions whether each is met, by its text
+     */
+    public record Plan(
+            RolloverCommand command, IndexMetadata oldIndex, String newIndex, Map<String, Boolean> conditions) {
+        public boolean isDue() {
+            return conditions.isEmpty() || conditions.containsValue(true);
+        }
+    }
+
+    public static List<IndexCondition> parseConditions(Json conditions) {
+        return IndexCondition.parse(conditions, CONDITIONS);
+    }
+
+    /**
+     * @param newName with date math; empty: the name of the old index with the next number
+     * @param definition the settings, mappings and aliases of the new index
+     */
+    public Plan plan(String target, String newName, List<IndexCondition> conditions, Json definition) {
+        ClusterState state = commands.state();
+        if (state.members(target).isEmpty()) {
+            throw invalid(
+                    state.indices().containsKey(target)
+                            ? "rollover target is a [concrete index] but one of [alias,data_stream] was expected"
+                            : "rollover target [" + target + "] does not exist");
+        }
+        IndexMetadata old = state.writeIndex(target)
+                .orElseThrow(() -> invalid("rollover target [" + target + "] does not point to a write index"));
+        IndexBlocks.check(old, IndexBlocks.Level.METADATA);
+        RolloverCommand.Builder command =
+                RolloverCommand.newBuilder().setName(target).setOldIndexUuid(old.getUuid());
+        long now = System.currentTimeMillis();
+        String name;
+        if (DataStreams.isOf(old, target)) {
+            if (!newName.isEmpty() || !definition.members().isEmpty()) {
+                throw invalid(
+                        "a new index name, aliases, mappings, and index settings may not be specified when rolling over a data stream");
+            }
+            name = DataStreams.indexName(target, old.getBacking().getGeneration() + 1);
+        } else {
+            String provided = newName.isEmpty()
+                    ? next(old.getProvidedName().isEmpty() ? old.getName() : old.getProvidedName())
+                    : newName;
+            name = DateMathNames.resolve(provided, now);
+            command.setIndex(
+                    CreateIndexParser.parse(name, definition).setProvidedName(provided.equals(name) ? "" : provided));
+            if (IndexTemplates.forIndex(state, name, false).containsAliases(target)) {
+                throw invalid("Rollover alias [" + target
+                        + "] can point to multiple indices, found duplicated alias in an index template");
+            }
+        }
+        if (state.indices().containsKey(name)) {
+            throw new SearchException(ErrorCode.RESOURCE_ALREADY_EXISTS, "index [" + name + "] already exists");
+        }
+        List<ShardStats> shards = conditions.isEmpty() ? List.of() : stats.ofIndex(state, old);
+        Map<String, Boolean> met = new LinkedHashMap<>();
+        conditions.forEach(condition -> met.put(condition.text(), condition.isMet(old, () -> shards, now)));
+        return new Plan(command.build(), old, name, met);
+    }
+
+    private static String next(String name) {
+        Matcher numbered = NUMBERED.matcher(name);
+        if (!numbered.matches()) {
+            throw invalid("index name [" + name + "] does not match pattern '^.*-\\d+$'");
+        }
+        return String.format(
+                Locale.ROOT, "%s%06d%s", numbered.group(1), Long.parseLong(numbered.group(2)) + 1, numbered.group(3));
+    }
+
+    private static SearchException invalid(String reason) {
+        return new SearchException(ErrorCode.ILLEGAL_ARGUMENT, reason);
+    }
+}

@@ -1,0 +1,54 @@
+package io.diagon.coordinator.api.lifecycle;
+
+import com.cronutils.model.CronType;
+import com.cronutils.model.definition.CronDefinitionBuilder;
+import com.cronutils.model.time.ExecutionTime;
+import com.cronutils.parser.CronParser;
+import io.diagon.dsl.json.Json;
+import io.diagon.error.ErrorCode;
+import java.time.DateTimeException;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.ZoneId;
+import java.time.temporal.ChronoUnit;
+import java.util.Locale;
+
+/** When a job runs: by a Unix cron expression in a time zone, or at an interval. */
+@FunctionalInterface
+public interface Schedule {
+    /** The first time after this one, in milliseconds since the epoch; {@link Long#MAX_VALUE}: never. */
+    long next(long afterMillis);
+
+    static Schedule parse(Json schedule) {
+        schedule.allowOnly("schedule", "cron", "interval");
+        try {
+            return schedule.find("interval").map(Schedule::interval).orElseGet(() -> cron(schedule.required("cron")));
+        } catch (IllegalArgumentException | DateTimeException | ArithmeticException invalid) {
+            throw schedule.error(ErrorCode.ILLEGAL_ARGUMENT, "invalid schedule: " + invalid.getMessage());
+        }
+    }
+
+    private static Schedule cron(Json cron) {
+        cron.allowOnly("cron", "expression", "timezone");
+        ZoneId zone = ZoneId.of(cron.find("timezone").map(Json::asText).orElse("UTC"));
+        ExecutionTime times =
+                ExecutionTime.forCron(new CronParser(CronDefinitionBuilder.instanceDefinitionFor(CronType.UNIX))
+                        .parse(cron.required("expression").asText()));
+        return after -> times.nextExecution(Instant.ofEpochMilli(after).atZone(zone))
+                .map(next -> next.toInstant().toEpochMilli())
+                .orElse(Long.MAX_VALUE);
+    }
+
+    private static Schedule interval(Json interval) {
+        interval.allowOnly("interval", "period", "unit", "start_time");
+        long millis = Duration.of(
+                        interval.required("period").asInt(),
+                        ChronoUnit.valueOf(interval.required("unit").asText().toUpperCase(Locale.ROOT)))
+                .toMillis();
+        long start = interval.find("start_time").map(Json::asLong).orElse(0L);
+        if (millis < 1000) {
+            throw new IllegalArgumentException("the interval is shorter than a second");
+        }
+        return after -> after < start ? start : start + ((after - start) / millis + 1) * millis;
+    }
+}

@@ -1,0 +1,162 @@
+package io.diagon.coordinator.api.lifecycle;
+
+import io.diagon.dsl.format.HumanReadable;
+import io.diagon.error.ErrorCode;
+import io.diagon.error.SearchException;
+import io.diagon.protocol.cluster.ClusterCommand;
+import io.diagon.protocol.lifecycle.Policy;
+import io.diagon.protocol.lifecycle.PolicyRun;
+import io.diagon.protocol.snapshot.Snapshot;
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.function.BiConsumer;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Runs the jobs of snapshot policies. The start of a job is stored first, so another coordinator can finish it. Thread-safe. */
+final class SnapshotJobs {
+    private static final Logger LOG = LoggerFactory.getLogger(SnapshotJobs.class);
+    /** How long a job is repeated while no master or data node answers. */
+    private static final Duration RETRY_TIME = Duration.ofMinutes(10);
+
+    private final IndexAction.Clients cluster;
+
+    SnapshotJobs(IndexAction.Clients cluster) {
+        this.cluster = cluster;
+    }
+
+    /** Runs the jobs that are due, one after the other. */
+    void run(Policy policy) {
+        SnapshotPolicy parsed = SnapshotPolicy.of(policy);
+        run(
+                policy.getName(),
+                parsed,
+                parsed.creation(),
+                Policy::getCreation,
+                Policy.Builder::setCreation,
+                this::create);
+        if (parsed.deletion() != null) {
+            run(
+                    policy.getName(),
+                    parsed,
+                    parsed.deletion(),
+                    Policy::getDeletion,
+                    Policy.Builder::setDeletion,
+                    this::delete);
+        }
+    }
+
+    /** Returns the message for the explain API. */
+    @FunctionalInterface
+    private interface Work {
+        String run(Policy policy, SnapshotPolicy parsed, PolicyRun run);
+    }
+
+    private void run(
+            String name,
+            SnapshotPolicy parsed,
+            SnapshotPolicy.Job job,
+            Function<Policy, PolicyRun> read,
+            BiConsumer<Policy.Builder, PolicyRun> write,
+            Work work) {
+        Policy policy = cluster.commands().state().policy(Policy.Kind.SNAPSHOT, name);
+        if (policy == null) {
+            return;
+        }
+        PolicyRun.Builder run = read.apply(policy).toBuilder();
+        if (run.getStatus() != PolicyRun.Status.IN_PROGRESS) {
+            long now = System.currentTimeMillis();
+            if (!parsed.isEnabled() || job.nextMillis(policy, run.build()) > now) {
+                return;
+            }
+            run.setStatus(PolicyRun.Status.IN_PROGRESS)
+                    .setStartMillis(now)
+                    .clearEndMillis()
+                    .clearMessage();
+            store(policy, write, run);
+        }
+        try {
+            run.setMessage(work.run(policy, parsed, run.build()));
+            run.setStatus(
+                            System.currentTimeMillis() - run.getStartMillis() > job.limitMillis()
+                                    ? PolicyRun.Status.TIME_LIMIT_EXCEEDED
+                                    : PolicyRun.Status.SUCCESS)
+                    .setSuccessMillis(run.getStartMillis());
+        } catch (SearchException failure) {
+            long took = System.currentTimeMillis() - run.getStartMillis();
+            if (failure.code().retryable() && took < Math.min(RETRY_TIME.toMillis(), job.limitMillis())) {
+                return;
+            }
+            LOG.warn("job of snapshot policy failed [{}]: {}", name, failure.getMessage());
+            run.setStatus(took >= job.limitMillis() ? PolicyRun.Status.TIME_LIMIT_EXCEEDED : PolicyRun.Status.FAILED)
+                    .setMessage(failure.toFailure().getReason());
+        }
+        Policy newest = cluster.commands().state().policy(Policy.Kind.SNAPSHOT, name);
+        if (newest != null && read.apply(newest).getStartMillis() == run.getStartMillis()) {
+            store(newest, write, run.setEndMillis(System.currentTimeMillis()));
+        }
+    }
+
+    private void store(Policy policy, BiConsumer<Policy.Builder, PolicyRun> write, PolicyRun.Builder run) {
+        Policy.Builder changed = policy.toBuilder();
+        write.accept(changed, run.build());
+        cluster.commands().execute(ClusterCommand.newBuilder().setPutPolicy(changed), IndexActions.TIMEOUT);
+    }
+
+    /** A snapshot that exceeds the time limit is not aborted; the job only stops waiting for it. */
+    private String create(Policy policy, SnapshotPolicy parsed, PolicyRun run) {
+        String repository = parsed.repository();
+        String name = parsed.snapshotName(policy.getName(), run.getStartMillis());
+        String id = cluster.repositories().snapshots(repository, List.of(name), true).stream()
+                .map(Snapshot::getUuid)
+                .findFirst()
+                .orElseGet(() -> cluster.snapshots()
+                        .create(
+                                repository,
+                                name,
+                                parsed.options(),
+                                cluster.commands().state(),
+                                IndexActions.TIMEOUT));
+        awaitEnd(id, parsed.creation(), run);
+        if (cluster.repositories().readable(repository, name).getState() != Snapshot.State.SUCCESS) {
+            throw new SearchException(ErrorCode.SNAPSHOT, "Snapshot " + name + " lacks some shards.");
+        }
+        return "Snapshot " + name + " creation has finished successfully.";
+    }
+
+    private String delete(Policy policy, SnapshotPolicy parsed, PolicyRun run) {
+        Set<String> searched = cluster.commands().state().indices().values().stream()
+                .map(index -> index.getRecoverySource().getSnapshot().getUuid())
+                .collect(Collectors.toSet());
+        List<Snapshot> own = cluster.repositories().snapshots(parsed.repository()).stream()
+                .filter(snapshot -> SnapshotPolicy.hasMade(policy, snapshot))
+                .toList();
+        List<Snapshot> expired = parsed.retention().expired(own, System.currentTimeMillis()).stream()
+                .filter(snapshot -> !searched.contains(snapshot.getUuid()))
+                .toList();
+        if (!expired.isEmpty()) {
+            awaitEnd(
+                    cluster.snapshots().delete(parsed.repository(), expired, IndexActions.TIMEOUT),
+                    Objects.requireNonNull(parsed.deletion()),
+                    run);
+        }
+        return "Snapshot(s) "
+                + expired.stream().map(Snapshot::getName).limit(100).toList() + " deletion has finished.";
+    }
+
+    private void awaitEnd(String id, SnapshotPolicy.Job job, PolicyRun run) {
+        long left = Math.min(
+                job.limitMillis() - (System.currentTimeMillis() - run.getStartMillis()),
+                Duration.ofDays(30).toMillis());
+        // Without a result the operation may have ended long ago, while another coordinator ran the job.
+        if (cluster.snapshots().await(id, Duration.ofMillis(left + 1)).isEmpty()
+                && System.currentTimeMillis() - run.getStartMillis() > job.limitMillis()) {
+            throw new SearchException(
+                    ErrorCode.SNAPSHOT, "Time limit " + HumanReadable.duration(job.limitMillis()) + " exceeded.");
+        }
+    }
+}

@@ -1,0 +1,169 @@
+package io.diagon.coordinator.api.lifecycle;
+
+import io.diagon.coordinator.api.snapshot.SnapshotCommands;
+import io.diagon.coordinator.api.snapshot.SnapshotOptions;
+import io.diagon.dsl.json.Json;
+import io.diagon.error.ErrorCode;
+import io.diagon.protocol.lifecycle.Policy;
+import io.diagon.protocol.lifecycle.PolicyRun;
+import io.diagon.protocol.snapshot.Snapshot;
+import io.diagon.settings.TimeValues;
+import java.time.DateTimeException;
+import java.time.Instant;
+import java.time.ZoneId;
+import java.time.format.DateTimeFormatter;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A policy of snapshot management: when to create snapshots, and which to delete.
+ *
+ * @param deletion null: no snapshot is deleted
+ * @param options their metadata has the name of the policy, by which it finds its snapshots
+ * @param times for the names of the snapshots
+ */
+public record SnapshotPolicy(
+        boolean isEnabled,
+        Job creation,
+        @Nullable Job deletion,
+        Retention retention,
+        String repository,
+        SnapshotOptions options,
+        DateTimeFormatter times) {
+    private static final String OWNER = "sm_policy";
+
+    public record Job(Schedule schedule, long limitMillis) {
+        /** A job that missed several times runs once. */
+        public long nextMillis(Policy policy, PolicyRun last) {
+            return schedule.next(Math.max(policy.getUpdatedMillis(), last.getStartMillis()));
+        }
+    }
+
+    /** Only successful snapshots count towards the minimum. So a series of partial snapshots never displaces the last whole one. */
+    public record Retention(int minCount, int maxCount, long maxAgeMillis) {
+        /** @param snapshots oldest first */
+        List<Snapshot> expired(List<Snapshot> snapshots, long nowMillis) {
+            List<Snapshot> expired = new ArrayList<>();
+            int newer = 0;
+            int successful = 0;
+            for (Snapshot snapshot : snapshots.reversed()) {
+                if (snapshot.getState() == Snapshot.State.IN_PROGRESS) {
+                    continue;
+                }
+                boolean isNeeded = snapshot.getState() == Snapshot.State.SUCCESS && ++successful <= minCount;
+                if ((++newer > maxCount || nowMillis - snapshot.getStartMillis() > maxAgeMillis) && !isNeeded) {
+                    expired.add(snapshot);
+                }
+            }
+            return expired;
+        }
+    }
+
+    public static SnapshotPolicy of(Policy policy) {
+        return parse(policy.getName(), Json.parse(policy.getDefinition().toByteArray()));
+    }
+
+    public static SnapshotPolicy parse(String name, Json policy) {
+        policy.allowOnly(
+                "sm_policy",
+                "name",
+                "description",
+                "enabled",
+                "creation",
+                "deletion",
+                "snapshot_config",
+                "notification",
+                "schedule",
+                "schema_version",
+                "last_updated_time",
+                "enabled_time");
+        if (policy.find("notification").isPresent()) {
+            throw policy.error(ErrorCode.UNSUPPORTED_OPERATION, "[notification] is not supported");
+        }
+        Json creation = policy.required("creation");
+        creation.allowOnly("creation", "schedule", "time_limit");
+        Schedule schedule = Schedule.parse(creation.required("schedule"));
+        Optional<Json> deletion = policy.find("deletion");
+        deletion.ifPresent(given -> given.allowOnly("deletion", "schedule", "time_limit", "condition"));
+        Json config = policy.required("snapshot_config");
+        Json metadata =
+                config.find("metadata").orElse(Json.EMPTY_OBJECT).with(OWNER, Json.scalar(Json.Kind.STRING, name));
+        SnapshotPolicy parsed = new SnapshotPolicy(
+                policy.flag("enabled", true),
+                job(creation, schedule),
+                deletion.map(given -> job(
+                                given,
+                                given.find("schedule").map(Schedule::parse).orElse(schedule)))
+                        .orElse(null),
+                deletion.map(given -> retention(given.required("condition")))
+                        .orElse(new Retention(1, Integer.MAX_VALUE, Long.MAX_VALUE)),
+                config.required("repository").asText(),
+                SnapshotOptions.parse(
+                        config.with("metadata", metadata),
+                        "repository",
+                        "date_format",
+                        "timezone",
+                        "date_format_timezone"),
+                times(config));
+        SnapshotCommands.checkName(parsed.repository, parsed.snapshotName(name, 0));
+        return parsed;
+    }
+
+    private static Job job(Json job, Schedule schedule) {
+        return new Job(
+                schedule,
+                job.find("time_limit")
+                        .map(limit -> TimeValues.millis(limit.asText(), "time_limit"))
+                        .orElse(Long.MAX_VALUE));
+    }
+
+    private static Retention retention(Json condition) {
+        condition.allowOnly("condition", "min_count", "max_count", "max_age");
+        Retention retention = new Retention(
+                condition.find("min_count").map(Json::asInt).orElse(1),
+                condition.find("max_count").map(Json::asInt).orElse(Integer.MAX_VALUE),
+                condition
+                        .find("max_age")
+                        .map(age -> TimeValues.millis(age.asText(), "max_age"))
+                        .orElse(Long.MAX_VALUE));
+        if (retention.minCount < 1
+                || retention.maxCount < retention.minCount
+                || (condition.find("max_count").isEmpty()
+                        && condition.find("max_age").isEmpty())) {
+            throw condition.error(
+                    ErrorCode.ILLEGAL_ARGUMENT,
+                    "[condition] needs [max_age] or [max_count], and 1 <= [min_count] <= [max_count]");
+        }
+        return retention;
+    }
+
+    private static DateTimeFormatter times(Json config) {
+        try {
+            return DateTimeFormatter.ofPattern(
+                            config.find("date_format").map(Json::asText).orElse("yyyy-MM-dd'T'HH:mm:ss"), Locale.ROOT)
+                    .withZone(ZoneId.of(config.find("timezone")
+                            .or(() -> config.find("date_format_timezone"))
+                            .map(Json::asText)
+                            .orElse("UTC")));
+        } catch (IllegalArgumentException | DateTimeException invalid) {
+            throw config.error(
+                    ErrorCode.ILLEGAL_ARGUMENT, "invalid [date_format] or [timezone]: " + invalid.getMessage());
+        }
+    }
+
+    String snapshotName(String policy, long millis) {
+        return policy + "-" + times.format(Instant.ofEpochMilli(millis)).toLowerCase(Locale.ROOT) + "-"
+                + Long.toString(millis, Character.MAX_RADIX);
+    }
+
+    static boolean hasMade(Policy policy, Snapshot snapshot) {
+        return !snapshot.getMetadata().isEmpty()
+                && Json.parse(snapshot.getMetadata().toByteArray())
+                        .find(OWNER)
+                        .filter(owner -> owner.text().equals(policy.getName()))
+                        .isPresent();
+    }
+}

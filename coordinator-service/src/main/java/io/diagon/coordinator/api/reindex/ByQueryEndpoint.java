@@ -1,0 +1,369 @@
+package io.diagon.coordinator.api.reindex;
+
+import io.diagon.coordinator.api.search.SearchParameters;
+import io.diagon.coordinator.api.search.SearchRequestBuilder;
+import io.diagon.coordinator.api.tasks.TaskRunner;
+import io.diagon.coordinator.core.access.Action;
+import io.diagon.coordinator.core.admin.ShardBroadcast;
+import io.diagon.coordinator.core.cluster.ClusterStateWatcher;
+import io.diagon.coordinator.core.search.PointsInTime;
+import io.diagon.coordinator.core.search.Scrolls;
+import io.diagon.coordinator.core.search.SearchContexts;
+import io.diagon.coordinator.core.search.SearchHits.SearchHit;
+import io.diagon.coordinator.core.search.SearchRequest;
+import io.diagon.coordinator.core.tasks.Task;
+import io.diagon.coordinator.core.tasks.TaskRegistry;
+import io.diagon.coordinator.core.write.BulkExecutor;
+import io.diagon.coordinator.core.write.BulkExecutor.BulkItem;
+import io.diagon.coordinator.core.write.BulkExecutor.BulkOptions;
+import io.diagon.coordinator.http.RestEndpoint;
+import io.diagon.coordinator.http.RestMethod;
+import io.diagon.coordinator.http.RestRequest;
+import io.diagon.coordinator.http.RestResponse;
+import io.diagon.coordinator.http.RestRoutes;
+import io.diagon.dsl.ScriptParser;
+import io.diagon.dsl.json.Json;
+import io.diagon.error.ErrorCode;
+import io.diagon.error.SearchException;
+import io.diagon.memory.RequestBreaker;
+import io.diagon.memory.RequestMemory;
+import io.diagon.protocol.cluster.IndexMetadata;
+import io.diagon.protocol.node.RefreshPolicy;
+import io.diagon.protocol.script.Script;
+import io.diagon.protocol.search.FetchedDocument;
+import io.diagon.protocol.shard.ShardAdminServiceGrpc;
+import io.diagon.protocol.write.WriteOperation;
+import io.diagon.script.ScriptThreads;
+import io.diagon.script.Scripts;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import org.springframework.stereotype.Component;
+
+/** {@code _delete_by_query}, {@code _update_by_query} and {@code _reindex}. They run until all documents are written, or as tasks in the background. */
+@Component
+final class ByQueryEndpoint implements RestEndpoint {
+    private static final Set<String> SEARCH_PARAMETERS = Set.of(
+            "q",
+            "df",
+            "default_operator",
+            "analyzer",
+            "analyze_wildcard",
+            "lenient",
+            "routing",
+            "preference",
+            "ignore_unavailable",
+            "allow_no_indices",
+            "expand_wildcards",
+            "ignore_throttled");
+    private static final String COMMON = "refresh,timeout,wait_for_active_shards,requests_per_second,scroll,slices"
+            + ",max_docs,wait_for_completion";
+    private static final String PARAMETERS =
+            COMMON + ",conflicts,scroll_size,search_timeout," + String.join(",", SEARCH_PARAMETERS);
+    private static final int PAGE = 1000;
+    private static final int MAX_AUTOMATIC_SLICES = 20;
+    private static final int MAX_SLICES = 100;
+
+    private final ClusterStateWatcher watcher;
+    private final ShardBroadcast broadcast;
+    private final SearchRequestBuilder requests;
+    private final ByQueryRun.Services services;
+    private final TaskRunner tasks;
+    private final ScriptThreads scripts;
+
+    ByQueryEndpoint(
+            ClusterStateWatcher watcher,
+            ShardBroadcast broadcast,
+            Scrolls scrolls,
+            SearchContexts contexts,
+            PointsInTime pointsInTime,
+            BulkExecutor writes,
+            RequestBreaker breaker,
+            TaskRunner tasks,
+            TaskRegistry registry,
+            SearchRequestBuilder requests,
+            ScriptThreads scripts) {
+        this.scripts = scripts;
+        this.tasks = tasks;
+        this.watcher = watcher;
+        this.broadcast = broadcast;
+        this.requests = requests;
+        this.services = new ByQueryRun.Services(scrolls, contexts, pointsInTime, writes, breaker, registry);
+    }
+
+    @Override
+    public void register(RestRoutes routes) {
+        routes.on(RestMethod.POST, "/{index}/_delete_by_query", Action.DELETE_BY_QUERY, this::delete, PARAMETERS);
+        routes.on(
+                RestMethod.POST,
+                "/{index}/_update_by_query",
+                Action.UPDATE_BY_QUERY,
+                this::update,
+                PARAMETERS + ",pipeline");
+        routes.on(RestMethod.POST, "/_reindex", Action.REINDEX, this::reindex, COMMON);
+    }
+
+    private RestResponse delete(RestRequest request) {
+        Map<String, Json> body = body(request);
+        if (!body.containsKey("query") && !request.has("q")) {
+            throw SearchException.validation(List.of("query is missing"));
+        }
+        return writeMatches(request, body, WriteOperation.Type.DELETE, null);
+    }
+
+    private RestResponse update(RestRequest request) {
+        Map<String, Json> body = new HashMap<>(body(request));
+        Script script = script(body.remove("script"));
+        return writeMatches(request, body, WriteOperation.Type.INDEX, script);
+    }
+
+    /** A run keeps its script even if the stored one changes. */
+    private @Nullable Script script(@Nullable Json json) {
+        return json == null
+                ? null
+                : Scripts.inlined(watcher.current(), ScriptParser.script(json, Script.Context.UPDATE));
+    }
+
+    private RestResponse writeMatches(
+            RestRequest request, Map<String, Json> body, WriteOperation.Type type, @Nullable Script script) {
+        return run(
+                type == WriteOperation.Type.DELETE
+                        ? "indices:data/write/delete/byquery"
+                        : "indices:data/write/update/byquery",
+                request,
+                search(request, request.variable("index"), body, type == WriteOperation.Type.INDEX),
+                conflicts(request, body),
+                maxDocs(request, body),
+                new ByQueryOperations(
+                        hit -> item(hit, type, request.parameters().get("pipeline")), script, false, scripts));
+    }
+
+    private static Map<String, Json> body(RestRequest request) {
+        return request.hasBody() ? request.json().members() : Map.of();
+    }
+
+    private static boolean conflicts(RestRequest request, Map<String, Json> body) {
+        Json own = body.get("conflicts");
+        String value = own == null ? request.parameter("conflicts", "abort") : own.asText();
+        return switch (value) {
+            case "abort" -> false;
+            case "proceed" -> true;
+            default ->
+                throw new SearchException(
+                        ErrorCode.ILLEGAL_ARGUMENT,
+                        "conflicts may only be \"proceed\" or \"abort\" but was [" + value + "]");
+        };
+    }
+
+    private static long maxDocs(RestRequest request, Map<String, Json> body) {
+        Json own = body.get("max_docs");
+        long value = own == null ? request.number("max_docs", Long.MAX_VALUE) : own.asLong();
+        if (value <= 0) {
+            throw SearchException.validation(List.of("[max_docs] parameter must be greater than 0"));
+        }
+        return value;
+    }
+
+    /** @param members of the body: the query and its order */
+    private SearchRequest search(RestRequest request, String index, Map<String, Json> members, boolean withSource) {
+        Map<String, Json> body = new LinkedHashMap<>();
+        members.forEach((name, value) -> {
+            switch (name) {
+                case "query", "sort", "size" -> body.put(name, value);
+                case "conflicts", "max_docs", "_source", "version", "seq_no_primary_term", "track_total_hits" -> {}
+                default -> throw value.error(ErrorCode.PARSING, "[" + name + "] is not supported here");
+            }
+        });
+        body.putIfAbsent("sort", Json.scalar(Json.Kind.STRING, "_doc"));
+        if (request.has("scroll_size") || !body.containsKey("size")) {
+            body.put("size", Json.scalar(Json.Kind.INTEGER, Long.toString(request.number("scroll_size", PAGE))));
+        }
+        body.put("_source", Json.scalar(Json.Kind.BOOLEAN, Boolean.toString(withSource)));
+        body.put("seq_no_primary_term", Json.scalar(Json.Kind.BOOLEAN, "true"));
+        body.put("version", Json.scalar(Json.Kind.BOOLEAN, "true"));
+        Map<String, String> parameters = new HashMap<>(request.parameters());
+        parameters.keySet().retainAll(SEARCH_PARAMETERS);
+        parameters.put("allow_partial_search_results", "false");
+        SearchRequest search = requests.build(
+                request.access(),
+                new SearchParameters(index, parameters),
+                new Json(Json.Kind.OBJECT, body, List.of(), "", 1, 1),
+                System.nanoTime(),
+                request.memory());
+        search.targets()
+                .forEach(target -> request.access()
+                        .to(Action.SEARCH)
+                        .checkName(watcher.current(), target.index().getName()));
+        return search;
+    }
+
+    /** An operation that fails if the document has changed since the search. */
+    private static BulkItem item(SearchHit hit, WriteOperation.Type type, @Nullable String pipeline) {
+        FetchedDocument document = hit.document();
+        WriteOperation.Builder operation = WriteOperation.newBuilder()
+                .setType(type)
+                .setId(document.getId())
+                .setRouting(document.getRouting())
+                .setIfSeqNo(document.getSeqNo())
+                .setIfPrimaryTerm(document.getPrimaryTerm());
+        String index = index(hit);
+        if (type == WriteOperation.Type.INDEX) {
+            operation.setSource(requireSource(index, document).getSource());
+        }
+        return new BulkItem(index, operation.build(), false, null, pipeline);
+    }
+
+    static String index(SearchHit hit) {
+        return hit.shardResult().shard().id().getIndexName();
+    }
+
+    static FetchedDocument requireSource(String index, FetchedDocument document) {
+        if (document.getSource().isEmpty()) {
+            throw new SearchException(
+                    ErrorCode.ILLEGAL_ARGUMENT, "[" + index + "][" + document.getId() + "] didn't store _source");
+        }
+        return document;
+    }
+
+    private RestResponse reindex(RestRequest request) {
+        Map<String, Json> body = request.json().members();
+        body.forEach((name, value) -> {
+            if (!Set.of("source", "dest", "conflicts", "max_docs", "size", "script")
+                    .contains(name)) {
+                throw value.error(ErrorCode.PARSING, "[reindex] unknown or unsupported field [" + name + "]");
+            }
+        });
+        if (!body.containsKey("source") || !body.containsKey("dest")) {
+            throw SearchException.validation(List.of("[source] and [dest] are required"));
+        }
+        Map<String, Json> source = new HashMap<>(body.get("source").members());
+        Json indices = source.remove("index");
+        if (indices == null) {
+            throw SearchException.validation(List.of("use _all if you really want to copy from all existing indexes"));
+        }
+        Json size = source.remove("size");
+        ReindexDestination destination = ReindexDestination.parse(body.get("dest"));
+        SearchRequest search = search(
+                request, indices.asList().stream().map(Json::asText).collect(Collectors.joining(",")), source, true);
+        if (search.targets().stream()
+                .anyMatch(target -> target.index().getName().equals(destination.index())
+                        || target.index().containsAliases(destination.index()))) {
+            throw SearchException.validation(
+                    List.of("reindex cannot write into an index its reading from [" + destination.index() + "]"));
+        }
+        if (size != null) {
+            var sized = search.body().toBuilder();
+            sized.getShardBuilder().setSize(size.asInt());
+            search = search.withBody(sized.build());
+        }
+        return run(
+                "indices:data/write/reindex",
+                request,
+                search,
+                conflicts(request, body),
+                maxDocs(request, body),
+                new ByQueryOperations(destination::item, script(body.get("script")), true, scripts));
+    }
+
+    /** @param action the name of the task, as in OpenSearch */
+    private RestResponse run(
+            String action,
+            RestRequest request,
+            SearchRequest search,
+            boolean ignoresConflicts,
+            long maxDocs,
+            ByQueryOperations operations) {
+        boolean refresh = request.flag("refresh", false);
+        BulkOptions writes = new BulkOptions(
+                request.access(),
+                RefreshPolicy.NONE,
+                request.time("timeout", BulkOptions.DEFAULT_TIMEOUT),
+                request.activeShardCount(BulkOptions.FROM_INDEX));
+        ByQueryRun run = new ByQueryRun(
+                services,
+                new ByQueryRun.Options(
+                        maxDocs, ignoresConflicts, documentsPerSecond(request), slices(request, search), writes),
+                operations);
+        String description = action.substring(action.lastIndexOf('/') + 1) + " from ["
+                + search.targets().stream()
+                        .map(target -> target.index().getName())
+                        .collect(Collectors.joining(",")) + "]";
+        Task.Status status = json -> ByQueryWriter.writeStatus(run, json);
+        return tasks.run(request, action, description, status, task -> {
+            // The memory of a request in the background is released with its first response.
+            try (RequestMemory memory = task.track(services.breaker().open())) {
+                return run(run, search.withMemory(memory), task, refresh);
+            }
+        });
+    }
+
+    private RestResponse.JsonResponse run(ByQueryRun run, SearchRequest search, Task task, boolean refresh) {
+        long start = System.nanoTime();
+        run.run(search, task);
+        if (refresh) {
+            refresh(run.writtenIndices());
+        }
+        long took = Duration.ofNanos(System.nanoTime() - start).toMillis();
+        int status =
+                run.failures().stream().mapToInt(ByQueryWriter::status).max().orElse(200);
+        return new RestResponse.JsonResponse(status, json -> {
+            json.writeStartObject();
+            ByQueryWriter.write(run, took, json);
+            json.writeEndObject();
+        });
+    }
+
+    /** {@code auto} takes as many slices as the smallest index has shards. */
+    private static int slices(RestRequest request, SearchRequest search) {
+        if (request.parameter("slices", "1").equals("auto")) {
+            return search.targets().stream().mapToInt(target -> target.index().getNumberOfShards()).min().stream()
+                    .map(shards -> Math.min(shards, MAX_AUTOMATIC_SLICES))
+                    .findFirst()
+                    .orElse(1);
+        }
+        long slices = request.number("slices", 1);
+        if (slices < 1 || slices > MAX_SLICES) {
+            throw new SearchException(
+                    ErrorCode.ILLEGAL_ARGUMENT,
+                    "If slices is a number, it must be at least [1] and at most [" + MAX_SLICES + "], got [" + slices
+                            + "]");
+        }
+        return (int) slices;
+    }
+
+    private static double documentsPerSecond(RestRequest request) {
+        String text = request.parameter("requests_per_second", "-1");
+        try {
+            double value = Double.parseDouble(text);
+            if (value == -1) {
+                return Double.POSITIVE_INFINITY;
+            }
+            if (value > 0) {
+                return value;
+            }
+        } catch (NumberFormatException malformed) {
+            // reported below
+        }
+        throw new SearchException(
+                ErrorCode.ILLEGAL_ARGUMENT,
+                "[requests_per_second] must be a float greater than 0. Use -1 to disable throttling.");
+    }
+
+    private void refresh(Set<String> names) {
+        List<IndexMetadata> indices = watcher.current().indices().values().stream()
+                .filter(index -> names.contains(index.getName()))
+                .toList();
+        var _ = broadcast.run(
+                watcher.current(),
+                indices,
+                false,
+                ShardBroadcast::request,
+                ShardAdminServiceGrpc.getRefreshMethod(),
+                Duration.ofMinutes(5));
+    }
+}

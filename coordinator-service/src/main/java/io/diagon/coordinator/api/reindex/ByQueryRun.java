@@ -1,0 +1,355 @@
+package io.diagon.coordinator.api.reindex;
+
+import io.diagon.coordinator.core.access.Access;
+import io.diagon.coordinator.core.search.PointsInTime;
+import io.diagon.coordinator.core.search.Scrolls;
+import io.diagon.coordinator.core.search.SearchContexts;
+import io.diagon.coordinator.core.search.SearchHits.SearchHit;
+import io.diagon.coordinator.core.search.SearchPhaseException;
+import io.diagon.coordinator.core.search.SearchRequest;
+import io.diagon.coordinator.core.search.SearchResponse;
+import io.diagon.coordinator.core.search.ShardFailure;
+import io.diagon.coordinator.core.tasks.Task;
+import io.diagon.coordinator.core.tasks.TaskRegistry;
+import io.diagon.coordinator.core.write.BulkExecutor;
+import io.diagon.coordinator.core.write.BulkExecutor.BulkItem;
+import io.diagon.coordinator.core.write.BulkExecutor.BulkItemResponse;
+import io.diagon.coordinator.core.write.BulkExecutor.BulkOptions;
+import io.diagon.dsl.Queries;
+import io.diagon.error.ErrorCode;
+import io.diagon.error.SearchException;
+import io.diagon.memory.RequestBreaker;
+import io.diagon.memory.RequestMemory;
+import io.diagon.protocol.common.ShardId;
+import io.diagon.protocol.search.SearchBody;
+import io.diagon.protocol.search.SearchContext;
+import io.diagon.protocol.write.WriteResult.Outcome;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.HashMap;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * One delete by query, update by query or reindex: scrolls through the matching documents and writes an operation for each. The documents are those
+ * at the start. If one has changed since, the write fails with a version conflict. Slices of the documents are written in parallel. Other threads may
+ * read how far the run is.
+ */
+final class ByQueryRun {
+    private static final Logger LOG = LoggerFactory.getLogger(ByQueryRun.class);
+    private static final long KEEP_ALIVE_MILLIS = Duration.ofMinutes(5).toMillis();
+    private static final long CANCELLATION_CHECK_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+    private static final long RESTART_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+    /** How long the run waits for other copies when a node is lost. */
+    private static final long PATIENCE_NANOS = TimeUnit.MINUTES.toNanos(1);
+    /** What a scroll fails with when its node is lost, or when the shard has no new primary yet. */
+    private static final Set<ErrorCode> LOST_NODE = Set.of(
+            ErrorCode.SEARCH_CONTEXT_MISSING,
+            ErrorCode.NO_SHARD_AVAILABLE,
+            ErrorCode.NODE_NOT_CONNECTED,
+            ErrorCode.CIRCUIT_OPEN,
+            ErrorCode.SHARD_NOT_FOUND);
+
+    private final Services services;
+    private final Options options;
+    private final ByQueryOperations operations;
+    private final Map<Outcome, Long> outcomes = new ConcurrentHashMap<>();
+    private final List<BulkItemResponse> failures = new CopyOnWriteArrayList<>();
+    private final Set<String> writtenIndices = ConcurrentHashMap.newKeySet();
+    private final AtomicLong total = new AtomicLong();
+    private final AtomicLong conflicts = new AtomicLong();
+    private final AtomicLong throttledNanos = new AtomicLong();
+    private final AtomicInteger batches = new AtomicInteger();
+    private volatile boolean cancelled;
+
+    record Services(
+            Scrolls scrolls,
+            SearchContexts contexts,
+            PointsInTime pointsInTime,
+            BulkExecutor writes,
+            RequestBreaker breaker,
+            TaskRegistry tasks) {}
+
+    /**
+     * @param maxDocs how many documents are written at most
+     * @param ignoresConflicts whether a version conflict does not end the run
+     * @param documentsPerSecond infinite: not limited
+     * @param slices how many parts of the documents are written in parallel
+     */
+    record Options(long maxDocs, boolean ignoresConflicts, double documentsPerSecond, int slices, BulkOptions writes) {}
+
+    ByQueryRun(Services services, Options options, ByQueryOperations operations) {
+        this.services = services;
+        this.options = options;
+        this.operations = operations;
+    }
+
+    void run(SearchRequest search, Task task) {
+        int slices = options.slices();
+        if (slices == 1) {
+            new Slice(options.maxDocs()).run(search, task);
+            return;
+        }
+        task.setThreads(slices);
+        List<Future<?>> running = new ArrayList<>();
+        try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
+            for (int id = 0; id < slices; id++) {
+                long limit = options.maxDocs() / slices + (id < options.maxDocs() % slices ? 1 : 0);
+                SearchBody.Builder body = search.body().toBuilder();
+                body.getShardBuilder()
+                        .setQuery(Queries.filtered(body.getShard().getQuery(), Queries.slice(id, slices)));
+                int number = id;
+                running.add(threads.submit(() -> services.tasks()
+                        .runPart(
+                                task,
+                                "slice [" + number + "]",
+                                json -> json.writeNumberProperty("slice_id", number),
+                                part -> new Slice(limit).run(search.withBody(body.build()), part))));
+            }
+        }
+        for (Future<?> slice : running) {
+            if (slice.state() == Future.State.FAILED) {
+                throw slice.exceptionNow() instanceof RuntimeException failure
+                        ? failure
+                        : new IllegalStateException(slice.exceptionNow());
+            }
+        }
+    }
+
+    /**
+     * A part of the documents, written by one thread. If the node with the scroll is lost, a new scroll starts on the other copies, and the documents that
+     * were written already are skipped.
+     */
+    private final class Slice {
+        private final long limit;
+        private final WrittenDocuments done = new WrittenDocuments();
+        private long written;
+
+        Slice(long limit) {
+            this.limit = limit;
+        }
+
+        void run(SearchRequest search, Task task) {
+            long lastProgress = System.nanoTime();
+            while (true) {
+                long before = written;
+                try (RequestMemory memory = task.track(services.breaker().open())) {
+                    scroll(search.withMemory(memory), task);
+                    return;
+                } catch (SearchException | SearchPhaseException failure) {
+                    lastProgress = written > before ? System.nanoTime() : lastProgress;
+                    if (written == 0 || !isLostNode(failure) || System.nanoTime() - lastProgress > PATIENCE_NANOS) {
+                        throw failure;
+                    }
+                    LOG.info(
+                            "[{}] starts a new scroll after [{}] documents: {}",
+                            task.id(),
+                            written,
+                            failure.toString());
+                    pause(RESTART_PAUSE_NANOS, task);
+                }
+            }
+        }
+
+        private void scroll(SearchRequest search, Task task) {
+            Scrolls.Page first = services.scrolls().start(search, KEEP_ALIVE_MILLIS);
+            SearchContext context = services.contexts().decode(first.scrollId(), SearchContexts.Kind.SCROLL);
+            SearchResponse page = first.response();
+            try {
+                long left = page.hits().total();
+                if (written == 0) {
+                    total.addAndGet(Math.min(limit, left));
+                }
+                while (left > 0 && !page.hits().hits().isEmpty()) {
+                    left -= page.hits().hits().size();
+                    if (!write(page.hits().hits(), task) || left <= 0) {
+                        return;
+                    }
+                    if (task.isCancelled()) {
+                        cancelled = true;
+                        return;
+                    }
+                    // Each page has its own memory, so that a long run does not exceed the limit of one request.
+                    try (RequestMemory memory = task.track(services.breaker().open())) {
+                        page = services.scrolls()
+                                .next(next(search.access(), context, memory), context, KEEP_ALIVE_MILLIS);
+                    }
+                }
+            } finally {
+                services.pointsInTime().close(List.of(context));
+            }
+        }
+
+        /** Writes the operations of one page. Returns whether the slice may go on. */
+        private boolean write(List<SearchHit> page, Task task) {
+            List<SearchHit> hits = page.stream()
+                    .filter(hit -> !done.contains(hit))
+                    .limit(limit - written)
+                    .toList();
+            if (hits.isEmpty()) {
+                return written < limit;
+            }
+            long start = System.nanoTime();
+            List<Optional<BulkItem>> items = operations.of(hits);
+            Iterator<BulkItemResponse> responses = services.writes()
+                    .execute(items.stream().flatMap(Optional::stream).toList(), options.writes())
+                    .iterator();
+            for (int i = 0; i < hits.size(); i++) {
+                BulkItemResponse response = items.get(i).isPresent() ? responses.next() : null;
+                count(response);
+                done.add(hits.get(i), response);
+            }
+            written += hits.size();
+            batches.incrementAndGet();
+            if (written >= limit || !failures.isEmpty()) {
+                return false;
+            }
+            throttle(start, hits.size(), task);
+            return true;
+        }
+    }
+
+    private static boolean isLostNode(RuntimeException failure) {
+        return switch (failure) {
+            case SearchException one -> LOST_NODE.contains(one.code());
+            case SearchPhaseException many ->
+                many.failures().stream().map(ShardFailure::code).allMatch(LOST_NODE::contains);
+            default -> false;
+        };
+    }
+
+    /** The sequence numbers of the documents that were written, by shard. They are the same in all copies. */
+    private static final class WrittenDocuments {
+        private static final int CHUNK_BITS = 20;
+
+        private record Chunk(ShardId shard, long number) {}
+
+        private final Map<Chunk, BitSet> chunks = new HashMap<>();
+
+        boolean contains(SearchHit hit) {
+            long seqNo = hit.document().getSeqNo();
+            BitSet chunk = chunks.get(new Chunk(shard(hit), seqNo >> CHUNK_BITS));
+            return chunk != null && chunk.get(place(seqNo));
+        }
+
+        /** If the document was written to its own index, a new scroll finds it with its new sequence number. */
+        void add(SearchHit hit, @Nullable BulkItemResponse response) {
+            add(shard(hit), hit.document().getSeqNo());
+            if (response != null
+                    && !response.hasFailed()
+                    && response.index().equals(shard(hit).getIndexName())) {
+                add(shard(hit), response.result().getSeqNo());
+            }
+        }
+
+        private void add(ShardId shard, long seqNo) {
+            chunks.computeIfAbsent(new Chunk(shard, seqNo >> CHUNK_BITS), key -> new BitSet())
+                    .set(place(seqNo));
+        }
+
+        private static ShardId shard(SearchHit hit) {
+            return hit.shardResult().shard().id();
+        }
+
+        private static int place(long seqNo) {
+            return (int) (seqNo & ((1 << CHUNK_BITS) - 1));
+        }
+    }
+
+    private static SearchRequest next(Access access, SearchContext context, RequestMemory memory) {
+        return new SearchRequest(
+                access, List.of(), context.getBody(), "", false, false, null, System.nanoTime(), memory);
+    }
+
+    /** @param response null: a script has skipped the document */
+    private void count(@Nullable BulkItemResponse response) {
+        if (response == null) {
+            outcomes.merge(Outcome.NOOP, 1L, Long::sum);
+            return;
+        }
+        if (!response.hasFailed()) {
+            outcomes.merge(response.result().getOutcome(), 1L, Long::sum);
+            writtenIndices.add(response.index());
+            return;
+        }
+        boolean isConflict = ErrorCode.of(response.result().getFailure().getCode()) == ErrorCode.VERSION_CONFLICT;
+        conflicts.addAndGet(isConflict ? 1 : 0);
+        if (!isConflict || !options.ignoresConflicts()) {
+            failures.add(response);
+        }
+    }
+
+    private void throttle(long start, int documents, Task task) {
+        double expected = documents / (options.documentsPerSecond() / options.slices()) * TimeUnit.SECONDS.toNanos(1);
+        long began = System.nanoTime();
+        pause(start + (long) expected - began, task);
+        throttledNanos.addAndGet(System.nanoTime() - began);
+    }
+
+    /** Waits, but not longer than until the task is cancelled. */
+    private static void pause(long nanos, Task task) {
+        long end = System.nanoTime() + nanos;
+        try {
+            for (long left = nanos; left > 0 && !task.isCancelled(); left = end - System.nanoTime()) {
+                TimeUnit.NANOSECONDS.sleep(Math.min(left, CANCELLATION_CHECK_NANOS));
+            }
+        } catch (InterruptedException interrupted) {
+            Thread.currentThread().interrupt();
+            throw new SearchException(ErrorCode.TASK_CANCELLED, "interrupted while waiting", interrupted);
+        }
+    }
+
+    Set<String> writtenIndices() {
+        return writtenIndices;
+    }
+
+    long total() {
+        return total.get();
+    }
+
+    long count(Outcome outcome) {
+        return outcomes.getOrDefault(outcome, 0L);
+    }
+
+    long conflicts() {
+        return conflicts.get();
+    }
+
+    int batches() {
+        return batches.get();
+    }
+
+    /** Whether the run has ended early because its task was cancelled. */
+    boolean isCancelled() {
+        return cancelled;
+    }
+
+    /** Infinite: not limited. */
+    double documentsPerSecond() {
+        return options.documentsPerSecond();
+    }
+
+    long throttledMillis() {
+        return TimeUnit.NANOSECONDS.toMillis(throttledNanos.get());
+    }
+
+    /** The operations that ended the run. */
+    List<BulkItemResponse> failures() {
+        return failures;
+    }
+}

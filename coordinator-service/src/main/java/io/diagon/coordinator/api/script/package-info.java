@@ -1,0 +1,5 @@
+/** The APIs that store and try the code of users: pipelines, scripts and WASM functions. */
+@NullMarked
+package io.diagon.coordinator.api.script;
+
+import org.jspecify.annotations.NullMarked;

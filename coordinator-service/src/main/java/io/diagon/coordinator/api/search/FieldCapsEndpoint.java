@@ -1,0 +1,214 @@
+package io.diagon.coordinator.api.search;
+
+import io.diagon.coordinator.core.access.Action;
+import io.diagon.coordinator.core.cluster.ClusterStateWatcher;
+import io.diagon.coordinator.core.search.SearchRequest;
+import io.diagon.coordinator.core.search.SearchService;
+import io.diagon.coordinator.http.IndexParameters;
+import io.diagon.coordinator.http.RestEndpoint;
+import io.diagon.coordinator.http.RestMethod;
+import io.diagon.coordinator.http.RestRequest;
+import io.diagon.coordinator.http.RestResponse;
+import io.diagon.coordinator.http.RestRoutes;
+import io.diagon.dsl.FieldCatalog;
+import io.diagon.dsl.json.Json;
+import io.diagon.dsl.mapping.FieldParameters;
+import io.diagon.error.ErrorCode;
+import io.diagon.error.SearchException;
+import io.diagon.index.FieldTypes;
+import io.diagon.index.Wildcards;
+import io.diagon.protocol.cluster.IndexMetadata;
+import io.diagon.protocol.mapping.FieldMapping;
+import io.diagon.protocol.mapping.FieldType;
+import io.diagon.protocol.search.SearchBody;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Predicate;
+import org.springframework.stereotype.Component;
+import tools.jackson.core.JsonGenerator;
+
+/** {@code _field_caps} returns the type of each field, and whether it can be searched and aggregated. */
+@Component
+final class FieldCapsEndpoint implements RestEndpoint {
+    private static final String PARAMETERS = IndexParameters.NAMES + ",fields,include_unmapped";
+    private static final String UNMAPPED = "unmapped";
+
+    private final ClusterStateWatcher watcher;
+    private final SearchService search;
+    private final SearchRequestBuilder requests;
+
+    FieldCapsEndpoint(ClusterStateWatcher watcher, SearchService search, SearchRequestBuilder requests) {
+        this.watcher = watcher;
+        this.search = search;
+        this.requests = requests;
+    }
+
+    /** A field in one index. */
+    private record Field(
+            String index, String type, boolean isSearchable, boolean isAggregatable, Map<String, Json> meta) {
+        static Field of(String index, FieldMapping mapping) {
+            FieldType type = mapping.getType();
+            boolean isObject = FieldTypes.isObject(type);
+            return new Field(
+                    index,
+                    FieldParameters.typeName(mapping),
+                    !isObject
+                            && type != FieldType.BINARY
+                            && type != FieldType.PERCOLATOR
+                            && type != FieldType.RANK_FEATURES
+                            && (!mapping.hasIndex() || mapping.getIndex()),
+                    !isObject && FieldParameters.hasDocValues(mapping),
+                    mapping.containsOtherParameters("meta")
+                            ? Json.parse(mapping.getOtherParametersOrThrow("meta")
+                                            .toByteArray())
+                                    .members()
+                            : Map.of());
+        }
+    }
+
+    @Override
+    public void register(RestRoutes routes) {
+        for (RestMethod method : List.of(RestMethod.GET, RestMethod.POST)) {
+            routes.on(method, "/_field_caps", Action.FIELD_CAPS, this::get, PARAMETERS);
+            routes.on(method, "/{index}/_field_caps", Action.FIELD_CAPS, this::get, PARAMETERS);
+        }
+    }
+
+    private RestResponse get(RestRequest request) {
+        List<String> patterns = new ArrayList<>(request.list("fields"));
+        List<IndexMetadata> indices =
+                IndexParameters.resolve(request.view(watcher.current()), request, IndexParameters.OPEN);
+        if (request.hasBody()) {
+            for (Map.Entry<String, Json> member : request.json().members().entrySet()) {
+                switch (member.getKey()) {
+                    case "fields" -> member.getValue().asList().forEach(field -> patterns.add(field.asText()));
+                    case "index_filter" ->
+                        indices = indices.stream()
+                                .filter(index -> hasMatch(index, member.getValue(), request))
+                                .toList();
+                    default ->
+                        throw member.getValue()
+                                .error(
+                                        ErrorCode.PARSING,
+                                        "[field_caps_request] unknown field [" + member.getKey() + "]");
+                }
+            }
+        }
+        if (patterns.isEmpty()) {
+            throw SearchException.validation(List.of("no fields specified"));
+        }
+        List<String> names = indices.stream().map(IndexMetadata::getName).toList();
+        SortedMap<String, SortedMap<String, List<Field>>> fields = select(indices, patterns);
+        if (request.flag("include_unmapped", false)) {
+            fields.values().forEach(types -> addUnmapped(types, names));
+        }
+        return RestResponse.object(json -> {
+            json.writeArrayPropertyStart("indices");
+            names.forEach(json::writeString);
+            json.writeEndArray();
+            json.writeObjectPropertyStart("fields");
+            fields.forEach((name, types) -> {
+                json.writeObjectPropertyStart(name);
+                types.forEach((type, ofType) -> write(type, ofType, types.size() > 1, json));
+                json.writeEndObject();
+            });
+            json.writeEndObject();
+        });
+    }
+
+    /** Whether the index has a document that the filter matches. */
+    private boolean hasMatch(IndexMetadata index, Json filter, RestRequest request) {
+        Json body = new Json(Json.Kind.OBJECT, Map.of("query", filter), List.of(), "", filter.line(), filter.column());
+        SearchRequest one = requests.build(
+                request.access(),
+                SearchParameters.withoutPipeline(index.getName(), Map.of()),
+                body,
+                System.nanoTime(),
+                request.memory());
+        SearchBody.Builder counted = one.body().toBuilder();
+        counted.getShardBuilder().setSize(0).setTrackTotalHitsUpTo(1);
+        return search.search(one.withBody(counted.build())).hits().total() > 0;
+    }
+
+    private static SortedMap<String, SortedMap<String, List<Field>>> select(
+            List<IndexMetadata> indices, List<String> patterns) {
+        SortedMap<String, SortedMap<String, List<Field>>> selected = new TreeMap<>();
+        for (IndexMetadata index : indices) {
+            Map<String, FieldMapping> all = new TreeMap<>();
+            FieldCatalog.forEachField(index.getMapping(), all::put);
+            all.forEach((name, mapping) -> {
+                FieldMapping target = mapping.getType() == FieldType.ALIAS ? all.get(mapping.getAliasPath()) : mapping;
+                if (target != null && patterns.stream().anyMatch(pattern -> Wildcards.matches(pattern, name))) {
+                    Field field = Field.of(index.getName(), target);
+                    selected.computeIfAbsent(name, key -> new TreeMap<>())
+                            .computeIfAbsent(field.type(), key -> new ArrayList<>())
+                            .add(field);
+                }
+            });
+        }
+        return selected;
+    }
+
+    private static void addUnmapped(SortedMap<String, List<Field>> types, List<String> indices) {
+        List<String> mapped =
+                types.values().stream().flatMap(List::stream).map(Field::index).toList();
+        List<Field> others = indices.stream()
+                .filter(index -> !mapped.contains(index))
+                .map(index -> new Field(index, UNMAPPED, false, false, Map.of()))
+                .toList();
+        if (!others.isEmpty()) {
+            types.put(UNMAPPED, others);
+        }
+    }
+
+    /** @param hasOtherTypes whether the field has another type in other indices */
+    private static void write(String type, List<Field> fields, boolean hasOtherTypes, JsonGenerator json) {
+        json.writeObjectPropertyStart(type);
+        json.writeStringProperty("type", type);
+        json.writeBooleanProperty("searchable", fields.stream().allMatch(Field::isSearchable));
+        json.writeBooleanProperty("aggregatable", fields.stream().allMatch(Field::isAggregatable));
+        if (hasOtherTypes) {
+            indices("indices", fields, field -> true, json);
+        }
+        if (fields.stream().anyMatch(Field::isSearchable)) {
+            indices("non_searchable_indices", fields, field -> !field.isSearchable(), json);
+        }
+        if (fields.stream().anyMatch(Field::isAggregatable)) {
+            indices("non_aggregatable_indices", fields, field -> !field.isAggregatable(), json);
+        }
+        meta(fields, json);
+        json.writeEndObject();
+    }
+
+    /** Writes the {@code meta} of the field, with the values of all indices. */
+    private static void meta(List<Field> fields, JsonGenerator json) {
+        SortedMap<String, SortedSet<String>> values = new TreeMap<>();
+        fields.forEach(field -> field.meta()
+                .forEach((name, value) ->
+                        values.computeIfAbsent(name, key -> new TreeSet<>()).add(value.asText())));
+        if (values.isEmpty()) {
+            return;
+        }
+        json.writeObjectPropertyStart("meta");
+        values.forEach((name, all) -> {
+            json.writeArrayPropertyStart(name);
+            all.forEach(json::writeString);
+            json.writeEndArray();
+        });
+        json.writeEndObject();
+    }
+
+    private static void indices(String name, List<Field> fields, Predicate<Field> filter, JsonGenerator json) {
+        List<Field> selected = fields.stream().filter(filter).toList();
+        if (!selected.isEmpty()) {
+            json.writeArrayPropertyStart(name);
+            selected.forEach(field -> json.writeString(field.index()));
+            json.writeEndArray();
+        }
+    }
+}

@@ -1,0 +1,189 @@
+package io.diagon.coordinator.api.search;
+
+import io.diagon.coordinator.core.access.Access;
+import io.diagon.coordinator.core.access.Action;
+import io.diagon.coordinator.core.search.SearchPhaseException;
+import io.diagon.coordinator.core.search.SearchRequest;
+import io.diagon.coordinator.core.search.SearchResponse;
+import io.diagon.coordinator.core.tasks.Task;
+import io.diagon.coordinator.core.tasks.TaskRegistry;
+import io.diagon.coordinator.http.RestEndpoint;
+import io.diagon.coordinator.http.RestErrors;
+import io.diagon.coordinator.http.RestMethod;
+import io.diagon.coordinator.http.RestRequest;
+import io.diagon.coordinator.http.RestResponse;
+import io.diagon.coordinator.http.RestRoutes;
+import io.diagon.dsl.json.Json;
+import io.diagon.error.ErrorCode;
+import io.diagon.error.SearchException;
+import io.diagon.memory.HeapArrays;
+import io.diagon.memory.RequestMemory;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.Semaphore;
+import org.springframework.stereotype.Component;
+import tools.jackson.core.JsonGenerator;
+
+/** {@code _msearch} and {@code _msearch/template}: several searches in one request. */
+@Component
+class MultiSearchEndpoint implements RestEndpoint {
+    private static final int MAX_SEARCHES = 10_000;
+    private static final int CONCURRENT_SEARCHES = 8;
+
+    private final SearchEndpoint searches;
+    private final TaskRegistry tasks;
+    private final SearchTemplates templates;
+    private final ExecutorService executor = Executors.newVirtualThreadPerTaskExecutor();
+
+    MultiSearchEndpoint(SearchEndpoint searches, TaskRegistry tasks, SearchTemplates templates) {
+        this.templates = templates;
+        this.tasks = tasks;
+        this.searches = searches;
+    }
+
+    /** The result of one search. */
+    private sealed interface Item {
+        record Success(SearchResponse response, SearchResponseWriter.Style style) implements Item {}
+
+        record ShardsFailed(SearchPhaseException failure) implements Item {}
+
+        record Rejected(SearchException failure) implements Item {}
+    }
+
+    @Override
+    public void register(RestRoutes routes) {
+        String parameters = "max_concurrent_searches,max_concurrent_shard_requests,typed_keys,rest_total_hits_as_int"
+                + ",search_type,pre_filter_shard_size,ccs_minimize_roundtrips";
+        for (RestMethod method : new RestMethod[] {RestMethod.GET, RestMethod.POST}) {
+            for (String path : List.of("/_msearch", "/{index}/_msearch")) {
+                routes.onLines(method, path, Action.MULTI_SEARCH, request -> search(request, false), parameters);
+                routes.onLines(
+                        method, path + "/template", Action.MULTI_SEARCH, request -> search(request, true), parameters);
+            }
+        }
+    }
+
+    private RestResponse search(RestRequest request, boolean areTemplates) {
+        long start = System.nanoTime();
+        request.memory().add(HeapArrays.bytes(request.body().size()), "<request_body>");
+        List<MultiSearchParser.Search> lines = MultiSearchParser.parse(
+                request.body().toByteArray(), request.parameter("index", ""), request.parameters(), areTemplates);
+        if (lines.isEmpty()) {
+            throw new SearchException(ErrorCode.ACTION_REQUEST_VALIDATION, "Validation Failed: 1: no requests added;");
+        }
+        if (lines.size() > MAX_SEARCHES) {
+            throw new SearchException(
+                    ErrorCode.ILLEGAL_ARGUMENT, "too many searches in one request [" + lines.size() + "]");
+        }
+        long concurrent =
+                Math.clamp(request.number("max_concurrent_searches", CONCURRENT_SEARCHES), 1, CONCURRENT_SEARCHES);
+        Task task = tasks.register(
+                "indices:data/read/msearch", () -> "requests[" + lines.size() + "]", request.memory(), null);
+        List<Item> items = run(lines, (int) concurrent, request.access(), task, request.memory());
+        return RestResponse.object(json -> {
+            json.writeNumberProperty("took", (System.nanoTime() - start) / 1_000_000);
+            json.writeArrayPropertyStart("responses");
+            items.forEach(item -> write(item, json));
+            json.writeEndArray();
+        });
+    }
+
+    private List<Item> run(
+            List<MultiSearchParser.Search> lines, int concurrent, Access access, Task task, RequestMemory memory) {
+        Semaphore slots = new Semaphore(concurrent);
+        List<Future<Item>> running = new ArrayList<>(lines.size());
+        for (MultiSearchParser.Search line : lines) {
+            slots.acquireUninterruptibly();
+            running.add(executor.submit(() -> {
+                RequestMemory part = memory.part();
+                try {
+                    Item item = search(line, access, task, part);
+                    if (!(item instanceof Item.Success)) {
+                        part.close(); // frees its memory for the other searches
+                    }
+                    return item;
+                } finally {
+                    slots.release();
+                }
+            }));
+        }
+        List<Item> items = new ArrayList<>(lines.size());
+        SearchException invalid = null;
+        for (Future<Item> each : running) {
+            try {
+                items.add(each.get());
+            } catch (InterruptedException interrupted) {
+                Thread.currentThread().interrupt();
+                throw new SearchException(ErrorCode.TASK_CANCELLED, "search was interrupted", interrupted);
+            } catch (ExecutionException failure) {
+                if (failure.getCause() instanceof SearchException known) {
+                    invalid = known;
+                } else {
+                    items.add(new Item.Rejected(new SearchException(
+                            ErrorCode.INTERNAL, "unexpected failure [" + failure.getCause() + "]", failure)));
+                }
+            }
+        }
+        if (invalid != null) {
+            throw invalid;
+        }
+        return items;
+    }
+
+    private Item search(MultiSearchParser.Search line, Access access, Task task, RequestMemory memory) {
+        SearchRequest search;
+        try {
+            search = build(line, access, task, memory);
+        } catch (SearchException failure) {
+            return new Item.Rejected(failure);
+        }
+        line.parameters().requireExactTotal(search.body());
+        try {
+            SearchResponseWriter.Style style = new SearchResponseWriter.Style(
+                    line.parameters().totalAsInteger(), line.parameters().typedKeys(), "");
+            return new Item.Success(searches.start(search).finish().finish(), style);
+        } catch (SearchPhaseException failure) {
+            return new Item.ShardsFailed(failure);
+        } catch (SearchException failure) {
+            return new Item.Rejected(failure);
+        }
+    }
+
+    /** Releases the memory of the parsed body as soon as the request is built. */
+    private SearchRequest build(MultiSearchParser.Search line, Access access, Task task, RequestMemory memory) {
+        try (RequestMemory tree = memory.part()) {
+            Json body = Json.parse(line.body(), tree);
+            return searches.asTask(
+                    searches.requests()
+                            .build(
+                                    access,
+                                    line.parameters(),
+                                    line.isTemplate() ? templates.render(body, tree) : body,
+                                    System.nanoTime(),
+                                    memory),
+                    () -> line.body().toStringUtf8(),
+                    task);
+        }
+    }
+
+    private static void write(Item item, JsonGenerator json) {
+        switch (item) {
+            case Item.Success success -> {
+                json.writeStartObject();
+                SearchResponseWriter.writeMembers(success.response(), success.style(), json);
+                json.writeNumberProperty("status", 200);
+                json.writeEndObject();
+            }
+            case Item.ShardsFailed failed -> {
+                json.writeStartObject();
+                ShardFailureWriter.writeMembers(failed.failure(), json);
+                json.writeEndObject();
+            }
+            case Item.Rejected rejected -> RestErrors.writeBody(rejected.failure(), json);
+        }
+    }
+}

@@ -1,0 +1,101 @@
+package io.diagon.coordinator.api.search;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.UnsafeByteOperations;
+import io.diagon.dsl.json.Json;
+import io.diagon.error.ErrorCode;
+import io.diagon.error.SearchException;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+
+/** Parses the body of {@code _msearch}: a header line and a body line for each search. */
+final class MultiSearchParser {
+    record Search(SearchParameters parameters, ByteString body, boolean isTemplate) {}
+
+    private MultiSearchParser() {}
+
+    /**
+     * @param indices the default if a header has no index
+     * @param shared the URL parameters; a header can override them
+     */
+    static List<Search> parse(byte[] lines, String indices, Map<String, String> shared, boolean areTemplates) {
+        if (lines.length > 0 && lines[lines.length - 1] != '\n') {
+            throw new SearchException(
+                    ErrorCode.ILLEGAL_ARGUMENT, "The msearch request must be terminated by a newline [\\n]");
+        }
+        List<Search> searches = new ArrayList<>();
+        int position = 0;
+        while (position < lines.length) {
+            int end = end(lines, position);
+            byte[] header = Arrays.copyOfRange(lines, position, end);
+            position = end + 1;
+            if (position >= lines.length) {
+                if (new String(header, StandardCharsets.UTF_8).isBlank()) {
+                    break;
+                }
+                throw new SearchException(ErrorCode.ILLEGAL_ARGUMENT, "msearch header without a body");
+            }
+            int bodyEnd = end(lines, position);
+            ByteString body = UnsafeByteOperations.unsafeWrap(lines, position, bodyEnd - position);
+            position = bodyEnd + 1;
+            searches.add(new Search(parameters(header, indices, shared), body, areTemplates));
+        }
+        return searches;
+    }
+
+    private static int end(byte[] lines, int from) {
+        int end = from;
+        while (end < lines.length && lines[end] != '\n') {
+            end++;
+        }
+        return end;
+    }
+
+    private static SearchParameters parameters(byte[] header, String indices, Map<String, String> shared) {
+        Map<String, String> values = new HashMap<>(shared);
+        String[] expression = {indices};
+        if (!new String(header, StandardCharsets.UTF_8).isBlank()) {
+            Json.parse(header).members().forEach((key, value) -> {
+                if (value.isNull()) {
+                    return;
+                }
+                switch (key) {
+                    case "index", "indices" -> expression[0] = joined(value);
+                    case "search_type",
+                            "searchType",
+                            "preference",
+                            "routing",
+                            "expand_wildcards",
+                            "ignore_unavailable",
+                            "allow_no_indices",
+                            "ignore_throttled",
+                            "request_cache",
+                            "requestCache",
+                            "allow_partial_search_results",
+                            "ccs_minimize_roundtrips" ->
+                        values.put(
+                                switch (key) {
+                                    case "searchType" -> "search_type";
+                                    case "requestCache" -> "request_cache";
+                                    default -> key;
+                                },
+                                joined(value));
+                    default ->
+                        throw value.error(
+                                ErrorCode.ILLEGAL_ARGUMENT,
+                                "key [" + key + "] is not supported in the metadata section");
+                }
+            });
+        }
+        return new SearchParameters(expression[0], values);
+    }
+
+    private static String joined(Json value) {
+        return value.asList().stream().map(Json::asText).collect(Collectors.joining(","));
+    }
+}

@@ -1,0 +1,143 @@
+package io.diagon.coordinator.api.search;
+
+import io.diagon.coordinator.core.access.Action;
+import io.diagon.coordinator.core.search.PointsInTime;
+import io.diagon.coordinator.core.search.SearchContexts;
+import io.diagon.coordinator.core.search.SearchContexts.Kind;
+import io.diagon.coordinator.core.search.SearchPhaseException;
+import io.diagon.coordinator.core.search.SearchRequest;
+import io.diagon.coordinator.http.IndexParameters;
+import io.diagon.coordinator.http.RestEndpoint;
+import io.diagon.coordinator.http.RestMethod;
+import io.diagon.coordinator.http.RestRequest;
+import io.diagon.coordinator.http.RestResponse;
+import io.diagon.coordinator.http.RestRoutes;
+import io.diagon.dsl.json.Json;
+import io.diagon.error.ErrorCode;
+import io.diagon.error.SearchException;
+import io.diagon.protocol.search.SearchContext;
+import io.diagon.settings.TimeValues;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import org.springframework.stereotype.Component;
+
+/** {@code _search/point_in_time}. */
+@Component
+class PointInTimeEndpoint implements RestEndpoint {
+    private final SearchRequestBuilder requests;
+    private final PointsInTime pointsInTime;
+    private final SearchContexts contexts;
+
+    PointInTimeEndpoint(PointsInTime pointsInTime, SearchContexts contexts, SearchRequestBuilder requests) {
+        this.contexts = contexts;
+        this.requests = requests;
+        this.pointsInTime = pointsInTime;
+    }
+
+    @Override
+    public void register(RestRoutes routes) {
+        routes.on(
+                RestMethod.POST,
+                "/{index}/_search/point_in_time",
+                Action.CREATE_PIT,
+                this::open,
+                "keep_alive,preference,routing," + IndexParameters.NAMES + ",allow_partial_pit_creation");
+        routes.on(RestMethod.DELETE, "/_search/point_in_time", Action.DELETE_PIT, this::close, "");
+        routes.on(RestMethod.DELETE, "/_search/point_in_time/_all", Action.DELETE_PIT, this::closeAll, "");
+        routes.on(RestMethod.GET, "/_search/point_in_time/_all", Action.LIST_PITS, this::list, "");
+    }
+
+    private RestResponse open(RestRequest request) {
+        long start = System.nanoTime();
+        String keepAlive = request.parameter("keep_alive", "");
+        if (keepAlive.isEmpty()) {
+            throw new SearchException(
+                    ErrorCode.ACTION_REQUEST_VALIDATION, "Validation Failed: 1: keep alive not specified;");
+        }
+        Map<String, String> values = new HashMap<>(request.parameters());
+        values.put("allow_partial_search_results", request.parameter("allow_partial_pit_creation", "true"));
+        SearchRequest search = requests.build(
+                request.access(),
+                SearchParameters.withoutPipeline(request.variable("index"), values),
+                null,
+                start,
+                request.memory());
+        try {
+            PointsInTime.Opened opened =
+                    pointsInTime.open(search, TimeValues.millis(keepAlive, "keep_alive"), contexts.newSalt());
+            return RestResponse.object(json -> {
+                json.writeStringProperty("pit_id", contexts.encode(opened.context(), Kind.POINT_IN_TIME));
+                SearchResponseWriter.writeShards(
+                        opened.shards(), opened.shards() - opened.failures().size(), opened.failures(), json);
+                json.writeNumberProperty("creation_time", opened.context().getCreatedMillis());
+            });
+        } catch (SearchPhaseException failure) {
+            return ShardFailureWriter.response(failure);
+        }
+    }
+
+    private RestResponse close(RestRequest request) {
+        List<String> ids = new ArrayList<>();
+        Json id = request.json().members().get("pit_id");
+        if (id != null) {
+            id.asList().forEach(each -> ids.add(each.asText()));
+        }
+        if (ids.isEmpty()) {
+            throw new SearchException(
+                    ErrorCode.ACTION_REQUEST_VALIDATION, "Validation Failed: 1: no pit ids specified;");
+        }
+        Map<String, SearchContext> known = new LinkedHashMap<>();
+        ids.forEach(each -> known.put(each, contexts.decode(each, Kind.POINT_IN_TIME)));
+        if (!known.values().stream().allMatch(request.access()::mayManage)) {
+            request.access().require(Action.MANAGE_SEARCH_CONTEXTS);
+        }
+        return close(known);
+    }
+
+    private RestResponse close(Map<String, SearchContext> ids) {
+        Map<String, Boolean> closed = new LinkedHashMap<>();
+        ids.forEach((id, context) -> closed.put(id, pointsInTime.close(List.of(context)) > 0));
+        return RestResponse.object(closed.isEmpty() || closed.containsValue(true) ? 200 : 404, json -> {
+            json.writeArrayPropertyStart("pits");
+            closed.forEach((id, successful) -> {
+                json.writeStartObject();
+                json.writeBooleanProperty("successful", successful);
+                json.writeStringProperty("pit_id", id);
+                json.writeEndObject();
+            });
+            json.writeEndArray();
+        });
+    }
+
+    private RestResponse closeAll(RestRequest request) {
+        Map<String, SearchContext> all = new LinkedHashMap<>();
+        for (PointsInTime.Listed each : manageable(request)) {
+            all.put(contexts.encode(each.context(), Kind.POINT_IN_TIME), each.context());
+        }
+        return close(all);
+    }
+
+    private RestResponse list(RestRequest request) {
+        List<PointsInTime.Listed> listed = manageable(request);
+        return RestResponse.object(json -> {
+            json.writeArrayPropertyStart("pits");
+            for (PointsInTime.Listed each : listed) {
+                json.writeStartObject();
+                json.writeStringProperty("pit_id", contexts.encode(each.context(), Kind.POINT_IN_TIME));
+                json.writeNumberProperty("creation_time", each.context().getCreatedMillis());
+                json.writeNumberProperty("keep_alive", each.keepAliveMillis());
+                json.writeEndObject();
+            }
+            json.writeEndArray();
+        });
+    }
+
+    private List<PointsInTime.Listed> manageable(RestRequest request) {
+        return pointsInTime.list().stream()
+                .filter(each -> request.access().mayManage(each.context()))
+                .toList();
+    }
+}

@@ -1,0 +1,126 @@
+package io.diagon.coordinator.api.search;
+
+import io.diagon.coordinator.core.access.Action;
+import io.diagon.coordinator.core.search.PointsInTime;
+import io.diagon.coordinator.core.search.Scrolls;
+import io.diagon.coordinator.core.search.SearchContexts;
+import io.diagon.coordinator.core.search.SearchContexts.Kind;
+import io.diagon.coordinator.core.search.SearchPhaseException;
+import io.diagon.coordinator.core.search.SearchRequest;
+import io.diagon.coordinator.core.search.SearchResponse;
+import io.diagon.coordinator.core.tasks.Task;
+import io.diagon.coordinator.core.tasks.TaskRegistry;
+import io.diagon.coordinator.http.RestEndpoint;
+import io.diagon.coordinator.http.RestMethod;
+import io.diagon.coordinator.http.RestRequest;
+import io.diagon.coordinator.http.RestResponse;
+import io.diagon.coordinator.http.RestRoutes;
+import io.diagon.dsl.json.Json;
+import io.diagon.error.ErrorCode;
+import io.diagon.error.SearchException;
+import io.diagon.protocol.search.SearchContext;
+import io.diagon.settings.TimeValues;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import org.springframework.stereotype.Component;
+
+/** {@code _search/scroll}: returns the pages after the first one, and clears scrolls. */
+@Component
+class ScrollEndpoint implements RestEndpoint {
+    private final Scrolls scrolls;
+    private final PointsInTime pointsInTime;
+    private final SearchContexts contexts;
+    private final TaskRegistry tasks;
+
+    ScrollEndpoint(Scrolls scrolls, PointsInTime pointsInTime, SearchContexts contexts, TaskRegistry tasks) {
+        this.tasks = tasks;
+        this.contexts = contexts;
+        this.scrolls = scrolls;
+        this.pointsInTime = pointsInTime;
+    }
+
+    @Override
+    public void register(RestRoutes routes) {
+        String parameters = "scroll,scroll_id,rest_total_hits_as_int,typed_keys";
+        for (RestMethod method : new RestMethod[] {RestMethod.GET, RestMethod.POST}) {
+            routes.on(method, "/_search/scroll", Action.SCROLL, this::next, parameters);
+            routes.on(method, "/_search/scroll/{scroll_id}", Action.SCROLL, this::next, parameters);
+        }
+        routes.on(RestMethod.DELETE, "/_search/scroll", Action.CLEAR_SCROLL, this::clear, "scroll_id");
+        routes.on(RestMethod.DELETE, "/_search/scroll/{scroll_id}", Action.CLEAR_SCROLL, this::clear, "");
+    }
+
+    private RestResponse next(RestRequest request) {
+        long start = System.nanoTime();
+        String id = request.parameter("scroll_id", "");
+        String keepAlive = request.parameter("scroll", "");
+        if (request.hasBody()) {
+            for (Map.Entry<String, Json> member : request.json().members().entrySet()) {
+                switch (member.getKey()) {
+                    case "scroll_id" -> id = member.getValue().asText();
+                    case "scroll" -> keepAlive = member.getValue().asText();
+                    default ->
+                        throw member.getValue()
+                                .error(
+                                        ErrorCode.ILLEGAL_ARGUMENT,
+                                        "Unknown parameter [" + member.getKey()
+                                                + "] in request body or parameter is of the wrong type");
+                }
+            }
+        }
+        if (id.isEmpty()) {
+            throw new SearchException(
+                    ErrorCode.ACTION_REQUEST_VALIDATION, "Validation Failed: 1: scrollId is missing;");
+        }
+        String scrollId = id;
+        Task task =
+                tasks.register("indices:data/read/scroll", () -> "scrollId[" + scrollId + "]", request.memory(), null);
+        SearchContext context = contexts.decode(id, Kind.SCROLL);
+        long millis =
+                keepAlive.isEmpty() ? pointsInTime.defaultKeepAliveMillis() : TimeValues.millis(keepAlive, "scroll");
+        SearchRequest search = new SearchRequest(
+                        request.access(), List.of(), context.getBody(), "", false, true, null, start, request.memory())
+                .withCancellation(task.cancellation());
+        boolean totalAsInteger = request.flag("rest_total_hits_as_int", false);
+        boolean typedKeys = request.flag("typed_keys", false);
+        try {
+            SearchResponse page = scrolls.next(search, context, millis);
+            SearchResponseWriter.Style style = new SearchResponseWriter.Style(totalAsInteger, typedKeys, id);
+            return RestResponse.json(json -> SearchResponseWriter.write(page, style, json));
+        } catch (SearchPhaseException failure) {
+            return ShardFailureWriter.response(failure);
+        }
+    }
+
+    private RestResponse clear(RestRequest request) {
+        List<String> ids = new ArrayList<>(request.list("scroll_id"));
+        if (request.hasBody()) {
+            ids.clear(); // the body overrides the URL
+            request.json().members().forEach((key, value) -> {
+                if (!key.equals("scroll_id")) {
+                    throw value.error(
+                            ErrorCode.ILLEGAL_ARGUMENT,
+                            "Unknown parameter [" + key + "] in request body or parameter is of the wrong type");
+                }
+                ids.addAll(value.asTexts());
+            });
+        }
+        if (ids.isEmpty()) {
+            throw new SearchException(
+                    ErrorCode.ACTION_REQUEST_VALIDATION, "Validation Failed: 1: no scroll ids specified;");
+        }
+        boolean closesAll = ids.equals(List.of("_all"));
+        List<SearchContext> named = closesAll
+                ? List.of()
+                : ids.stream().map(id -> contexts.decode(id, Kind.SCROLL)).toList();
+        if (closesAll || !named.stream().allMatch(request.access()::mayManage)) {
+            request.access().require(Action.MANAGE_SEARCH_CONTEXTS);
+        }
+        int freed = closesAll ? pointsInTime.closeScrolls() : pointsInTime.close(named);
+        return RestResponse.object(freed == 0 ? 404 : 200, json -> {
+            json.writeBooleanProperty("succeeded", true);
+            json.writeNumberProperty("num_freed", freed);
+        });
+    }
+}

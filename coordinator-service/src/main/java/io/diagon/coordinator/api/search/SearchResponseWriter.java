@@ -1,0 +1,128 @@
+package io.diagon.coordinator.api.search;
+
+import io.diagon.coordinator.core.search.SearchPlan;
+import io.diagon.coordinator.core.search.SearchResponse;
+import io.diagon.coordinator.core.search.ShardFailure;
+import io.diagon.dsl.reduce.AggregationWriter;
+import io.diagon.protocol.search.InnerHits;
+import io.diagon.protocol.search.SearchBody;
+import java.util.IdentityHashMap;
+import java.util.List;
+import tools.jackson.core.JsonGenerator;
+
+/** Writes the response to a search. */
+final class SearchResponseWriter {
+    /**
+     * The format that the URL parameters select.
+     *
+     * @param totalAsInteger whether {@code hits.total} is a plain number
+     * @param typedKeys whether names of aggregations are prefixed with their types
+     * @param scrollId empty: none
+     */
+    record Style(boolean totalAsInteger, boolean typedKeys, String scrollId) {}
+
+    private SearchResponseWriter() {}
+
+    static void write(SearchResponse response, Style style, JsonGenerator json) {
+        json.writeStartObject();
+        writeMembers(response, style, json);
+        json.writeEndObject();
+    }
+
+    /** Writes the members of the response object. */
+    static void writeMembers(SearchResponse response, Style style, JsonGenerator json) {
+        SearchBody body = response.plan().body();
+        if (!style.scrollId().isEmpty()) {
+            json.writeStringProperty("_scroll_id", style.scrollId());
+        }
+        if (!body.getPitId().isEmpty()) {
+            json.writeStringProperty("pit_id", body.getPitId());
+        }
+        json.writeNumberProperty("took", response.tookMillis());
+        json.writeBooleanProperty("timed_out", response.timedOut());
+        if (body.getShard().getTerminateAfter() > 0) {
+            json.writeBooleanProperty("terminated_early", response.terminatedEarly());
+        }
+        if (response.reducePhases() > 1) {
+            json.writeNumberProperty("num_reduce_phases", response.reducePhases());
+        }
+        writeShards(response, json);
+        HitWriter writer = new HitWriter(body, style, json);
+        writeHits(response, style, writer, json);
+        if (body.getAggregationsCount() > 0) {
+            json.writeObjectPropertyStart("aggregations");
+            new AggregationWriter(json, style.typedKeys(), topHitsWriter(style, json))
+                    .write(body.getAggregationsList(), response.aggregations());
+            json.writeEndObject();
+        }
+        new SuggestWriter(style.typedKeys(), writer, json).write(body.getShard(), response.suggestions());
+        if (body.getShard().getProfile()) {
+            new ProfileWriter(json).write(response.profiles());
+        }
+    }
+
+    static void writeHits(SearchResponse response, Style style, HitWriter writer, JsonGenerator json) {
+        json.writeObjectPropertyStart("hits");
+        if (response.plan().body().getReturnTotalHits()) {
+            writeTotal(response.hits().total(), response.hits().totalIsLowerBound(), style.totalAsInteger(), json);
+        } else if (style.totalAsInteger()) {
+            json.writeNumberProperty("total", -1);
+        }
+        boolean hasPage = response.plan().body().getShard().getSize() > 0;
+        writeMaxScore(hasPage ? response.hits().maxScore() : Float.NaN, json);
+        json.writeArrayPropertyStart("hits");
+        response.hits().hits().forEach(writer::write);
+        json.writeEndArray();
+        json.writeEndObject();
+    }
+
+    static void writeShards(SearchResponse response, JsonGenerator json) {
+        SearchPlan plan = response.plan();
+        writeShards(plan.totalShards(), response.successfulShards(), plan.skipped(), response.failures(), json);
+    }
+
+    static void writeShards(int total, int successful, List<ShardFailure> failures, JsonGenerator json) {
+        writeShards(total, successful, 0, failures, json);
+    }
+
+    private static void writeShards(
+            int total, int successful, int skipped, List<ShardFailure> failures, JsonGenerator json) {
+        json.writeObjectPropertyStart("_shards");
+        json.writeNumberProperty("total", total);
+        json.writeNumberProperty("successful", successful);
+        json.writeNumberProperty("skipped", skipped);
+        json.writeNumberProperty("failed", failures.size());
+        if (!failures.isEmpty()) {
+            json.writeArrayPropertyStart("failures");
+            ShardFailureWriter.distinct(failures).forEach(failure -> ShardFailureWriter.write(failure, json));
+            json.writeEndArray();
+        }
+        json.writeEndObject();
+    }
+
+    private static AggregationWriter.TopHitsWriter topHitsWriter(Style style, JsonGenerator json) {
+        IdentityHashMap<InnerHits, HitWriter> writers = new IdentityHashMap<>();
+        return (request, hits) -> writers.computeIfAbsent(request, each -> new HitWriter(each, style, json))
+                .write(hits, "", request.getFrom(), request.getSize());
+    }
+
+    static void writeTotal(long total, boolean isLowerBound, boolean asInteger, JsonGenerator json) {
+        if (asInteger) {
+            json.writeNumberProperty("total", total);
+            return;
+        }
+        json.writeObjectPropertyStart("total");
+        json.writeNumberProperty("value", total);
+        json.writeStringProperty("relation", isLowerBound ? "gte" : "eq");
+        json.writeEndObject();
+    }
+
+    /** @param score NaN: unknown */
+    static void writeMaxScore(float score, JsonGenerator json) {
+        if (Float.isNaN(score)) {
+            json.writeNullProperty("max_score");
+        } else {
+            json.writeNumberProperty("max_score", score);
+        }
+    }
+}

@@ -1,0 +1,91 @@
+package io.diagon.coordinator.api.search;
+
+import io.diagon.coordinator.core.search.SearchPhaseException;
+import io.diagon.coordinator.core.search.ShardFailure;
+import io.diagon.coordinator.http.RestErrors;
+import io.diagon.coordinator.http.RestResponse;
+import io.diagon.error.SearchException;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import tools.jackson.core.JsonGenerator;
+
+/** Writes shard failures. Equal failures of the same index are written once. */
+final class ShardFailureWriter {
+    private ShardFailureWriter() {}
+
+    static List<ShardFailure> distinct(List<ShardFailure> failures) {
+        record Cause(String index, int code, String reason) {}
+        Set<Cause> seen = new HashSet<>();
+        List<ShardFailure> first = new ArrayList<>();
+        for (ShardFailure failure : failures) {
+            Cause cause = new Cause(
+                    failure.shard().getIndexName(),
+                    failure.failure().getCode(),
+                    failure.failure().getReason());
+            if (seen.add(cause)) {
+                first.add(failure);
+            }
+        }
+        return first;
+    }
+
+    static void write(ShardFailure failure, JsonGenerator json) {
+        json.writeStartObject();
+        json.writeNumberProperty("shard", failure.shard().getNumber());
+        json.writeStringProperty("index", failure.shard().getIndexName());
+        if (!failure.nodeId().isEmpty()) {
+            json.writeStringProperty("node", failure.nodeId());
+        }
+        json.writeObjectPropertyStart("reason");
+        writeReason(failure, json);
+        json.writeEndObject();
+        json.writeEndObject();
+    }
+
+    private static void writeReason(ShardFailure failure, JsonGenerator json) {
+        RestErrors.writeFailure(
+                failure.failure().toBuilder()
+                        .setIndexName(failure.shard().getIndexName())
+                        .clearShard()
+                        .build(),
+                json);
+    }
+
+    /** The response to a search that failed. */
+    static RestResponse response(SearchPhaseException exception) {
+        return RestResponse.json(exception.status(), (RestResponse.ErrorBody) json -> {
+            json.writeStartObject();
+            writeMembers(exception, json);
+            json.writeEndObject();
+        });
+    }
+
+    /** Writes {@code error} and {@code status}. */
+    static void writeMembers(SearchPhaseException exception, JsonGenerator json) {
+        List<ShardFailure> failures = distinct(exception.failures());
+        json.writeObjectPropertyStart("error");
+        json.writeArrayPropertyStart("root_cause");
+        for (ShardFailure failure : failures) {
+            json.writeStartObject();
+            writeReason(failure, json);
+            json.writeEndObject();
+        }
+        json.writeEndArray();
+        json.writeStringProperty("type", "search_phase_execution_exception");
+        json.writeStringProperty("reason", String.valueOf(exception.getMessage()));
+        json.writeStringProperty("phase", exception.phase());
+        json.writeBooleanProperty("grouped", true);
+        json.writeArrayPropertyStart("failed_shards");
+        failures.forEach(failure -> write(failure, json));
+        json.writeEndArray();
+        if (exception.getCause() instanceof SearchException cause) {
+            json.writeObjectPropertyStart("caused_by");
+            RestErrors.writeFailure(cause.toFailure(), json);
+            json.writeEndObject();
+        }
+        json.writeEndObject();
+        json.writeNumberProperty("status", exception.status());
+    }
+}

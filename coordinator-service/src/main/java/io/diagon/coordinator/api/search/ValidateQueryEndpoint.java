@@ -1,0 +1,132 @@
+package io.diagon.coordinator.api.search;
+
+import com.google.protobuf.TextFormat;
+import io.diagon.coordinator.core.access.Action;
+import io.diagon.coordinator.core.search.SearchPhaseException;
+import io.diagon.coordinator.core.search.SearchRequest;
+import io.diagon.coordinator.core.search.SearchResponse;
+import io.diagon.coordinator.core.search.SearchService;
+import io.diagon.coordinator.core.search.ShardFailure;
+import io.diagon.coordinator.http.IndexParameters;
+import io.diagon.coordinator.http.RestEndpoint;
+import io.diagon.coordinator.http.RestMethod;
+import io.diagon.coordinator.http.RestRequest;
+import io.diagon.coordinator.http.RestResponse;
+import io.diagon.coordinator.http.RestRoutes;
+import io.diagon.dsl.json.Json;
+import io.diagon.error.ErrorCode;
+import io.diagon.error.SearchException;
+import io.diagon.protocol.common.Failure;
+import io.diagon.protocol.query.Query;
+import io.diagon.protocol.search.SearchBody;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.springframework.stereotype.Component;
+
+/** {@code _validate/query}: whether the shards accept a query. They run it until it matches one document. */
+@Component
+final class ValidateQueryEndpoint implements RestEndpoint {
+    private static final String PARAMETERS = IndexParameters.NAMES
+            + ",explain,rewrite,all_shards,q,df,default_operator,analyzer,analyze_wildcard,lenient";
+
+    private final SearchRequestBuilder requests;
+    private final SearchService service;
+
+    ValidateQueryEndpoint(SearchService service, SearchRequestBuilder requests) {
+        this.requests = requests;
+        this.service = service;
+    }
+
+    @Override
+    public void register(RestRoutes routes) {
+        for (RestMethod method : List.of(RestMethod.GET, RestMethod.POST)) {
+            routes.on(method, "/_validate/query", Action.VALIDATE_QUERY, this::validate, PARAMETERS);
+            routes.on(method, "/{index}/_validate/query", Action.VALIDATE_QUERY, this::validate, PARAMETERS);
+        }
+    }
+
+    private RestResponse validate(RestRequest request) {
+        boolean explains = request.flag("explain", false);
+        SearchRequest search;
+        try {
+            search = search(request);
+        } catch (SearchException failure) {
+            if (failure.code() == ErrorCode.INDEX_NOT_FOUND || failure.code() == ErrorCode.FORBIDDEN) {
+                throw failure;
+            }
+            return invalid(explains, failure.toFailure());
+        }
+        try {
+            SearchResponse response = service.search(search);
+            return response.failures().isEmpty()
+                    ? valid(explains, search, response)
+                    : invalid(explains, reason(response.failures()));
+        } catch (SearchPhaseException failure) {
+            return invalid(explains, reason(failure.failures()));
+        }
+    }
+
+    private SearchRequest search(RestRequest request) {
+        Json body = request.hasBody() ? request.json() : null;
+        if (body != null) {
+            body.members().forEach((name, value) -> {
+                if (!name.equals("query")) {
+                    throw value.error(ErrorCode.PARSING, "request does not support [" + name + "]");
+                }
+            });
+        }
+        Map<String, String> parameters = new HashMap<>(request.parameters());
+        parameters.remove("explain");
+        SearchRequest search = requests.build(
+                request.access(),
+                SearchParameters.withoutPipeline(request.parameter("index", ""), parameters),
+                body,
+                System.nanoTime(),
+                request.memory());
+        SearchBody.Builder checked = search.body().toBuilder();
+        checked.getShardBuilder().setSize(0).setTerminateAfter(1);
+        return search.withBody(checked.build());
+    }
+
+    private static Failure reason(List<ShardFailure> failures) {
+        return failures.getFirst().failure();
+    }
+
+    private static RestResponse valid(boolean explains, SearchRequest search, SearchResponse response) {
+        return RestResponse.object(json -> {
+            SearchResponseWriter.writeShards(
+                    response.plan().totalShards(), response.successfulShards(), List.of(), json);
+            json.writeBooleanProperty("valid", true);
+            if (explains) {
+                json.writeArrayPropertyStart("explanations");
+                for (SearchRequest.Target target : search.targets()) {
+                    json.writeStartObject();
+                    json.writeStringProperty("index", target.index().getName());
+                    json.writeBooleanProperty("valid", true);
+                    json.writeStringProperty(
+                            "explanation", explanation(search.body().getShard().getQuery()));
+                    json.writeEndObject();
+                }
+                json.writeEndArray();
+            }
+        });
+    }
+
+    /** The query as the shards get it; {@code *:*} for all documents. */
+    private static String explanation(Query query) {
+        return query.hasMatchAll()
+                ? "*:*"
+                : TextFormat.printer().emittingSingleLine(true).printToString(query);
+    }
+
+    private static RestResponse invalid(boolean explains, Failure reason) {
+        return RestResponse.object(json -> {
+            json.writeBooleanProperty("valid", false);
+            if (explains) {
+                json.writeStringProperty(
+                        "error", ErrorCode.of(reason.getCode()).type() + " [" + reason.getReason() + "]");
+            }
+        });
+    }
+}

@@ -1,0 +1,105 @@
+package io.diagon.coordinator.api.security;
+
+import com.github.benmanes.caffeine.cache.Cache;
+import com.github.benmanes.caffeine.cache.Caffeine;
+import io.diagon.coordinator.core.access.Action;
+import io.diagon.coordinator.core.access.Identity;
+import io.diagon.coordinator.core.access.resources.Resource;
+import io.diagon.coordinator.core.access.resources.ResourceKind;
+import io.diagon.coordinator.core.access.resources.ResourceRules;
+import io.diagon.coordinator.core.access.resources.SecurityStore;
+import io.diagon.coordinator.http.RestEndpoint;
+import io.diagon.coordinator.http.RestMethod;
+import io.diagon.coordinator.http.RestRequest;
+import io.diagon.coordinator.http.RestResponse;
+import io.diagon.coordinator.http.RestRoutes;
+import io.diagon.error.ErrorCode;
+import io.diagon.error.SearchException;
+import io.diagon.tls.NetworkSettings;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnBooleanProperty;
+import org.springframework.stereotype.Component;
+
+/** {@code authinfo} and {@code account}: tells users who they are, and changes their own password. */
+@Component
+@ConditionalOnBooleanProperty(NetworkSettings.SECURITY)
+final class AccountEndpoint implements RestEndpoint {
+    /** Each change is an entry in the Raft log and empties the caches of logins, and any user can make one. */
+    private static final Duration CHANGE_INTERVAL = Duration.ofSeconds(10);
+
+    record PasswordChange(String currentPassword, String password) {}
+
+    private final SecurityStore store;
+    private final Passwords passwords;
+    private final Cache<String, Boolean> recentlyChanged =
+            Caffeine.newBuilder().expireAfterWrite(CHANGE_INTERVAL).build();
+
+    AccountEndpoint(SecurityStore store, Passwords passwords) {
+        this.store = store;
+        this.passwords = passwords;
+    }
+
+    @Override
+    public void register(RestRoutes routes) {
+        for (RestMethod method : List.of(RestMethod.GET, RestMethod.POST)) {
+            SecurityApi.on(routes, method, SecurityApi.ROOT + "/authinfo", Action.ACCOUNT, AccountEndpoint::describe);
+        }
+        SecurityApi.on(routes, RestMethod.GET, SecurityApi.PATH + "account", Action.ACCOUNT, AccountEndpoint::describe);
+        SecurityApi.on(routes, RestMethod.PUT, SecurityApi.PATH + "account", Action.ACCOUNT, this::changePassword);
+    }
+
+    private static RestResponse describe(RestRequest request) {
+        Identity user = request.access().user();
+        return SecurityApi.json(
+                200,
+                ResourceKind.JSON
+                        .createObjectNode()
+                        .put("user", user.toString())
+                        .put("user_name", user.name())
+                        .put("is_reserved", false)
+                        .put("is_hidden", false)
+                        .put("is_internal_user", user.realm().equals(Identity.INTERNAL))
+                        .putNull("user_requested_tenant")
+                        .putPOJO("backend_roles", user.backendRoles())
+                        .putPOJO("custom_attribute_names", user.attributes().keySet())
+                        .putPOJO("roles", user.roles())
+                        .putPOJO("tenants", Map.of()));
+    }
+
+    private RestResponse changePassword(RestRequest request) {
+        Identity user = request.access().user();
+        if (!user.realm().equals(Identity.INTERNAL)) {
+            throw new SearchException(ErrorCode.FORBIDDEN, "only internal users have a password");
+        }
+        PasswordChange change = ResourceKind.read(SecurityApi.body(request), PasswordChange.class);
+        Passwords.checkLength(change.password);
+        String name = user.name();
+        String oldHash = store.current().require(ResourceKind.USERS, name).hash();
+        if (!passwords
+                .check(user.principal(), name, change.currentPassword, oldHash)
+                .exceptionally(_ -> false)
+                .join()) {
+            throw wrongPassword();
+        }
+        if (recentlyChanged.asMap().putIfAbsent(name, true) != null) {
+            throw new SearchException(
+                    ErrorCode.REJECTED_EXECUTION,
+                    "a password can be changed once in [" + CHANGE_INTERVAL.toSeconds() + "s]");
+        }
+        String newHash = Passwords.hash(change.password);
+        store.change(known -> {
+            Resource.User stored = known.require(ResourceKind.USERS, name);
+            if (!stored.hash().equals(oldHash) && !stored.hash().equals(newHash)) {
+                throw wrongPassword(); // an administrator has just changed it
+            }
+            return List.of(ResourceKind.USERS.change(name, stored.withHash(newHash)));
+        });
+        return SecurityApi.status(200, "'" + name + "' updated.");
+    }
+
+    private static SearchException wrongPassword() {
+        return ResourceRules.invalid("Could not validate your current password.");
+    }
+}

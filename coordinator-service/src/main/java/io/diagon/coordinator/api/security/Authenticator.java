@@ -1,0 +1,249 @@
+package io.diagon.coordinator.api.security;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.github.benmanes.caffeine.cache.Cache;
+import com.github.benmanes.caffeine.cache.Caffeine;
+import io.diagon.coordinator.core.access.Action;
+import io.diagon.coordinator.core.access.Identity;
+import io.diagon.coordinator.core.access.Privileges;
+import io.diagon.coordinator.core.access.resources.AuthenticationConfig;
+import io.diagon.coordinator.core.access.resources.Resource;
+import io.diagon.coordinator.core.access.resources.ResourceKind;
+import io.diagon.coordinator.core.access.resources.SecuritySnapshot;
+import io.diagon.coordinator.core.access.resources.UserVariables;
+import io.diagon.error.ErrorCode;
+import io.diagon.error.SearchException;
+import java.security.MessageDigest;
+import java.time.Duration;
+import java.util.Base64;
+import java.util.HashMap;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** Finds the user of an {@code Authorization} header. Never blocks; the result is complete at once if the credentials were checked before. Thread-safe. */
+public final class Authenticator implements AutoCloseable {
+    private static final int CACHED = 10_000;
+    private static final int MAX_BASIC_LENGTH = 1024;
+    private static final Duration TOKEN_RECHECK = Duration.ofMinutes(5);
+    private static final Duration NODE_SIGNATURE_LIFETIME = Duration.ofMinutes(1);
+    private static final Identity COORDINATOR =
+            Identity.of("node", "coordinator", Privileges.of(Set.of(Action.LIST_TASKS, Action.CANCEL_TASKS)));
+
+    /** The users of one version of the resources. */
+    private record Logins(SecuritySnapshot resources, Cache<String, Login> cache) {
+        Identity get(String key, Supplier<Identity> create) {
+            return cache.get(key, _ -> new Login(create.get(), Long.MAX_VALUE)).user;
+        }
+    }
+
+    private record Login(Identity user, long expiresMillis) {}
+
+    private final Supplier<SecuritySnapshot> resources;
+    private final Passwords passwords;
+    private final LongSupplier clock;
+    private final ExecutorService tokenThread = Passwords.thread("token-checks", 1024);
+
+    /** Used only by the token thread. */
+    private final Map<AuthenticationConfig.Issuer, JwtVerifier> verifiers = new HashMap<>();
+
+    private volatile @Nullable Logins logins;
+
+    /** @param clock milliseconds since the epoch */
+    public Authenticator(Supplier<SecuritySnapshot> resources, Passwords passwords, LongSupplier clock) {
+        this.resources = resources;
+        this.passwords = passwords;
+        this.clock = clock;
+    }
+
+    /**
+     * @param address of the client
+     * @param uri of the request
+     */
+    public CompletableFuture<Identity> authenticate(String header, String address, String uri) {
+        try {
+            Logins current = logins();
+            int space = header.indexOf(' ');
+            String credentials = header.substring(space + 1).strip();
+            return switch (header.substring(0, Math.max(0, space)).toLowerCase(Locale.ROOT)) {
+                case "basic" -> byPassword(current, header, address);
+                case "bearer" -> byJwt(current, credentials);
+                case "apikey" -> CompletableFuture.completedFuture(byApiToken(current, credentials));
+                case "node" -> CompletableFuture.completedFuture(bySignature(header, credentials, uri));
+                default -> throw unauthorized();
+            };
+        } catch (SearchException refused) {
+            return CompletableFuture.failedFuture(refused);
+        } catch (RejectedExecutionException full) {
+            return CompletableFuture.failedFuture(Passwords.tooMany());
+        }
+    }
+
+    @SuppressWarnings("ReferenceEquality") // a snapshot is an immutable object
+    private Logins logins() {
+        SecuritySnapshot now = resources.get();
+        if (now.version() == 0) {
+            throw new SearchException(ErrorCode.MASTER_NOT_DISCOVERED, "security is not initialized yet");
+        }
+        Logins known = logins;
+        if (known == null || known.resources != now) {
+            known = new Logins(
+                    now,
+                    Caffeine.newBuilder()
+                            .maximumSize(CACHED)
+                            .executor(Runnable::run)
+                            .build());
+            logins = known;
+        }
+        return known;
+    }
+
+    private CompletableFuture<Identity> byPassword(Logins current, String header, String address) {
+        String[] basic = decodeBasic(header);
+        if (basic.length < 2) {
+            throw unauthorized();
+        }
+        String name = basic[0];
+        Resource.User user = current.resources.all(ResourceKind.USERS).get(name);
+        return passwords
+                .check(address, name, basic[1], user == null ? null : user.hash())
+                .thenApply(isRight -> {
+                    if (!isRight || user == null) {
+                        throw unauthorized();
+                    }
+                    return current.get("user " + name, () -> {
+                        Map<String, String> attributes = new TreeMap<>();
+                        user.attributes().forEach((key, value) -> attributes.put("attr.internal." + key, value));
+                        return Identity.of(
+                                Identity.INTERNAL,
+                                name,
+                                user.backendRoles(),
+                                user.opendistroSecurityRoles(),
+                                attributes,
+                                current.resources);
+                    });
+                });
+    }
+
+    /** The name that a client claims by basic authentication; empty if there is none. */
+    public static String claimedName(String header) {
+        String[] basic = decodeBasic(header);
+        return basic.length < 2 ? "" : basic[0];
+    }
+
+    private static String[] decodeBasic(String header) {
+        String scheme = "Basic ";
+        try {
+            return header.length() <= MAX_BASIC_LENGTH && header.regionMatches(true, 0, scheme, 0, scheme.length())
+                    ? new String(
+                                    Base64.getDecoder()
+                                            .decode(header.substring(scheme.length())
+                                                    .strip()),
+                                    UTF_8)
+                            .split(":", 2)
+                    : new String[0];
+        } catch (IllegalArgumentException malformed) {
+            return new String[0];
+        }
+    }
+
+    private Identity byApiToken(Logins current, String secret) {
+        String id = Passwords.sha256(secret);
+        Resource.ApiToken token = current.resources.all(ResourceKind.API_TOKENS).get(id);
+        if (token == null || token.expiresAt() <= clock.getAsLong()) {
+            throw unauthorized();
+        }
+        return current.get(
+                "token " + id,
+                () -> Identity.of(
+                        "token",
+                        token.name(),
+                        Privileges.of(
+                                token.clusterPermissions(),
+                                token.indexPermissions(),
+                                new UserVariables(_ -> null),
+                                current.resources)));
+    }
+
+    private CompletableFuture<Identity> byJwt(Logins current, String token) {
+        String key = "jwt " + Passwords.sha256(token);
+        Login known = current.cache.getIfPresent(key);
+        if (known != null && clock.getAsLong() < known.expiresMillis) {
+            return CompletableFuture.completedFuture(known.user);
+        }
+        return CompletableFuture.supplyAsync(
+                () -> {
+                    Login login = verify(token, current.resources);
+                    current.cache.put(key, login);
+                    return login.user;
+                },
+                tokenThread);
+    }
+
+    private Login verify(String token, SecuritySnapshot known) {
+        Map<String, AuthenticationConfig.Issuer> issuers =
+                known.require(ResourceKind.CONFIG, SecuritySnapshot.CONFIG).issuers();
+        verifiers.keySet().retainAll(issuers.values());
+        for (Map.Entry<String, AuthenticationConfig.Issuer> domain : issuers.entrySet()) {
+            JwtVerifier.Subject subject = verifiers
+                    .computeIfAbsent(domain.getValue(), JwtVerifier::new)
+                    .verify(token)
+                    .orElse(null);
+            if (subject != null) {
+                return new Login(
+                        Identity.of(
+                                "jwt:" + domain.getKey(),
+                                subject.name(),
+                                subject.backendRoles(),
+                                List.of(),
+                                subject.attributes(),
+                                known),
+                        Math.min(subject.expiresMillis(), clock.getAsLong() + TOKEN_RECHECK.toMillis()));
+            }
+        }
+        throw unauthorized();
+    }
+
+    /** The header with which a coordinator asks another one about its tasks. It is valid for this URI and for a minute. */
+    public String sign(String uri) {
+        return signature(Long.toString(clock.getAsLong() + NODE_SIGNATURE_LIFETIME.toMillis()), uri);
+    }
+
+    private String signature(String expiry, String uri) {
+        return "Node " + expiry + '.'
+                + HexFormat.of()
+                        .formatHex(resources
+                                .get()
+                                .sign("request " + expiry + '.' + uri)
+                                .toByteArray());
+    }
+
+    private Identity bySignature(String header, String credentials, String uri) {
+        String expiry = credentials.split("\\.", 2)[0];
+        if (!MessageDigest.isEqual(
+                        header.getBytes(UTF_8), signature(expiry, uri).getBytes(UTF_8))
+                || Long.parseLong(expiry) < clock.getAsLong()) {
+            throw unauthorized();
+        }
+        return COORDINATOR;
+    }
+
+    public static SearchException unauthorized() {
+        return new SearchException(ErrorCode.UNAUTHENTICATED, "Unauthorized");
+    }
+
+    @Override
+    public void close() {
+        tokenThread.shutdownNow();
+    }
+}

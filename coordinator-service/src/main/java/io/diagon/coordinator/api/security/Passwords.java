@@ -1,0 +1,186 @@
+package io.diagon.coordinator.api.security;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.github.benmanes.caffeine.cache.Cache;
+import com.github.benmanes.caffeine.cache.Caffeine;
+import io.diagon.coordinator.core.access.resources.ResourceRules;
+import io.diagon.coordinator.core.access.resources.SecurityStore;
+import io.diagon.error.ErrorCode;
+import io.diagon.error.SearchException;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.time.Duration;
+import java.util.Base64;
+import java.util.HexFormat;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.ArrayBlockingQueue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Future;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+import org.springframework.security.crypto.bcrypt.BCrypt;
+
+/**
+ * Checks passwords. bcrypt takes about 60 ms, so results are cached, and one thread does all checks. Addresses with failed logins get a second thread
+ * that mostly sleeps: guessing then takes a twentieth of a core, and does not delay the first login of anybody else. Thread-safe.
+ */
+public final class Passwords implements AutoCloseable {
+    private static final int COST = 10;
+    private static final int MIN_BYTES = 8;
+
+    /** bcrypt ignores the rest. */
+    private static final int MAX_BYTES = 72;
+
+    /** This many different wrong passwords block a name at one address. A repeated password counts once. */
+    static final int MAX_GUESSES = 10;
+
+    private static final int FAILURES_OF_SUSPECT = 3;
+    private static final int PAUSE_FACTOR = 19;
+    private static final Duration WINDOW = Duration.ofMinutes(5);
+    private static final int CACHED = 20_000;
+
+    private final String salt = HexFormat.of().formatHex(SecurityStore.randomSecret());
+
+    /** Checked for unknown users, so that the time of a response does not tell which users exist. */
+    private final String unknownHash = BCrypt.gensalt(COST) + ".".repeat(31);
+
+    private final ExecutorService normal = thread("password-checks", 1024);
+    private final ExecutorService paced = thread("paced-password-checks", 8);
+    private final Cache<String, CompletableFuture<Boolean>> results =
+            Caffeine.newBuilder().maximumSize(CACHED).executor(Runnable::run).build();
+    private final Cache<String, Set<String>> guesses;
+    private final Cache<String, Integer> failures;
+
+    public Passwords(LongSupplier nanoClock) {
+        guesses = Caffeine.newBuilder()
+                .maximumSize(CACHED)
+                .ticker(nanoClock::getAsLong)
+                .expireAfterWrite(WINDOW)
+                .build();
+        failures = Caffeine.newBuilder()
+                .maximumSize(CACHED)
+                .ticker(nanoClock::getAsLong)
+                .expireAfterWrite(WINDOW)
+                .build();
+    }
+
+    static ExecutorService thread(String name, int queue) {
+        return new ThreadPoolExecutor(
+                1,
+                1,
+                0,
+                TimeUnit.SECONDS,
+                new ArrayBlockingQueue<>(queue),
+                Thread.ofPlatform().name(name).daemon().factory());
+    }
+
+    public static void checkLength(String password) {
+        int bytes = password.getBytes(UTF_8).length;
+        if (bytes < MIN_BYTES || bytes > MAX_BYTES) {
+            throw ResourceRules.invalid("a password has " + MIN_BYTES + " to " + MAX_BYTES + " bytes");
+        }
+    }
+
+    public static String hash(String password) {
+        checkLength(password);
+        return BCrypt.hashpw(password, BCrypt.gensalt(COST));
+    }
+
+    /**
+     * Whether the password is right. Does not block.
+     *
+     * @param hash null if there is no such user
+     */
+    public CompletableFuture<Boolean> check(String address, String user, String password, @Nullable String hash) {
+        String client = address + ' ' + user;
+        Set<String> wrong = guesses.getIfPresent(client);
+        if (wrong != null && wrong.size() >= MAX_GUESSES) {
+            return CompletableFuture.failedFuture(tooMany());
+        }
+        String key = sha256(salt + hash + user + ':' + password);
+        CompletableFuture<Boolean> result = results.getIfPresent(key);
+        if (result != null && result.state() == Future.State.SUCCESS && result.resultNow()) {
+            return result;
+        }
+        // A guess counts before it is checked. Otherwise a client could try the cache without waiting for bcrypt.
+        Set<String> tried = guesses.get(client, _ -> ConcurrentHashMap.newKeySet());
+        tried.add(key);
+        return results.get(key, _ -> start(address, password, Objects.requireNonNullElse(hash, unknownHash)))
+                .whenComplete((isRight, rejected) -> {
+                    if (rejected != null) {
+                        results.invalidate(key);
+                    } else if (isRight) {
+                        tried.remove(key);
+                    }
+                });
+    }
+
+    private CompletableFuture<Boolean> start(String address, String password, String hash) {
+        CompletableFuture<Boolean> result = new CompletableFuture<>();
+        BooleanSupplier check = () -> {
+            boolean isRight = password.getBytes(UTF_8).length <= MAX_BYTES && BCrypt.checkpw(password, hash);
+            if (!isRight) {
+                failures.asMap().merge(address, 1, Integer::sum);
+            }
+            result.complete(isRight);
+            return isRight;
+        };
+        submit(normal, result, () -> {
+            if (failures.asMap().getOrDefault(address, 0) < FAILURES_OF_SUSPECT) {
+                var _ = check.getAsBoolean();
+            } else {
+                submit(paced, result, () -> pauseIfWrong(check));
+            }
+        });
+        return result;
+    }
+
+    private static void pauseIfWrong(BooleanSupplier check) {
+        long start = System.nanoTime();
+        try {
+            if (!check.getAsBoolean()) {
+                TimeUnit.NANOSECONDS.sleep(PAUSE_FACTOR * (System.nanoTime() - start));
+            }
+        } catch (InterruptedException stopping) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    private static void submit(Executor thread, CompletableFuture<Boolean> result, Runnable work) {
+        try {
+            thread.execute(work);
+        } catch (RejectedExecutionException full) {
+            result.completeExceptionally(tooMany());
+        }
+    }
+
+    static SearchException tooMany() {
+        return new SearchException(ErrorCode.TOO_MANY_LOGINS, "too many failed logins, try again later");
+    }
+
+    /** In Base64 for URLs. */
+    public static String sha256(String text) {
+        try {
+            return Base64.getUrlEncoder()
+                    .withoutPadding()
+                    .encodeToString(MessageDigest.getInstance("SHA-256").digest(text.getBytes(UTF_8)));
+        } catch (NoSuchAlgorithmException unavailable) {
+            throw new IllegalStateException(unavailable);
+        }
+    }
+
+    @Override
+    public void close() {
+        normal.shutdownNow();
+        paced.shutdownNow();
+    }
+}

@@ -1,0 +1,143 @@
+package io.diagon.coordinator.api.security;
+
+import io.diagon.cluster.ClusterState;
+import io.diagon.coordinator.core.access.Access;
+import io.diagon.coordinator.core.access.Action;
+import io.diagon.coordinator.core.access.AuditLog;
+import io.diagon.coordinator.core.access.Identity;
+import io.diagon.coordinator.http.RestSecurity;
+import io.diagon.error.SearchException;
+import io.netty.channel.Channel;
+import io.netty.handler.codec.http.HttpHeaderNames;
+import io.netty.handler.codec.http.HttpRequest;
+import io.netty.handler.ipfilter.IpFilterRuleType;
+import io.netty.handler.ipfilter.IpSubnetFilterRule;
+import io.netty.util.NetUtil;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CopyOnWriteArraySet;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** Authenticates and authorizes each request, and reports it to the audit log. */
+public final class RequestLogins implements RestSecurity {
+    /** Wrong credentials are answered late, so that a client that tries again at once makes few requests. */
+    private static final long FAILURE_DELAY_MILLIS = 500;
+
+    private static final int MAX_LOGGED_DENIALS = 10;
+
+    private final Authenticator authenticator;
+    private final Supplier<ClusterState> state;
+    private final AuditLog audit;
+    private final List<IpSubnetFilterRule> proxies;
+
+    /** @param trustedProxies the networks, in CIDR notation, whose {@code X-Forwarded-For} is believed */
+    public RequestLogins(
+            Authenticator authenticator, Supplier<ClusterState> state, AuditLog audit, List<String> trustedProxies) {
+        this.authenticator = authenticator;
+        this.state = state;
+        this.audit = audit;
+        this.proxies = trustedProxies.stream()
+                .map(network -> new IpSubnetFilterRule(network, IpFilterRuleType.ACCEPT))
+                .toList();
+    }
+
+    @Override
+    public CompletableFuture<Login> login(HttpRequest request, Channel channel) {
+        String header = request.headers().get(HttpHeaderNames.AUTHORIZATION);
+        if (header == null) { // no failed login: many clients wait for this challenge
+            return CompletableFuture.completedFuture(new Refused(Authenticator.unauthorized()));
+        }
+        AuditLog.Request logged = new AuditLog.Request(
+                clientAddress(request, channel), request.method().name(), request.uri());
+        CompletableFuture<Login> login = new CompletableFuture<>();
+        var _ = authenticator
+                .authenticate(header, logged.address(), request.uri())
+                .whenComplete((user, failure) -> {
+                    if (failure == null) {
+                        login.complete(new Accepted(user, logged));
+                        return;
+                    }
+                    Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
+                    SearchException refusal =
+                            cause instanceof SearchException known ? known : Authenticator.unauthorized();
+                    audit.failedLogin(
+                            logged,
+                            Authenticator.claimedName(header),
+                            refusal.code().status());
+                    var _ = channel.eventLoop()
+                            .schedule(
+                                    () -> login.complete(new Refused(refusal)),
+                                    FAILURE_DELAY_MILLIS,
+                                    TimeUnit.MILLISECONDS);
+                });
+        return login;
+    }
+
+    /** Each proxy appends the address of its client. The entries before the last untrusted one may be forged. */
+    private String clientAddress(HttpRequest request, Channel channel) {
+        InetAddress address = ((InetSocketAddress) channel.remoteAddress()).getAddress();
+        if (isProxy(address)) {
+            String[] hops = String.join(",", request.headers().getAll("X-Forwarded-For"))
+                    .split(",", -1);
+            for (int i = hops.length - 1; i >= 0 && isProxy(address); i--) {
+                InetAddress hop = NetUtil.createInetAddressFromIpAddressString(hops[i].strip());
+                if (hop == null) {
+                    break;
+                }
+                address = hop;
+            }
+        }
+        return NetUtil.toAddressString(address);
+    }
+
+    private boolean isProxy(InetAddress address) {
+        return !proxies.isEmpty()
+                && proxies.stream().anyMatch(network -> network.matches(new InetSocketAddress(address, 0)));
+    }
+
+    private record Refused(SearchException refusal) implements Login {
+        @Override
+        public Access authorize(Action action, String indices) {
+            throw refusal;
+        }
+    }
+
+    private final class Accepted implements Login {
+        private final Identity user;
+        private final AuditLog.Request request;
+        private final Set<String> denials = new CopyOnWriteArraySet<>();
+
+        /** Null if the request has no route. */
+        private @Nullable Action action;
+
+        Accepted(Identity user, AuditLog.Request request) {
+            this.user = user;
+            this.request = request;
+        }
+
+        @Override
+        public Access authorize(Action ofRoute, String indices) {
+            action = ofRoute;
+            Access access = Access.toRoute(user, ofRoute, denial -> {
+                if (denials.size() < MAX_LOGGED_DENIALS) {
+                    denials.add(denial);
+                }
+            });
+            access.checkExpression(state.get(), indices);
+            return access;
+        }
+
+        @Override
+        public void answered(int status) {
+            if (action != null) {
+                audit.answered(request, user, action, denials, status);
+            }
+        }
+    }
+}

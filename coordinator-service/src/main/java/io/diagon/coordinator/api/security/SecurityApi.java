@@ -1,0 +1,64 @@
+package io.diagon.coordinator.api.security;
+
+import io.diagon.coordinator.core.access.Action;
+import io.diagon.coordinator.core.access.resources.ResourceKind;
+import io.diagon.coordinator.core.access.resources.ResourceRules;
+import io.diagon.coordinator.http.RestHandler;
+import io.diagon.coordinator.http.RestMethod;
+import io.diagon.coordinator.http.RestRequest;
+import io.diagon.coordinator.http.RestResponse;
+import io.diagon.coordinator.http.RestRoutes;
+import io.diagon.error.ErrorCode;
+import io.diagon.error.SearchException;
+import java.util.Map;
+import org.springframework.http.HttpStatus;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.JsonNode;
+
+/** The requests and responses of the security API, whose errors have another form than those of other APIs. */
+final class SecurityApi {
+    static final String ROOT = "/_plugins/_security";
+    static final String PATH = ROOT + "/api/";
+
+    private static final int MAX_BODY_BYTES = 4 << 20;
+
+    private SecurityApi() {}
+
+    static void on(RestRoutes routes, RestMethod method, String path, Action action, RestHandler handler) {
+        routes.onContent(
+                "application/json-patch+json",
+                method,
+                path,
+                action,
+                request -> {
+                    try {
+                        return handler.handle(request);
+                    } catch (SearchException failure) {
+                        return status(
+                                failure.code().status(), failure.toFailure().getReason());
+                    }
+                },
+                "");
+    }
+
+    /** The first parser accounts for the memory, and rejects what is malformed or nested too deeply. */
+    static JsonNode body(RestRequest request) {
+        if (request.body().size() > MAX_BODY_BYTES) {
+            throw new SearchException(
+                    ErrorCode.CONTENT_TOO_LONG, "request body has more than [" + MAX_BODY_BYTES + "] bytes");
+        }
+        try {
+            return ResourceKind.JSON.readTree(request.json().toBytes().toByteArray());
+        } catch (JacksonException tooLarge) {
+            throw ResourceRules.invalid("request body is not valid JSON");
+        }
+    }
+
+    static RestResponse status(int status, String message) {
+        return json(status, Map.of("status", HttpStatus.valueOf(status).name(), "message", message));
+    }
+
+    static RestResponse json(int status, Object body) {
+        return RestResponse.json(status, json -> ResourceKind.JSON.writeValue(json, body));
+    }
+}

@@ -1,0 +1,143 @@
+package io.diagon.coordinator.api.snapshot;
+
+import io.diagon.coordinator.core.access.Access;
+import io.diagon.coordinator.core.access.Action;
+import io.diagon.coordinator.core.access.resources.SecurityStore;
+import io.diagon.dsl.json.Json;
+import io.diagon.error.ErrorCode;
+import io.diagon.error.SearchException;
+import io.diagon.index.Wildcards;
+import io.diagon.protocol.cluster.GlobalState;
+import io.diagon.protocol.lifecycle.Policy;
+import io.diagon.protocol.repository.SnapshotMetadata;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** Selects what a restore takes from a snapshot besides indices: the whole global state, or resources by their kind and name. */
+final class NamedResources {
+    /** By the path of the kind in the security API. API tokens and the authentication of one cluster do not fit another. */
+    static final Map<String, Action> SECURITY = Map.of(
+            "internalusers",
+            Action.MANAGE_USERS,
+            "roles",
+            Action.MANAGE_ROLES,
+            "rolesmapping",
+            Action.MANAGE_ROLE_MAPPINGS,
+            "actiongroups",
+            Action.MANAGE_ACTION_GROUPS);
+
+    private static final Map<String, Action> GLOBAL = Map.of(
+            "cluster_settings",
+            Action.PUT_CLUSTER_SETTINGS,
+            "templates",
+            Action.PUT_TEMPLATE,
+            "index_templates",
+            Action.PUT_INDEX_TEMPLATE,
+            "component_templates",
+            Action.PUT_COMPONENT_TEMPLATE,
+            "ingest_pipelines",
+            Action.PUT_INGEST_PIPELINE,
+            "search_pipelines",
+            Action.PUT_SEARCH_PIPELINE,
+            "scripts",
+            Action.PUT_SCRIPT,
+            "functions",
+            Action.PUT_UDF,
+            "ism_policies",
+            Action.PUT_INDEX_POLICY,
+            "sm_policies",
+            Action.PUT_SNAPSHOT_POLICY);
+
+    private final Access access;
+    /** Patterns of names, by kind. */
+    private final Map<String, List<String>> patterns = new HashMap<>();
+    /** Kinds and names that the request gives without a wildcard, and that were not found yet. */
+    private final Set<List<String>> missing = new HashSet<>();
+
+    private NamedResources(Json body, Access access) {
+        this.access = access;
+        if (body.flag("include_global_state", false)) {
+            GLOBAL.keySet().forEach(kind -> patterns.put(kind, List.of("*")));
+        }
+        body.find("resources").ifPresent(resources -> {
+            resources.allowOnly(
+                    "resources",
+                    Stream.concat(GLOBAL.keySet().stream(), SECURITY.keySet().stream())
+                            .toArray(String[]::new));
+            resources.members().forEach((kind, names) -> {
+                patterns.put(kind, names.asTexts());
+                names.asTexts().stream()
+                        .filter(name -> !Wildcards.isPattern(name))
+                        .forEach(name -> missing.add(List.of(kind, name)));
+            });
+        });
+        patterns.keySet()
+                .forEach(kind -> access.require(Objects.requireNonNull(GLOBAL.getOrDefault(kind, SECURITY.get(kind)))));
+    }
+
+    /** The selected part of the metadata, without indices. Fails if a resource is missing, or if the user may not change it. */
+    static SnapshotMetadata select(SnapshotMetadata all, Json body, Access access) {
+        return new NamedResources(body, access).select(all);
+    }
+
+    private SnapshotMetadata select(SnapshotMetadata all) {
+        SnapshotMetadata.Builder selected = SnapshotMetadata.newBuilder();
+        GlobalState.Builder global = selected.getGlobalBuilder();
+        all.getGlobal().getPersistentSettingsMap().entrySet().stream()
+                .filter(setting -> takes("cluster_settings", setting.getKey()))
+                .forEach(setting -> global.putPersistentSettings(setting.getKey(), setting.getValue()));
+        all.getGlobal().getTemplatesList().stream()
+                .filter(template -> takes(
+                        switch (template.getKind()) {
+                            case COMPOSABLE -> "index_templates";
+                            case COMPONENT -> "component_templates";
+                            case LEGACY, UNRECOGNIZED -> "templates";
+                        },
+                        template.getName()))
+                .forEach(global::addTemplates);
+        all.getGlobal().getStoredCodeList().stream()
+                .filter(code -> takes(
+                        switch (code.getKind()) {
+                            case INGEST_PIPELINE -> "ingest_pipelines";
+                            case SEARCH_PIPELINE -> "search_pipelines";
+                            case UDF -> "functions";
+                            case SCRIPT, UNRECOGNIZED -> "scripts";
+                        },
+                        code.getId()))
+                .forEach(global::addStoredCode);
+        all.getGlobal().getPoliciesList().stream()
+                .filter(policy ->
+                        takes(policy.getKind() == Policy.Kind.INDEX ? "ism_policies" : "sm_policies", policy.getName()))
+                .forEach(global::addPolicies);
+        all.getSecurityList().stream()
+                .filter(resource ->
+                        SECURITY.containsKey(resource.getKind()) && takes(resource.getKind(), resource.getName()))
+                .forEach(selected::addSecurity);
+        if (!missing.isEmpty()) {
+            throw new SearchException(ErrorCode.RESOURCE_NOT_FOUND, "the snapshot does not have " + missing);
+        }
+        if (global.getPoliciesCount() > 0) {
+            access.requireEverywhere(Action.SEARCH, Action.DELETE_INDEX, Action.PUT_SETTINGS, Action.CHANGE_ALIASES);
+        }
+        return selected.build();
+    }
+
+    private boolean takes(String kind, String name) {
+        missing.remove(List.of(kind, name));
+        return patterns.getOrDefault(kind, List.of()).stream().anyMatch(pattern -> Wildcards.matches(pattern, name));
+    }
+
+    static SecurityStore require(@Nullable SecurityStore security) {
+        if (security == null) {
+            throw new SearchException(
+                    ErrorCode.ILLEGAL_ARGUMENT, "security is not enabled, so there are no users and roles");
+        }
+        return security;
+    }
+}

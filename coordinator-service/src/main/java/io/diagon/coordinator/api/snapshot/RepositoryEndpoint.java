@@ -1,0 +1,109 @@
+package io.diagon.coordinator.api.snapshot;
+
+import io.diagon.coordinator.core.access.Action;
+import io.diagon.coordinator.core.index.IndexCommands;
+import io.diagon.coordinator.http.RestEndpoint;
+import io.diagon.coordinator.http.RestMethod;
+import io.diagon.coordinator.http.RestRequest;
+import io.diagon.coordinator.http.RestResponse;
+import io.diagon.coordinator.http.RestRoutes;
+import io.diagon.coordinator.http.TimeoutParameters;
+import io.diagon.protocol.cluster.ClusterCommand;
+import io.diagon.protocol.cluster.Node;
+import io.diagon.protocol.repository.IntegrityResponse;
+import io.diagon.protocol.snapshot.OperationResult;
+import io.diagon.protocol.snapshot.Repository;
+import java.util.List;
+import java.util.TreeMap;
+import org.springframework.stereotype.Component;
+
+/** {@code _snapshot/{repository}}: registers, verifies and cleans repositories. */
+@Component
+final class RepositoryEndpoint implements RestEndpoint {
+    private static final String PATH = "/_snapshot/{repository}";
+
+    private final IndexCommands commands;
+    private final RepositoryClient repositories;
+    private final SnapshotCommands snapshots;
+
+    RepositoryEndpoint(IndexCommands commands, RepositoryClient repositories, SnapshotCommands snapshots) {
+        this.commands = commands;
+        this.repositories = repositories;
+        this.snapshots = snapshots;
+    }
+
+    @Override
+    public void register(RestRoutes routes) {
+        String timeouts = TimeoutParameters.NAMES;
+        routes.on(RestMethod.PUT, PATH, Action.PUT_REPOSITORY, this::put, timeouts + ",verify");
+        routes.on(RestMethod.POST, PATH, Action.PUT_REPOSITORY, this::put, timeouts + ",verify");
+        routes.on(RestMethod.GET, "/_snapshot", Action.GET_REPOSITORY, this::get, timeouts + ",local");
+        routes.on(RestMethod.GET, PATH, Action.GET_REPOSITORY, this::get, timeouts + ",local");
+        routes.on(RestMethod.DELETE, PATH, Action.DELETE_REPOSITORY, this::delete, timeouts);
+        routes.on(RestMethod.POST, PATH + "/_verify", Action.VERIFY_REPOSITORY, this::verify, timeouts);
+        routes.on(RestMethod.POST, PATH + "/_verify_integrity", Action.VERIFY_REPOSITORY, this::verifyIntegrity, "");
+        routes.on(RestMethod.POST, PATH + "/_cleanup", Action.CLEAN_REPOSITORY, this::cleanUp, timeouts);
+    }
+
+    private RestResponse put(RestRequest request) {
+        repositories.put(
+                RepositoryClient.parse(request.variable("repository"), request.json()),
+                request.flag("verify", true),
+                TimeoutParameters.master(request));
+        return RestResponse.acknowledged(true);
+    }
+
+    private RestResponse get(RestRequest request) {
+        List<Repository> found = repositories.matching(request.list("repository"));
+        return RestResponse.object(json -> found.forEach(repository -> {
+            json.writeObjectPropertyStart(repository.getName())
+                    .writeStringProperty("type", repository.getType())
+                    .writeObjectPropertyStart("settings");
+            new TreeMap<>(repository.getSettingsMap()).forEach(json::writeStringProperty);
+            json.writeEndObject().writeEndObject();
+        }));
+    }
+
+    private RestResponse delete(RestRequest request) {
+        for (String pattern : request.list("repository")) {
+            commands.execute(
+                    ClusterCommand.newBuilder().setDeleteRepository(pattern.equals("_all") ? "*" : pattern),
+                    TimeoutParameters.master(request));
+        }
+        return RestResponse.acknowledged(true);
+    }
+
+    private RestResponse verify(RestRequest request) {
+        List<Node> nodes = repositories.verify(repositories.get(request.variable("repository")));
+        return RestResponse.object(json -> {
+            json.writeObjectPropertyStart("nodes");
+            nodes.forEach(node -> json.writeObjectPropertyStart(node.getId())
+                    .writeStringProperty("name", node.getName())
+                    .writeEndObject());
+            json.writeEndObject();
+        });
+    }
+
+    private RestResponse verifyIntegrity(RestRequest request) {
+        IntegrityResponse result = repositories.verifyIntegrity(request.variable("repository"));
+        return RestResponse.object(json -> {
+            json.writeStringProperty("result", result.getAnomaliesCount() == 0 ? "pass" : "fail")
+                    .writeNumberProperty("snapshots", result.getSnapshots())
+                    .writeNumberProperty("blobs", result.getBlobs())
+                    .writeNumberProperty("size_in_bytes", result.getBytes())
+                    .writeNumberProperty("unused_blobs", result.getUnusedBlobs())
+                    .writeArrayPropertyStart("anomalies");
+            result.getAnomaliesList().forEach(json::writeString);
+            json.writeEndArray();
+        });
+    }
+
+    private RestResponse cleanUp(RestRequest request) {
+        OperationResult result = snapshots.await(
+                snapshots.delete(request.variable("repository"), List.of(), TimeoutParameters.master(request)));
+        return RestResponse.object(json -> json.writeObjectPropertyStart("results")
+                .writeNumberProperty("deleted_bytes", result.getDeletedBytes())
+                .writeNumberProperty("deleted_blobs", result.getDeletedBlobs())
+                .writeEndObject());
+    }
+}

@@ -1,0 +1,291 @@
+package io.diagon.coordinator.api.snapshot;
+
+import io.diagon.cluster.ClusterState;
+import io.diagon.cluster.DataStreams;
+import io.diagon.cluster.ShardCopies;
+import io.diagon.cluster.Snapshots;
+import io.diagon.coordinator.core.access.Access;
+import io.diagon.coordinator.core.access.Action;
+import io.diagon.coordinator.core.access.resources.SecurityStore;
+import io.diagon.coordinator.core.index.IndexCommands;
+import io.diagon.coordinator.core.index.IndexNames;
+import io.diagon.coordinator.core.index.IndexResolver;
+import io.diagon.coordinator.core.index.ResolvedIndex;
+import io.diagon.coordinator.core.index.SettingsParser;
+import io.diagon.dsl.json.Json;
+import io.diagon.error.ErrorCode;
+import io.diagon.error.SearchException;
+import io.diagon.index.Wildcards;
+import io.diagon.protocol.cluster.ClusterCommand;
+import io.diagon.protocol.cluster.IndexMetadata;
+import io.diagon.protocol.cluster.RestoreCommand;
+import io.diagon.protocol.cluster.ShardRouting;
+import io.diagon.protocol.lifecycle.ManagedIndex;
+import io.diagon.protocol.lifecycle.RecoverySource;
+import io.diagon.protocol.repository.SnapshotMetadata;
+import io.diagon.protocol.security.SecurityResource;
+import io.diagon.protocol.snapshot.Snapshot;
+import io.diagon.settings.IndexSettings;
+import io.diagon.settings.Setting;
+import io.diagon.settings.ValueType;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** Turns a restore request into the indices that the master creates, and waits for their primaries. Thread-safe. */
+public final class Restores {
+    /** A restore that waits ends when no primary has recovered for this long, because no node can take one. */
+    private static final Duration STALL = Duration.ofSeconds(30);
+
+    private static final Duration RENAME_TIME = Duration.ofSeconds(1);
+
+    private final IndexCommands commands;
+    private final RepositoryClient repositories;
+    private final @Nullable SecurityStore security;
+
+    /** @param security null without security */
+    public Restores(IndexCommands commands, RepositoryClient repositories, @Nullable SecurityStore security) {
+        this.commands = commands;
+        this.repositories = repositories;
+        this.security = security;
+    }
+
+    /** Starts the restore, and returns the names of the new indices. */
+    public List<String> start(String repository, String name, Json body, Access access, Duration timeout) {
+        body.allowOnly(
+                "restore",
+                "indices",
+                "ignore_unavailable",
+                "allow_no_indices",
+                "expand_wildcards",
+                "include_global_state",
+                "include_aliases",
+                "partial",
+                "rename_pattern",
+                "rename_replacement",
+                "rename_alias_pattern",
+                "rename_alias_replacement",
+                "index_settings",
+                "ignore_index_settings",
+                "storage_type",
+                "resources");
+        Snapshot snapshot = repositories.readable(repository, name);
+        SnapshotMetadata metadata = repositories.metadata(repository, snapshot);
+        SnapshotMetadata named = NamedResources.select(metadata, body, access);
+        RestoreCommand.Builder command = RestoreCommand.newBuilder().setGlobal(named.getGlobal());
+        Map<String, Snapshot.Index> entries =
+                snapshot.getIndicesList().stream().collect(Collectors.toMap(Snapshot.Index::getName, entry -> entry));
+        Set<String> names = new LinkedHashSet<>();
+        for (IndexMetadata source : select(metadata, body)) {
+            IndexMetadata index = restored(source, body)
+                    .setRecoverySource(recoverySource(
+                            repository, snapshot, Objects.requireNonNull(entries.get(source.getName())), body))
+                    .build();
+            if (!names.add(index.getName())) {
+                throw refused("several indices are renamed into the same index [" + index.getName() + "]");
+            }
+            authorize(source, index, access);
+            command.addIndices(index);
+        }
+        // Users and roles are a change of their own. They are checked first and stored last, so that a refusal of
+        // either change leaves nothing behind.
+        List<SecurityResource> resources = named.getSecurityList();
+        if (!resources.isEmpty()) {
+            SecurityStore.checkRestore(NamedResources.require(security).current(), resources);
+        }
+        commands.execute(ClusterCommand.newBuilder().setRestore(command), timeout);
+        if (!resources.isEmpty()) {
+            NamedResources.require(security).restore(resources);
+        }
+        return List.copyOf(names);
+    }
+
+    private void authorize(IndexMetadata source, IndexMetadata index, Access access) {
+        access.checkCopy(source, index.hasBacking() ? index.getBacking().getDataStream() : index.getName());
+        index.getAliasesMap()
+                .keySet()
+                .forEach(alias -> access.checkAlias(
+                        alias, index.toBuilder().clearAliases().build()));
+        if (commands.state().indices().containsKey(index.getName())) {
+            access.to(Action.DELETE_INDEX).checkName(commands.state(), index.getName());
+        }
+    }
+
+    /** The indices that the body names. Those that it names without their data stream are no backing indices any more. */
+    static List<IndexMetadata> select(SnapshotMetadata metadata, Json body) {
+        String expression = SnapshotOptions.indices(body);
+
+        ClusterState state = ClusterState.UNKNOWN.withIndices(metadata.getIndicesList().stream()
+                .map(index ->
+                        index.toBuilder().setState(IndexMetadata.State.OPEN).build())
+                .toList());
+        List<String> streams = DataStreams.matching(state, List.of(expression.split(",", -1)));
+        return IndexResolver.resolve(
+                        state,
+                        expression.startsWith("-") ? "*," + expression : expression,
+                        SnapshotOptions.options(body))
+                .stream()
+                .map(ResolvedIndex::index)
+                .map(index -> streams.contains(index.getBacking().getDataStream())
+                        ? index
+                        : index.toBuilder().clearBacking().build())
+                .toList();
+    }
+
+    private static IndexMetadata.Builder restored(IndexMetadata source, Json body) {
+        IndexMetadata.Builder index =
+                source.toBuilder().clearSplit().clearAliases().clearSettings().putAllSettings(settings(source, body));
+        if (source.hasBacking()) {
+            String stream = renamed(source.getBacking().getDataStream(), body, "rename_");
+            IndexNames.check(stream);
+            index.setName(DataStreams.indexName(stream, source.getBacking().getGeneration()))
+                    .getBackingBuilder()
+                    .setDataStream(stream);
+        } else {
+            index.setName(renamed(source.getName(), body, "rename_"));
+        }
+        IndexNames.check(index.getName());
+        if (!index.getName().equals(source.getName())) {
+            index.clearProvidedName();
+        }
+        if (body.flag("include_aliases", true)) {
+            source.getAliasesMap()
+                    .forEach((alias, metadata) -> index.putAliases(renamed(alias, body, "rename_alias_"), metadata));
+        }
+        // A policy could delete an old index at once. So only the restore of a whole cluster keeps it, and no template
+        // attaches one.
+        return body.flag("include_global_state", false) ? index : index.setManaged(ManagedIndex.getDefaultInstance());
+    }
+
+    private static Map<String, String> settings(IndexMetadata source, Json body) {
+        SettingsParser.Parsed asked =
+                SettingsParser.parse(body.find("index_settings").orElse(Json.EMPTY_OBJECT));
+        if (asked.analysis().getSerializedSize() > 0) {
+            throw refused("cannot modify setting [index.analysis] on restore");
+        }
+        List<String> ignored = body.find("ignore_index_settings")
+                .map(names -> List.of(String.join(",", names.asTexts()).split(",", -1)))
+                .orElse(List.of());
+        List<String> removed = new ArrayList<>(asked.removed());
+        // A pattern leaves the settings that describe the segments.
+        source.getSettingsMap().keySet().stream()
+                .filter(name -> ignored.contains(name)
+                        || (IndexSettings.catalogue()
+                                        .find(name)
+                                        .map(Setting::dynamic)
+                                        .orElse(true)
+                                && ignored.stream().anyMatch(pattern -> Wildcards.matches(pattern, name))))
+                .forEach(removed::add);
+        if (isRemote(body)) {
+            asked.values().put(IndexSettings.REPLICAS.name(), "0");
+            removed.add(IndexSettings.WAIT_FOR_ACTIVE_SHARDS.name());
+        }
+        return IndexSettings.overridden(source, asked.values(), removed);
+    }
+
+    private static boolean isRemote(Json body) {
+        return body.find("storage_type")
+                .map(type -> ValueType.choice("local", "remote_snapshot").parse(type.asText(), "storage_type"))
+                .orElse("local")
+                .equals("remote_snapshot");
+    }
+
+    private static String renamed(String name, Json body, String prefix) {
+        if (body.find(prefix + "pattern").isEmpty()
+                || body.find(prefix + "replacement").isEmpty()) {
+            return name;
+        }
+        long end = System.nanoTime() + RENAME_TIME.toNanos();
+        try {
+            return Pattern.compile(body.required(prefix + "pattern").asText())
+                    .matcher(new TimedText(name, end))
+                    .replaceAll(body.required(prefix + "replacement").asText());
+        } catch (IllegalArgumentException | IndexOutOfBoundsException | StackOverflowError invalid) {
+            throw new SearchException(
+                    ErrorCode.ILLEGAL_ARGUMENT,
+                    "invalid [" + prefix + "pattern] or its replacement: " + invalid.getMessage());
+        }
+    }
+
+    /** Ends a regular expression that backtracks for too long. */
+    private record TimedText(String text, long endNanos) implements CharSequence {
+        @Override
+        public char charAt(int index) {
+            if (System.nanoTime() - endNanos > 0) {
+                throw new IllegalArgumentException("it takes too long");
+            }
+            return text.charAt(index);
+        }
+
+        @Override
+        public int length() {
+            return text.length();
+        }
+
+        @Override
+        public CharSequence subSequence(int start, int end) {
+            return text.substring(start, end);
+        }
+
+        @Override
+        public String toString() {
+            return text;
+        }
+    }
+
+    /** With {@code partial}, a shard that the snapshot lacks starts empty. */
+    private static RecoverySource.Builder recoverySource(
+            String repository, Snapshot snapshot, Snapshot.Index entry, Json body) {
+        RecoverySource.Builder source = RecoverySource.newBuilder();
+        source.getSnapshotBuilder()
+                .setRepository(repository)
+                .setName(snapshot.getName())
+                .setUuid(snapshot.getUuid())
+                .setIndex(entry.getName())
+                .setRemote(isRemote(body));
+        for (int shard = 0; shard < entry.getShardsCount(); shard++) {
+            String manifest = entry.getShards(shard).getManifest();
+            source.getSnapshotBuilder().addManifests(manifest);
+            if (!manifest.isEmpty()) {
+                source.addShards(shard);
+            } else if (!body.flag("partial", false)) {
+                throw refused("index [" + entry.getName() + "] wasn't fully snapshotted - cannot restore");
+            }
+        }
+        return source;
+    }
+
+    private static SearchException refused(String reason) {
+        return new SearchException(ErrorCode.SNAPSHOT_RESTORE, reason);
+    }
+
+    /** Waits until every primary has started or has failed for good, and returns the state then. */
+    public ClusterState await(List<String> indices) {
+        for (String name : indices) {
+            while (!commands.await(state -> pending(state, name).findAny().isEmpty(), STALL)) {
+                if (pending(commands.state(), name)
+                        .allMatch(copy -> copy.getState() == ShardRouting.State.UNASSIGNED
+                                && System.currentTimeMillis() - copy.getUnassignedMillis() > STALL.toMillis())) {
+                    return commands.state();
+                }
+            }
+        }
+        return commands.state();
+    }
+
+    private static Stream<ShardRouting> pending(ClusterState state, String name) {
+        return Stream.ofNullable(state.indices().get(name))
+                .flatMap(index -> state.shards(index.getUuid()).stream()
+                        .filter(copy -> copy.getPrimary()
+                                && !ShardCopies.isActive(copy)
+                                && !Snapshots.hasFailedForGood(index, copy)));
+    }
+}

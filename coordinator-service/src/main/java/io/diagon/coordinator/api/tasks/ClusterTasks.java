@@ -1,0 +1,255 @@
+package io.diagon.coordinator.api.tasks;
+
+import io.diagon.cluster.ClusterState;
+import io.diagon.coordinator.core.admin.StatsCollector;
+import io.diagon.coordinator.core.admin.StatsCollector.Recovery;
+import io.diagon.coordinator.core.cluster.ClusterStateWatcher;
+import io.diagon.coordinator.core.cluster.NodeResolver;
+import io.diagon.coordinator.core.tasks.Task;
+import io.diagon.coordinator.core.tasks.TaskRegistry;
+import io.diagon.coordinator.http.RestRequest;
+import io.diagon.dsl.json.Json;
+import io.diagon.dsl.json.RawJson;
+import io.diagon.error.ErrorCode;
+import io.diagon.error.SearchException;
+import io.diagon.index.Wildcards;
+import io.diagon.protocol.cluster.Node;
+import io.diagon.protocol.cluster.NodeRole;
+import io.diagon.protocol.shard.ShardRecovery;
+import java.io.IOException;
+import java.net.URI;
+import java.net.URLEncoder;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
+import javax.net.ssl.SSLContext;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.springframework.stereotype.Component;
+
+/**
+ * The tasks of all nodes. Each coordinator knows its own and asks the others over HTTP. The tasks of data nodes are their recoveries. Tasks are
+ * described as {@code _tasks} returns them.
+ */
+@Component
+public final class ClusterTasks {
+    private static final Logger LOG = LoggerFactory.getLogger(ClusterTasks.class);
+    private static final Duration TIMEOUT = Duration.ofSeconds(10);
+
+    private final ClusterStateWatcher watcher;
+    private final TaskRegistry tasks;
+    private final StatsCollector stats;
+    private final Peers peers;
+    private final HttpClient client;
+
+    /**
+     * How to reach other coordinators.
+     *
+     * @param tls null: by plain HTTP
+     * @param authorization returns the header for a URI
+     */
+    public record Peers(@Nullable SSLContext tls, UnaryOperator<String> authorization) {}
+
+    ClusterTasks(ClusterStateWatcher watcher, TaskRegistry tasks, StatsCollector stats, Optional<Peers> secured) {
+        this.peers = secured.orElse(new Peers(null, _ -> ""));
+        HttpClient.Builder builder =
+                HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).connectTimeout(TIMEOUT);
+        this.client = (peers.tls == null ? builder : builder.sslContext(peers.tls)).build();
+        this.stats = stats;
+        this.watcher = watcher;
+        this.tasks = tasks;
+    }
+
+    /**
+     * Returns the tasks that the request selects, by node and id. Without a selection of actions, also nodes without tasks are listed.
+     *
+     * @param cancels whether to cancel them
+     */
+    public Map<Node, Map<String, Json>> select(RestRequest request, boolean cancels) {
+        ClusterState state = watcher.current();
+        Map<Node, Map<String, Json>> byNode = new LinkedHashMap<>();
+        Collection<Node> nodes = NodeResolver.resolve(state, request.list("nodes"), tasks.node());
+        boolean hasDataNodes =
+                nodes.stream().anyMatch(node -> node.getRolesList().contains(NodeRole.DATA));
+        List<Task> recoveries = hasDataNodes && !cancels && selects(request, Task.RECOVERY)
+                ? recoveries().stream()
+                        .filter(task -> isSelected(task, request))
+                        .toList()
+                : List.of();
+        for (Node node : nodes) {
+            Map<String, Json> own = new LinkedHashMap<>(select(node, request, cancels));
+            own.putAll(describe(recoveries.stream().filter(task -> runsOn(node, task)), request));
+            byNode.put(node, own);
+        }
+        if (!request.list("actions").isEmpty() || cancels) {
+            byNode.values().removeIf(Map::isEmpty);
+        }
+        return byNode;
+    }
+
+    private Map<String, Json> select(Node node, RestRequest request, boolean cancels) {
+        if (node.getId().equals(tasks.node())) {
+            return local(request, cancels);
+        }
+        if (!node.getRolesList().contains(NodeRole.COORDINATOR)) {
+            return Map.of();
+        }
+        String query = "?nodes=_local&detailed=" + request.flag("detailed", false)
+                + "&parent_task_id=" + encoded(request.parameter("parent_task_id", "")) + "&actions="
+                + encoded(String.join(",", request.list("actions")));
+        return tasksOf(ask(node, cancels ? "POST" : "GET", (cancels ? "/_tasks/_cancel" : "/_tasks") + query));
+    }
+
+    private static String encoded(String parameter) {
+        return URLEncoder.encode(parameter, StandardCharsets.UTF_8);
+    }
+
+    private Map<String, Json> local(RestRequest request, boolean cancels) {
+        List<Task> selected =
+                tasks.all().stream().filter(task -> isSelected(task, request)).toList();
+        if (cancels) {
+            selected.forEach(task -> task.cancellation().cancel());
+        }
+        return describe(selected.stream(), request);
+    }
+
+    private static boolean isSelected(Task task, RestRequest request) {
+        String parent = request.parameter("parent_task_id", "");
+        return (parent.isEmpty() || parent.equals(task.parentId())) && selects(request, task.action());
+    }
+
+    private static boolean selects(RestRequest request, String action) {
+        List<String> patterns = request.list("actions");
+        return patterns.isEmpty() || patterns.stream().anyMatch(pattern -> Wildcards.matches(pattern, action));
+    }
+
+    private static Map<String, Json> describe(Stream<Task> tasks, RestRequest request) {
+        Map<String, Json> described = new LinkedHashMap<>();
+        tasks.forEach(task -> described.put(task.id(), describe(task, request.flag("detailed", false))));
+        return described;
+    }
+
+    private static boolean runsOn(Node node, Task task) {
+        return task.id().startsWith(node.getId() + ':');
+    }
+
+    private List<Task> recoveries() {
+        ClusterState state = watcher.current();
+        return stats.recoveries(state, List.copyOf(state.indices().values()), true).stream()
+                .map(ClusterTasks::task)
+                .toList();
+    }
+
+    private static Task task(Recovery recovery) {
+        ShardRecovery progress = recovery.progress();
+        int shard = progress.getShard().getNumber();
+        long start = progress.getStartMillis();
+        return Task.recovery(
+                recovery.target().getId(),
+                Objects.hash(recovery.index().getUuid(), shard, start) & Integer.MAX_VALUE,
+                "recovery of [" + recovery.index().getName() + "][" + shard + "] on "
+                        + recovery.target().getName(),
+                start);
+    }
+
+    private static Json describe(Task task, boolean detailed) {
+        return Json.parse(RawJson.bytes(json -> task.write(detailed, json)));
+    }
+
+    /** The description of a running task; null if it has ended. */
+    public @Nullable Json find(String id) {
+        Task here = tasks.find(id);
+        if (here != null) {
+            return describe(here, true);
+        }
+        Node node = nodeOf(id);
+        if (node != null && !node.getRolesList().contains(NodeRole.COORDINATOR)) {
+            return recoveries().stream()
+                    .filter(task -> task.id().equals(id))
+                    .findFirst()
+                    .map(task -> describe(task, true))
+                    .orElse(null);
+        }
+        return node == null
+                ? null
+                : tasksOf(ask(node, "GET", "/_tasks?nodes=_local&detailed=true"))
+                        .get(id);
+    }
+
+    /** Cancels a running task. Returns its description; null if it has ended. */
+    public @Nullable Json cancel(String id) {
+        Task here = tasks.find(id);
+        if (here != null) {
+            here.cancellation().cancel();
+            return describe(here, true);
+        }
+        Json running = find(id);
+        Node node = nodeOf(id);
+        if (running != null
+                && !Objects.requireNonNull(running.members().get("cancellable")).asBoolean()) {
+            throw new SearchException(ErrorCode.ILLEGAL_ARGUMENT, "task [" + id + "] doesn't support this operation");
+        }
+        if (running != null && node != null) {
+            ask(node, "POST", "/_tasks/" + id + "/_cancel");
+        }
+        return running;
+    }
+
+    /** The other coordinator that runs the task; null if there is none. */
+    private @Nullable Node nodeOf(String taskId) {
+        int colon = taskId.lastIndexOf(':');
+        if (colon < 0) {
+            throw new SearchException(ErrorCode.ILLEGAL_ARGUMENT, "malformed task id " + taskId);
+        }
+        String id = taskId.substring(0, colon);
+        return id.equals(tasks.node()) ? null : watcher.current().node(id);
+    }
+
+    /** @param answer of another coordinator about its own tasks */
+    private static Map<String, Json> tasksOf(@Nullable Json answer) {
+        Map<String, Json> tasks = new LinkedHashMap<>();
+        if (answer != null) {
+            members(answer, "nodes").values().forEach(node -> tasks.putAll(members(node, "tasks")));
+        }
+        return tasks;
+    }
+
+    private static Map<String, Json> members(Json object, String name) {
+        Json member = object.members().get(name);
+        return member == null ? Map.of() : member.members();
+    }
+
+    /** Sends a request to another coordinator; null if it does not answer. */
+    private @Nullable Json ask(Node node, String method, String path) {
+        HttpRequest request = HttpRequest.newBuilder(URI.create((peers.tls == null ? "http://" : "https://")
+                        + node.getHost()
+                        + ':'
+                        + node.getHttpPort()
+                        + path))
+                .timeout(TIMEOUT)
+                .header("Authorization", peers.authorization.apply(path))
+                .method(method, HttpRequest.BodyPublishers.noBody())
+                .build();
+        try {
+            return Json.parse(client.send(request, HttpResponse.BodyHandlers.ofByteArray())
+                    .body());
+        } catch (IOException | SearchException unavailable) {
+            LOG.warn("coordinator does not tell its tasks [{}]: {}", node.getName(), unavailable.getMessage());
+            return null;
+        } catch (InterruptedException interrupted) {
+            Thread.currentThread().interrupt();
+            throw new SearchException(ErrorCode.TASK_CANCELLED, "interrupted while asking for tasks", interrupted);
+        }
+    }
+}

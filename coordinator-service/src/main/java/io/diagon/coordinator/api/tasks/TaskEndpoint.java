@@ -1,0 +1,201 @@
+package io.diagon.coordinator.api.tasks;
+
+import com.google.protobuf.ByteString;
+import io.diagon.coordinator.api.cluster.NodesEndpoint;
+import io.diagon.coordinator.core.access.Action;
+import io.diagon.coordinator.core.cluster.ClusterStateWatcher;
+import io.diagon.coordinator.core.tasks.TaskRegistry;
+import io.diagon.coordinator.http.RestEndpoint;
+import io.diagon.coordinator.http.RestMethod;
+import io.diagon.coordinator.http.RestRequest;
+import io.diagon.coordinator.http.RestResponse;
+import io.diagon.coordinator.http.RestRoutes;
+import io.diagon.dsl.json.Json;
+import io.diagon.dsl.json.RawJson;
+import io.diagon.error.ErrorCode;
+import io.diagon.error.SearchException;
+import io.diagon.protocol.cluster.Node;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import org.springframework.stereotype.Component;
+import tools.jackson.core.JsonGenerator;
+
+/** {@code _tasks}: lists, shows and cancels the tasks of all coordinators. */
+@Component
+final class TaskEndpoint implements RestEndpoint {
+    private static final String SELECTION = "nodes,actions,detailed,parent_task_id,group_by,timeout";
+    /** A task on another coordinator can only be polled. */
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
+
+    private final ClusterStateWatcher watcher;
+    private final TaskRegistry registry;
+    private final ClusterTasks tasks;
+    private final TaskResults results;
+
+    TaskEndpoint(ClusterStateWatcher watcher, TaskRegistry registry, ClusterTasks tasks, TaskResults results) {
+        this.watcher = watcher;
+        this.registry = registry;
+        this.tasks = tasks;
+        this.results = results;
+    }
+
+    @Override
+    public void register(RestRoutes routes) {
+        routes.on(
+                RestMethod.GET,
+                "/_tasks",
+                Action.LIST_TASKS,
+                request -> registry.call("cluster:monitor/tasks/lists", "", json -> {}, task -> {
+                    task.track(request.memory());
+                    return list(request, false);
+                }),
+                SELECTION + ",wait_for_completion");
+        routes.on(
+                RestMethod.POST,
+                "/_tasks/_cancel",
+                Action.CANCEL_TASKS,
+                request -> list(request, true),
+                SELECTION + ",wait_for_completion");
+        routes.on(RestMethod.GET, "/_tasks/{task_id}", Action.GET_TASK, this::get, "wait_for_completion,timeout");
+        routes.on(
+                RestMethod.POST,
+                "/_tasks/{task_id}/_cancel",
+                Action.CANCEL_TASKS,
+                this::cancel,
+                "wait_for_completion,nodes");
+    }
+
+    private RestResponse list(RestRequest request, boolean cancels) {
+        Map<Node, Map<String, Json>> byNode = tasks.select(request, cancels);
+        return RestResponse.object(json -> write(byNode, request.parameter("group_by", "nodes"), json));
+    }
+
+    private static void write(Map<Node, Map<String, Json>> byNode, String grouping, JsonGenerator json) {
+        switch (grouping) {
+            case "nodes" -> {
+                json.writeObjectPropertyStart("nodes");
+                byNode.forEach((node, own) -> {
+                    json.writeObjectPropertyStart(node.getId());
+                    NodesEndpoint.writeNode(node, json);
+                    json.writeObjectPropertyStart("tasks");
+                    own.forEach((id, task) -> write(id, task, json));
+                    json.writeEndObject();
+                    json.writeEndObject();
+                });
+                json.writeEndObject();
+            }
+            case "parents" -> {
+                Map<String, Map<String, Json>> byParent = byParent(byNode);
+                json.writeObjectPropertyStart("tasks");
+                byParent.getOrDefault("", Map.of()).forEach((id, task) -> {
+                    json.writeName(id);
+                    writeWithChildren(id, task, byParent, json);
+                });
+                json.writeEndObject();
+            }
+            case "none" -> {
+                json.writeArrayPropertyStart("tasks");
+                byNode.values().forEach(own -> own.values().forEach(task -> RawJson.write(json, task.toBytes())));
+                json.writeEndArray();
+            }
+            default ->
+                throw new SearchException(
+                        ErrorCode.ILLEGAL_ARGUMENT,
+                        "[group_by] must be [nodes, parents, none], got [" + grouping + "]");
+        }
+    }
+
+    /** The tasks by the id of their parent. It is empty if the parent is not listed, or if there is none. */
+    private static Map<String, Map<String, Json>> byParent(Map<Node, Map<String, Json>> byNode) {
+        Map<String, Json> all = new LinkedHashMap<>();
+        byNode.values().forEach(all::putAll);
+        Map<String, Map<String, Json>> byParent = new HashMap<>();
+        all.forEach((id, task) -> {
+            Json parent = task.members().get("parent_task_id");
+            String known = parent != null && all.containsKey(parent.asText()) ? parent.asText() : "";
+            byParent.computeIfAbsent(known, _ -> new LinkedHashMap<>()).put(id, task);
+        });
+        return byParent;
+    }
+
+    private static void writeWithChildren(
+            String id, Json task, Map<String, Map<String, Json>> byParent, JsonGenerator json) {
+        json.writeStartObject();
+        task.members().forEach((name, value) -> write(name, value, json));
+        Map<String, Json> children = byParent.get(id);
+        if (children != null) {
+            json.writeArrayPropertyStart("children");
+            children.forEach((childId, child) -> writeWithChildren(childId, child, byParent, json));
+            json.writeEndArray();
+        }
+        json.writeEndObject();
+    }
+
+    private static void write(String id, Json task, JsonGenerator json) {
+        json.writeName(id);
+        RawJson.write(json, task.toBytes());
+    }
+
+    private RestResponse get(RestRequest request) {
+        String id = request.variable("task_id");
+        long end = System.nanoTime()
+                + request.time("timeout", Duration.ofSeconds(30)).toNanos();
+        boolean waits = request.flag("wait_for_completion", false);
+        Json running = tasks.find(id);
+        while (running != null && waits) {
+            if (System.nanoTime() - end >= 0) {
+                throw new SearchException(
+                        ErrorCode.RECEIVE_TIMEOUT, "Timed out waiting for completion of [" + id + "]");
+            }
+            pause();
+            running = tasks.find(id);
+        }
+        if (running != null) {
+            Json task = running;
+            return RestResponse.object(json -> {
+                json.writeBooleanProperty("completed", false);
+                json.writeName("task");
+                RawJson.write(json, task.toBytes());
+            });
+        }
+        ByteString result = results.find(id, request.memory());
+        if (result == null) {
+            throw missing(id);
+        }
+        return RestResponse.json(json -> RawJson.write(json, result));
+    }
+
+    private static void pause() {
+        try {
+            Thread.sleep(POLL_INTERVAL);
+        } catch (InterruptedException interrupted) {
+            Thread.currentThread().interrupt();
+            throw new SearchException(ErrorCode.TASK_CANCELLED, "interrupted while waiting for a task", interrupted);
+        }
+    }
+
+    private RestResponse cancel(RestRequest request) {
+        String id = request.variable("task_id");
+        Json task = tasks.cancel(id);
+        Node node = watcher.current().node(nodeId(id));
+        if (task == null || node == null) {
+            throw missing(id);
+        }
+        return RestResponse.object(json -> write(Map.of(node, Map.of(id, task)), "nodes", json));
+    }
+
+    private static String nodeId(String taskId) {
+        return taskId.substring(0, taskId.lastIndexOf(':'));
+    }
+
+    private SearchException missing(String id) {
+        return new SearchException(
+                ErrorCode.RESOURCE_NOT_FOUND,
+                watcher.current().node(nodeId(id)) == null
+                        ? "task [" + id + "] belongs to the node [" + nodeId(id)
+                                + "] which isn't part of the cluster and there is no record of the task"
+                        : "task [" + id + "] isn't running and hasn't stored its results");
+    }
+}

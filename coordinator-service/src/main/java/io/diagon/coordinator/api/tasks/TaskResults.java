@@ -1,0 +1,92 @@
+package io.diagon.coordinator.api.tasks;
+
+import com.google.protobuf.ByteString;
+import io.diagon.coordinator.core.access.Access;
+import io.diagon.coordinator.core.cluster.ClusterStateWatcher;
+import io.diagon.coordinator.core.cluster.MasterClient;
+import io.diagon.coordinator.core.search.DocumentReader;
+import io.diagon.coordinator.core.write.BulkExecutor;
+import io.diagon.coordinator.core.write.BulkExecutor.BulkItem;
+import io.diagon.coordinator.core.write.BulkExecutor.BulkItemResponse;
+import io.diagon.coordinator.core.write.BulkExecutor.BulkOptions;
+import io.diagon.error.SearchException;
+import io.diagon.memory.RequestMemory;
+import io.diagon.protocol.cluster.ClusterCommand;
+import io.diagon.protocol.cluster.CreateIndexCommand;
+import io.diagon.protocol.cluster.NodeRole;
+import io.diagon.protocol.mapping.Dynamic;
+import io.diagon.protocol.mapping.IndexMapping;
+import io.diagon.protocol.node.RefreshPolicy;
+import io.diagon.protocol.write.GetRequest;
+import io.diagon.protocol.write.GetResponse;
+import io.diagon.protocol.write.WriteOperation;
+import java.time.Duration;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** Keeps the results of background tasks in the index {@code .tasks}, so that they outlive their coordinator. */
+public final class TaskResults {
+    private static final String INDEX = ".tasks";
+    private static final Duration TIMEOUT = Duration.ofMinutes(1);
+
+    private final ClusterStateWatcher watcher;
+    private final MasterClient master;
+    private final BulkExecutor writes;
+    private final DocumentReader reader;
+
+    public TaskResults(ClusterStateWatcher watcher, MasterClient master, BulkExecutor writes, DocumentReader reader) {
+        this.watcher = watcher;
+        this.master = master;
+        this.writes = writes;
+        this.reader = reader;
+    }
+
+    /** @param result a JSON object with the task and its response or error */
+    public void store(String taskId, ByteString result) {
+        if (!watcher.current().indices().containsKey(INDEX)) {
+            createIndex();
+        }
+        WriteOperation operation = WriteOperation.newBuilder()
+                .setType(WriteOperation.Type.INDEX)
+                .setId(taskId)
+                .setSource(result)
+                .build();
+        BulkItemResponse response = writes.execute(
+                new BulkItem(INDEX, operation, false, null, null),
+                new BulkOptions(
+                        Access.UNRESTRICTED, RefreshPolicy.NONE, BulkOptions.DEFAULT_TIMEOUT, BulkOptions.FROM_INDEX));
+        if (response.hasFailed()) {
+            throw new SearchException(response.result().getFailure());
+        }
+    }
+
+    private void createIndex() {
+        long dataNodes = watcher.current().nodes().values().stream()
+                .filter(node -> node.getRolesList().contains(NodeRole.DATA))
+                .count();
+        CreateIndexCommand command = CreateIndexCommand.newBuilder()
+                .setName(INDEX)
+                .setAutoCreate(true)
+                .putSettings("index.number_of_shards", "1")
+                .putSettings("index.number_of_replicas", dataNodes > 1 ? "1" : "0")
+                .setMapping(IndexMapping.newBuilder().setDynamic(Dynamic.DYNAMIC_FALSE))
+                .build();
+        master.execute(ClusterCommand.newBuilder().setCreateIndex(command).build(), TIMEOUT);
+    }
+
+    /** The stored result; null if there is none. */
+    public @Nullable ByteString find(String taskId, RequestMemory memory) {
+        if (!watcher.current().indices().containsKey(INDEX)) {
+            return null;
+        }
+        GetRequest.Document document =
+                GetRequest.Document.newBuilder().setId(taskId).setSource(true).build();
+        GetResponse.Document found = reader.read(
+                        List.of(new DocumentReader.GetItem(INDEX, "", document)),
+                        DocumentReader.ReadOptions.of(Access.UNRESTRICTED, true, false, ""),
+                        memory)
+                .getFirst()
+                .orThrow();
+        return found.getFound() ? found.getSource() : null;
+    }
+}

@@ -1,0 +1,71 @@
+package io.diagon.coordinator.api.tasks;
+
+import com.google.protobuf.ByteString;
+import io.diagon.coordinator.core.tasks.Task;
+import io.diagon.coordinator.core.tasks.TaskRegistry;
+import io.diagon.coordinator.http.RestErrors;
+import io.diagon.coordinator.http.RestRequest;
+import io.diagon.coordinator.http.RestResponse;
+import io.diagon.dsl.json.RawJson;
+import io.diagon.error.GrpcFailures;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.springframework.stereotype.Component;
+
+/** Runs a request as a task: while its client waits, or in the background with {@code wait_for_completion=false}. */
+@Component
+public final class TaskRunner {
+    private final TaskRegistry tasks;
+    private final TaskResults results;
+
+    TaskRunner(TaskRegistry tasks, TaskResults results) {
+        this.tasks = tasks;
+        this.results = results;
+    }
+
+    /**
+     * @param action the name of the task, as in OpenSearch
+     * @param work in the background, it runs after the memory of the request was released
+     */
+    public RestResponse run(
+            RestRequest request,
+            String action,
+            String description,
+            Task.Status status,
+            Function<Task, RestResponse.JsonResponse> work) {
+        if (request.flag("wait_for_completion", true)) {
+            return tasks.call(action, description, status, work);
+        }
+        Task started = tasks.start(
+                action, description, status, task -> results.store(task.id(), result(task, () -> work.apply(task))));
+        return RestResponse.object(json -> json.writeStringProperty("task", started.id()));
+    }
+
+    /** What {@code _tasks} shows of a task that has ended. */
+    private static ByteString result(Task task, Supplier<RestResponse.JsonResponse> work) {
+        RestResponse.Body response;
+        String name;
+        try {
+            response = work.get().body();
+            name = "response";
+        } catch (RuntimeException failure) {
+            response = json -> {
+                json.writeStartObject();
+                RestErrors.writeFailure(GrpcFailures.toFailure(failure), json);
+                json.writeEndObject();
+            };
+            name = "error";
+        }
+        RestResponse.Body body = response;
+        String member = name;
+        return ByteString.copyFrom(RawJson.bytes(json -> {
+            json.writeStartObject();
+            json.writeBooleanProperty("completed", true);
+            json.writeName("task");
+            task.write(true, json);
+            json.writeName(member);
+            body.write(json);
+            json.writeEndObject();
+        }));
+    }
+}

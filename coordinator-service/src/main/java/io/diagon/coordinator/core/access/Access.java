@@ -1,0 +1,162 @@
+package io.diagon.coordinator.core.access;
+
+import com.google.protobuf.ByteString;
+import io.diagon.cluster.ClusterState;
+import io.diagon.error.ErrorCode;
+import io.diagon.error.SearchException;
+import io.diagon.index.Wildcards;
+import io.diagon.protocol.cluster.IndexMetadata;
+import io.diagon.protocol.common.ShardId;
+import io.diagon.protocol.search.SearchContext;
+import java.util.Map;
+import java.util.function.Consumer;
+
+/**
+ * Authorizes the parts of one request. It travels with the request, which changes threads. A method that is given a cluster state needs the whole one.
+ *
+ * @param action what the request does to its indices
+ * @param denials gets each refusal for the audit log, also those of single items
+ */
+public record Access(Identity user, Action action, Consumer<String> denials) {
+    /** For what the coordinator does on its own. */
+    public static final Access UNRESTRICTED = new Access(Identity.UNRESTRICTED, Action.SEARCH, _ -> {});
+
+    /** Fails unless the user may use a route with this action. */
+    public static Access toRoute(Identity user, Action action, Consumer<String> denials) {
+        Access access = new Access(user, action.onIndices(), denials);
+        access.require(action);
+        return access;
+    }
+
+    public Access to(Action other) {
+        return new Access(user, other, denials);
+    }
+
+    public boolean isUnrestricted() {
+        return user.privileges().permitsEverywhere(action);
+    }
+
+    public void require(Action other) {
+        if (!user.privileges().permits(other)) {
+            throw to(other).denied("");
+        }
+    }
+
+    /** The state with only the permitted indices and their visible fields. Patterns and aliases that are resolved in it find nothing else. */
+    public ClusterState view(ClusterState state) {
+        return user.privileges().view(state, action);
+    }
+
+    /** Checks the names of an index expression. Its patterns need no check, because they are resolved in the {@link #view}. */
+    public void checkExpression(ClusterState state, String expression) {
+        if (isUnrestricted()) {
+            return;
+        }
+        for (String name : expression.split(",", -1)) {
+            if (!name.isEmpty() && !name.equals("_all") && !name.startsWith("-") && !Wildcards.isPattern(name)) {
+                checkName(state, name);
+            }
+        }
+    }
+
+    /** Checks the name of an index or alias. The error for a forbidden name is the same whether it exists or not. */
+    public void checkName(ClusterState state, String name) {
+        if (isUnrestricted()) {
+            return;
+        }
+        Map<String, IndexMetadata> permitted = view(state).indices();
+        boolean isPermitted = state.indices().containsKey(name)
+                ? permitted.containsKey(name)
+                : user.privileges().permits(action, name)
+                        || permitted.values().stream().anyMatch(index -> index.containsAliases(name));
+        if (!isPermitted) {
+            throw denied(name);
+        }
+    }
+
+    /** A write may create its index with either of two permissions. */
+    public void checkAutoCreate(String name) {
+        if (!user.privileges().permits(Action.AUTO_CREATE_INDEX, name)
+                && !user.privileges().permits(Action.CREATE_INDEX, name)) {
+            throw to(Action.CREATE_INDEX).denied(name);
+        }
+    }
+
+    /**
+     * Checks an alias that is added to an index or removed from it. Permissions on an alias apply to its indices, so the alias must not give the user
+     * any that the index does not.
+     */
+    public void checkAlias(String alias, IndexMetadata index) {
+        Privileges privileges = user.privileges();
+        if (!privileges.permits(Action.CHANGE_ALIASES, alias)) {
+            throw to(Action.CHANGE_ALIASES).denied(alias);
+        }
+        for (Action each : Action.values()) {
+            if (privileges.permits(each, alias) && !privileges.permits(each, index)) {
+                throw to(each).denied(index.getName());
+            }
+        }
+    }
+
+    /** Checks a restore or a resize. The copy has none of the rules of its source, so the user must be allowed to read all of the source. */
+    public void checkCopy(IndexMetadata source, String target) {
+        Privileges privileges = user.privileges();
+        if (!privileges.permits(Action.SEARCH, source)
+                || !privileges.rules(source).equals(IndexRules.NONE)) {
+            throw to(Action.SEARCH).denied(source.getName());
+        }
+        if (!privileges.permits(Action.CREATE_INDEX, target)) {
+            throw to(Action.CREATE_INDEX).denied(target);
+        }
+    }
+
+    /** Policies run without a user, on any index. So their author needs what they do on all indices. */
+    public void requireEverywhere(Action... actions) {
+        for (Action each : actions) {
+            if (!user.privileges().permitsEverywhere(each)) {
+                throw to(each).denied("*");
+            }
+        }
+    }
+
+    /** Checks a shard that is read, and returns the {@code ReadRestriction} for its requests; empty: none. */
+    public ByteString restriction(ClusterState state, ShardId shard) {
+        if (isUnrestricted()) {
+            return ByteString.EMPTY;
+        }
+        checkName(state, shard.getIndexName());
+        IndexMetadata index = state.indices().get(shard.getIndexName());
+        if (index == null || !index.getUuid().equals(shard.getIndexUuid())) {
+            throw SearchException.noSuchIndex(shard.getIndexName());
+        }
+        return user.privileges().restriction(state, index).now();
+    }
+
+    /** Refuses a feature that would count hidden documents. */
+    public void checkAllDocuments(IndexMetadata index, String feature) {
+        if (!user.privileges().rules(index).queries().isEmpty()) {
+            denials.accept(feature + " " + index.getName());
+            throw new SearchException(
+                    ErrorCode.FORBIDDEN,
+                    "[" + feature + "] is not permitted with document-level security [" + index.getName() + "]");
+        }
+    }
+
+    /** Only the user who has opened a scroll or a point in time may read it. */
+    public void checkOwner(SearchContext context) {
+        if (!context.getOwner().equals(user.principal())) {
+            throw denied("search context of another user");
+        }
+    }
+
+    /** Whether the user may list and close the scroll or point in time. */
+    public boolean mayManage(SearchContext context) {
+        return context.getOwner().equals(user.principal()) || user.privileges().permits(Action.MANAGE_SEARCH_CONTEXTS);
+    }
+
+    /** The target is only for the audit log, because it may be the hidden index behind an alias. */
+    private SearchException denied(String target) {
+        denials.accept((action.permission() + " " + target).strip());
+        return new SearchException(ErrorCode.FORBIDDEN, "no permissions for [" + action.permission() + "] and " + user);
+    }
+}

@@ -1,0 +1,133 @@
+package io.diagon.coordinator.core.access;
+
+import io.diagon.coordinator.core.access.resources.ResourceKind;
+import io.micrometer.core.instrument.Counter;
+import io.micrometer.core.instrument.MeterRegistry;
+import java.time.Instant;
+import java.util.Collection;
+import java.util.EnumMap;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.concurrent.ArrayBlockingQueue;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+
+/**
+ * Writes who did what from where, one JSON object per line, with the field names of OpenSearch's audit log. It has no bodies, parameters or credentials.
+ * A thread of its own writes the lines. If it falls behind, events are dropped and counted: requests never wait for the log. Thread-safe.
+ */
+public final class AuditLog implements AutoCloseable {
+    private static final int QUEUE = 10_000;
+    private static final int MAX_TEXT = 512;
+
+    /** Which permitted requests are logged. Failed logins and refusals always are. */
+    public enum Requests {
+        /** Those that change indices, the cluster or users. */
+        ADMIN,
+        /** Also writes of documents. */
+        WRITES,
+        ALL
+    }
+
+    public enum Category {
+        FAILED_LOGIN,
+        MISSING_PRIVILEGES,
+        GRANTED_PRIVILEGES
+    }
+
+    /** @param uri with or without its parameters */
+    public record Request(String address, String method, String uri) {}
+
+    private final Requests requests;
+    private final String node;
+    private final Consumer<String> lines;
+    private final Map<Category, Counter> counters = new EnumMap<>(Category.class);
+    private final ExecutorService writer;
+
+    public AuditLog(Requests requests, String node, Consumer<String> lines, MeterRegistry meters) {
+        this.requests = requests;
+        this.node = node;
+        this.lines = lines;
+        for (Category category : Category.values()) {
+            counters.put(
+                    category,
+                    Counter.builder("diagon.audit.events")
+                            .description("events for the audit log")
+                            .tag("category", category.name().toLowerCase(Locale.ROOT))
+                            .register(meters));
+        }
+        Counter dropped = Counter.builder("diagon.audit.dropped")
+                .description("events that the audit log could not write in time")
+                .register(meters);
+        writer = new ThreadPoolExecutor(
+                1,
+                1,
+                0,
+                TimeUnit.SECONDS,
+                new ArrayBlockingQueue<>(QUEUE),
+                Thread.ofPlatform().name("audit-log").daemon().factory(),
+                (_, _) -> dropped.increment());
+    }
+
+    public void failedLogin(Request request, String claimedName, int status) {
+        write(Category.FAILED_LOGIN, request, claimedName, status, Map.of());
+    }
+
+    /** @param denials the parts of the request that were refused */
+    public void answered(Request request, Identity user, Action action, Collection<String> denials, int status) {
+        if (!denials.isEmpty() || isLogged(action, request.method)) {
+            write(
+                    denials.isEmpty() ? Category.GRANTED_PRIVILEGES : Category.MISSING_PRIVILEGES,
+                    request,
+                    user.name(),
+                    status,
+                    Map.of(
+                            "audit_request_realm",
+                            user.realm(),
+                            "audit_request_privilege",
+                            action.permission(),
+                            "audit_missing_privileges",
+                            denials.stream().map(AuditLog::shortened).toList()));
+        }
+    }
+
+    private boolean isLogged(Action action, String method) {
+        boolean reads = method.equals("GET")
+                || method.equals("HEAD")
+                || action.permission().startsWith("indices:data/read");
+        return switch (requests) {
+            case ALL -> true;
+            case WRITES -> !reads;
+            case ADMIN -> !reads && !action.permission().startsWith("indices:data/write");
+        };
+    }
+
+    private void write(Category category, Request request, String user, int status, Map<String, Object> details) {
+        Objects.requireNonNull(counters.get(category)).increment();
+        Map<String, Object> event = new TreeMap<>(details);
+        event.put("@timestamp", Instant.now().toString());
+        event.put("audit_category", category);
+        event.put("audit_node_name", node);
+        event.put("audit_request_effective_user", shortened(user));
+        event.put("audit_request_remote_address", request.address);
+        event.put("audit_rest_request_method", shortened(request.method));
+        // Empty elements mean nothing, and must not push the others out of the line.
+        event.put("audit_rest_request_path", shortened(request.uri.split("\\?", 2)[0].replaceAll("//+", "/")));
+        event.put("audit_rest_response_status", status);
+        writer.execute(() -> lines.accept(ResourceKind.JSON.writeValueAsString(event)));
+    }
+
+    private static String shortened(String text) {
+        return text.length() > MAX_TEXT ? text.substring(0, MAX_TEXT) + "..." : text;
+    }
+
+    /** Writes the events that are left. */
+    @Override
+    public void close() {
+        writer.close();
+    }
+}

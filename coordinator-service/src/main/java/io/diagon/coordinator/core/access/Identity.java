@@ -1,0 +1,73 @@
+package io.diagon.coordinator.core.access;
+
+import io.diagon.coordinator.core.access.resources.Resource;
+import io.diagon.coordinator.core.access.resources.ResourceKind;
+import io.diagon.coordinator.core.access.resources.SecuritySnapshot;
+import io.diagon.coordinator.core.access.resources.UserVariables;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * A user who has logged in. Immutable: a change of users or roles leads to a new identity.
+ *
+ * @param realm who vouches for the name: {@link #INTERNAL}, an issuer of tokens, or the like
+ * @param attributes by names such as {@code attr.internal.department}
+ */
+public record Identity(
+        String realm,
+        String name,
+        List<String> backendRoles,
+        SortedSet<String> roles,
+        Map<String, String> attributes,
+        Privileges privileges) {
+    public static final String INTERNAL = "internal";
+
+    /** Every client while security is off, and the coordinator itself. */
+    public static final Identity UNRESTRICTED = of("", "", Privileges.ALL);
+
+    /** An identity that has privileges of its own instead of roles. */
+    public static Identity of(String realm, String name, Privileges privileges) {
+        return new Identity(realm, name, List.of(), Collections.emptySortedSet(), Map.of(), privileges);
+    }
+
+    /** @param ownRoles the roles that the user has without a mapping */
+    public static Identity of(
+            String realm,
+            String name,
+            List<String> backendRoles,
+            List<String> ownRoles,
+            Map<String, String> attributes,
+            SecuritySnapshot resources) {
+        Map<String, Resource.Role> known = resources.all(ResourceKind.ROLES);
+        SortedSet<String> roles = Stream.concat(ownRoles.stream(), resources.mappedRoles(name, backendRoles))
+                .filter(known::containsKey)
+                .collect(Collectors.toCollection(TreeSet::new));
+        List<Resource.Role> definitions = roles.stream().map(known::get).toList();
+        Privileges privileges = Privileges.of(
+                definitions.stream()
+                        .flatMap(role -> role.clusterPermissions().stream())
+                        .toList(),
+                definitions.stream()
+                        .flatMap(role -> role.indexPermissions().stream())
+                        .toList(),
+                UserVariables.of(name, backendRoles, roles, attributes),
+                resources);
+        return new Identity(realm, name, backendRoles, roles, attributes, privileges);
+    }
+
+    /** Owns scrolls and points in time. Equal names in two realms are two users. */
+    public String principal() {
+        return realm.isEmpty() ? "" : realm + '\n' + name;
+    }
+
+    /** As in OpenSearch's messages. */
+    @Override
+    public String toString() {
+        return "User [name=" + name + ", backend_roles=" + backendRoles + ", requestedTenant=null]";
+    }
+}

@@ -1,0 +1,94 @@
+package io.diagon.coordinator.core.access;
+
+import com.google.protobuf.ByteString;
+import io.diagon.coordinator.core.access.resources.Resource;
+import io.diagon.coordinator.core.access.resources.ResourceRules;
+import io.diagon.coordinator.core.access.resources.UserVariables;
+import io.diagon.dsl.FieldCatalog;
+import io.diagon.protocol.cluster.IndexMetadata;
+import io.diagon.protocol.common.SourceFilter;
+import io.diagon.protocol.mapping.IndexMapping;
+import io.diagon.protocol.search.FieldRestriction;
+import io.diagon.protocol.search.ReadRestriction;
+import java.util.List;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/**
+ * The document-level and field-level rules of a user for one index. As in OpenSearch, a role without rules does not lift those of another role.
+ *
+ * @param queries as JSON; a visible document matches one of them; empty: all documents
+ * @param fields a visible field passes all of them
+ * @param masked patterns of fields
+ */
+record IndexRules(List<String> queries, List<SourceFilter> fields, List<String> masked) {
+    static final IndexRules NONE = new IndexRules(List.of(), List.of(), List.of());
+
+    private static final Pattern NOW = Pattern.compile("\\bnow\\b");
+
+    /** A {@link ReadRestriction}; empty: none. */
+    record Restriction(ByteString encoded, boolean dependsOnTime) {
+        /** The time is rounded down to a second, for which the engine reuses its view of the shard. */
+        ByteString now() {
+            return dependsOnTime
+                    ? encoded.concat(ReadRestriction.newBuilder()
+                            .setNowMillis(System.currentTimeMillis() / 1000 * 1000)
+                            .build()
+                            .toByteString())
+                    : encoded;
+        }
+    }
+
+    static IndexRules of(Resource.IndexPermission permission, UserVariables user) {
+        SourceFilter.Builder filter = SourceFilter.newBuilder();
+        for (String field : permission.fls()) {
+            if (field.startsWith("~") || field.startsWith("!")) {
+                filter.addExcludes(field.substring(1));
+            } else {
+                filter.addIncludes(field);
+            }
+        }
+        return new IndexRules(
+                permission.dls().isBlank()
+                        ? List.of()
+                        : List.of(user.inQuery(permission.dls()).orElse("{\"match_none\":{}}")),
+                permission.fls().isEmpty() ? List.of() : List.of(filter.build()),
+                permission.maskedFields());
+    }
+
+    IndexRules with(IndexRules other) {
+        return new IndexRules(union(queries, other.queries), union(fields, other.fields), union(masked, other.masked));
+    }
+
+    private static <T> List<T> union(List<T> one, List<T> other) {
+        return Stream.concat(one.stream(), other.stream()).distinct().toList();
+    }
+
+    private boolean hasFieldRules() {
+        return !fields.isEmpty() || !masked.isEmpty();
+    }
+
+    IndexMetadata withVisibleFields(IndexMetadata index) {
+        return hasFieldRules()
+                ? index.toBuilder()
+                        .setMapping(VisibleFields.of(index.getMapping(), fields, masked))
+                        .build()
+                : index;
+    }
+
+    Restriction compile(IndexMapping mapping, ByteString maskingKey) {
+        ReadRestriction.Builder restriction = ReadRestriction.newBuilder();
+        queries.forEach(query ->
+                restriction.getDocumentsBuilder().getBoolBuilder().addShould(ResourceRules.parseQuery(query, mapping)));
+        if (hasFieldRules()) {
+            FieldRestriction.Builder visible = restriction
+                    .getFieldsBuilder()
+                    .addAllSource(fields)
+                    .addAllMasked(masked)
+                    .setMaskingKey(maskingKey);
+            FieldCatalog.forEachField(VisibleFields.of(mapping, fields, masked), (name, _) -> visible.addMapped(name));
+        }
+        return new Restriction(
+                restriction.build().toByteString(), queries.stream().anyMatch(NOW.asPredicate()));
+    }
+}

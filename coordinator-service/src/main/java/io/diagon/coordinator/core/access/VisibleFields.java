@@ -1,0 +1,134 @@
+package io.diagon.coordinator.core.access;
+
+import io.diagon.dsl.FieldCatalog;
+import io.diagon.index.FieldTypes;
+import io.diagon.index.SemanticFields;
+import io.diagon.index.Wildcards;
+import io.diagon.protocol.common.SourceFilter;
+import io.diagon.protocol.mapping.CompletionContext;
+import io.diagon.protocol.mapping.FieldMapping;
+import io.diagon.protocol.mapping.FieldType;
+import io.diagon.protocol.mapping.IndexMapping;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/**
+ * Removes the fields from a mapping that a user may not see. These are the fields that the rules hide, and all that contain their values:
+ * multi-fields, aliases, targets of {@code copy_to}, completion contexts, and fields that index a whole object.
+ */
+final class VisibleFields {
+    /** A hash is not a value of any other type, so other masked fields are unmapped. */
+    private static final Set<FieldType> STRINGS = Set.of(
+            FieldType.KEYWORD, FieldType.WILDCARD, FieldType.TEXT, FieldType.MATCH_ONLY_TEXT, FieldType.SEMANTIC);
+
+    private static final Set<FieldType> WITH_ANY_MEMBERS =
+            Set.of(FieldType.FLAT_OBJECT, FieldType.RANK_FEATURES, FieldType.PERCOLATOR);
+
+    private final List<SourceFilter> filters;
+    private final List<String> masked;
+    private final List<String> protectedPatterns = new ArrayList<>();
+    private final Set<String> hidden = new HashSet<>();
+
+    private VisibleFields(List<SourceFilter> filters, List<String> masked) {
+        this.filters = filters;
+        this.masked = masked;
+        protectedPatterns.addAll(masked);
+        filters.forEach(filter -> protectedPatterns.addAll(filter.getExcludesList()));
+    }
+
+    static IndexMapping of(IndexMapping mapping, List<SourceFilter> filters, List<String> masked) {
+        VisibleFields visible = new VisibleFields(filters, masked);
+        FieldCatalog.forEachField(mapping, visible::examine);
+        return mapping.toBuilder()
+                .clearProperties()
+                .addAllProperties(visible.prune("", mapping.getPropertiesList()))
+                .build();
+    }
+
+    private void examine(String name, FieldMapping field) {
+        if (FieldTypes.isObject(field.getType())) {
+            return;
+        }
+        boolean isHidden = !passes(name) || hasProtectedPart(name, field);
+        boolean isMasked = covers(masked, name);
+        if (isHidden || (isMasked && !STRINGS.contains(field.getType()))) {
+            hidden.add(name);
+        }
+        if (isHidden || isMasked) {
+            hidden.addAll(field.getCopyToList());
+        }
+    }
+
+    private boolean hasProtectedPart(String name, FieldMapping field) {
+        if (WITH_ANY_MEMBERS.contains(field.getType())) {
+            return protectedPatterns.stream().anyMatch(pattern -> Wildcards.overlap(pattern, name + ".*"));
+        }
+        return members(field.getType()).stream().anyMatch(member -> covers(protectedPatterns, name + '.' + member))
+                || field.getContextsList().stream()
+                        .map(CompletionContext::getPath)
+                        .anyMatch(path -> !path.isEmpty() && (!passes(path) || covers(masked, path)));
+    }
+
+    /** The names within a value of this type. */
+    private static List<String> members(FieldType type) {
+        return switch (type) {
+            case GEO_POINT, GEO_SHAPE -> List.of("lat", "lon", "coordinates", "geometries");
+            case INTEGER_RANGE, LONG_RANGE, FLOAT_RANGE, DOUBLE_RANGE, DATE_RANGE, IP_RANGE ->
+                List.of("gt", "gte", "lt", "lte");
+            case COMPLETION -> List.of("input", "weight", "contexts");
+            case JOIN -> List.of("name", "parent");
+            default -> List.of();
+        };
+    }
+
+    private List<FieldMapping> prune(String prefix, List<FieldMapping> fields) {
+        List<FieldMapping> kept = new ArrayList<>();
+        for (FieldMapping field : fields) {
+            String name = prefix + field.getName();
+            List<FieldMapping> properties = prune(name + '.', field.getPropertiesList());
+            if (!isHidden(name) && !isHidden(field.getAliasPath()) && (passes(name) || !properties.isEmpty())) {
+                kept.add(field.toBuilder()
+                        .clearProperties()
+                        .addAllProperties(properties)
+                        .clearFields()
+                        .addAllFields(prune(name + '.', field.getFieldsList()))
+                        .clearCopyTo()
+                        .addAllCopyTo(field.getCopyToList().stream()
+                                .filter(target -> !isHidden(target))
+                                .toList())
+                        .build());
+            }
+        }
+        return kept;
+    }
+
+    private boolean isHidden(String name) {
+        return withParents(name).stream().anyMatch(hidden::contains);
+    }
+
+    private boolean passes(String name) {
+        return filters.stream()
+                .allMatch(filter -> (filter.getIncludesCount() == 0 || covers(filter.getIncludesList(), name))
+                        && !covers(filter.getExcludesList(), name));
+    }
+
+    /** The rules of a semantic field also cover its embeddings. */
+    private static boolean covers(List<String> patterns, String name) {
+        return withParents(name).stream()
+                .flatMap(path -> path.endsWith(SemanticFields.SUFFIX)
+                        ? Stream.of(path, path.substring(0, path.length() - SemanticFields.SUFFIX.length()))
+                        : Stream.of(path))
+                .anyMatch(path -> patterns.stream().anyMatch(pattern -> Wildcards.matches(pattern, path)));
+    }
+
+    private static List<String> withParents(String name) {
+        List<String> paths = new ArrayList<>();
+        for (int end = name.length(); end > 0; end = name.lastIndexOf('.', end - 1)) {
+            paths.add(name.substring(0, end));
+        }
+        return paths;
+    }
+}

@@ -1,0 +1,123 @@
+package io.diagon.coordinator.core.access.resources;
+
+import io.diagon.coordinator.core.access.resources.Resource.ActionGroup;
+import io.diagon.coordinator.core.access.resources.Resource.IndexPermission;
+import io.diagon.coordinator.core.access.resources.Resource.Role;
+import java.util.List;
+import java.util.Map;
+
+/** The roles and action groups that every cluster has. They have the names and the meaning that they have in OpenSearch. */
+final class BuiltInResources {
+    static final String ALL_ACCESS = "all_access";
+
+    private static final List<String> ALL = List.of("*");
+    private static final List<String> DASHBOARDS =
+            List.of(".kibana", ".kibana_*", ".opensearch_dashboards", ".opensearch_dashboards_*");
+
+    private BuiltInResources() {}
+
+    static Map<String, Role> roles() {
+        return Map.ofEntries(
+                role(ALL_ACCESS, "Does everything", List.of("*", "restapi:admin/*"), on(ALL, "*")),
+                role("security_rest_api_access", "Manages users and roles", List.of("restapi:admin/*")),
+                role("readall", "Reads all indices", List.of("cluster_composite_ops_ro"), on(ALL, "read")),
+                role(
+                        "readall_and_monitor",
+                        "Reads all indices and monitors the cluster",
+                        List.of("cluster_composite_ops_ro", "cluster_monitor"),
+                        on(ALL, "read")),
+                role(
+                        "own_index",
+                        "Owns the index with the name of the user",
+                        List.of("cluster_composite_ops"),
+                        on(List.of("${user.name}"), "indices_all")),
+                role(
+                        "logstash",
+                        "Writes the indices of Logstash and Beats",
+                        List.of(
+                                "cluster_monitor",
+                                "cluster_composite_ops",
+                                "indices:admin/template/get",
+                                "indices:admin/template/put",
+                                "cluster:admin/ingest/pipeline/get",
+                                "cluster:admin/ingest/pipeline/put"),
+                        on(List.of("logstash-*", "*beat*"), "crud", "create_index")),
+                role(
+                        "kibana_user",
+                        "Uses OpenSearch Dashboards",
+                        List.of("cluster_composite_ops"),
+                        on(DASHBOARDS, "read", "index", "delete", "manage")),
+                role(
+                        "kibana_server",
+                        "Runs OpenSearch Dashboards",
+                        List.of("cluster_monitor", "cluster_composite_ops", "cluster_manage_index_templates"),
+                        on(DASHBOARDS, "indices_all"),
+                        on(List.of(".tasks"), "indices_all"),
+                        on(ALL, "indices:admin/aliases/get")));
+    }
+
+    static Map<String, ActionGroup> actionGroups() {
+        return Map.ofEntries(
+                group("unlimited", "all", "*"),
+                group("cluster_all", "cluster", "cluster:*"),
+                group("cluster_monitor", "cluster", "cluster:monitor/*"),
+                group(
+                        "cluster_composite_ops_ro",
+                        "cluster",
+                        "indices:data/read/mget",
+                        "indices:data/read/msearch",
+                        "indices:data/read/mtv",
+                        "indices:data/read/scroll*"),
+                group(
+                        "cluster_composite_ops",
+                        "cluster",
+                        "cluster_composite_ops_ro",
+                        "indices:data/write/bulk",
+                        "indices:data/write/reindex"),
+                group(
+                        "cluster_manage_index_templates",
+                        "cluster",
+                        "indices:admin/template/*",
+                        "indices:admin/index_template/*",
+                        "cluster:admin/component_template/*"),
+                group("cluster_manage_pipelines", "cluster", "cluster:admin/ingest/pipeline/*"),
+                group("manage_snapshots", "cluster", "cluster:admin/snapshot/*", "cluster:admin/repository/*"),
+                group("indices_all", "index", "indices:*"),
+                group("indices_monitor", "index", "indices:monitor/*"),
+                group("manage", "index", "indices:monitor/*", "indices:admin/*"),
+                group("manage_aliases", "index", "indices:admin/aliases*"),
+                group("manage_point_in_time", "index", "indices:data/read/point_in_time/*", "indices:data/read/search"),
+                group("create_index", "index", "indices:admin/create", "indices:admin/mapping/put"),
+                group("get", "index", "indices:data/read/get*"),
+                group("search", "index", "indices:data/read/search*", "indices:admin/resolve/index"),
+                group(
+                        "read",
+                        "index",
+                        "indices:data/read*",
+                        "indices:admin/mappings/fields/get*",
+                        "indices:admin/resolve/index"),
+                group(
+                        "index",
+                        "index",
+                        "indices:data/write/index*",
+                        "indices:data/write/update*",
+                        "indices:admin/mapping/put"),
+                group("delete", "index", "indices:data/write/delete*"),
+                group("write", "index", "indices:data/write*", "indices:admin/mapping/put"),
+                group("crud", "index", "read", "write"),
+                group("data_access", "index", "indices:data/*", "crud"));
+    }
+
+    private static Map.Entry<String, Role> role(
+            String name, String description, List<String> cluster, IndexPermission... indices) {
+        return Map.entry(name, new Role(cluster, List.of(indices), List.of(), description));
+    }
+
+    private static IndexPermission on(List<String> indices, String... actions) {
+        return new IndexPermission(indices, "", List.of(), List.of(), List.of(actions));
+    }
+
+    private static Map.Entry<String, ActionGroup> group(String name, String type, String... actions) {
+        return Map.entry(name, new ActionGroup(List.of(actions), type, ""));
+    }
+}

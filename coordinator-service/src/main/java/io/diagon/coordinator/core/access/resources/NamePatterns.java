@@ -1,0 +1,49 @@
+package io.diagon.coordinator.core.access.resources;
+
+import io.diagon.index.Wildcards;
+import java.util.Collection;
+import java.util.List;
+import java.util.function.Predicate;
+import java.util.regex.Pattern;
+import java.util.regex.PatternSyntaxException;
+
+/** The patterns of roles and role mappings: with {@code *} and {@code ?}, or a regular expression between slashes. */
+public final class NamePatterns {
+    /** Longer names match no regular expression. This bounds the time of a match on a name that a client has chosen. */
+    private static final int MAX_NAME_LENGTH = 255;
+
+    private NamePatterns() {}
+
+    public static Predicate<String> anyOf(Collection<String> patterns) {
+        List<Predicate<String>> each =
+                patterns.stream().map(NamePatterns::compile).toList();
+        return name -> {
+            for (Predicate<String> pattern : each) {
+                if (pattern.test(name)) {
+                    return true;
+                }
+            }
+            return false;
+        };
+    }
+
+    static boolean isRegex(String pattern) {
+        return pattern.length() > 1 && pattern.startsWith("/") && pattern.endsWith("/");
+    }
+
+    private static Predicate<String> compile(String pattern) {
+        if (!isRegex(pattern) && !pattern.contains("?")) {
+            return name -> Wildcards.matches(pattern, name);
+        }
+        try {
+            Pattern regex = Pattern.compile(
+                    isRegex(pattern)
+                            ? pattern.substring(1, pattern.length() - 1)
+                            : Pattern.quote(pattern).replace("*", "\\E.*\\Q").replace("?", "\\E.\\Q"));
+            return name ->
+                    name.length() <= MAX_NAME_LENGTH && regex.matcher(name).matches();
+        } catch (PatternSyntaxException malformed) {
+            throw ResourceRules.invalid("regular expression is not valid [" + pattern + "]");
+        }
+    }
+}

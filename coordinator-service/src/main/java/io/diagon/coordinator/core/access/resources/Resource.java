@@ -1,0 +1,66 @@
+package io.diagon.coordinator.core.access.resources;
+
+import com.fasterxml.jackson.annotation.JsonAlias;
+import java.util.List;
+import java.util.Map;
+
+/** What the security API stores. The members have the names of OpenSearch's JSON; missing ones are empty, never null. */
+public sealed interface Resource
+        permits Resource.User,
+                Resource.Role,
+                Resource.RoleMapping,
+                Resource.ActionGroup,
+                Resource.ApiToken,
+                AuthenticationConfig {
+    /** @param hash of the password, by bcrypt */
+    record User(
+            String hash,
+            List<String> backendRoles,
+            Map<String, String> attributes,
+            List<String> opendistroSecurityRoles,
+            String description)
+            implements Resource {
+        public User withHash(String other) {
+            return new User(other, backendRoles, attributes, opendistroSecurityRoles, description);
+        }
+    }
+
+    /** @param clusterPermissions patterns of actions, and names of action groups */
+    record Role(
+            List<String> clusterPermissions,
+            List<IndexPermission> indexPermissions,
+            List<Object> tenantPermissions,
+            String description)
+            implements Resource {}
+
+    /**
+     * @param dls a query as JSON; empty: all documents
+     * @param fls patterns of the visible fields, or of the hidden ones after {@code ~}
+     */
+    record IndexPermission(
+            @JsonAlias("index_pattern") List<String> indexPatterns,
+            String dls,
+            List<String> fls,
+            List<String> maskedFields,
+            List<String> allowedActions) {}
+
+    /** Gives the role of the same name to the users with one of these names, one of these backend roles, or all of {@code andBackendRoles}. */
+    record RoleMapping(
+            List<String> users,
+            List<String> backendRoles,
+            List<String> andBackendRoles,
+            List<String> hosts,
+            String description)
+            implements Resource {}
+
+    record ActionGroup(List<String> allowedActions, String type, String description) implements Resource {}
+
+    /** Stored under its id, which is the SHA-256 of the token. Times are milliseconds since the epoch. */
+    record ApiToken(
+            String name,
+            List<String> clusterPermissions,
+            List<IndexPermission> indexPermissions,
+            long iat,
+            long expiresAt)
+            implements Resource {}
+}

@@ -1,0 +1,111 @@
+package io.diagon.coordinator.core.access.resources;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.google.protobuf.ByteString;
+import io.diagon.error.ErrorCode;
+import io.diagon.error.SearchException;
+import io.diagon.protocol.security.SecurityResource;
+import io.diagon.protocol.security.SecurityState;
+import java.security.GeneralSecurityException;
+import java.util.ArrayDeque;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+import javax.crypto.Mac;
+import javax.crypto.spec.SecretKeySpec;
+
+/** One version of all resources, with the built-in ones. Immutable. */
+public final class SecuritySnapshot {
+    /** The name of the only {@link AuthenticationConfig}. */
+    public static final String CONFIG = "config";
+
+    private final long version;
+    private final List<SecurityResource> stored;
+    private final ByteString secret;
+    private final Map<String, SortedMap<String, Resource>> byKind = new HashMap<>();
+
+    public SecuritySnapshot(SecurityState state) {
+        version = state.getVersion();
+        this.stored = state.getResourcesList();
+        secret = state.getSecret();
+        for (ResourceKind<?> kind : ResourceKind.ALL) {
+            SortedMap<String, Resource> resources = new TreeMap<>(kind.builtIn());
+            state.getResourcesList().stream()
+                    .filter(one -> one.getKind().equals(kind.path()))
+                    .forEach(one -> resources.put(
+                            one.getName(), ResourceKind.JSON.readValue(one.getDefinition(), kind.type())));
+            byKind.put(kind.path(), Collections.unmodifiableSortedMap(resources));
+        }
+    }
+
+    /** 0: no master has answered yet, or the cluster has no administrator yet. */
+    public long version() {
+        return version;
+    }
+
+    @SuppressWarnings("unchecked") // the constructor has read each kind as its type
+    public <T extends Resource> SortedMap<String, T> all(ResourceKind<T> kind) {
+        return (SortedMap<String, T>) Objects.requireNonNull(byKind.get(kind.path()));
+    }
+
+    public <T extends Resource> T require(ResourceKind<T> kind, String name) {
+        T resource = all(kind).get(name);
+        if (resource == null) {
+            throw new SearchException(ErrorCode.RESOURCE_NOT_FOUND, "Resource '" + name + "' not found.");
+        }
+        return resource;
+    }
+
+    /** All resources but the built-in ones. */
+    public List<SecurityResource> stored() {
+        return stored;
+    }
+
+    /** The roles that mappings give to a user. */
+    public Stream<String> mappedRoles(String user, Collection<String> backendRoles) {
+        return all(ResourceKind.MAPPINGS).entrySet().stream()
+                .filter(entry -> {
+                    Resource.RoleMapping mapping = entry.getValue();
+                    return NamePatterns.anyOf(mapping.users()).test(user)
+                            || backendRoles.stream().anyMatch(NamePatterns.anyOf(mapping.backendRoles()))
+                            || (!mapping.andBackendRoles().isEmpty()
+                                    && backendRoles.containsAll(mapping.andBackendRoles()));
+                })
+                .map(Map.Entry::getKey);
+    }
+
+    /** Adds the members of action groups to the permissions. Groups may contain each other. */
+    public Set<String> expand(List<String> permissions) {
+        Set<String> expanded = new HashSet<>();
+        Deque<String> open = new ArrayDeque<>(permissions);
+        while (!open.isEmpty()) {
+            String permission = open.pop();
+            Resource.ActionGroup group = all(ResourceKind.ACTION_GROUPS).get(permission);
+            if (expanded.add(permission) && group != null) {
+                open.addAll(group.allowedActions());
+            }
+        }
+        return expanded;
+    }
+
+    /** The HMAC of a text by the secret of the cluster. It also serves as the key for the purpose that the text names. */
+    public ByteString sign(String text) {
+        try {
+            Mac mac = Mac.getInstance("HmacSHA256");
+            mac.init(new SecretKeySpec(secret.toByteArray(), "HmacSHA256"));
+            return ByteString.copyFrom(mac.doFinal(text.getBytes(UTF_8)));
+        } catch (GeneralSecurityException unavailable) {
+            throw new IllegalStateException(unavailable);
+        }
+    }
+}

@@ -1,0 +1,75 @@
+package io.diagon.coordinator.core.access.resources;
+
+import io.diagon.cluster.ClusterState;
+import io.diagon.coordinator.core.cluster.ClusterStateWatcher;
+import io.diagon.error.SearchException;
+import io.diagon.membership.LeaderClient;
+import io.diagon.protocol.cluster.WatchStateRequest;
+import io.diagon.protocol.cluster.WatchStateResponse;
+import io.diagon.protocol.security.SecurityState;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Fetches the cluster state and the security state from the masters, in one long poll over mutual TLS. Thread-safe. */
+public final class SecuritySource implements ClusterStateWatcher.Source, AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(SecuritySource.class);
+
+    /** Time for the response, in addition to the time that the master may hold the poll. */
+    private static final Duration RESPONSE_TIME = Duration.ofSeconds(5);
+
+    private final LeaderClient masters;
+    private final AtomicBoolean hasFailed = new AtomicBoolean();
+    private volatile SecuritySnapshot current = new SecuritySnapshot(SecurityState.getDefaultInstance());
+    private String clusterUuid = "";
+
+    public SecuritySource(LeaderClient masters) {
+        this.masters = masters;
+    }
+
+    /** At least as new as the cluster state. */
+    public SecuritySnapshot current() {
+        return current;
+    }
+
+    @Override
+    public Optional<ClusterState> fetch(ClusterState known, Duration wait) throws IOException {
+        WatchStateRequest request = WatchStateRequest.newBuilder()
+                .setTerm(known.term())
+                .setVersion(known.version())
+                .setClusterUuid(known.clusterUuid())
+                .setWaitMillis(wait.toMillis())
+                .setSecurityVersion(current.version())
+                .build();
+        WatchStateResponse response;
+        try {
+            response = masters.call(wait.plus(RESPONSE_TIME), Duration.ZERO, stub -> stub.watchState(request));
+        } catch (SearchException failure) {
+            if (!hasFailed.getAndSet(true)) {
+                LOG.warn("no master responds: {}", failure.getMessage());
+            }
+            throw new IOException(failure);
+        }
+        hasFailed.set(false);
+        if (response.hasSecurity()) {
+            accept(response.getClusterUuid(), response.getSecurity());
+        }
+        return known.updated(response);
+    }
+
+    /** A late response must not bring back a deleted user. */
+    private synchronized void accept(String cluster, SecurityState next) {
+        if (next.getVersion() > current.version() || !cluster.equals(clusterUuid)) {
+            current = new SecuritySnapshot(next);
+            clusterUuid = cluster;
+        }
+    }
+
+    @Override
+    public void close() {
+        masters.close();
+    }
+}

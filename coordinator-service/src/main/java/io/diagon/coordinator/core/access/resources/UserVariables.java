@@ -1,0 +1,82 @@
+package io.diagon.coordinator.core.access.resources;
+
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.function.UnaryOperator;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.JsonNode;
+
+/**
+ * Replaces variables such as {@code ${user.name}} in roles. Users may have chosen their values, so no value can change the structure of a pattern
+ * or of a query. A text with a variable that the user lacks has no result, and permits nothing.
+ */
+public record UserVariables(Function<String, @Nullable String> values) {
+    private static final Pattern VARIABLE = Pattern.compile("\\$\\{([^}]*)}");
+
+    /** A JSON string, or a variable outside of one. */
+    private static final Pattern TOKEN = Pattern.compile("\"(?:[^\"\\\\]++|\\\\.)*+\"|" + VARIABLE.pattern());
+
+    /** @param attributes by names such as {@code attr.internal.department} */
+    public static UserVariables of(
+            String name, Collection<String> backendRoles, Collection<String> roles, Map<String, String> attributes) {
+        return new UserVariables(variable -> switch (variable) {
+            case "user.name", "user_name" -> name;
+            case "user.roles", "user_roles" -> inner(backendRoles);
+            case "user.securityRoles" -> inner(roles);
+            default -> attributes.get(variable);
+        });
+    }
+
+    public Optional<String> inPattern(String pattern) {
+        if (valuesIn(pattern)
+                .anyMatch(value ->
+                        value == null || value.isEmpty() || value.chars().anyMatch(c -> "*?/".indexOf(c) >= 0))) {
+            return Optional.empty();
+        }
+        return Optional.of(replace(pattern, NamePatterns.isRegex(pattern) ? Pattern::quote : value -> value));
+    }
+
+    /** Outside of a string, a variable stands for a list of values, as in {@code "terms": {"team": [${user.roles}]}}. */
+    public Optional<String> inQuery(String json) {
+        if (valuesIn(json).anyMatch(Objects::isNull)) {
+            return Optional.empty();
+        }
+        return Optional.of(TOKEN.matcher(json)
+                .replaceAll(token -> Matcher.quoteReplacement(replace(
+                        token.group(),
+                        token.group().startsWith("\"") ? UserVariables::inner : UserVariables::asList))));
+    }
+
+    private Stream<@Nullable String> valuesIn(String text) {
+        return VARIABLE.matcher(text).results().map(variable -> values.apply(variable.group(1)));
+    }
+
+    private String replace(String text, UnaryOperator<String> escape) {
+        return VARIABLE.matcher(text)
+                .replaceAll(variable -> Matcher.quoteReplacement(
+                        escape.apply(Objects.requireNonNull(values.apply(variable.group(1))))));
+    }
+
+    private static String asList(String value) {
+        try {
+            JsonNode list = ResourceKind.JSON.readTree(value.startsWith("[") ? value : "[" + value + "]");
+            return inner(list.valueStream().allMatch(JsonNode::isValueNode) ? list : List.of(value));
+        } catch (JacksonException plainText) {
+            return inner(List.of(value));
+        }
+    }
+
+    /** The JSON of a string or a list, without the quotes or brackets around it. */
+    private static String inner(Object value) {
+        String json = ResourceKind.JSON.writeValueAsString(value);
+        return json.substring(1, json.length() - 1);
+    }
+}

@@ -1,0 +1,140 @@
+package io.diagon.coordinator.core.admin;
+
+import io.diagon.cluster.ClusterState;
+import io.diagon.cluster.ShardCopies;
+import io.diagon.protocol.cluster.IndexMetadata;
+import io.diagon.protocol.cluster.NodeRole;
+import io.diagon.protocol.cluster.ShardRouting;
+import io.diagon.settings.IndexSettings;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+
+/**
+ * The health of some indices, computed from the routing table.
+ *
+ * @param indices in the order of the request
+ */
+public record ClusterHealth(Status status, int nodes, int dataNodes, Counts counts, List<IndexHealth> indices) {
+    /** The colors, from best to worst. */
+    public enum Status {
+        GREEN,
+        YELLOW,
+        RED;
+
+        /** The value in metrics: 0 for green, 1 for yellow, 2 for red. */
+        public int number() {
+            return switch (this) {
+                case GREEN -> 0;
+                case YELLOW -> 1;
+                case RED -> 2;
+            };
+        }
+
+        public String text() {
+            return name().toLowerCase(Locale.ROOT);
+        }
+
+        public boolean atLeast(Status minimum) {
+            return compareTo(minimum) <= 0;
+        }
+
+        Status worse(Status other) {
+            return compareTo(other) >= 0 ? this : other;
+        }
+    }
+
+    /**
+     * The number of shard copies in each state.
+     *
+     * @param delayed the unassigned copies that wait for their node to return
+     */
+    public record Counts(int activePrimary, int active, int relocating, int initializing, int unassigned, int delayed) {
+        private static final Counts NONE = new Counts(0, 0, 0, 0, 0, 0);
+
+        Counts plus(Counts other) {
+            return new Counts(
+                    activePrimary + other.activePrimary,
+                    active + other.active,
+                    relocating + other.relocating,
+                    initializing + other.initializing,
+                    unassigned + other.unassigned,
+                    delayed + other.delayed);
+        }
+
+        /** Adds up the counts of several indices. */
+        public static Counts sum(List<IndexHealth> indices) {
+            return indices.stream().map(IndexHealth::counts).reduce(NONE, Counts::plus);
+        }
+
+        public double activePercent() {
+            int all = active + initializing + unassigned;
+            return all == 0 ? 100.0 : 100.0 * active / all;
+        }
+    }
+
+    public record ShardHealth(int shard, Status status, Counts counts) {}
+
+    public record IndexHealth(IndexMetadata index, Status status, Counts counts, List<ShardHealth> shards) {}
+
+    public static ClusterHealth of(ClusterState state, List<IndexMetadata> indices) {
+        Status status = Status.GREEN;
+        Counts counts = Counts.NONE;
+        List<IndexHealth> indexHealths = new ArrayList<>();
+        for (IndexMetadata index : indices) {
+            IndexHealth health = index(state, index);
+            indexHealths.add(health);
+            status = status.worse(health.status);
+            counts = counts.plus(health.counts);
+        }
+        int dataNodes = (int) state.nodes().values().stream()
+                .filter(node -> node.getRolesList().contains(NodeRole.DATA))
+                .count();
+        return new ClusterHealth(status, state.nodes().size(), dataNodes, counts, indexHealths);
+    }
+
+    public static IndexHealth index(ClusterState state, IndexMetadata index) {
+        List<ShardHealth> shards = new ArrayList<>();
+        Status status = Status.GREEN;
+        Counts counts = Counts.NONE;
+        List<ShardRouting> copies = ShardCopies.expected(state, index.getUuid());
+        for (int number = 0; number < index.getNumberOfShards(); number++) {
+            ShardHealth shard = shard(index, copies, number);
+            shards.add(shard);
+            status = status.worse(shard.status);
+            counts = counts.plus(shard.counts);
+        }
+        return new IndexHealth(index, status, counts, shards);
+    }
+
+    private static ShardHealth shard(IndexMetadata index, List<ShardRouting> copies, int number) {
+        Counts counts = Counts.NONE;
+        boolean missing = false;
+        for (ShardRouting copy : copies) {
+            if (copy.getShard() != number) {
+                continue;
+            }
+            int primary = copy.getPrimary() ? 1 : 0;
+            Counts copyCounts =
+                    switch (copy.getState()) {
+                        case STARTED -> new Counts(primary, 1, 0, 0, 0, 0);
+                        case RELOCATING -> new Counts(primary, 1, 1, 0, 0, 0);
+                        case INITIALIZING -> new Counts(0, 0, 0, 1, 0, 0);
+                        case UNASSIGNED, UNRECOGNIZED -> new Counts(0, 0, 0, 0, 1, isDelayed(index, copy) ? 1 : 0);
+                    };
+            counts = counts.plus(copyCounts);
+            missing |= copyCounts.unassigned + copyCounts.initializing > 0;
+        }
+        Status status = counts.activePrimary == 0 ? Status.RED : missing ? Status.YELLOW : Status.GREEN;
+        return new ShardHealth(number, status, counts);
+    }
+
+    /** A replica whose node left is not allocated elsewhere for a while, since most nodes return soon. */
+    private static boolean isDelayed(IndexMetadata index, ShardRouting copy) {
+        if (copy.getPrimary() || !copy.getUnassignedReason().equals("NODE_LEFT")) {
+            return false;
+        }
+        long delay = IndexSettings.NODE_LEFT_DELAY.in(index.getSettingsMap()).toMillis();
+        return System.currentTimeMillis() < copy.getUnassignedMillis() + delay;
+    }
+}

@@ -1,0 +1,52 @@
+package io.diagon.coordinator.core.admin;
+
+import io.diagon.coordinator.core.cluster.NodeClient;
+import io.diagon.coordinator.core.tasks.SearchTasks;
+import io.diagon.protocol.cluster.Node;
+import io.diagon.protocol.cluster.NodeRole;
+import io.diagon.protocol.node.SearchStats;
+import io.diagon.protocol.node.SearchStatsRequest;
+import io.diagon.protocol.node.ShardSearchServiceGrpc;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.TreeMap;
+
+/** Collects the statistics of the searches that run on nodes. */
+public final class NodeSearches {
+
+    private static final Duration TIMEOUT = Duration.ofSeconds(10);
+
+    private final NodeClient client;
+    private final SearchTasks own;
+    private final String ownId;
+
+    /** @param ownId the id of this node */
+    public NodeSearches(NodeClient client, SearchTasks own, String ownId) {
+        this.client = client;
+        this.own = own;
+        this.ownId = ownId;
+    }
+
+    /** Returns the statistics of this node and of data nodes, by ascending id. Nodes that do not answer are left out. */
+    public Map<Node, SearchStats> collect(Collection<Node> nodes) {
+        Map<Node, SearchStats> collected = new TreeMap<>(Comparator.comparing(Node::getId));
+        Map<Node, SearchStatsRequest> requests = new LinkedHashMap<>();
+        for (Node node : nodes) {
+            if (node.getId().equals(ownId)) {
+                collected.put(node, own.stats());
+            } else if (node.getRolesList().contains(NodeRole.DATA)) {
+                requests.put(node, SearchStatsRequest.getDefaultInstance());
+            }
+        }
+        client.callAll(requests, ShardSearchServiceGrpc.getCollectSearchStatsMethod(), TIMEOUT)
+                .forEach((node, outcome) -> {
+                    if (outcome instanceof NodeClient.Answered<SearchStats>(SearchStats stats)) {
+                        collected.put(node, stats);
+                    }
+                });
+        return collected;
+    }
+}

@@ -1,0 +1,159 @@
+package io.diagon.coordinator.core.admin;
+
+import io.diagon.cluster.ClusterState;
+import io.diagon.cluster.ShardCopies;
+import io.diagon.cluster.ShardKey;
+import io.diagon.coordinator.core.cluster.ClusterStateWatcher;
+import io.diagon.coordinator.core.cluster.NodeClient;
+import io.diagon.error.ErrorCode;
+import io.diagon.error.SearchException;
+import io.diagon.protocol.cluster.IndexMetadata;
+import io.diagon.protocol.cluster.Node;
+import io.diagon.protocol.cluster.ShardRouting;
+import io.diagon.protocol.common.Failure;
+import io.diagon.protocol.common.ShardId;
+import io.diagon.protocol.shard.ShardsRequest;
+import io.diagon.protocol.shard.ShardsResponse;
+import io.grpc.MethodDescriptor;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Sends a request to every copy of every shard of some indices, such as a refresh, with one call to each node. If copies move or start
+ * meanwhile, it sends the request to the new copies too. Copies that no longer exist do not count as failures.
+ */
+public final class ShardBroadcast {
+    private static final int MAX_ROUNDS = 4;
+
+    private final NodeClient client;
+    private final ClusterStateWatcher watcher;
+
+    public ShardBroadcast(NodeClient client, ClusterStateWatcher watcher) {
+        this.client = client;
+        this.watcher = watcher;
+    }
+
+    /** @param total the number of copies that the indices should have */
+    public record Result(int total, int successful, List<ShardFailure> failures) {}
+
+    public record ShardFailure(ShardId shard, String nodeId, Failure failure) {
+        private boolean isCopyGone() {
+            return switch (ErrorCode.of(failure.getCode())) {
+                case SHARD_NOT_FOUND, NODE_NOT_CONNECTED, CIRCUIT_OPEN -> true;
+                default -> false;
+            };
+        }
+    }
+
+    /** The copies that have answered, by shard and node id. */
+    private static final class Answers {
+        private final Set<Map.Entry<ShardId, String>> successful = new HashSet<>();
+        private final Map<Map.Entry<ShardId, String>, ShardFailure> failures = new LinkedHashMap<>();
+
+        /** @param failure null if the copy succeeded */
+        void add(ShardId shard, Node node, @Nullable Failure failure) {
+            Map.Entry<ShardId, String> copy = Map.entry(shard, node.getId());
+            if (failure == null) {
+                successful.add(copy);
+                failures.remove(copy);
+            } else {
+                failures.put(copy, new ShardFailure(shard, node.getId(), failure));
+            }
+        }
+
+        /** Returns whether a copy is no longer on its node. The cluster state is then out of date. */
+        boolean hasMissingCopies() {
+            return failures.values().stream().anyMatch(ShardFailure::isCopyGone);
+        }
+
+        /** Returns whether the request must be sent to the copy, again or for the first time. */
+        boolean isPending(ShardId shard, Node node) {
+            Map.Entry<ShardId, String> copy = Map.entry(shard, node.getId());
+            ShardFailure failure = failures.get(copy);
+            return failure == null ? !successful.contains(copy) : failure.isCopyGone();
+        }
+    }
+
+    /** Creates a request that consists only of the shards of a node. */
+    public static ShardsRequest request(List<ShardId> shards) {
+        return ShardsRequest.newBuilder().addAllShards(shards).build();
+    }
+
+    /**
+     * @param primaryOnly leaves out replicas
+     * @param request creates the request to a node from the shards that it holds
+     */
+    public <Q> Result run(
+            ClusterState state,
+            List<IndexMetadata> indices,
+            boolean primaryOnly,
+            Function<List<ShardId>, Q> request,
+            MethodDescriptor<Q, ShardsResponse> method,
+            Duration timeout) {
+        Answers answers = new Answers();
+        ClusterState newest = state;
+        Map<Node, List<ShardId>> pending = shardsByNode(newest, indices, primaryOnly);
+        for (int round = 0; round < MAX_ROUNDS && !pending.isEmpty(); round++) {
+            send(pending, request, method, timeout, answers);
+            newest = answers.hasMissingCopies() ? watcher.refresh() : watcher.current();
+            pending = shardsByNode(newest, indices, primaryOnly);
+            pending.forEach((node, shards) -> shards.removeIf(shard -> !answers.isPending(shard, node)));
+            pending.values().removeIf(List::isEmpty);
+        }
+        Set<ShardFailure> present = new HashSet<>();
+        pending.forEach((node, shards) ->
+                shards.forEach(shard -> present.add(answers.failures.get(Map.entry(shard, node.getId())))));
+        List<ShardFailure> failures = answers.failures.values().stream()
+                .filter(failure -> !failure.isCopyGone() || present.contains(failure))
+                .toList();
+        int total = 0;
+        for (IndexMetadata index : indices) {
+            total += primaryOnly
+                    ? index.getNumberOfShards()
+                    : ShardCopies.expected(newest, index.getUuid()).size();
+        }
+        return new Result(total, Math.min(total, answers.successful.size()), failures);
+    }
+
+    private <Q> void send(
+            Map<Node, List<ShardId>> pending,
+            Function<List<ShardId>, Q> request,
+            MethodDescriptor<Q, ShardsResponse> method,
+            Duration timeout,
+            Answers answers) {
+        Map<Node, Q> requests = new LinkedHashMap<>();
+        pending.forEach((node, shards) -> requests.put(node, request.apply(shards)));
+        client.callAll(requests, method, timeout).forEach((node, outcome) -> {
+            switch (outcome) {
+                case NodeClient.Failed<ShardsResponse>(SearchException failure) ->
+                    pending.getOrDefault(node, List.of())
+                            .forEach(shard -> answers.add(shard, node, failure.toFailure()));
+                case NodeClient.Answered<ShardsResponse>(ShardsResponse answer) ->
+                    answer.getShardsList()
+                            .forEach(shard -> answers.add(
+                                    shard.getShard(), node, shard.hasFailure() ? shard.getFailure() : null));
+            }
+        });
+    }
+
+    /** Groups the started copies by their node. */
+    static Map<Node, List<ShardId>> shardsByNode(ClusterState state, List<IndexMetadata> indices, boolean primaryOnly) {
+        Map<Node, List<ShardId>> byNode = new LinkedHashMap<>();
+        for (IndexMetadata index : indices) {
+            for (ShardRouting copy : state.shards(index.getUuid())) {
+                Node node = state.node(copy.getNodeId());
+                if (ShardCopies.isActive(copy) && node != null && (copy.getPrimary() || !primaryOnly)) {
+                    byNode.computeIfAbsent(node, key -> new ArrayList<>()).add(ShardKey.id(index, copy.getShard()));
+                }
+            }
+        }
+        return byNode;
+    }
+}

@@ -1,0 +1,193 @@
+package io.diagon.coordinator.core.admin;
+
+import io.diagon.cluster.ClusterState;
+import io.diagon.coordinator.core.cluster.NodeClient;
+import io.diagon.error.SearchException;
+import io.diagon.metrics.ProcessCounters;
+import io.diagon.protocol.cluster.IndexMetadata;
+import io.diagon.protocol.cluster.Node;
+import io.diagon.protocol.cluster.NodeRole;
+import io.diagon.protocol.shard.NodeSamples;
+import io.diagon.protocol.shard.NodeSamplesRequest;
+import io.diagon.protocol.shard.NodeStats;
+import io.diagon.protocol.shard.NodeStatsRequest;
+import io.diagon.protocol.shard.ShardAdminServiceGrpc;
+import io.diagon.protocol.shard.ShardRecovery;
+import io.diagon.protocol.shard.ShardStats;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/** Collects the statistics of shards and nodes from the data nodes. */
+public final class StatsCollector {
+    private static final Duration TIMEOUT = Duration.ofSeconds(10);
+    private static final Duration SHORT_TIMEOUT = Duration.ofSeconds(2);
+
+    private final NodeClient client;
+    private final String ownId;
+
+    /** @param ownId the id of this node, whose own statistics need no request */
+    public StatsCollector(NodeClient client, String ownId) {
+        this.client = client;
+        this.ownId = ownId;
+    }
+
+    /** The id of this node. */
+    public String ownId() {
+        return ownId;
+    }
+
+    /** @param failures by the name of the node */
+    public record Collected(Map<Node, NodeStats> nodes, Map<String, SearchException> failures) {
+        /** Groups the shards by the uuid of their index. */
+        public Map<String, List<ShardStats>> byIndex() {
+            return nodes.values().stream()
+                    .flatMap(node -> node.getShardsList().stream())
+                    .collect(Collectors.groupingBy(shard -> shard.getShard().getIndexUuid()));
+        }
+    }
+
+    /**
+     * The recovery of one shard copy.
+     *
+     * @param source the node that sent the documents; null if the copy recovered from its own disk, or if the node has left
+     */
+    public record Recovery(
+            IndexMetadata index,
+            ShardRecovery progress,
+            @Nullable Node source,
+            Node target) {
+        public boolean isActive() {
+            return progress.getStage() != ShardRecovery.Stage.DONE && !progress.hasFailure();
+        }
+
+        public long millis() {
+            long end = progress.getStopMillis() > 0 ? progress.getStopMillis() : System.currentTimeMillis();
+            return Math.max(0, end - progress.getStartMillis());
+        }
+    }
+
+    /** The statistics of all copies of one index that have answered. */
+    public List<ShardStats> ofIndex(ClusterState state, IndexMetadata index) {
+        return ofIndices(state, List.of(index)).byIndex().getOrDefault(index.getUuid(), List.of());
+    }
+
+    public Collected ofIndices(ClusterState state, List<IndexMetadata> indices) {
+        Map<Node, NodeStatsRequest> requests = new LinkedHashMap<>();
+        ShardBroadcast.shardsByNode(state, indices, false)
+                .forEach((node, shards) -> requests.put(
+                        node, NodeStatsRequest.newBuilder().addAllShards(shards).build()));
+        return collect(requests, TIMEOUT);
+    }
+
+    /** Collects the statistics of all shards, all data nodes and masters, and this node. */
+    public Collected ofNodes(ClusterState state) {
+        NodeStatsRequest request =
+                NodeStatsRequest.newBuilder().setWithNode(true).build();
+        Map<Node, NodeStatsRequest> requests = toNodes(state, NodeRole.DATA, request);
+        requests.putAll(toNodes(state, NodeRole.MASTER, request));
+        Collected collected = collect(requests, TIMEOUT);
+        Node ownNode = state.node(ownId);
+        if (ownNode != null) {
+            NodeStats stats =
+                    NodeStats.newBuilder().setHost(ProcessCounters.read()).build();
+            collected.nodes().put(ownNode, stats);
+        }
+        return collected;
+    }
+
+    /**
+     * Collects the statistics of all shards for metrics. They may be a second old, so that they never wait for writes. Nodes that do not
+     * answer within two seconds are left out.
+     */
+    public Collected recent(ClusterState state) {
+        return collect(
+                toNodes(
+                        state,
+                        NodeRole.DATA,
+                        NodeStatsRequest.newBuilder().setRecent(true).build()),
+                SHORT_TIMEOUT);
+    }
+
+    public Map<Node, NodeClient.Outcome<NodeSamples>> samples(ClusterState state, long afterMillis) {
+        NodeSamplesRequest request =
+                NodeSamplesRequest.newBuilder().setAfterMillis(afterMillis).build();
+        return client.callAll(
+                toNodes(state, NodeRole.DATA, request), ShardAdminServiceGrpc.getSamplesMethod(), SHORT_TIMEOUT);
+    }
+
+    /** Returns the recoveries of shard copies, in the order of the indices, then by shard, with primaries first. */
+    public List<Recovery> recoveries(ClusterState state, List<IndexMetadata> indices, boolean activeOnly) {
+        List<Recovery> recoveries = new ArrayList<>();
+        Collected collected = collect(
+                toNodes(
+                        state,
+                        NodeRole.DATA,
+                        NodeStatsRequest.newBuilder().setWithRecoveries(true).build()),
+                TIMEOUT);
+        collected.nodes().forEach((node, stats) -> {
+            for (ShardRecovery recovery : stats.getRecoveriesList()) {
+                indices.stream()
+                        .filter(index ->
+                                index.getUuid().equals(recovery.getShard().getIndexUuid()))
+                        .map(index -> new Recovery(index, recovery, state.node(recovery.getSourceNodeId()), node))
+                        .filter(candidate -> !activeOnly || candidate.isActive())
+                        .forEach(recoveries::add);
+            }
+        });
+        recoveries.sort(Comparator.<Recovery>comparingInt(recovery -> indices.indexOf(recovery.index))
+                .thenComparingInt(recovery -> recovery.progress.getShard().getNumber())
+                .thenComparing(recovery -> !recovery.progress.getPrimary()));
+        return recoveries;
+    }
+
+    private static <R> Map<Node, R> toNodes(ClusterState state, NodeRole role, R request) {
+        Map<Node, R> requests = new LinkedHashMap<>();
+        for (Node node : state.nodes().values()) {
+            if (node.getRolesList().contains(role)) {
+                requests.put(node, request);
+            }
+        }
+        return requests;
+    }
+
+    private Collected collect(Map<Node, NodeStatsRequest> requests, Duration timeout) {
+        Map<Node, NodeStats> nodes = new LinkedHashMap<>();
+        Map<String, SearchException> failures = new TreeMap<>();
+        client.callAll(requests, ShardAdminServiceGrpc.getStatsMethod(), timeout)
+                .forEach((node, outcome) -> {
+                    switch (outcome) {
+                        case NodeClient.Answered<NodeStats> answered -> nodes.put(node, answered.response());
+                        case NodeClient.Failed<NodeStats> failed -> failures.put(node.getName(), failed.failure());
+                    }
+                });
+        return new Collected(nodes, failures);
+    }
+
+    /** Counts the documents of the primaries. Documents count after a refresh. */
+    public static long docs(List<ShardStats> shards) {
+        return shards.stream()
+                .filter(ShardStats::getPrimary)
+                .mapToLong(shard -> shard.getEngine().getDocs())
+                .sum();
+    }
+
+    /** The size of the primaries. */
+    public static long bytes(List<ShardStats> shards) {
+        return primaries(shards).stream()
+                .mapToLong(shard -> shard.getEngine().getStoreBytes())
+                .sum();
+    }
+
+    public static List<ShardStats> primaries(List<ShardStats> shards) {
+        List<ShardStats> primaries = new ArrayList<>(shards);
+        primaries.removeIf(shard -> !shard.getPrimary());
+        return primaries;
+    }
+}

@@ -1,0 +1,49 @@
+package io.diagon.coordinator.core.cluster;
+
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.LongAdder;
+
+/** Ends a request early, with its calls to other nodes. Counts what these have cost so far, to find the requests worth ending. Thread-safe. */
+public final class Cancellation {
+    private final Set<Runnable> inFlight = ConcurrentHashMap.newKeySet();
+    private final LongAdder engineNanos = new LongAdder();
+    private volatile boolean cancelled;
+
+    /** Adds a call of the request. It is cancelled at once if the request was cancelled before. */
+    public <R> NodeCall<R> add(NodeCall<R> call) {
+        Runnable cancel = call.cancellation();
+        inFlight.add(cancel);
+        var _ = call.response().whenComplete((response, error) -> inFlight.remove(cancel));
+        if (cancelled) {
+            call.cancel();
+        }
+        return call;
+    }
+
+    /** Adds a part of the request that can also be cancelled by itself. */
+    public void add(Cancellation part) {
+        inFlight.add(part::cancel);
+        if (cancelled) {
+            part.cancel();
+        }
+    }
+
+    /** Adds the time that a data node has worked for the request. */
+    public void addEngineNanos(long nanos) {
+        engineNanos.add(nanos);
+    }
+
+    public long engineNanos() {
+        return engineNanos.sum();
+    }
+
+    public void cancel() {
+        cancelled = true;
+        inFlight.forEach(Runnable::run);
+    }
+
+    public boolean isCancelled() {
+        return cancelled;
+    }
+}

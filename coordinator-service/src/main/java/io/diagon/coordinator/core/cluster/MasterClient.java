@@ -1,0 +1,83 @@
+package io.diagon.coordinator.core.cluster;
+
+import io.diagon.cluster.ClusterState;
+import io.diagon.error.ErrorCode;
+import io.diagon.error.SearchException;
+import io.diagon.membership.LeaderClient;
+import io.diagon.membership.MasterAddresses;
+import io.diagon.protocol.cluster.ClusterCommand;
+import io.diagon.protocol.cluster.CommandResponse;
+import io.diagon.protocol.cluster.MasterServiceGrpc.MasterServiceBlockingStub;
+import io.diagon.protocol.cluster.NodeRole;
+import io.grpc.ManagedChannel;
+import java.time.Duration;
+import java.util.List;
+import java.util.function.Function;
+import java.util.stream.Stream;
+
+/** Sends commands to the leading master. Returns when this coordinator has received the resulting cluster state. */
+public final class MasterClient implements AutoCloseable {
+    /** How long to wait for the master to push a new state before asking for it. */
+    private static final Duration PUSH_TIME = Duration.ofMillis(100);
+
+    private final ClusterStateWatcher watcher;
+    private final LeaderClient leader;
+
+    /**
+     * @param configured gRPC addresses of the masters
+     * @param open opens a channel to {@code host:port}
+     */
+    public MasterClient(
+            MasterAddresses configured, Function<String, ManagedChannel> open, ClusterStateWatcher watcher) {
+        this.watcher = watcher;
+        this.leader = new LeaderClient(() -> addresses(watcher.current(), configured), open);
+    }
+
+    LeaderClient leader() {
+        return leader;
+    }
+
+    /** The addresses to try: the leader in the cluster state, the other masters in it, then the configured ones. */
+    private static List<String> addresses(ClusterState state, MasterAddresses configured) {
+        Stream<String> known = Stream.concat(
+                        Stream.ofNullable(state.node(state.masterNodeId())),
+                        state.nodes().values().stream()
+                                .filter(node -> node.getRolesList().contains(NodeRole.MASTER)))
+                .filter(node -> node.getGrpcPort() > 0)
+                .map(node -> node.getHost() + ':' + node.getGrpcPort());
+        return Stream.concat(known, configured.current().stream()).distinct().toList();
+    }
+
+    /** Executes the command and waits until the new state is known here, so that the next request to this coordinator sees the change. */
+    public CommandResponse execute(ClusterCommand command, Duration limit) {
+        long end = System.nanoTime() + limit.toNanos();
+        CommandResponse answer = call(stub -> stub.execute(command), limit);
+        if (answer.hasFailure()) {
+            throw new SearchException(answer.getFailure());
+        }
+        awaitState(answer.getTerm(), answer.getVersion(), end);
+        return answer;
+    }
+
+    /** Calls the leader and retries until the limit has passed. */
+    public <R> R call(Function<MasterServiceBlockingStub, R> call, Duration limit) {
+        return leader.call(limit, limit, call);
+    }
+
+    private void awaitState(long term, long version, long end) {
+        if (watcher.await(state -> state.reaches(term, version), PUSH_TIME)) {
+            return;
+        }
+        watcher.refresh();
+        Duration remaining = Duration.ofNanos(Math.max(0, end - System.nanoTime()));
+        if (!watcher.await(state -> state.reaches(term, version), remaining)) {
+            throw new SearchException(
+                    ErrorCode.PROCESS_CLUSTER_EVENT_TIMEOUT, "the change is committed but not yet known to this node");
+        }
+    }
+
+    @Override
+    public void close() {
+        leader.close();
+    }
+}

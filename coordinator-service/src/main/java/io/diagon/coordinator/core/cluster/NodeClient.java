@@ -1,0 +1,228 @@
+package io.diagon.coordinator.core.cluster;
+
+import io.diagon.cluster.ClusterState;
+import io.diagon.error.ErrorCode;
+import io.diagon.error.SearchException;
+import io.diagon.protocol.cluster.Node;
+import io.diagon.protocol.cluster.NodeRole;
+import io.diagon.protocol.node.NodeFetchRequest;
+import io.diagon.protocol.node.NodeGetRequest;
+import io.diagon.protocol.node.NodeQueryRequest;
+import io.diagon.protocol.node.NodeResponse;
+import io.diagon.protocol.node.NodeStatisticsRequest;
+import io.diagon.protocol.node.OpenReadersRequest;
+import io.diagon.protocol.node.ShardResult;
+import io.diagon.protocol.node.ShardSearchServiceGrpc;
+import io.diagon.protocol.node.ShardWriteServiceGrpc;
+import io.grpc.CallOptions;
+import io.grpc.ClientCall;
+import io.grpc.MethodDescriptor;
+import io.grpc.stub.ClientCalls;
+import io.grpc.stub.StreamObserver;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+import org.springframework.boot.context.properties.bind.DefaultValue;
+
+/** Calls data nodes. Each node has a circuit breaker and limits on concurrent calls, see {@link NodeGuard}. Thread-safe. */
+public final class NodeClient {
+    /**
+     * Limits that keep one slow or failing data node from affecting requests to the others.
+     *
+     * @param callTimeout timeout of a search call; a node that exceeds it has failed
+     * @param unresponsiveAfter a node that responds to no call for this long counts as unresponsive, even if the searches have shorter timeouts
+     * @param concurrentCalls searches in flight to one node; more are rejected
+     * @param concurrentWrites writes in flight to one node; more are rejected
+     * @param window number of last calls that the circuit breaker considers
+     * @param minimumCalls number of calls before the circuit breaker can open
+     * @param failureRate percentage of failed calls that opens the circuit breaker
+     * @param openTime how long the circuit breaker stays open before it lets calls through again
+     */
+    public record CallLimits(
+            @DefaultValue("10s") Duration callTimeout,
+            @DefaultValue("1s") Duration unresponsiveAfter,
+            @DefaultValue("512") int concurrentCalls,
+            @DefaultValue("10000") int concurrentWrites,
+            @DefaultValue("20") int window,
+            @DefaultValue("5") int minimumCalls,
+            @DefaultValue("50") float failureRate,
+            @DefaultValue("2s") Duration openTime) {}
+
+    private final NodeConnections connections;
+    private volatile CallLimits limits;
+    private final NodeLoad load;
+    private final NodeCallMetrics metrics;
+    private final Map<String, Guarded> guards = new ConcurrentHashMap<>();
+
+    public NodeClient(NodeConnections connections, CallLimits limits, NodeLoad load, NodeCallMetrics metrics) {
+        this.connections = connections;
+        this.limits = limits;
+        this.load = load;
+        this.metrics = metrics;
+    }
+
+    /** The guard of one node process, and the limits that it was created with. */
+    private record Guarded(String process, CallLimits limits, NodeGuard guard) {
+        boolean isCurrent(Node node, CallLimits now) {
+            return process.equals(node.getEphemeralId()) && limits.equals(now);
+        }
+    }
+
+    /** Applies to later calls. Changed limits give every node a new circuit breaker. */
+    public void setLimits(CallLimits next) {
+        limits = next;
+    }
+
+    /** How long the scripts of a call may take. They have to fail before the call does, or slow scripts would open the circuit breaker for all requests. */
+    public long scriptMillis() {
+        return limits.callTimeout().toMillis() * 4 / 5;
+    }
+
+    public NodeCall<NodeResponse> query(Node node, NodeQueryRequest request) {
+        return search(
+                node, ShardSearchServiceGrpc.getQueryMethod(), request, limits.callTimeout(), NodeClient::loadReport);
+    }
+
+    public NodeCall<NodeResponse> fetch(Node node, NodeFetchRequest request) {
+        return search(
+                node,
+                ShardSearchServiceGrpc.getFetchMethod(),
+                request.toBuilder().setScriptMillis(scriptMillis()).build());
+    }
+
+    /** @param limit timeout of the call */
+    public NodeCall<NodeResponse> get(Node node, NodeGetRequest request, Duration limit) {
+        return search(node, ShardWriteServiceGrpc.getGetMethod(), request, limit, response -> null);
+    }
+
+    public NodeCall<NodeResponse> statistics(Node node, NodeStatisticsRequest request) {
+        return search(node, ShardSearchServiceGrpc.getCollectStatisticsMethod(), request);
+    }
+
+    public NodeCall<NodeResponse> openReaders(Node node, OpenReadersRequest request) {
+        return search(node, ShardSearchServiceGrpc.getOpenReadersMethod(), request);
+    }
+
+    /** The response to a call, or its failure. */
+    public sealed interface Outcome<R> {}
+
+    public record Answered<R>(R response) implements Outcome<R> {}
+
+    public record Failed<R>(SearchException failure) implements Outcome<R> {}
+
+    /** Sends one write or maintenance request to each node and waits for all of them. The outcomes are in the order of the requests. */
+    public <Q, R> Map<Node, Outcome<R>> callAll(Map<Node, Q> requests, MethodDescriptor<Q, R> method, Duration limit) {
+        Map<Node, NodeCall<R>> calls = new LinkedHashMap<>();
+        requests.forEach((node, request) ->
+                calls.put(node, guard(node).write(() -> start(node, method, request, limit))));
+        Map<Node, Outcome<R>> outcomes = new LinkedHashMap<>();
+        calls.forEach((node, call) -> outcomes.put(node, outcome(call)));
+        return outcomes;
+    }
+
+    /** Sends one write or maintenance request to one node. Fails if the call fails. */
+    public <Q, R> R call(Node node, MethodDescriptor<Q, R> method, Q request, Duration limit) {
+        return switch (outcome(guard(node).write(() -> start(node, method, request, limit)))) {
+            case Answered<R> answered -> answered.response();
+            case Failed<R> failed -> throw failed.failure();
+        };
+    }
+
+    private static <R> Outcome<R> outcome(NodeCall<R> call) {
+        try {
+            return new Answered<>(call.response().get());
+        } catch (ExecutionException failed) {
+            return new Failed<>(NodeCall.failure(failed));
+        } catch (InterruptedException interrupted) {
+            call.cancel();
+            Thread.currentThread().interrupt();
+            return new Failed<>(new SearchException(ErrorCode.TASK_CANCELLED, "call was interrupted", interrupted));
+        }
+    }
+
+    /** Forgets nodes that have left the cluster. */
+    public void retain(ClusterState state) {
+        guards.keySet().removeIf(id -> state.node(id) == null);
+        metrics.retain(state.nodes().values().stream().map(Node::getName).toList());
+        load.retain(state.nodes().keySet());
+        load.setCoordinators((int) state.nodes().values().stream()
+                .filter(node -> node.getRolesList().contains(NodeRole.COORDINATOR))
+                .count());
+    }
+
+    private <Q, R> NodeCall<R> search(Node node, MethodDescriptor<Q, R> method, Q request) {
+        return search(node, method, request, limits.callTimeout(), response -> null);
+    }
+
+    private <Q, R> NodeCall<R> search(
+            Node node,
+            MethodDescriptor<Q, R> method,
+            Q request,
+            Duration limit,
+            Function<R, NodeLoad.@Nullable Report> report) {
+        return guard(node).search(() -> start(node, method, request, limit), report);
+    }
+
+    private NodeGuard guard(Node node) {
+        CallLimits now = limits;
+        Guarded guarded = guards.get(node.getId());
+        if (guarded == null || !guarded.isCurrent(node, now)) {
+            guarded = guards.compute(
+                    node.getId(),
+                    (id, known) -> known != null && known.isCurrent(node, now)
+                            ? known
+                            : new Guarded(
+                                    node.getEphemeralId(),
+                                    now,
+                                    new NodeGuard(node, now, System::nanoTime, load, metrics)));
+        }
+        return guarded.guard();
+    }
+
+    private <Q, R> NodeCall<R> start(Node node, MethodDescriptor<Q, R> method, Q request, Duration limit) {
+        UnaryFuture<R> future = new UnaryFuture<>();
+        CallOptions options = CallOptions.DEFAULT.withDeadlineAfter(limit.toMillis(), TimeUnit.MILLISECONDS);
+        ClientCall<Q, R> call = connections.channel(node).newCall(method, options);
+        ClientCalls.asyncUnaryCall(call, request, future);
+        return new NodeCall<>(future.result, () -> call.cancel("response is not needed any more", null));
+    }
+
+    /** Null if no shard was searched: a node that rejects quickly is not a fast node. */
+    private static NodeLoad.@Nullable Report loadReport(NodeResponse response) {
+        long nanos = 0;
+        int searched = 0;
+        boolean hasResult = false;
+        for (ShardResult result : response.getResultsList()) {
+            hasResult |= result.hasResponse();
+            if (result.getTookNanos() > 0) {
+                nanos += result.getTookNanos();
+                searched++;
+            }
+        }
+        return hasResult ? new NodeLoad.Report(searched == 0 ? 0 : nanos / searched, response.getQueueSize()) : null;
+    }
+
+    /** Completes on the event loop, so dependent actions must not block. */
+    private static final class UnaryFuture<R> implements StreamObserver<R> {
+        private final CompletableFuture<R> result = new CompletableFuture<>();
+
+        @Override
+        public void onNext(R value) {
+            result.complete(value);
+        }
+
+        @Override
+        public void onError(Throwable error) {
+            result.completeExceptionally(error);
+        }
+
+        @Override
+        public void onCompleted() {}
+    }
+}

@@ -1,0 +1,138 @@
+package io.diagon.coordinator.core.cluster;
+
+import io.diagon.cluster.ClusterState;
+import io.diagon.cluster.ShardCopies;
+import io.diagon.cluster.ShardKey;
+import io.diagon.index.DocumentRouter;
+import io.diagon.protocol.cluster.Node;
+import io.diagon.protocol.cluster.ShardRouting;
+import java.net.InetAddress;
+import java.net.NetworkInterface;
+import java.net.SocketException;
+import java.net.UnknownHostException;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Predicate;
+import java.util.function.ToDoubleFunction;
+
+/**
+ * Orders the copies of a shard for reading. Copies that match the preference come first, then those on nodes that do not shut down, then those on the
+ * least loaded nodes ({@link NodeLoad}).
+ */
+public final class ReplicaSelector {
+    private final NodeLoad load;
+    private final Predicate<Node> isLocal;
+    private final AtomicInteger rotation = new AtomicInteger();
+
+    /** @param isLocal whether a node runs on the host of this coordinator */
+    public ReplicaSelector(NodeLoad load, Predicate<Node> isLocal) {
+        this.load = load;
+        this.isLocal = isLocal;
+    }
+
+    /** The selection for one request, which spreads its shards over equally loaded nodes. Used by one thread. */
+    public Selection selection(ClusterState state, Preference preference) {
+        return new Selection(state, preference);
+    }
+
+    private record Candidate(Node node, Preference.Match match) {}
+
+    public final class Selection {
+        private final ClusterState state;
+        private final Preference preference;
+        private final Map<String, Integer> callsByNode = new HashMap<>();
+        private final Map<ShardKey, List<Node>> copiesByShard = new HashMap<>();
+
+        private Selection(ClusterState state, Preference preference) {
+            this.state = state;
+            this.preference = preference;
+        }
+
+        /** The nodes that can read the shard, best first. Repeated calls return the same list. */
+        public List<Node> copies(String indexUuid, int shard) {
+            return copiesByShard.computeIfAbsent(
+                    new ShardKey(indexUuid, shard), key -> orderedCopies(indexUuid, shard));
+        }
+
+        private List<Node> orderedCopies(String indexUuid, int shard) {
+            List<Candidate> candidates = new ArrayList<>(2);
+            for (ShardRouting copy : state.shards(indexUuid)) {
+                if (copy.getShard() == shard) {
+                    addCandidate(copy, candidates);
+                }
+            }
+            if (candidates.size() > 1) {
+                order(candidates, indexUuid, shard);
+            }
+            if (!candidates.isEmpty()) {
+                callsByNode.merge(candidates.getFirst().node().getId(), 1, Integer::sum);
+            }
+            return candidates.stream().map(Candidate::node).toList();
+        }
+
+        private void addCandidate(ShardRouting copy, List<Candidate> candidates) {
+            Node node = ShardCopies.isActive(copy) ? state.node(copy.getNodeId()) : null;
+            if (node == null) {
+                return;
+            }
+            Preference.Match match = preference.match(node, copy.getPrimary(), isLocal);
+            if (match != Preference.Match.EXCLUDED) {
+                candidates.add(new Candidate(node, match));
+            }
+        }
+
+        private void order(List<Candidate> candidates, String indexUuid, int shard) {
+            ToDoubleFunction<Candidate> rank;
+            if (preference.isCustom()) {
+                // Rendezvous hashing: when a node joins or leaves, the selection changes only for shards that have a
+                // copy on it.
+                String key = preference.custom() + '/' + indexUuid + '/' + shard + '/';
+                rank = candidate -> DocumentRouter.hash(key + candidate.node().getId());
+            } else {
+                // The rotation makes equally loaded nodes take turns.
+                Collections.rotate(candidates, Math.floorMod(rotation.getAndIncrement(), candidates.size()));
+                Map<String, Double> ranks = new HashMap<>();
+                candidates.forEach(candidate -> ranks.computeIfAbsent(
+                        candidate.node().getId(), id -> load.rank(id, callsByNode.getOrDefault(id, 0))));
+                rank = candidate -> ranks.getOrDefault(candidate.node().getId(), 0.0);
+            }
+            candidates.sort(Comparator.comparing(Candidate::match)
+                    .thenComparing(candidate -> candidate.node().getLeaving())
+                    .thenComparingDouble(rank));
+        }
+    }
+
+    /** Whether a data node runs on the host of this coordinator. That is the meaning of {@code _local} here, because a coordinator has no shards. */
+    public static final class LocalHost implements Predicate<Node> {
+        private final ConcurrentHashMap<String, Boolean> known = new ConcurrentHashMap<>();
+
+        @Override
+        public boolean test(Node node) {
+            return known.computeIfAbsent(node.getHost(), LocalHost::isLocal);
+        }
+
+        /** Forgets the hosts of all other nodes. */
+        public void retain(Iterable<Node> nodes) {
+            Set<String> hosts = new HashSet<>();
+            nodes.forEach(node -> hosts.add(node.getHost()));
+            known.keySet().retainAll(hosts);
+        }
+
+        private static boolean isLocal(String host) {
+            try {
+                InetAddress address = InetAddress.getByName(host);
+                return address.isLoopbackAddress() || NetworkInterface.getByInetAddress(address) != null;
+            } catch (UnknownHostException | SocketException unknown) {
+                return false;
+            }
+        }
+    }
+}

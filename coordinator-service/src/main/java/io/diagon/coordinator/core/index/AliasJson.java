@@ -1,0 +1,117 @@
+package io.diagon.coordinator.core.index;
+
+import com.google.protobuf.ByteString;
+import io.diagon.dsl.FieldCatalog;
+import io.diagon.dsl.QueryContext;
+import io.diagon.dsl.json.Json;
+import io.diagon.dsl.query.QueryParser;
+import io.diagon.error.ErrorCode;
+import io.diagon.error.SearchException;
+import io.diagon.protocol.cluster.AliasMetadata;
+import io.diagon.protocol.mapping.IndexMapping;
+import java.util.List;
+import java.util.Map;
+import java.util.function.BiConsumer;
+import tools.jackson.core.JsonGenerator;
+
+/** Parses and writes the JSON definition of an alias. */
+public final class AliasJson {
+    private AliasJson() {}
+
+    /** Parses the definition of one alias in {@code aliases}. */
+    public static AliasMetadata parse(Json definition) {
+        AliasMetadata.Builder alias = AliasMetadata.newBuilder();
+        for (Map.Entry<String, Json> member : definition.members().entrySet()) {
+            if (!readMember(alias, member.getKey(), member.getValue())) {
+                throw member.getValue().error(ErrorCode.PARSING, "Unknown field [" + member.getKey() + "] in alias");
+            }
+        }
+        return alias.build();
+    }
+
+    /** Parses the body of a request that adds one alias. It can also name the index and the alias. */
+    public static AliasMetadata parsePut(Json body) {
+        AliasMetadata.Builder alias = AliasMetadata.newBuilder();
+        body.members().forEach((name, value) -> {
+            if (!name.equals("index") && !name.equals("alias") && !readMember(alias, name, value)) {
+                throw value.error(ErrorCode.ILLEGAL_ARGUMENT, "unknown field [" + name + "]");
+            }
+        });
+        return alias.build();
+    }
+
+    /** Reads a member of the definition. Returns false for an unknown member. */
+    public static boolean readMember(AliasMetadata.Builder alias, String name, Json value) {
+        switch (name) {
+            case "filter" -> {
+                if (!value.isObject()) {
+                    throw value.error(ErrorCode.PARSING, "[filter] of an alias has to be an object");
+                }
+                if (!value.members().isEmpty()) {
+                    alias.setFilter(value.toBytes());
+                }
+            }
+            case "routing" -> {
+                // index_routing and search_routing override it, whichever comes first.
+                if (alias.getIndexRouting().isEmpty()) {
+                    alias.setIndexRouting(value.asText());
+                }
+                if (alias.getSearchRouting().isEmpty()) {
+                    alias.setSearchRouting(value.asText());
+                }
+            }
+            case "index_routing", "indexRouting", "index-routing" -> alias.setIndexRouting(value.asText());
+            case "search_routing", "searchRouting", "search-routing" -> alias.setSearchRouting(value.asText());
+            case "is_write_index" -> {
+                if (!value.isNull()) {
+                    alias.setIsWriteIndex(value.asBoolean());
+                }
+            }
+            case "is_hidden" -> {
+                if (!value.isNull()) {
+                    alias.setIsHidden(value.asBoolean());
+                }
+            }
+            default -> {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    /** @param raw writes JSON that is stored as bytes */
+    public static void write(AliasMetadata alias, JsonGenerator json, BiConsumer<JsonGenerator, ByteString> raw) {
+        json.writeStartObject();
+        if (!alias.getFilter().isEmpty()) {
+            json.writeName("filter");
+            raw.accept(json, alias.getFilter());
+        }
+        if (!alias.getIndexRouting().isEmpty()) {
+            json.writeStringProperty("index_routing", alias.getIndexRouting());
+        }
+        if (!alias.getSearchRouting().isEmpty()) {
+            json.writeStringProperty("search_routing", alias.getSearchRouting());
+        }
+        if (alias.hasIsWriteIndex()) {
+            json.writeBooleanProperty("is_write_index", alias.getIsWriteIndex());
+        }
+        if (alias.hasIsHidden()) {
+            json.writeBooleanProperty("is_hidden", alias.getIsHidden());
+        }
+        json.writeEndObject();
+    }
+
+    /** Throws if the filter is not a valid query. Otherwise every search of the alias would fail. */
+    public static void checkFilter(String alias, AliasMetadata metadata, IndexMapping mapping) {
+        if (metadata.getFilter().isEmpty()) {
+            return;
+        }
+        QueryContext context = new QueryContext(new FieldCatalog(() -> List.of(mapping)), System.currentTimeMillis());
+        try {
+            QueryParser.parse(Json.parse(metadata.getFilter().toByteArray()), context);
+        } catch (SearchException failure) {
+            throw new SearchException(
+                    ErrorCode.ILLEGAL_ARGUMENT, "failed to parse filter for alias [" + alias + "]", failure);
+        }
+    }
+}

@@ -1,0 +1,99 @@
+package io.diagon.coordinator.core.index;
+
+import io.diagon.dsl.json.Json;
+import io.diagon.error.ErrorCode;
+import io.diagon.error.SearchException;
+import io.diagon.protocol.mapping.AnalysisComponent;
+import io.diagon.protocol.mapping.AnalysisSettings;
+import io.diagon.protocol.mapping.StringList;
+import java.util.Arrays;
+import java.util.Map;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/** Parses {@code index.analysis}. Each analysis component has a name, a type and parameters. */
+public final class AnalysisParser {
+    /** Parameters that can be a list or a text with commas. */
+    private static final Set<String> LISTS =
+            Set.of("filter", "char_filter", "stopwords", "keywords", "articles", "token_chars");
+
+    private AnalysisParser() {}
+
+    /** @param settings the flat settings, with names such as {@code filter.english_stop.type} */
+    static AnalysisSettings parse(SortedMap<String, Json> settings) {
+        SortedMap<String, AnalysisComponent.Builder> components = new TreeMap<>();
+        settings.forEach((path, value) -> {
+            String[] parts = path.split("\\.", 3);
+            if (parts.length < 3) {
+                throw unknown(path);
+            }
+            AnalysisComponent.Builder component = components.computeIfAbsent(
+                    parts[0] + '.' + parts[1],
+                    key -> AnalysisComponent.newBuilder().setName(parts[1]));
+            if (parts[2].equals("type")) {
+                component.setType(value.asText());
+            } else if (!value.isNull()) {
+                component.putParameters(parts[2], parseList(parts[2], value));
+            }
+        });
+        AnalysisSettings.Builder analysis = AnalysisSettings.newBuilder();
+        for (Map.Entry<String, AnalysisComponent.Builder> entry : components.entrySet()) {
+            add(analysis, entry.getKey(), entry.getValue());
+        }
+        return analysis.build();
+    }
+
+    private static void add(AnalysisSettings.Builder analysis, String path, AnalysisComponent.Builder component) {
+        String kind = path.substring(0, path.indexOf('.'));
+        boolean custom = kind.equals("analyzer") || kind.equals("normalizer");
+        if (component.getType().isEmpty()) {
+            if (!custom) {
+                throw new SearchException(
+                        ErrorCode.ILLEGAL_ARGUMENT,
+                        kind + " [" + component.getName() + "] must specify either an analyzer type, or a tokenizer");
+            }
+            component.setType("custom");
+        }
+        switch (kind) {
+            case "analyzer" -> analysis.addAnalyzers(component);
+            case "normalizer" -> analysis.addNormalizers(component);
+            case "tokenizer" -> analysis.addTokenizers(component);
+            case "filter" -> analysis.addTokenFilters(component);
+            case "char_filter" -> analysis.addCharFilters(component);
+            default -> throw unknown(path);
+        }
+    }
+
+    /** Parses a component that an {@code _analyze} request defines inline. */
+    public static AnalysisComponent parseInline(String name, Json definition) {
+        AnalysisComponent.Builder component = AnalysisComponent.newBuilder().setName(name);
+        definition.members().forEach((parameter, value) -> {
+            if (parameter.equals("type")) {
+                component.setType(value.asText());
+            } else {
+                component.putParameters(parameter, parseList(parameter, value));
+            }
+        });
+        if (component.getType().isEmpty()) {
+            throw definition.error(ErrorCode.ILLEGAL_ARGUMENT, "Missing [type] setting for anonymous component");
+        }
+        return component.build();
+    }
+
+    private static StringList parseList(String parameter, Json value) {
+        boolean joined = !value.isArray() && LISTS.contains(parameter);
+        return StringList.newBuilder()
+                .addAllValues(
+                        joined
+                                ? Arrays.stream(value.asText().split(","))
+                                        .map(String::strip)
+                                        .toList()
+                                : value.asTexts())
+                .build();
+    }
+
+    private static SearchException unknown(String path) {
+        return new SearchException(ErrorCode.ILLEGAL_ARGUMENT, "unknown setting [index.analysis." + path + "]");
+    }
+}

@@ -1,0 +1,142 @@
+package io.diagon.coordinator.core.index;
+
+import io.diagon.cluster.Snapshots;
+import io.diagon.index.Wildcards;
+import io.diagon.protocol.cluster.IndexDefinition;
+import io.diagon.protocol.cluster.IndexMetadata;
+import io.diagon.protocol.mapping.AnalysisComponent;
+import io.diagon.protocol.mapping.AnalysisSettings;
+import io.diagon.settings.IndexSettings;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import tools.jackson.core.JsonGenerator;
+
+/** Writes settings in nested or flat form. A value is a text or a list of texts. */
+public final class SettingsWriter {
+    /** Parameters of analysis components that are written as a list even if they have one value. */
+    private static final List<String> LISTS =
+            List.of("filter", "char_filter", "mappings", "synonyms", "stopwords", "articles");
+
+    /** The version of OpenSearch that clients are told. */
+    public static final String API_VERSION = "2.19.0";
+    /** The value of {@code index.version.created} in this version. */
+    public static final String CREATED_VERSION = "136407827";
+
+    private SettingsWriter() {}
+
+    public static SortedMap<String, List<String>> of(IndexDefinition definition) {
+        return of(definition.getSettingsMap(), definition.getAnalysis());
+    }
+
+    /** Returns all settings of an index, including those that the cluster assigned, such as its uuid. */
+    public static SortedMap<String, List<String>> of(IndexMetadata index) {
+        SortedMap<String, List<String>> settings = of(index.getSettingsMap(), index.getAnalysis());
+        settings.put(IndexSettings.SHARDS.name(), List.of(Integer.toString(index.getNumberOfShards())));
+        settings.put(IndexSettings.REPLICAS.name(), List.of(Integer.toString(index.getNumberOfReplicas())));
+        settings.put("index.creation_date", List.of(Long.toString(index.getCreationMillis())));
+        settings.put("index.uuid", List.of(index.getUuid()));
+        settings.put(
+                "index.provided_name",
+                List.of(index.getProvidedName().isEmpty() ? index.getName() : index.getProvidedName()));
+        if (Snapshots.isRemote(index)) {
+            settings.put("index.store.type", List.of("remote_snapshot"));
+        }
+        settings.put("index.version.created", List.of(CREATED_VERSION));
+        if (index.getState() == IndexMetadata.State.CLOSED) {
+            settings.put("index.verified_before_close", List.of("true"));
+        }
+        return settings;
+    }
+
+    private static SortedMap<String, List<String>> of(Map<String, String> values, AnalysisSettings analysis) {
+        SortedMap<String, List<String>> settings = new TreeMap<>();
+        values.forEach((name, value) -> settings.put(name, List.of(value)));
+        put(settings, "analyzer", analysis.getAnalyzersList());
+        put(settings, "normalizer", analysis.getNormalizersList());
+        put(settings, "tokenizer", analysis.getTokenizersList());
+        put(settings, "filter", analysis.getTokenFiltersList());
+        put(settings, "char_filter", analysis.getCharFiltersList());
+        return settings;
+    }
+
+    private static void put(SortedMap<String, List<String>> settings, String kind, List<AnalysisComponent> components) {
+        for (AnalysisComponent component : components) {
+            String prefix = "index.analysis." + kind + '.' + component.getName() + '.';
+            settings.put(prefix + "type", List.of(component.getType()));
+            component.getParametersMap().forEach((name, values) -> settings.put(prefix + name, values.getValuesList()));
+        }
+    }
+
+    /** Returns the settings whose names match one of the patterns, or all settings if there are no patterns. */
+    public static SortedMap<String, List<String>> select(
+            SortedMap<String, List<String>> settings, List<String> patterns) {
+        if (patterns.isEmpty() || patterns.contains("_all") || patterns.contains("*")) {
+            return settings;
+        }
+        SortedMap<String, List<String>> selected = new TreeMap<>();
+        settings.forEach((name, values) -> {
+            if (patterns.stream().anyMatch(pattern -> Wildcards.matches(pattern, name))) {
+                selected.put(name, values);
+            }
+        });
+        return selected;
+    }
+
+    /** Writes the settings as an object. */
+    public static void write(SortedMap<String, List<String>> settings, boolean flat, JsonGenerator json) {
+        json.writeStartObject();
+        if (flat) {
+            settings.forEach((name, values) -> {
+                json.writeName(name);
+                value(name, values, json);
+            });
+        } else {
+            nested(settings, "", json);
+        }
+        json.writeEndObject();
+    }
+
+    private static void nested(SortedMap<String, List<String>> settings, String prefix, JsonGenerator json) {
+        String written = "";
+        for (Map.Entry<String, List<String>> setting : settings.entrySet()) {
+            String rest = setting.getKey().substring(prefix.length());
+            int dot = rest.indexOf('.');
+            String head = dot < 0 ? rest : rest.substring(0, dot);
+            if (head.equals(written)) {
+                continue;
+            }
+            String path = prefix + head;
+            SortedMap<String, List<String>> below = settings.subMap(path + '.', path + '/');
+            if (dot < 0) {
+                json.writeName(head);
+                value(path, setting.getValue(), json);
+                below.forEach((name, values) -> {
+                    json.writeName(name.substring(prefix.length()));
+                    value(name, values, json);
+                });
+            } else {
+                json.writeObjectPropertyStart(head);
+                nested(below, path + '.', json);
+                json.writeEndObject();
+            }
+            written = head;
+        }
+    }
+
+    private static void value(String name, List<String> values, JsonGenerator json) {
+        String last = name.substring(name.lastIndexOf('.') + 1);
+        boolean list = values.size() != 1
+                || (name.startsWith("index.analysis.")
+                        && LISTS.contains(last)
+                        && !values.getFirst().startsWith("_"));
+        if (list) {
+            json.writeStartArray();
+            values.forEach(json::writeString);
+            json.writeEndArray();
+        } else {
+            json.writeString(values.getFirst());
+        }
+    }
+}

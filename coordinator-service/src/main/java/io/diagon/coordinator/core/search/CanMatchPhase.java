@@ -1,0 +1,82 @@
+package io.diagon.coordinator.core.search;
+
+import io.diagon.coordinator.core.cluster.TrackedRequest;
+import io.diagon.coordinator.core.search.QueryPhase.ShardQueryResult;
+import io.diagon.protocol.aggregation.Aggregation;
+import io.diagon.protocol.query.BoolQuery;
+import io.diagon.protocol.query.Query;
+import io.diagon.protocol.search.ShardSearchRequest;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * Finds the shards that a search can skip, because no document is in the ranges that its query requires. The shards search for these ranges alone and stop
+ * at the first match, which costs little where the index has the smallest and largest values of its blocks.
+ */
+final class CanMatchPhase {
+    private final QueryPhase queryPhase;
+
+    CanMatchPhase(QueryPhase queryPhase) {
+        this.queryPhase = queryPhase;
+    }
+
+    static boolean isUseful(SearchPlan plan) {
+        ShardSearchRequest search = plan.body().getShard();
+        return plan.shards().size() > plan.request().fanOut().preFilterShardSize()
+                && !plan.request().statistics()
+                && search.getSuggestersCount() == 0
+                && search.getTermSuggestersCount() == 0
+                && search.getPhraseSuggestersCount() == 0
+                && search.getAggregationsList().stream().noneMatch(CanMatchPhase::needsAllShards)
+                && requiredRanges(search.getQuery()).findAny().isPresent();
+    }
+
+    /** Returns the plan without the shards that have no match. One shard always stays, to return an empty result. */
+    SearchPlan run(SearchPlan plan, Deadline deadline, TrackedRequest tracked) {
+        ShardSearchRequest search = plan.body().getShard();
+        ShardSearchRequest ranges = ShardSearchRequest.newBuilder()
+                .setQuery(Query.newBuilder()
+                        .setBool(BoolQuery.newBuilder()
+                                .addAllFilter(requiredRanges(search.getQuery()).toList())))
+                .setTerminateAfter(1)
+                .setTrackTotalHitsUpTo(1)
+                .setNowMillis(search.getNowMillis())
+                .build();
+        SearchPlan filter = plan.withRequest(ranges);
+        Set<Integer> skipped = queryPhase.start(filter, deadline, tracked).finish().shardResults().stream()
+                .filter(CanMatchPhase::isEmpty)
+                .map(result -> result.shard().ordinal())
+                .collect(Collectors.toSet());
+        if (skipped.size() == plan.shards().size()) {
+            skipped.remove(plan.shards().getFirst().ordinal());
+        }
+        return plan.without(skipped);
+    }
+
+    private static boolean isEmpty(ShardQueryResult result) {
+        return result.response().getTopHits().getTotalHits() == 0
+                && !result.response().getTimedOut();
+    }
+
+    /** The ranges that every match is in. */
+    private static Stream<Query> requiredRanges(Query query) {
+        return switch (query.getKindCase()) {
+            case RANGE, MATCH_NONE -> Stream.of(query);
+            case CONSTANT_SCORE -> requiredRanges(query.getConstantScore().getFilter());
+            case BOOL ->
+                Stream.of(query.getBool().getMustList(), query.getBool().getFilterList())
+                        .flatMap(List::stream)
+                        .flatMap(CanMatchPhase::requiredRanges);
+            default -> Stream.empty();
+        };
+    }
+
+    /** Whether the aggregation also returns buckets for documents that the query does not match. */
+    private static boolean needsAllShards(Aggregation aggregation) {
+        return aggregation.getFilters().getSingleBucketType().equals("global")
+                || (aggregation.hasTerms() && aggregation.getTerms().getMinDocCount() == 0)
+                || aggregation.getSubAggregationsList().stream().anyMatch(CanMatchPhase::needsAllShards);
+    }
+}

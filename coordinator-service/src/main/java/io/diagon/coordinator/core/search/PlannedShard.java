@@ -1,0 +1,45 @@
+package io.diagon.coordinator.core.search;
+
+import io.diagon.protocol.cluster.Node;
+import io.diagon.protocol.common.ShardId;
+import io.diagon.protocol.node.ShardTarget;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+
+/**
+ * A shard that a request goes to.
+ *
+ * @param ordinal position among all shards of the request; breaks ties between equal hits
+ * @param copies the nodes to try, in this order; empty: no copy is available
+ * @param readerId the reader of a point in time; empty: the current reader
+ * @param variant index into {@link SearchPlan#requests}
+ */
+public record PlannedShard(int ordinal, ShardId id, List<Node> copies, String readerId, int variant) {
+    /** The shards that one call requests from one node. All of them get the same request. */
+    record NodeGroup(Node node, int variant, List<PlannedShard> shards) {
+        List<ShardTarget> targets() {
+            return shards.stream().map(PlannedShard::target).toList();
+        }
+
+        Map<Integer, PlannedShard> byOrdinal() {
+            return shards.stream().collect(Collectors.toMap(PlannedShard::ordinal, shard -> shard));
+        }
+    }
+
+    ShardTarget target() {
+        return ShardTarget.newBuilder()
+                .setShard(id)
+                .setOrdinal(ordinal)
+                .setReaderId(readerId)
+                .build();
+    }
+
+    List<Node> copiesAfter(Node node) {
+        return copies.subList(copies.indexOf(node) + 1, copies.size());
+    }
+
+    PlannedShard withCopies(List<Node> other) {
+        return new PlannedShard(ordinal, id, other, readerId, variant);
+    }
+}

@@ -1,0 +1,286 @@
+package io.diagon.coordinator.core.search;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.InvalidProtocolBufferException;
+import io.diagon.cluster.ClusterState;
+import io.diagon.coordinator.core.cluster.NodeClient;
+import io.diagon.dsl.format.HumanReadable;
+import io.diagon.error.ErrorCode;
+import io.diagon.error.SearchException;
+import io.diagon.protocol.cluster.Node;
+import io.diagon.protocol.cluster.NodeRole;
+import io.diagon.protocol.node.CloseReadersRequest;
+import io.diagon.protocol.node.CloseReadersResponse;
+import io.diagon.protocol.node.ListReadersRequest;
+import io.diagon.protocol.node.ListReadersResponse;
+import io.diagon.protocol.node.OpenReadersRequest;
+import io.diagon.protocol.node.ScrollPositionRequest;
+import io.diagon.protocol.node.ShardSearchServiceGrpc;
+import io.diagon.protocol.query.Query;
+import io.diagon.protocol.search.SearchContext;
+import io.diagon.protocol.search.SortKey;
+import io.diagon.settings.ClusterSettings;
+import io.diagon.settings.Setting;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.function.Supplier;
+
+/** Opens, searches and closes points in time. The coordinator keeps no state about them: the id that the user holds contains the readers. */
+public final class PointsInTime {
+    private final Supplier<ClusterState> state;
+    private final SearchPlanner planner;
+    private final NodeClient client;
+    private volatile Duration timeout;
+    private volatile Duration maxKeepAlive;
+
+    public PointsInTime(
+            Supplier<ClusterState> state,
+            SearchPlanner planner,
+            NodeClient client,
+            Duration timeout,
+            Duration maxKeepAlive) {
+        this.state = state;
+        this.planner = planner;
+        this.client = client;
+        this.timeout = timeout;
+        this.maxKeepAlive = maxKeepAlive;
+    }
+
+    /** Applies to later requests. */
+    public void setLimits(Duration nextTimeout, Duration nextMaxKeepAlive) {
+        timeout = nextTimeout;
+        maxKeepAlive = nextMaxKeepAlive;
+    }
+
+    /** @param shards how many shards the indices have, including those that failed */
+    public record Opened(SearchContext context, int shards, List<ShardFailure> failures) {}
+
+    /** @param salt of the id of a point in time; empty for a scroll, which is not listed */
+    public Opened open(SearchRequest request, long keepAliveMillis, ByteString salt) {
+        checkKeepAlive(keepAliveMillis, salt.isEmpty());
+        ClusterState now = state.get();
+        SearchPlan plan = planner.plan(request, now);
+        SearchContext.Builder context = SearchContext.newBuilder()
+                .setClusterUuid(now.clusterUuid())
+                .setCreatedMillis(System.currentTimeMillis())
+                .setSalt(salt)
+                .setOwner(request.access().user().principal());
+        for (SearchRequest.Target target : request.targets()) {
+            for (Query filter : target.filters()) {
+                context.addFilters(SearchContext.IndexFilter.newBuilder()
+                        .setIndexUuid(target.index().getUuid())
+                        .setFilter(filter));
+            }
+        }
+        ByteString listed = salt.isEmpty() ? ByteString.EMPTY : context.build().toByteString();
+        ShardFanOut<SearchContext.Reader> fanOut = new ShardFanOut<>(
+                group -> client.openReaders(
+                        group.node(),
+                        OpenReadersRequest.newBuilder()
+                                .setKeepAliveMillis(keepAliveMillis)
+                                .setPointInTime(listed)
+                                .addAllTargets(group.targets())
+                                .build()),
+                (shard, node, result) -> SearchContext.Reader.newBuilder()
+                        .setShard(shard.id())
+                        .setNodeId(node.getId())
+                        .setReaderIdBytes(result.getResponse())
+                        .build(),
+                shard -> planner.refreshCopies(shard, request),
+                null,
+                null);
+        fanOut.run(plan.shards(), Deadline.of(request.nanoTime(), 0, timeout));
+        List<SearchContext.Reader> readers = fanOut.results();
+        List<ShardFailure> failures = fanOut.failures();
+        if (!failures.isEmpty() && (readers.isEmpty() || !request.allowPartialResults())) {
+            close(List.of(SearchContext.newBuilder().addAllReaders(readers).build()));
+            throw new SearchPhaseException("create_pit", "all shards failed", failures);
+        }
+        return new Opened(context.addAllReaders(readers).build(), plan.shards().size(), failures);
+    }
+
+    /** Plans a search on the readers of the context. */
+    public SearchPlan plan(SearchRequest request, SearchContext context) {
+        request.access().checkOwner(context);
+        checkKeepAlive(request.body().getPitKeepAliveMillis(), context.getSalt().isEmpty());
+        ClusterState now = state.get();
+        Map<String, List<Query>> filters = new HashMap<>();
+        for (SearchContext.IndexFilter filter : context.getFiltersList()) {
+            filters.computeIfAbsent(filter.getIndexUuid(), uuid -> new ArrayList<>())
+                    .add(filter.getFilter());
+        }
+        SearchLimits limits = new SearchLimits(request.body());
+        context.getReadersList().stream()
+                .map(reader -> reader.getShard().getIndexUuid())
+                .distinct()
+                .flatMap(uuid -> now.indexByUuid(uuid).stream())
+                .forEach(limits::check);
+        Map<SearchPlanner.Variant, Integer> variants = new LinkedHashMap<>();
+        List<PlannedShard> shards = new ArrayList<>();
+        Optional<SearchSlice> slice = SearchSlice.of(request.body().getShard().getQuery());
+        Map<String, Integer> positions = new HashMap<>();
+        for (SearchContext.Reader reader : context.getReadersList()) {
+            String index = reader.getShard().getIndexUuid();
+            Optional<SearchSlice> part = slice.flatMap(
+                    each -> each.inShard(positions.merge(index, 1, Integer::sum) - 1, readers(context, index)));
+            if (slice.isPresent() && part.isEmpty()) {
+                continue;
+            }
+            int variant = variants.computeIfAbsent(
+                    SearchPlanner.Variant.of(
+                            request, now, reader.getShard(), filters.getOrDefault(index, List.of()), part.orElse(null)),
+                    key -> variants.size());
+            Node node = now.node(reader.getNodeId());
+            shards.add(new PlannedShard(
+                    shards.size(),
+                    reader.getShard(),
+                    node == null ? List.of() : List.of(node),
+                    reader.getReaderId(),
+                    variant));
+        }
+        return planner.plan(request, shards, variants.keySet());
+    }
+
+    private static int readers(SearchContext context, String indexUuid) {
+        return (int) context.getReadersList().stream()
+                .filter(reader -> reader.getShard().getIndexUuid().equals(indexUuid))
+                .count();
+    }
+
+    /** The keep-alive of scroll requests that have none. */
+    public long defaultKeepAliveMillis() {
+        return ClusterSettings.DEFAULT_KEEP_ALIVE.in(state.get().settings()).toMillis();
+    }
+
+    /** The cluster setting is the limit, or the coordinator's own setting if it is not set. */
+    private void checkKeepAlive(long millis, boolean isScroll) {
+        Setting<Duration> setting =
+                isScroll ? ClusterSettings.MAX_KEEP_ALIVE : ClusterSettings.POINT_IN_TIME_MAX_KEEP_ALIVE;
+        Map<String, String> settings = state.get().settings();
+        long limit = (settings.containsKey(setting.name()) ? setting.in(settings) : maxKeepAlive).toMillis();
+        if (millis > limit) {
+            throw new SearchException(
+                    ErrorCode.ILLEGAL_ARGUMENT,
+                    "Keep alive for request (" + HumanReadable.duration(millis)
+                            + ") is too large. It must be less than (" + HumanReadable.duration(limit)
+                            + "). This limit can be set by changing the [" + setting.name()
+                            + "] cluster level setting.");
+        }
+    }
+
+    /** Closes the readers and returns how many of them were open. Readers on nodes that can not be reached close when their keep-alive expires. */
+    public int close(List<SearchContext> contexts) {
+        ClusterState now = state.get();
+        Map<Node, List<String>> readers = new HashMap<>();
+        for (SearchContext context : contexts) {
+            for (SearchContext.Reader reader : context.getReadersList()) {
+                Node node = now.node(reader.getNodeId());
+                if (node != null) {
+                    readers.computeIfAbsent(node, key -> new ArrayList<>()).add(reader.getReaderId());
+                }
+            }
+        }
+        return send(readers.keySet(), node -> CloseReadersRequest.newBuilder().addAllReaderIds(readers.get(node)));
+    }
+
+    /** The sort values after which the next page of a scroll starts. */
+    SortKey scrollPosition(SearchContext scroll) {
+        try {
+            return SortKey.parseFrom(scrollPosition(scroll, ScrollPositionRequest.newBuilder()));
+        } catch (InvalidProtocolBufferException malformed) {
+            throw new SearchException(ErrorCode.INTERNAL, "a data node has a malformed scroll position", malformed);
+        }
+    }
+
+    void setScrollPosition(SearchContext scroll, SortKey last) {
+        scrollPosition(scroll, ScrollPositionRequest.newBuilder().setPosition(last.toByteString()));
+    }
+
+    private ByteString scrollPosition(SearchContext scroll, ScrollPositionRequest.Builder request) {
+        if (scroll.getReadersCount() == 0) {
+            return ByteString.EMPTY; // the scroll has no shards
+        }
+        SearchContext.Reader first = scroll.getReaders(0);
+        Node node = state.get().node(first.getNodeId());
+        if (node == null) {
+            throw new SearchException(
+                    ErrorCode.SEARCH_CONTEXT_MISSING, "No search context found for id [" + first.getReaderId() + "]");
+        }
+        return client.call(
+                        node,
+                        ShardSearchServiceGrpc.getScrollPositionMethod(),
+                        request.setReaderId(first.getReaderId()).build(),
+                        timeout)
+                .getPosition();
+    }
+
+    /** Closes the readers of all scrolls in the cluster. */
+    public int closeScrolls() {
+        return send(dataNodes(), node -> CloseReadersRequest.newBuilder().setAllScrolls(true));
+    }
+
+    private List<Node> dataNodes() {
+        return state.get().nodes().values().stream()
+                .filter(node -> node.getRolesList().contains(NodeRole.DATA))
+                .toList();
+    }
+
+    /** A point in time that is open. */
+    public record Listed(SearchContext context, long keepAliveMillis) {}
+
+    /** Lists the points in time, the oldest first. Those of which no data node answers are missing. */
+    public List<Listed> list() {
+        Map<Node, ListReadersRequest> requests = new LinkedHashMap<>();
+        dataNodes().forEach(node -> requests.put(node, ListReadersRequest.getDefaultInstance()));
+        record NodeReader(String nodeId, ListReadersResponse.Reader reader) {}
+        Map<ByteString, List<NodeReader>> byPointInTime = new HashMap<>();
+        client.callAll(requests, ShardSearchServiceGrpc.getListReadersMethod(), timeout)
+                .forEach((node, outcome) -> {
+                    if (outcome instanceof NodeClient.Answered<ListReadersResponse>(ListReadersResponse answer)) {
+                        answer.getReadersList()
+                                .forEach(reader -> byPointInTime
+                                        .computeIfAbsent(reader.getPointInTime(), key -> new ArrayList<>())
+                                        .add(new NodeReader(node.getId(), reader)));
+                    }
+                });
+        List<Listed> listed = new ArrayList<>();
+        byPointInTime.forEach((encoded, readers) -> {
+            readers.sort(Comparator.comparingInt(reader -> reader.reader.getOrdinal()));
+            SearchContext.Builder context;
+            try {
+                context = SearchContext.parseFrom(encoded).toBuilder();
+            } catch (InvalidProtocolBufferException malformed) {
+                throw new SearchException(ErrorCode.INTERNAL, "a data node lists a malformed point in time", malformed);
+            }
+            readers.forEach(each -> context.addReaders(SearchContext.Reader.newBuilder()
+                    .setShard(each.reader.getShard())
+                    .setNodeId(each.nodeId)
+                    .setReaderId(each.reader.getReaderId())));
+            listed.add(new Listed(context.build(), readers.getFirst().reader.getKeepAliveMillis()));
+        });
+        listed.sort(Comparator.comparingLong(each -> each.context.getCreatedMillis()));
+        return listed;
+    }
+
+    private int send(Collection<Node> nodes, Function<Node, CloseReadersRequest.Builder> request) {
+        Map<Node, CloseReadersRequest> requests = new HashMap<>();
+        nodes.forEach(node -> requests.put(node, request.apply(node).build()));
+        int closed = 0;
+        for (NodeClient.Outcome<CloseReadersResponse> outcome : client.callAll(
+                        requests, ShardSearchServiceGrpc.getCloseReadersMethod(), timeout)
+                .values()) {
+            if (outcome instanceof NodeClient.Answered<CloseReadersResponse>(CloseReadersResponse answer)) {
+                closed += answer.getClosedReaderIdsCount();
+            }
+        }
+        return closed;
+    }
+}

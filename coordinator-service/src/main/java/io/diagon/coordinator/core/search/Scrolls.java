@@ -1,0 +1,99 @@
+package io.diagon.coordinator.core.search;
+
+import com.google.protobuf.ByteString;
+import io.diagon.coordinator.core.search.SearchHits.SearchHit;
+import io.diagon.error.ErrorCode;
+import io.diagon.error.SearchException;
+import io.diagon.protocol.search.SearchBody;
+import io.diagon.protocol.search.SearchContext;
+import io.diagon.protocol.search.ShardSearchRequest;
+import io.diagon.protocol.search.SortField;
+import io.diagon.protocol.search.SortKey;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * Runs scrolls. A scroll is a point in time that is searched page by page with {@code search_after}, in an order without ties. Its id is the same for
+ * all pages, so the data node of its first reader keeps the position of the next page.
+ */
+public final class Scrolls {
+    private final PointsInTime pointsInTime;
+    private final SearchService service;
+    private final SearchContexts contexts;
+
+    public Scrolls(PointsInTime pointsInTime, SearchService service, SearchContexts contexts) {
+        this.contexts = contexts;
+        this.pointsInTime = pointsInTime;
+        this.service = service;
+    }
+
+    /** @param scrollId returns the other pages */
+    public record Page(SearchResponse response, String scrollId) {}
+
+    public Page start(SearchRequest request, long keepAliveMillis) {
+        if (request.body().hasFusion()) {
+            throw new SearchException(ErrorCode.ILLEGAL_ARGUMENT, "Scroll operation is not supported in hybrid query");
+        }
+        PointsInTime.Opened opened = pointsInTime.open(request, keepAliveMillis, ByteString.EMPTY);
+        SearchBody body = request.body();
+        int sortFields = body.getShard().getSortCount();
+        SearchContext context = opened.context().toBuilder()
+                .setBody(withTieBreaker(body))
+                .setSortFields(sortFields)
+                .setScoresWanted(sortFields == 0 || body.getShard().getTrackScores())
+                .build();
+        SearchResponse first = page(request, context, keepAliveMillis, SortKey.getDefaultInstance());
+        SearchContext.Builder next = context.toBuilder();
+        // Only the first page contains aggregations.
+        next.getBodyBuilder().clearAggregations().getShardBuilder().clearAggregations();
+        return new Page(first, contexts.encode(next.build(), SearchContexts.Kind.SCROLL));
+    }
+
+    /** @param request carries the timeout and the memory; its body and targets are replaced by those of the scroll */
+    public SearchResponse next(SearchRequest request, SearchContext context, long keepAliveMillis) {
+        return page(request, context, keepAliveMillis, pointsInTime.scrollPosition(context));
+    }
+
+    private SearchResponse page(SearchRequest request, SearchContext context, long keepAliveMillis, SortKey after) {
+        SearchBody.Builder body = context.getBody().toBuilder().setPitKeepAliveMillis(keepAliveMillis);
+        body.getShardBuilder().clearSearchAfter().addAllSearchAfter(after.getValuesList());
+        SearchRequest paged = request.withBody(body.build());
+        SearchResponse response =
+                service.start(pointsInTime.plan(paged, context)).finish().finish();
+        List<SearchHit> hits = response.hits().hits();
+        SortKey last = hits.isEmpty() ? null : hits.getLast().sortKey();
+        if (last != null) {
+            pointsInTime.setScrollPosition(context, last);
+        }
+        return withoutTieBreaker(response, context);
+    }
+
+    private static SearchBody withTieBreaker(SearchBody body) {
+        SearchBody.Builder changed = body.toBuilder().setFrom(0);
+        ShardSearchRequest.Builder shard = changed.getShardBuilder();
+        if (shard.getSortCount() == 0) {
+            shard.addSort(SortField.newBuilder().setScore(true).setDescending(true));
+            shard.setTrackScores(true);
+        }
+        shard.addSort(SortField.newBuilder().setShardDoc(true));
+        shard.setTrackTotalHitsUpTo(-1);
+        return changed.build();
+    }
+
+    /** Removes the sort value that breaks ties, and all sort values if the user sorts by score. */
+    private static SearchResponse withoutTieBreaker(SearchResponse response, SearchContext context) {
+        int sortFields = context.getSortFields();
+        List<SearchHit> hits = new ArrayList<>(response.hits().hits().size());
+        for (SearchHit hit : response.hits().hits()) {
+            SortKey key = hit.sortKey();
+            SortKey shown = sortFields == 0 || key == null
+                    ? null
+                    : SortKey.newBuilder()
+                            .addAllValues(key.getValuesList().subList(0, sortFields))
+                            .build();
+            float score = context.getScoresWanted() ? hit.score() : Float.NaN;
+            hits.add(new SearchHit(hit.shardResult(), hit.position(), score, shown, hit.decoder(), hit.group()));
+        }
+        return response.with(response.hits().with(hits));
+    }
+}

@@ -1,0 +1,104 @@
+package io.diagon.coordinator.core.search;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.InvalidProtocolBufferException;
+import io.diagon.error.ErrorCode;
+import io.diagon.error.SearchException;
+import io.diagon.protocol.search.SearchContext;
+import java.nio.charset.StandardCharsets;
+import java.security.GeneralSecurityException;
+import java.security.SecureRandom;
+import java.util.Arrays;
+import java.util.Base64;
+import java.util.function.Supplier;
+import javax.crypto.Cipher;
+import javax.crypto.Mac;
+import javax.crypto.spec.GCMParameterSpec;
+import javax.crypto.spec.SecretKeySpec;
+
+/**
+ * Encodes search contexts as scroll ids and point-in-time ids. Ids are encrypted and authenticated with the cluster's secret.
+ * Every coordinator of the cluster can read them. Others can neither read nor forge them. Each id has its own key, derived from the secret and the salt
+ * of the id.
+ */
+public final class SearchContexts {
+    /** The API that an id belongs to. */
+    public enum Kind {
+        SCROLL,
+        POINT_IN_TIME;
+
+        private String invalidIdMessage(String id) {
+            return this == SCROLL
+                    ? "Cannot parse scroll id"
+                    : "invalid id: [" + (id.length() > MAX_SHOWN ? id.substring(0, MAX_SHOWN) + "..." : id) + "]";
+        }
+    }
+
+    private static final int MAX_SHOWN = 200;
+
+    /** Longer ids are rejected without being decoded. */
+    private static final int MAX_ID_LENGTH = 4 << 20;
+
+    private static final int SALT_BYTES = 16;
+    private static final int TAG_BITS = 128;
+    /** The nonce can be constant because every id has its own key. */
+    private static final byte[] NONCE = new byte[12];
+
+    private final Supplier<ByteString> clusterSecret;
+    private final SecureRandom random = new SecureRandom();
+    /** Used while a master of an older version leads, which has no cluster secret. Ids are then valid on this coordinator only. */
+    private final byte[] ownSecret = new byte[32];
+
+    public SearchContexts(Supplier<ByteString> clusterSecret) {
+        this.clusterSecret = clusterSecret;
+        random.nextBytes(ownSecret);
+    }
+
+    public String encode(SearchContext context, Kind kind) {
+        byte[] salt = (context.getSalt().isEmpty() ? newSalt() : context.getSalt()).toByteArray();
+        try {
+            Cipher cipher = cipher(Cipher.ENCRYPT_MODE, salt, kind);
+            byte[] plain = context.toByteArray();
+            byte[] id = Arrays.copyOf(salt, SALT_BYTES + cipher.getOutputSize(plain.length));
+            cipher.doFinal(plain, 0, plain.length, id, SALT_BYTES);
+            return Base64.getUrlEncoder().withoutPadding().encodeToString(id);
+        } catch (GeneralSecurityException unavailable) {
+            throw new SearchException(ErrorCode.INTERNAL, "id can not be encrypted", unavailable);
+        }
+    }
+
+    /** The salt of a new id. Ids with the same salt and context are equal. */
+    public ByteString newSalt() {
+        byte[] salt = new byte[SALT_BYTES];
+        random.nextBytes(salt);
+        return ByteString.copyFrom(salt);
+    }
+
+    /** @throws SearchException ILLEGAL_ARGUMENT if {@link #encode} did not create the id for this kind and cluster */
+    public SearchContext decode(String id, Kind kind) {
+        try {
+            if (id.length() > MAX_ID_LENGTH) {
+                throw new IllegalArgumentException("too long");
+            }
+            byte[] bytes = Base64.getUrlDecoder().decode(id);
+            if (bytes.length < SALT_BYTES) {
+                throw new IllegalArgumentException("too short");
+            }
+            byte[] salt = Arrays.copyOf(bytes, SALT_BYTES);
+            Cipher cipher = cipher(Cipher.DECRYPT_MODE, salt, kind);
+            return SearchContext.parseFrom(cipher.doFinal(bytes, SALT_BYTES, bytes.length - SALT_BYTES));
+        } catch (InvalidProtocolBufferException | IllegalArgumentException | GeneralSecurityException foreign) {
+            throw new SearchException(ErrorCode.ILLEGAL_ARGUMENT, kind.invalidIdMessage(id), foreign);
+        }
+    }
+
+    private Cipher cipher(int mode, byte[] salt, Kind kind) throws GeneralSecurityException {
+        byte[] secret = clusterSecret.get().toByteArray();
+        Mac derivation = Mac.getInstance("HmacSHA256");
+        derivation.init(new SecretKeySpec(secret.length == 0 ? ownSecret : secret, "HmacSHA256"));
+        derivation.update(kind.name().getBytes(StandardCharsets.US_ASCII));
+        Cipher cipher = Cipher.getInstance("AES/GCM/NoPadding");
+        cipher.init(mode, new SecretKeySpec(derivation.doFinal(salt), "AES"), new GCMParameterSpec(TAG_BITS, NONCE));
+        return cipher;
+    }
+}

@@ -1,0 +1,120 @@
+package io.diagon.coordinator.core.search;
+
+import com.google.protobuf.ByteString;
+import io.diagon.dsl.json.DocumentJson;
+import io.diagon.index.Wildcards;
+import io.diagon.protocol.common.SourceFilter;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JsonGenerator;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.ObjectReadContext;
+import tools.jackson.core.ObjectWriteContext;
+import tools.jackson.core.filter.FilteringGeneratorDelegate;
+import tools.jackson.core.filter.TokenFilter;
+
+/** Filters {@code _source} by includes and excludes. Works on JSON tokens, without building a tree. */
+public final class SourceFiltering {
+    private static final ByteString EMPTY = ByteString.copyFromUtf8("{}");
+
+    private final List<String> includes;
+    private final List<String> excludes;
+
+    public SourceFiltering(SourceFilter filter) {
+        this.includes = filter.getIncludesList();
+        this.excludes = filter.getExcludesList();
+    }
+
+    public ByteString apply(ByteString source) {
+        if (source.isEmpty()) {
+            return source;
+        }
+        ByteString.Output out = ByteString.newOutput(source.size());
+        try (JsonParser parser = DocumentJson.FACTORY.createParser(ObjectReadContext.empty(), source.newInput());
+                JsonGenerator json = new FilteringGeneratorDelegate(
+                        DocumentJson.FACTORY.createGenerator(ObjectWriteContext.empty(), out),
+                        new PathFilter("", includes.isEmpty(), false),
+                        TokenFilter.Inclusion.INCLUDE_ALL_AND_PATH,
+                        true)) {
+            parser.nextToken();
+            json.copyCurrentStructure(parser);
+        }
+        ByteString filtered = out.toByteString();
+        return filtered.isEmpty() ? EMPTY : filtered;
+    }
+
+    /** Knows its path, because patterns match whole paths: a {@code *} in them also matches dots. */
+    private final class PathFilter extends TokenFilter {
+        private final String path;
+        private final boolean included;
+        private final boolean inArray;
+
+        PathFilter(String path, boolean included, boolean inArray) {
+            this.inArray = inArray;
+            this.path = path;
+            this.included = included;
+        }
+
+        @Override
+        public @Nullable TokenFilter includeProperty(String name) {
+            String full = path.isEmpty() ? name : path + '.' + name;
+            if (matches(excludes, full)) {
+                return null;
+            }
+            boolean isIncluded = included || matches(includes, full);
+            if (isIncluded && excludes.isEmpty()) {
+                return TokenFilter.INCLUDE_ALL;
+            }
+            if (!isIncluded && includes.stream().noneMatch(pattern -> mayMatchBelow(pattern, full + '.'))) {
+                return null;
+            }
+            return new PathFilter(full, isIncluded, false);
+        }
+
+        @Override
+        public TokenFilter includeElement(int index) {
+            return inArray ? this : new PathFilter(path, included, true);
+        }
+
+        @Override
+        public boolean includeEmptyObject(boolean contentsFiltered) {
+            // As in OpenSearch, arrays do not keep objects that the filter has emptied.
+            return included && !path.isEmpty() && !(inArray && contentsFiltered);
+        }
+
+        @Override
+        public boolean includeEmptyArray(boolean contentsFiltered) {
+            return included;
+        }
+
+        @Override
+        protected boolean _includeScalar() {
+            return included;
+        }
+
+        private static boolean matches(List<String> patterns, String path) {
+            for (String pattern : patterns) {
+                if (Wildcards.matches(pattern, path)) {
+                    return true;
+                }
+            }
+            return false;
+        }
+
+        /** Whether the pattern may match a path that begins with the prefix. */
+        private static boolean mayMatchBelow(String pattern, String prefix) {
+            for (int i = 0; i < prefix.length(); i++) {
+                if (i >= pattern.length()) {
+                    return false;
+                }
+                if (pattern.charAt(i) == '*') {
+                    return true;
+                }
+                if (pattern.charAt(i) != prefix.charAt(i)) {
+                    return false;
+                }
+            }
+            return true;
+        }
+    }
+}

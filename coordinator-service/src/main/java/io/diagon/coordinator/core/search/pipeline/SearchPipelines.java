@@ -1,0 +1,162 @@
+package io.diagon.coordinator.core.search.pipeline;
+
+import com.google.protobuf.ByteString;
+import io.diagon.cluster.ClusterState;
+import io.diagon.coordinator.core.index.ResolvedIndex;
+import io.diagon.coordinator.core.search.SearchResponse;
+import io.diagon.coordinator.core.search.SearchSteps;
+import io.diagon.dsl.QueryContext;
+import io.diagon.dsl.json.Json;
+import io.diagon.error.ErrorCode;
+import io.diagon.error.SearchException;
+import io.diagon.ingest.pipeline.ProcessorOptions;
+import io.diagon.protocol.cluster.StoredCode;
+import io.diagon.protocol.search.SearchBody;
+import io.diagon.script.ScriptThreads;
+import io.diagon.script.runtime.JsonMaps;
+import io.diagon.settings.IndexSettings;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/** Finds, parses and runs the pipelines of searches. Their processors run on the {@link ScriptThreads}. Thread-safe. */
+public final class SearchPipelines {
+    private static final int MAX_PROCESSORS = 100;
+
+    private record Configured<T>(T step, boolean ignoresFailure) {}
+
+    private record Pipeline(
+            List<Configured<Consumer<PipelineSearch>>> request,
+            List<Configured<Consumer<PipelineSearch>>> phaseResults,
+            List<Configured<ResponseSteps.Step>> response) {}
+
+    private final ScriptThreads threads;
+
+    public SearchPipelines(ScriptThreads threads) {
+        this.threads = threads;
+    }
+
+    /**
+     * Returns the definition of the pipeline of a search; null: it has none. Indices with different default pipelines have none.
+     *
+     * @param parameter {@code search_pipeline} of the URL
+     * @param member that of the body: a name or a definition
+     */
+    public static @Nullable ByteString find(
+            ClusterState state, @Nullable String parameter, @Nullable Json member, List<ResolvedIndex> indices) {
+        if (member != null && member.isObject()) {
+            if (parameter != null) {
+                throw new SearchException(
+                        ErrorCode.ILLEGAL_ARGUMENT,
+                        "Both named and inline search pipeline were specified. Please only specify one or the other.");
+            }
+            return member.toBytes();
+        }
+        String id = parameter != null ? parameter : member != null ? member.asText() : defaultOf(indices);
+        if (id.equals(IndexSettings.NO_PIPELINE)) {
+            return null;
+        }
+        StoredCode stored = state.code(StoredCode.Kind.SEARCH_PIPELINE, id);
+        if (stored == null) {
+            throw new SearchException(ErrorCode.ILLEGAL_ARGUMENT, "Pipeline " + id + " is not defined");
+        }
+        return stored.getDefinition();
+    }
+
+    private static String defaultOf(List<ResolvedIndex> indices) {
+        String common = IndexSettings.NO_PIPELINE;
+        for (ResolvedIndex index : indices) {
+            String own = index.index().getSettingsOrDefault(IndexSettings.DEFAULT_SEARCH_PIPELINE.name(), common);
+            if (!common.equals(IndexSettings.NO_PIPELINE) && !common.equals(own)) {
+                return IndexSettings.NO_PIPELINE;
+            }
+            common = own;
+        }
+        return common;
+    }
+
+    /** @throws SearchException if the pipeline can not be stored */
+    public void check(StoredCode pipeline) {
+        var _ = threads.call(_ -> parse(pipeline.getDefinition()));
+    }
+
+    /** Runs the request and phase results processors, which change the body, and returns the response processors. Blocks. */
+    public SearchSteps start(ByteString definition, SearchBody.Builder body, QueryContext context) {
+        PipelineSearch search = new PipelineSearch(body, context, new HashMap<>());
+        Pipeline pipeline = threads.call(_ -> {
+            Pipeline parsed = parse(definition);
+            run(parsed.request, step -> step.accept(search));
+            run(parsed.phaseResults, step -> step.accept(search));
+            return parsed;
+        });
+        return new SearchSteps() {
+            @Override
+            public SearchResponse afterFetch(SearchResponse response) {
+                return pipeline.response.isEmpty()
+                        ? response
+                        : threads.call(_ -> {
+                            List<EditableHit> hits = new ArrayList<>();
+                            response.hits()
+                                    .hits()
+                                    .forEach(hit -> hits.add(
+                                            new EditableHit(hit, response.plan().request())));
+                            run(pipeline.response, step -> step.apply(hits, search));
+                            return response.with(response.hits()
+                                    .with(hits.stream().map(EditableHit::toHit).toList()));
+                        });
+            }
+        };
+    }
+
+    private static <T> void run(List<Configured<T>> processors, Consumer<T> apply) {
+        for (Configured<T> processor : processors) {
+            try {
+                apply.accept(processor.step);
+            } catch (SearchException failure) {
+                if (!processor.ignoresFailure) {
+                    throw failure;
+                }
+            }
+        }
+    }
+
+    private Pipeline parse(ByteString definition) {
+        ProcessorOptions options = new ProcessorOptions(null, null, JsonMaps.readObject(definition));
+        var _ = options.optionalText("description");
+        var _ = options.number("version", 0);
+        Pipeline pipeline = new Pipeline(
+                parse(options, "request_processors", RequestSteps.types(threads.scripts())),
+                parse(options, "phase_results_processors", PhaseResultsSteps.TYPES),
+                parse(options, "response_processors", ResponseSteps.TYPES));
+        options.requireAllRead("the pipeline");
+        return pipeline;
+    }
+
+    private static <T> List<Configured<T>> parse(
+            ProcessorOptions pipeline, String list, Map<String, Function<ProcessorOptions, T>> types) {
+        List<Configured<T>> processors = new ArrayList<>();
+        for (Object definition : Objects.requireNonNullElse(pipeline.optionalList(list), List.of())) {
+            if (!(definition instanceof Map<?, ?> byType) || processors.size() >= MAX_PROCESSORS) {
+                throw pipeline.error(list, "must have at most [" + MAX_PROCESSORS + "] objects");
+            }
+            for (String type : JsonMaps.cast(byType).keySet()) {
+                Function<ProcessorOptions, T> factory = types.get(type);
+                if (factory == null) {
+                    throw new SearchException(ErrorCode.ILLEGAL_ARGUMENT, "Invalid processor type " + type);
+                }
+                ProcessorOptions general = new ProcessorOptions(
+                        type, null, new ProcessorOptions(type, null, JsonMaps.cast(byType)).map(type));
+                var _ = general.optionalText("description");
+                ProcessorOptions options = general.of(type, general.optionalText("tag"));
+                processors.add(new Configured<>(factory.apply(options), options.flag("ignore_failure", false)));
+                options.requireAllRead("processor [" + type + "]");
+            }
+        }
+        return processors;
+    }
+}

@@ -1,0 +1,70 @@
+package io.diagon.coordinator.core.tasks;
+
+import io.diagon.backpressure.SearchBackpressure;
+import io.diagon.cluster.ClusterState;
+import io.diagon.memory.RequestMemory;
+import io.diagon.protocol.node.SearchStats;
+import io.diagon.settings.BackpressureSettings;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The searches of clients on this coordinator, with search backpressure. Thread-safe. */
+public final class SearchTasks implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(SearchTasks.class);
+    private static final String ACTION = "indices:data/read/search";
+
+    private final TaskRegistry tasks;
+    private final SearchBackpressure backpressure;
+    private final ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor(
+            Thread.ofPlatform().name("diagon-backpressure").daemon().factory());
+
+    public SearchTasks(TaskRegistry tasks, Supplier<ClusterState> state) {
+        this.tasks = tasks;
+        this.backpressure = new SearchBackpressure(
+                BackpressureSettings.SEARCH_TASK,
+                () -> state.get().settings(),
+                () -> tasks.all().stream()
+                        .filter(task -> task.action().equals(ACTION))
+                        .toList());
+    }
+
+    public void start() {
+        var _ = timer.scheduleWithFixedDelay(this::cancelExpensive, 1, 1, TimeUnit.SECONDS);
+    }
+
+    private void cancelExpensive() {
+        try {
+            backpressure.run();
+        } catch (RuntimeException failure) {
+            LOG.error("search backpressure failed", failure);
+        }
+    }
+
+    /**
+     * Lists a search as a task until it is answered.
+     *
+     * @param parent the task that the search is a part of; null: none
+     */
+    public Task register(Supplier<String> description, RequestMemory memory, @Nullable Task parent) {
+        Task task = tasks.register(ACTION, description, memory, parent);
+        memory.onClose(() -> {
+            backpressure.onHeapUsed(memory.totalBytes());
+            backpressure.onCompleted();
+        });
+        return task;
+    }
+
+    public SearchStats stats() {
+        return backpressure.stats();
+    }
+
+    @Override
+    public void close() {
+        timer.shutdownNow();
+    }
+}

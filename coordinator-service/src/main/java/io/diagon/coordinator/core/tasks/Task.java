@@ -1,0 +1,183 @@
+package io.diagon.coordinator.core.tasks;
+
+import io.diagon.backpressure.RunningSearch;
+import io.diagon.coordinator.core.cluster.Cancellation;
+import io.diagon.memory.RequestMemory;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JsonGenerator;
+
+/** An operation that runs on this coordinator. Thread-safe. */
+public final class Task implements RunningSearch {
+    /** The action of recoveries. */
+    public static final String RECOVERY = "internal:index/shard/recovery/start_recovery";
+
+    private final String node;
+    private final long number;
+    private final String action;
+    private final Supplier<String> description;
+    private final Status status;
+    private final @Nullable String opaqueId;
+    private final @Nullable Task parent;
+    private final long startMillis;
+    private final boolean cancellable;
+    private final Cancellation cancellation = new Cancellation();
+    private volatile int threads = 1;
+    private final Set<RequestMemory> memory = ConcurrentHashMap.newKeySet();
+
+    /** Writes how far the operation is, as the members of an object. */
+    @FunctionalInterface
+    public interface Status {
+        void write(JsonGenerator json);
+    }
+
+    private Task(
+            String node,
+            long number,
+            String action,
+            Supplier<String> description,
+            Status status,
+            @Nullable String opaqueId,
+            @Nullable Task parent,
+            long startMillis,
+            boolean cancellable) {
+        this.node = node;
+        this.number = number;
+        this.action = action;
+        this.description = description;
+        this.status = status;
+        this.opaqueId = opaqueId;
+        this.parent = parent;
+        this.startMillis = startMillis;
+        this.cancellable = cancellable;
+    }
+
+    /**
+     * A task that starts now.
+     *
+     * @param action its name in OpenSearch, such as {@code indices:data/write/reindex}
+     * @param opaqueId the header {@code X-Opaque-Id} of the request; null: none
+     * @param parent the task that this one works for, and is cancelled with; null: none
+     */
+    Task(
+            String node,
+            long number,
+            String action,
+            Supplier<String> description,
+            Status status,
+            @Nullable String opaqueId,
+            @Nullable Task parent) {
+        this(node, number, action, description, status, opaqueId, parent, System.currentTimeMillis(), true);
+        if (parent != null) {
+            parent.cancellation.add(cancellation);
+        }
+    }
+
+    /** The recovery of a shard copy on a data node. Users can not cancel it. */
+    public static Task recovery(String node, long number, String description, long startMillis) {
+        return new Task(node, number, RECOVERY, () -> description, json -> {}, null, null, startMillis, false);
+    }
+
+    long number() {
+        return number;
+    }
+
+    /** The id that users see: the node id and a number, separated by a colon. */
+    public String id() {
+        return node + ':' + number;
+    }
+
+    /** The id of the parent; empty: none. */
+    public String parentId() {
+        return parent == null ? "" : parent.id();
+    }
+
+    public String action() {
+        return action;
+    }
+
+    @Override
+    public long elapsedMillis() {
+        return System.currentTimeMillis() - startMillis;
+    }
+
+    /** The time that data nodes have worked for the operation. There is no CPU time, because Java does not measure that of virtual threads. */
+    @Override
+    public long cpuMillis() {
+        return TimeUnit.NANOSECONDS.toMillis(cancellation.engineNanos());
+    }
+
+    @Override
+    public long heapBytes() {
+        return memory.stream().mapToLong(RequestMemory::bytes).sum();
+    }
+
+    @Override
+    public void cancel(String reason) {
+        cancellation.cancel();
+    }
+
+    /** Tells how many threads work for the operation. */
+    public void setThreads(int count) {
+        threads = count;
+    }
+
+    /** Counts memory for the operation until it is closed. */
+    public RequestMemory track(RequestMemory used) {
+        memory.removeIf(RequestMemory::isClosed);
+        memory.add(used);
+        return used;
+    }
+
+    /** Also cancels what was added to it. */
+    public Cancellation cancellation() {
+        return cancellation;
+    }
+
+    /** The operation checks this between its steps, and ends early. */
+    public boolean isCancelled() {
+        return cancellation.isCancelled();
+    }
+
+    /** @param detailed whether to include the description */
+    public void write(boolean detailed, JsonGenerator json) {
+        json.writeStartObject();
+        json.writeStringProperty("node", node);
+        json.writeNumberProperty("id", number);
+        json.writeStringProperty("type", "transport");
+        json.writeStringProperty("action", action);
+        json.writeObjectPropertyStart("status");
+        status.write(json);
+        json.writeEndObject();
+        if (detailed) {
+            json.writeStringProperty("description", description.get());
+            // There is no CPU time, because Java does not measure that of virtual threads.
+            json.writeObjectPropertyStart("resource_stats");
+            json.writeObjectPropertyStart("total");
+            json.writeNumberProperty("memory_in_bytes", heapBytes());
+            json.writeEndObject();
+            json.writeObjectPropertyStart("thread_info");
+            json.writeNumberProperty("active_threads", threads);
+            json.writeEndObject();
+            json.writeEndObject();
+        }
+        json.writeNumberProperty("start_time_in_millis", startMillis);
+        json.writeNumberProperty(
+                "running_time_in_nanos", TimeUnit.MILLISECONDS.toNanos(System.currentTimeMillis() - startMillis));
+        json.writeBooleanProperty("cancellable", cancellable);
+        json.writeBooleanProperty("cancelled", isCancelled());
+        if (parent != null) {
+            json.writeStringProperty("parent_task_id", parent.id());
+        }
+        json.writeObjectPropertyStart("headers");
+        if (opaqueId != null) {
+            json.writeStringProperty("X-Opaque-Id", Objects.requireNonNull(opaqueId));
+        }
+        json.writeEndObject();
+        json.writeEndObject();
+    }
+}

@@ -1,0 +1,111 @@
+package io.diagon.coordinator.core.tasks;
+
+import io.diagon.error.ErrorCode;
+import io.diagon.error.SearchException;
+import io.diagon.memory.RequestMemory;
+import java.util.List;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.slf4j.MDC;
+
+/** The tasks that run on this coordinator. Thread-safe. */
+public final class TaskRegistry {
+    private static final Logger LOG = LoggerFactory.getLogger(TaskRegistry.class);
+    private static final int MAX_BACKGROUND_TASKS = 100;
+
+    private final String node;
+    private final AtomicLong lastNumber = new AtomicLong();
+    private final ConcurrentSkipListMap<Long, Task> running = new ConcurrentSkipListMap<>();
+    private final Semaphore background = new Semaphore(MAX_BACKGROUND_TASKS);
+
+    /** @param node the id of this coordinator */
+    public TaskRegistry(String node) {
+        this.node = node;
+    }
+
+    public String node() {
+        return node;
+    }
+
+    /** Runs a task on the calling thread. */
+    public <T> T call(String action, String description, Task.Status status, Function<Task, T> work) {
+        return call(register(action, () -> description, status, null), work);
+    }
+
+    /** Runs a part of a task, as a task of its own, on the calling thread. */
+    public void runPart(Task parent, String description, Task.Status status, Consumer<Task> work) {
+        call(register(parent.action(), () -> description, status, parent), part -> {
+            work.accept(part);
+            return part;
+        });
+    }
+
+    /** Starts a task and returns without waiting for it. */
+    public Task start(String action, String description, Task.Status status, Consumer<Task> work) {
+        if (!background.tryAcquire()) {
+            throw new SearchException(
+                    ErrorCode.REJECTED_EXECUTION,
+                    "too many tasks run in the background, the maximum is [" + MAX_BACKGROUND_TASKS + "]");
+        }
+        Task task = register(action, () -> description, status, null);
+        Thread.ofVirtual().name("task-" + task.id()).start(() -> {
+            try {
+                call(task, running -> {
+                    work.accept(running);
+                    return running;
+                });
+            } catch (RuntimeException failure) {
+                LOG.error("task failed [{}] [{}]", task.id(), action, failure);
+            } finally {
+                background.release();
+            }
+        });
+        return task;
+    }
+
+    /**
+     * Lists a request as a task until it is answered.
+     *
+     * @param parent the task that the request is a part of; null: none
+     */
+    public Task register(String action, Supplier<String> description, RequestMemory memory, @Nullable Task parent) {
+        Task task = register(action, description, json -> {}, parent);
+        task.track(memory);
+        memory.onClose(() -> running.remove(task.number()));
+        return task;
+    }
+
+    private Task register(String action, Supplier<String> description, Task.Status status, @Nullable Task parent) {
+        long number = lastNumber.incrementAndGet();
+        Task task = new Task(node, number, action, description, status, MDC.get("opaque_id"), parent);
+        running.put(number, task);
+        return task;
+    }
+
+    private <T> T call(Task task, Function<Task, T> work) {
+        try {
+            return work.apply(task);
+        } finally {
+            running.remove(task.number());
+        }
+    }
+
+    public List<Task> all() {
+        return List.copyOf(running.values());
+    }
+
+    /** Null if the task does not run here, or has ended. */
+    public @Nullable Task find(String id) {
+        return running.values().stream()
+                .filter(task -> task.id().equals(id))
+                .findFirst()
+                .orElse(null);
+    }
+}

@@ -1,0 +1,272 @@
+package io.diagon.coordinator.core.write;
+
+import io.diagon.cluster.ClusterState;
+import io.diagon.cluster.ShardCopies;
+import io.diagon.cluster.ShardKey;
+import io.diagon.coordinator.core.cluster.CrashingRequests;
+import io.diagon.coordinator.core.cluster.NodeClient;
+import io.diagon.coordinator.core.write.BulkExecutor.BulkItemResponse;
+import io.diagon.coordinator.core.write.BulkExecutor.BulkOptions;
+import io.diagon.error.ErrorCode;
+import io.diagon.error.SearchException;
+import io.diagon.protocol.cluster.IndexMetadata;
+import io.diagon.protocol.cluster.Node;
+import io.diagon.protocol.cluster.ShardRouting;
+import io.diagon.protocol.node.NodeBulkRequest;
+import io.diagon.protocol.node.NodeBulkResponse;
+import io.diagon.protocol.node.ShardBulk;
+import io.diagon.protocol.node.ShardBulkResult;
+import io.diagon.protocol.node.ShardWriteServiceGrpc;
+import java.net.ConnectException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One attempt to execute bulk operations: sends them to the primaries in a cluster state, with one call for each node. Operations whose primary is
+ * not there any more are returned for the next attempt; all others get their response.
+ */
+final class BulkAttempt {
+    /** Time for the response, in addition to the time that the data node may wait. */
+    private static final Duration ANSWER_TIME = Duration.ofSeconds(30);
+
+    /** How many requests the operations that a node has crashed on are divided into. */
+    private static final int MAX_PARTS = 16;
+
+    private final NodeClient client;
+    private final CrashingRequests crashes;
+    private final ClusterState state;
+    private final BulkOptions options;
+    private final Duration timeout;
+    private final BulkItemResponse[] responses;
+    private final List<RoutedItem> toRetry = new ArrayList<>();
+    private final List<NodeBulkResponse> answers = new ArrayList<>();
+    private boolean hasLostNode;
+
+    /** @param timeout the remaining time of the request */
+    BulkAttempt(
+            NodeClient client,
+            CrashingRequests crashes,
+            ClusterState state,
+            BulkOptions options,
+            Duration timeout,
+            BulkItemResponse[] responses) {
+        this.client = client;
+        this.crashes = crashes;
+        this.state = state;
+        this.options = options;
+        this.timeout = timeout;
+        this.responses = responses;
+    }
+
+    /**
+     * Sends the items and returns those to retry. Items that a node has crashed on are sent in small parts, one after the other. If the next node
+     * crashes too, only the items of one part are rejected.
+     */
+    List<RoutedItem> run(List<RoutedItem> items) {
+        Map<Boolean, List<RoutedItem>> bySuspect =
+                items.stream().collect(Collectors.partitioningBy(item -> crashes.isSuspect(item::fingerprint)));
+        List<RoutedItem> harmless = bySuspect.getOrDefault(false, List.of());
+        List<RoutedItem> suspects = bySuspect.getOrDefault(true, List.of());
+        if (!harmless.isEmpty()) {
+            send(harmless);
+        }
+        int part = Math.ceilDiv(suspects.size(), MAX_PARTS);
+        for (int from = 0; from < suspects.size(); from += part) {
+            int to = Math.min(from + part, suspects.size());
+            int retriesBefore = toRetry.size();
+            hasLostNode = false;
+            send(suspects.subList(from, to));
+            // The next part would be sent to the same node. It can not be there any more.
+            if (hasLostNode || toRetry.size() > retriesBefore) {
+                toRetry.addAll(suspects.subList(to, suspects.size()));
+                break;
+            }
+        }
+        return toRetry;
+    }
+
+    private void send(List<RoutedItem> items) {
+        Map<ShardKey, ActiveCopies> copies = new HashMap<>();
+        Map<Node, Map<ShardKey, List<RoutedItem>>> itemsByNode = new LinkedHashMap<>();
+        for (RoutedItem item : items) {
+            ShardKey shard = new ShardKey(item.index().getUuid(), item.shard());
+            ActiveCopies active =
+                    copies.computeIfAbsent(shard, key -> ActiveCopies.of(state, item.index(), item.shard()));
+            Node primary = active.primary();
+            if (state.indexByUuid(shard.indexUuid()).isEmpty()) {
+                fail(item, SearchException.noSuchIndex(item.index().getName()));
+            } else if (primary == null || !active.areEnough(options.activeCopies(item.index()))) {
+                toRetry.add(item);
+            } else {
+                itemsByNode
+                        .computeIfAbsent(primary, node -> new LinkedHashMap<>())
+                        .computeIfAbsent(shard, key -> new ArrayList<>())
+                        .add(item);
+            }
+        }
+        Map<Node, NodeBulkRequest> requests = new LinkedHashMap<>();
+        itemsByNode.forEach((node, byShard) -> requests.put(node, request(byShard)));
+        client.callAll(requests, ShardWriteServiceGrpc.getBulkMethod(), timeout.plus(ANSWER_TIME))
+                .forEach((node, outcome) -> {
+                    Collection<List<RoutedItem>> shards =
+                            itemsByNode.getOrDefault(node, Map.of()).values();
+                    switch (outcome) {
+                        case NodeClient.Answered<NodeBulkResponse> answered -> onResponse(shards, answered.response());
+                        case NodeClient.Failed<NodeBulkResponse> failed ->
+                            onNodeFailure(node, shards, failed.failure());
+                    }
+                });
+    }
+
+    private NodeBulkRequest request(Map<ShardKey, List<RoutedItem>> shards) {
+        NodeBulkRequest.Builder request = NodeBulkRequest.newBuilder()
+                .setRefresh(options.refresh())
+                .setTimeoutMillis(Math.max(1, timeout.toMillis()));
+        shards.forEach((key, items) -> {
+            IndexMetadata index = items.getFirst().index();
+            ShardBulk.Builder shard = request.addShardsBuilder()
+                    .setShard(ShardKey.id(index, key.number()))
+                    .setWaitForActiveShards(options.activeCopies(index));
+            items.forEach(item -> shard.addOperations(item.operation()));
+        });
+        return request.build();
+    }
+
+    /** Whether the state is at least as new as those that the nodes had after the writes. */
+    boolean isReached(ClusterState other) {
+        return answers.stream().allMatch(answer -> other.reaches(answer.getStateTerm(), answer.getStateVersion()));
+    }
+
+    private void onResponse(Collection<List<RoutedItem>> shards, NodeBulkResponse response) {
+        answers.add(response);
+        int at = 0;
+        for (List<RoutedItem> items : shards) {
+            ShardBulkResult result = response.getShards(at++);
+            if (result.hasFailure()) {
+                items.forEach(item -> onShardFailure(item, result));
+                continue;
+            }
+            // The target of a relocation is written to as well, but does not count as a copy of its own.
+            int copies =
+                    Math.max(result.getTotalCopies(), items.getFirst().index().getNumberOfReplicas() + 1);
+            for (int i = 0; i < items.size(); i++) {
+                RoutedItem item = items.get(i);
+                crashes.onAnswered(item::fingerprint);
+                responses[item.position()] = new BulkItemResponse(
+                        item.item(),
+                        item.index().getName(),
+                        item.operation().getId(),
+                        result.getResults(i),
+                        result.getForcedRefresh(),
+                        copies,
+                        Math.min(copies, result.getSuccessfulCopies()));
+            }
+        }
+    }
+
+    /**
+     * Handles a shard that executed nothing or only a part. If its primary has moved, the items are retried, unless they may have been executed and
+     * are not idempotent.
+     */
+    private void onShardFailure(RoutedItem item, ShardBulkResult result) {
+        SearchException cause = new SearchException(result.getFailure());
+        boolean isPrimaryUnavailable =
+                switch (cause.code()) {
+                    case SHARD_NOT_FOUND, STALE_PRIMARY, UNAVAILABLE_SHARDS -> true;
+                    default -> false;
+                };
+        if (isPrimaryUnavailable && !result.getMaybeApplied()) {
+            toRetry.add(item);
+        } else if (isPrimaryUnavailable && item.isIdempotent()) {
+            toRetry.add(item.asRetry());
+        } else {
+            fail(item, cause);
+        }
+    }
+
+    /**
+     * Handles a node that did not respond. It may have executed the items before the connection was lost, so only idempotent items are retried,
+     * unless the request was never sent.
+     */
+    private void onNodeFailure(Node node, Collection<List<RoutedItem>> shards, SearchException cause) {
+        boolean isDisconnected = cause.code() == ErrorCode.NODE_NOT_CONNECTED;
+        hasLostNode |= isDisconnected;
+        boolean wasNotSent = cause.code() == ErrorCode.CIRCUIT_OPEN || (isDisconnected && isConnectionRefused(cause));
+        for (List<RoutedItem> items : shards) {
+            for (RoutedItem item : items) {
+                SearchException refusal = crashes.onFailure(item::fingerprint, node, cause, true);
+                if (refusal != null) {
+                    fail(item, refusal);
+                } else if (wasNotSent) {
+                    toRetry.add(item);
+                } else if (isDisconnected && item.isIdempotent()) {
+                    toRetry.add(item.asRetry());
+                } else {
+                    fail(item, cause);
+                }
+            }
+        }
+    }
+
+    /** Whether no connection was established, so that the request can not have been sent. */
+    private static boolean isConnectionRefused(Throwable failure) {
+        for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
+            if (cause instanceof ConnectException) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private void fail(RoutedItem item, SearchException failure) {
+        responses[item.position()] = item.failed(failure);
+    }
+
+    /**
+     * The active copies of a shard.
+     *
+     * @param primary the node of the active primary; null: there is none
+     * @param started number of active copies, including the primary
+     * @param total number of copies that the shard should have
+     */
+    record ActiveCopies(@Nullable Node primary, int started, int total) {
+        static ActiveCopies of(ClusterState state, IndexMetadata index, int shard) {
+            Node primary = null;
+            int started = 0;
+            for (ShardRouting copy : state.shards(index.getUuid())) {
+                if (copy.getShard() == shard && ShardCopies.isActive(copy)) {
+                    started++;
+                    primary = copy.getPrimary() ? state.node(copy.getNodeId()) : primary;
+                }
+            }
+            int total = 1
+                    + state.indexByUuid(index.getUuid())
+                            .map(IndexMetadata::getNumberOfReplicas)
+                            .orElse(0);
+            return new ActiveCopies(primary, started, total);
+        }
+
+        boolean areEnough(int required) {
+            return primary != null && started >= requiredCopies(required);
+        }
+
+        /** Why the shard does not accept writes, in OpenSearch's words. */
+        String shortage(int required) {
+            return primary == null
+                    ? "primary shard is not active"
+                    : "Not enough active copies to meet shard count of [" + (required < 0 ? "ALL" : required)
+                            + "] (have " + started + ", needed " + requiredCopies(required) + ").";
+        }
+
+        private int requiredCopies(int required) {
+            return required < 0 ? total : required;
+        }
+    }
+}

@@ -1,0 +1,386 @@
+package io.diagon.coordinator.core.write;
+
+import io.diagon.cluster.ClusterState;
+import io.diagon.coordinator.core.access.Access;
+import io.diagon.coordinator.core.access.Action;
+import io.diagon.coordinator.core.cluster.ClusterStateWatcher;
+import io.diagon.coordinator.core.cluster.CrashingRequests;
+import io.diagon.coordinator.core.cluster.MasterClient;
+import io.diagon.coordinator.core.cluster.NodeClient;
+import io.diagon.coordinator.core.embedding.Embeddings;
+import io.diagon.coordinator.core.index.IndexBlocks;
+import io.diagon.coordinator.core.index.IndexCommands;
+import io.diagon.coordinator.core.index.IndexNames;
+import io.diagon.coordinator.core.index.WriteTarget;
+import io.diagon.coordinator.core.write.BulkExecutor.BulkItem;
+import io.diagon.coordinator.core.write.RoutedItem.IdGenerator;
+import io.diagon.error.ErrorCode;
+import io.diagon.error.SearchException;
+import io.diagon.index.Wildcards;
+import io.diagon.ingest.IngestPipelines;
+import io.diagon.memory.RequestBreaker;
+import io.diagon.memory.RequestMemory;
+import io.diagon.protocol.cluster.ClusterCommand;
+import io.diagon.protocol.cluster.CreateIndexCommand;
+import io.diagon.protocol.cluster.IndexMetadata;
+import io.diagon.protocol.node.RefreshPolicy;
+import io.diagon.protocol.script.Script;
+import io.diagon.protocol.write.WriteOperation;
+import io.diagon.protocol.write.WriteResult;
+import io.diagon.script.Scripts;
+import io.diagon.settings.ActiveShardCount;
+import io.diagon.settings.AutoCreateIndex;
+import io.diagon.settings.ClusterSettings;
+import io.diagon.settings.IndexSettings;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Executes writes, single ones and bulks: runs their ingest pipelines, creates missing indices, routes each operation to its shard, and sends it to the node that has the primary.
+ * {@link BulkAttempt} does the sending.
+ *
+ * <p><b>While a primary moves</b>, after a node failure, by a relocation or because its node shuts down, its node rejects writes or can not be
+ * reached. The operations wait here for a cluster state with the new primary and are sent to it, until the request's timeout. Operations that were
+ * certainly not executed are always retried. Operations that may have been executed are retried only if a repetition changes nothing ({@link
+ * RoutedItem#isIdempotent}); the others fail, and the user decides.
+ */
+public final class BulkExecutor {
+    /**
+     * The first wait for a new cluster state before a retry. It doubles each time, because the new primary may need a moment to learn of its
+     * promotion.
+     */
+    private static final Duration FIRST_BACKOFF = Duration.ofMillis(10);
+
+    private static final Duration MAX_BACKOFF = Duration.ofMillis(500);
+    private static final Duration STATE_TIMEOUT = Duration.ofSeconds(1);
+    private static final Duration MISSED_STATE_PAUSE = Duration.ofSeconds(30);
+
+    private final ClusterStateWatcher watcher;
+    private final MasterClient master;
+    private final NodeClient client;
+    private final WriteMetrics metrics;
+    private final CrashingRequests crashes;
+    private final RequestBreaker breaker;
+    private final IngestPhase ingest;
+    private final Embeddings embeddings;
+    private final IdGenerator ids = new IdGenerator();
+    /** When a write last waited in vain for a cluster state. */
+    private volatile long lastMissedState = System.nanoTime() - MISSED_STATE_PAUSE.toNanos();
+
+    public BulkExecutor(
+            ClusterStateWatcher watcher,
+            MasterClient master,
+            NodeClient client,
+            WriteMetrics metrics,
+            CrashingRequests crashes,
+            RequestBreaker breaker,
+            IngestPipelines pipelines,
+            Embeddings embeddings) {
+        this.embeddings = embeddings;
+        this.breaker = breaker;
+        TranslatedUpdates updates = new TranslatedUpdates(watcher::current, this::executeAll);
+        this.ingest = new IngestPhase(watcher::current, pipelines, breaker, updates::execute);
+        this.watcher = watcher;
+        this.master = master;
+        this.client = client;
+        this.metrics = metrics;
+        this.crashes = crashes;
+    }
+
+    /** Executes the operations. The responses are in the order of the items. */
+    public List<BulkItemResponse> execute(List<BulkItem> items, BulkOptions options) {
+        return executeBulk(items, options).items();
+    }
+
+    /** Like {@link #execute(List, BulkOptions)}, but also tells how long the pipelines took. */
+    public BulkResponse executeBulk(List<BulkItem> items, BulkOptions options) {
+        return ingest.execute(authorized(items, options), options);
+    }
+
+    /** Rejects the items for forbidden names, before the pipelines of these indices run. */
+    private List<BulkItem> authorized(List<BulkItem> items, BulkOptions options) {
+        ClusterState state = watcher.current();
+        List<BulkItem> checked = new ArrayList<>(items.size());
+        for (BulkItem item : items) {
+            try {
+                if (item.rejection() == null) {
+                    options.accessOf(item).checkName(state, item.index());
+                }
+                checked.add(item);
+            } catch (SearchException forbidden) {
+                checked.add(new BulkItem(item.index(), item.operation(), item.requireAlias(), forbidden, null));
+            }
+        }
+        return checked;
+    }
+
+    private List<BulkItemResponse> executeAll(List<BulkItem> items, BulkOptions options) {
+        long end = System.nanoTime() + options.timeout().toNanos();
+        BulkItemResponse[] responses = new BulkItemResponse[items.size()];
+        List<RoutedItem> routed = route(items, responses, options);
+        try (RequestMemory added = breaker.open()) {
+            long start = System.nanoTime();
+            List<RoutedItem> embedded = new SemanticDocuments(embeddings, breaker, added).embed(routed, responses);
+            send(
+                    embedded,
+                    responses,
+                    options,
+                    end + (System.nanoTime() - start)); // the timeout is for primaries, not for models
+        }
+        for (BulkItemResponse response : responses) {
+            metrics.recordWrite(response.result().getOutcome());
+        }
+        return List.of(responses);
+    }
+
+    /** @param end when retries stop, as {@link System#nanoTime} */
+    private void send(List<RoutedItem> items, BulkItemResponse[] responses, BulkOptions options, long end) {
+        List<RoutedItem> pending = items;
+        Duration backoff = FIRST_BACKOFF;
+        while (!pending.isEmpty()) {
+            ClusterState state = watcher.current();
+            Duration timeout = Duration.ofNanos(Math.max(0, end - System.nanoTime()));
+            BulkAttempt attempt = new BulkAttempt(client, crashes, state, options, timeout, responses);
+            List<RoutedItem> toRetry = attempt.run(
+                    state.table().unlisted().isEmpty()
+                            ? pending
+                            : pending.stream().map(item -> item.after(state)).toList());
+            awaitState(attempt);
+            long remaining = end - System.nanoTime();
+            if (!toRetry.isEmpty() && remaining <= 0) {
+                toRetry.forEach(item -> responses[item.position()] = unavailable(item, watcher.current(), options));
+                break;
+            }
+            pending = toRetry;
+            if (!pending.isEmpty()) {
+                if (!watcher.await(
+                        next -> next.newerThan(state), Duration.ofNanos(Math.min(remaining, backoff.toNanos())))) {
+                    watcher.refresh();
+                }
+                backoff = backoff.compareTo(MAX_BACKOFF) < 0 ? backoff.multipliedBy(2) : MAX_BACKOFF;
+            }
+        }
+    }
+
+    public BulkItemResponse execute(BulkItem item, BulkOptions options) {
+        return execute(List.of(item), options).getFirst();
+    }
+
+    private List<RoutedItem> route(List<BulkItem> items, BulkItemResponse[] responses, BulkOptions options) {
+        record Key(String name, boolean requireAlias, WriteOperation.Type type) {}
+        Map<Key, Object> targets = new HashMap<>();
+        Map<String, Optional<PercolatorQueries>> queries = new HashMap<>(); // by index uuid
+        List<RoutedItem> routed = new ArrayList<>(items.size());
+        for (int i = 0; i < items.size(); i++) {
+            BulkItem item = items.get(i);
+            try {
+                if (item.rejection() != null) {
+                    throw item.rejection();
+                }
+                Key key = new Key(
+                        item.index(), item.requireAlias(), item.operation().getType());
+                Object target = targets.computeIfAbsent(key, name -> resolve(item, options));
+                if (target instanceof SearchException failure) {
+                    throw failure;
+                }
+                RoutedItem one = RoutedItem.of(i, withPinnedScript(item), (WriteTarget) target, ids);
+                if (!one.operation().getSource().isEmpty()) {
+                    one = queries.computeIfAbsent(one.index().getUuid(), uuid -> queries(target))
+                            .map(one::withQueries)
+                            .orElse(one);
+                }
+                crashes.check(one::fingerprint);
+                routed.add(one);
+            } catch (SearchException failure) {
+                responses[i] = BulkItemResponse.failed(
+                        item, item.index(), item.operation().getId(), failure);
+            }
+        }
+        return routed;
+    }
+
+    private BulkItem withPinnedScript(BulkItem item) {
+        Script script = item.operation().getUpdate().getScript();
+        if (!script.hasId()) {
+            return item;
+        }
+        WriteOperation.Builder operation = item.operation().toBuilder();
+        operation.getUpdateBuilder().setScript(Scripts.pinned(watcher.current(), script));
+        return item.with(operation.build());
+    }
+
+    private Optional<PercolatorQueries> queries(Object target) {
+        IndexMetadata index = ((WriteTarget) target).index();
+        return PercolatorQueries.has(index) ? Optional.of(new PercolatorQueries(index, breaker)) : Optional.empty();
+    }
+
+    /** Returns the {@link WriteTarget} of the item, or a {@link SearchException}. Both are remembered, so that a bulk resolves each name once. */
+    private Object resolve(BulkItem item, BulkOptions options) {
+        try {
+            Access access = options.accessOf(item);
+            access.checkName(watcher.current(), item.index()); // a pipeline may have changed the name
+            if (WriteTarget.find(watcher.current(), item.index(), item.requireAlias())
+                    .isEmpty()) {
+                if (!RoutedItem.mayCreateIndex(item)) {
+                    return SearchException.noSuchIndex(item.index());
+                }
+                access.checkAutoCreate(item.index());
+                autoCreate(item.index(), options.timeout());
+            }
+            ClusterState state = watcher.current();
+            WriteTarget target = WriteTarget.get(state, item.index(), item.requireAlias());
+            access.checkName(state, target.index().getName());
+            IndexBlocks.check(target.index(), IndexBlocks.Level.WRITE);
+            return target;
+        } catch (SearchException failure) {
+            return failure;
+        }
+    }
+
+    /** Creates the index if {@code action.auto_create_index} allows it. */
+    private void autoCreate(String index, Duration limit) {
+        IndexNames.check(index);
+        AutoCreateIndex setting =
+                ClusterSettings.AUTO_CREATE_INDEX.in(watcher.current().settings());
+        boolean allowed = setting.rules().stream()
+                .filter(rule -> Wildcards.matches(rule.pattern(), index))
+                .findFirst()
+                .map(AutoCreateIndex.Rule::allows)
+                .orElse(setting.otherwise());
+        if (!allowed) {
+            throw new SearchException(
+                    ErrorCode.INDEX_NOT_FOUND,
+                    "no such index [" + index + "] and [" + ClusterSettings.AUTO_CREATE_INDEX.name() + "] is ["
+                            + setting.text() + "]");
+        }
+        CreateIndexCommand command = CreateIndexCommand.newBuilder()
+                .setName(index)
+                .setAutoCreate(true)
+                .build();
+        master.execute(ClusterCommand.newBuilder().setCreateIndex(command).build(), limit);
+        // A search that follows the write asks all shards, also those that the write does not need.
+        var _ = watcher.await(
+                state -> IndexCommands.hasActiveCopies(
+                        state,
+                        state.writeIndex(index).map(IndexMetadata::getName).orElse(index),
+                        1),
+                limit);
+    }
+
+    private static BulkItemResponse unavailable(RoutedItem item, ClusterState state, BulkOptions options) {
+        String shortage = BulkAttempt.ActiveCopies.of(state, item.index(), item.shard())
+                .shortage(options.activeCopies(item.index()));
+        return item.failed(new SearchException(
+                ErrorCode.UNAVAILABLE_SHARDS,
+                "[" + item.index().getName() + "][" + item.shard() + "] " + shortage + " Timeout: ["
+                        + options.timeout().toMillis() + "ms]"));
+    }
+
+    /**
+     * Waits for the cluster state that the data nodes had after the writes. It has the fields that the writes added to mappings, so that the next
+     * request to this coordinator sees them. While no master responds, only one write in a while waits.
+     */
+    private void awaitState(BulkAttempt attempt) {
+        boolean mayWait = System.nanoTime() - lastMissedState >= MISSED_STATE_PAUSE.toNanos();
+        if (!attempt.isReached(watcher.current()) && mayWait && !watcher.await(attempt::isReached, STATE_TIMEOUT)) {
+            lastMissedState = System.nanoTime();
+        }
+    }
+
+    /**
+     * One operation of a bulk request.
+     *
+     * @param index the name of an index or an alias
+     * @param operation has no id if one is to be generated
+     * @param requireAlias whether {@code index} has to be an alias
+     * @param rejection why the operation is invalid; null if it is valid
+     * @param pipeline the ingest pipeline that the request names; null: the index setting decides
+     */
+    public record BulkItem(
+            String index,
+            WriteOperation operation,
+            boolean requireAlias,
+            @Nullable SearchException rejection,
+            @Nullable String pipeline) {
+        BulkItem with(WriteOperation other) {
+            return new BulkItem(index, other, requireAlias, rejection, pipeline);
+        }
+
+        /** The name of the operation in requests and responses. */
+        public String action() {
+            return operation.getType().name().toLowerCase(Locale.ROOT);
+        }
+    }
+
+    /**
+     * The parameters of a bulk request.
+     *
+     * @param timeout how long to retry while a shard has no active primary
+     * @param activeCopies {@code wait_for_active_shards}: how many copies of a shard must be active, including the primary; {@link #ALL}: all of
+     *     them; {@link #FROM_INDEX}: the index setting decides
+     */
+    public record BulkOptions(Access access, RefreshPolicy refresh, Duration timeout, int activeCopies) {
+        public static final int ALL = ActiveShardCount.ALL;
+        public static final int FROM_INDEX = -2;
+        public static final Duration DEFAULT_TIMEOUT = Duration.ofMinutes(1);
+
+        Access accessOf(BulkItem item) {
+            return access.to(
+                    switch (item.operation().getType()) {
+                        case INDEX, CREATE -> Action.INDEX;
+                        case DELETE -> Action.DELETE;
+                        case UPDATE, UNRECOGNIZED -> Action.UPDATE;
+                    });
+        }
+
+        /** How many copies of a shard of this index must be active; {@link #ALL}: all of them. */
+        int activeCopies(IndexMetadata index) {
+            if (activeCopies != FROM_INDEX) {
+                return activeCopies;
+            }
+            return IndexSettings.WAIT_FOR_ACTIVE_SHARDS.in(index.getSettingsMap());
+        }
+    }
+
+    /**
+     * @param items in the order of the request
+     * @param ingestMillis how long the ingest pipelines took; negative if there were none
+     */
+    public record BulkResponse(List<BulkItemResponse> items, long ingestMillis) {}
+
+    /**
+     * The result of a {@link BulkItem}.
+     *
+     * @param index the index that was written to, or the name in the request if it was not resolved
+     * @param totalCopies the copies that the write goes to, including the primary
+     */
+    public record BulkItemResponse(
+            BulkItem item,
+            String index,
+            String id,
+            WriteResult result,
+            boolean forcedRefresh,
+            int totalCopies,
+            int successfulCopies) {
+        /** The same response to another item. */
+        BulkItemResponse to(BulkItem other, WriteResult itsResult) {
+            return new BulkItemResponse(other, index, id, itsResult, forcedRefresh, totalCopies, successfulCopies);
+        }
+
+        public boolean hasFailed() {
+            return result.getOutcome() == WriteResult.Outcome.FAILED;
+        }
+
+        static BulkItemResponse failed(BulkItem item, String index, String id, SearchException failure) {
+            WriteResult result =
+                    WriteResult.newBuilder().setFailure(failure.toFailure()).build();
+            return new BulkItemResponse(item, index, id, result, false, 0, 0);
+        }
+    }
+}

@@ -1,0 +1,101 @@
+package io.diagon.coordinator.core.write;
+
+import com.google.protobuf.ByteString;
+import io.diagon.dsl.FieldCatalog;
+import io.diagon.dsl.QueryContext;
+import io.diagon.dsl.json.Json;
+import io.diagon.dsl.query.QueryParser;
+import io.diagon.error.ErrorCode;
+import io.diagon.error.SearchException;
+import io.diagon.index.FieldTypes;
+import io.diagon.memory.RequestBreaker;
+import io.diagon.memory.RequestMemory;
+import io.diagon.protocol.cluster.IndexMetadata;
+import io.diagon.protocol.common.Failure;
+import io.diagon.protocol.mapping.FieldMapping;
+import io.diagon.protocol.mapping.FieldType;
+import io.diagon.protocol.write.PercolatorQuery;
+import io.diagon.protocol.write.WriteOperation;
+import io.diagon.settings.IndexSettings;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/**
+ * Parses the queries in the percolator fields of documents. They go with the documents through the translog and to the replicas, because the engine
+ * does not read the query DSL.
+ */
+final class PercolatorQueries {
+    private final QueryContext context;
+    private final RequestBreaker breaker;
+    /** The percolator fields, and the objects around them, by full name. */
+    private final Map<String, FieldType> types = new HashMap<>();
+
+    PercolatorQueries(IndexMetadata index, RequestBreaker breaker) {
+        this.breaker = breaker;
+        context = new QueryContext(
+                new FieldCatalog(() -> List.of(index.getMapping())),
+                System.currentTimeMillis(),
+                IndexSettings.LENIENT_QUERY_STRINGS.in(index.getSettingsMap()));
+        addTypes("", index.getMapping().getPropertiesList());
+    }
+
+    static boolean has(IndexMetadata index) {
+        return FieldTypes.occursIn(FieldType.PERCOLATOR, index.getMapping().getPropertiesList());
+    }
+
+    private void addTypes(String prefix, List<FieldMapping> fields) {
+        for (FieldMapping field : fields) {
+            if (FieldTypes.occursIn(FieldType.PERCOLATOR, List.of(field))) {
+                types.put(prefix + field.getName(), field.getType());
+                addTypes(prefix + field.getName() + ".", field.getPropertiesList());
+            }
+        }
+    }
+
+    /** Returns the operation with the queries of its source. */
+    WriteOperation parse(WriteOperation operation) {
+        List<PercolatorQuery> queries = new ArrayList<>();
+        try (RequestMemory memory = breaker.open()) {
+            Json source = Json.parse(operation.getSource(), memory);
+            addAll("", source, new HashSet<>(), queries);
+        } catch (SearchException invalid) {
+            throw new SearchException(Failure.newBuilder()
+                    .setCode(ErrorCode.MAPPER_PARSING.number())
+                    .setReason("failed to parse")
+                    .setCausedBy(invalid.toFailure())
+                    .build());
+        }
+        return operation.toBuilder().addAllPercolatorQueries(queries).build();
+    }
+
+    /** @param seen the percolator fields that the document, or nested document, has already */
+    private void addAll(String prefix, Json object, Set<String> seen, List<PercolatorQuery> queries) {
+        object.members().forEach((name, value) -> {
+            String path = prefix + name;
+            FieldType type = types.get(path);
+            if (type != null) {
+                add(path, type, value, seen, queries);
+            } else if (types.keySet().stream().anyMatch(known -> known.startsWith(path + "."))) {
+                addAll(path + ".", value, seen, queries); // a name with dots
+            }
+        });
+    }
+
+    private void add(String path, FieldType type, Json value, Set<String> seen, List<PercolatorQuery> queries) {
+        if (value.isArray()) {
+            value.elements().forEach(element -> add(path, type, element, seen, queries));
+        } else if (type != FieldType.PERCOLATOR) {
+            addAll(path + ".", value, type == FieldType.NESTED ? new HashSet<>() : seen, queries);
+        } else if (seen.add(path)) {
+            ByteString query = QueryParser.parseNested(value, context).toByteString();
+            queries.add(
+                    PercolatorQuery.newBuilder().setField(path).setQuery(query).build());
+        } else {
+            throw new SearchException(ErrorCode.ILLEGAL_ARGUMENT, "a document can only contain one percolator query");
+        }
+    }
+}

@@ -1,0 +1,46 @@
+package io.diagon.coordinator.core.write;
+
+import io.diagon.protocol.write.WriteResult.Outcome;
+import io.micrometer.core.instrument.Counter;
+import io.micrometer.core.instrument.MeterRegistry;
+import java.util.EnumMap;
+import java.util.Locale;
+import java.util.Map;
+
+/** Metrics of writes, by outcome. */
+public final class WriteMetrics {
+    private final Map<Outcome, Counter> outcomes = new EnumMap<>(Outcome.class);
+    private final Counter bulkItems;
+    private final Counter bulkBytes;
+
+    public WriteMetrics(MeterRegistry registry) {
+        for (Outcome outcome : Outcome.values()) {
+            if (outcome != Outcome.UNRECOGNIZED) {
+                outcomes.put(
+                        outcome,
+                        Counter.builder("diagon.write.items")
+                                .description("write operations, single ones and those in bulks")
+                                .tag("outcome", outcome.name().toLowerCase(Locale.ROOT))
+                                .register(registry));
+            }
+        }
+        this.bulkItems = Counter.builder("diagon.bulk.items")
+                .description("items of bulk requests")
+                .register(registry);
+        this.bulkBytes = Counter.builder("diagon.bulk.bytes")
+                .description("size of the bodies of bulk requests")
+                .register(registry);
+    }
+
+    public void recordWrite(Outcome outcome) {
+        Counter counter = outcomes.get(outcome);
+        if (counter != null) {
+            counter.increment();
+        }
+    }
+
+    public void recordBulk(int items, int bytes) {
+        bulkItems.increment(items);
+        bulkBytes.increment(bytes);
+    }
+}

@@ -1,5 +1,0 @@
-/** Parses aggregation requests. The package {@code reduce} merges their results. */
-@NullMarked
-package io.diagon.coordinator.dsl.aggregation;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** Formats values in responses, and parses them in requests: dates, date math, numbers, IP addresses, byte sizes and durations. */
-@NullMarked
-package io.diagon.coordinator.format;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,350 @@
+package io.diagon.coordinator.http;
+
+import io.diagon.error.ErrorCode;
+import io.diagon.error.SearchException;
+import io.netty.channel.ChannelDuplexHandler;
+import io.netty.channel.ChannelFuture;
+import io.netty.channel.ChannelFutureListener;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelPromise;
+import io.netty.handler.codec.http.DefaultFullHttpResponse;
+import io.netty.handler.codec.http.HttpContent;
+import io.netty.handler.codec.http.HttpObject;
+import io.netty.handler.codec.http.HttpRequest;
+import io.netty.handler.codec.http.HttpResponseStatus;
+import io.netty.handler.codec.http.HttpUtil;
+import io.netty.handler.codec.http.HttpVersion;
+import io.netty.handler.codec.http.LastHttpContent;
+import io.netty.util.ReferenceCountUtil;
+import java.net.SocketTimeoutException;
+import java.util.ArrayDeque;
+import java.util.Objects;
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The connection of one client. Lets a request log in, reads its whole body, lets the dispatcher process it, and only then starts with the next one. Requests
+ * for management endpoints are passed on to Spring Boot's handlers. All methods except {@link #write}, {@link #finish} and {@link #close} run on the
+ * connection's event loop.
+ */
+final class HttpConnection extends ChannelDuplexHandler {
+    /** After this time, a body has to arrive at the minimum rate. */
+    private static final long MIN_RATE_AFTER_SECONDS = 60;
+
+    private static final long MIN_BYTES_PER_SECOND = 1 << 10;
+
+    private final HttpConnections connections;
+    private @Nullable ChannelHandlerContext context;
+    private RequestHeads.@Nullable Counter headBytes;
+    /** Parts of the next requests, which arrived while one is processed. */
+    private final Queue<Object> queued = new ArrayDeque<>();
+    /** The request whose body is not complete yet. */
+    private volatile @Nullable Incoming incoming;
+
+    private volatile boolean isProcessing;
+    private volatile long lastRead = System.nanoTime();
+    /** Whether a request waits for the check of its credentials. Nothing is read meanwhile. */
+    private volatile boolean isLoggingIn;
+
+    /** Whether a login has failed, and none has succeeded. */
+    private volatile boolean isRefused;
+
+    private boolean hasLoggedIn;
+    private boolean isForManagement;
+    private boolean isDrainingQueue;
+    /**
+     * Whether the last response is sent but the client still sends its body. If the connection were closed now, the client would not read the
+     * response.
+     */
+    private volatile boolean isClosing;
+
+    HttpConnection(HttpConnections connections) {
+        this.connections = connections;
+    }
+
+    /** The connection counts from now on, also during its TLS handshake. */
+    @Override
+    public void handlerAdded(ChannelHandlerContext ctx) {
+        context = ctx;
+        headBytes = connections.heads().count(ctx.channel());
+        connections.opened(this);
+        ctx.channel().closeFuture().addListener(_ -> connections.closed(this));
+    }
+
+    private RequestHeads.Counter headBytes() {
+        return Objects.requireNonNull(headBytes);
+    }
+
+    private ChannelHandlerContext context() {
+        return Objects.requireNonNull(context);
+    }
+
+    private record Incoming(HttpRequest request, RestSecurity.Login login, RequestBodies.Body body, long since) {}
+
+    @Override
+    public void channelRead(ChannelHandlerContext ctx, Object message) {
+        lastRead = System.nanoTime();
+        if (message instanceof HttpContent part) {
+            headBytes().subtract(part.content().readableBytes());
+        }
+        if (queued.isEmpty() && mayReceive()) {
+            receive((HttpObject) message);
+        } else {
+            queued.add(message);
+            context().channel().config().setAutoRead(false);
+        }
+    }
+
+    /** The next request waits until the client reads the earlier responses, which would otherwise fill the memory. */
+    private boolean mayReceive() {
+        return !isLoggingIn
+                && (incoming != null || (!isProcessing && context().channel().isWritable()));
+    }
+
+    @Override
+    public void channelWritabilityChanged(ChannelHandlerContext ctx) {
+        if (!queued.isEmpty()) {
+            ctx.executor().execute(this::drainQueue);
+        }
+        ctx.fireChannelWritabilityChanged();
+    }
+
+    /** Only responses of management endpoints pass here. Spring Boot's server may leave the connection without anybody who reads the next request. */
+    @Override
+    public void write(ChannelHandlerContext ctx, Object message, ChannelPromise promise) {
+        ChannelPromise sent = promise.unvoid();
+        if (message instanceof LastHttpContent) {
+            sent.addListener(
+                    done -> ctx.executor().execute(() -> ctx.channel().config().setAutoRead(true)));
+        }
+        var _ = ctx.write(message, sent);
+    }
+
+    private void receive(HttpObject message) {
+        if (message instanceof HttpRequest request) {
+            isForManagement = request.decoderResult().isSuccess() && connections.isForManagement(request.uri());
+            if (!isForManagement) {
+                logIn(request);
+            }
+        }
+        if (isForManagement) {
+            headBytes().clear();
+            context().fireChannelRead(message);
+        } else if (message instanceof HttpContent part) {
+            try {
+                onBodyPart(part);
+            } finally {
+                part.release();
+            }
+        }
+    }
+
+    private void logIn(HttpRequest request) {
+        CompletableFuture<RestSecurity.Login> login =
+                connections.security().login(request, context().channel());
+        if (login.isDone()) {
+            onRequest(request, login.resultNow());
+            return;
+        }
+        isLoggingIn = true;
+        var _ = login.thenAcceptAsync(
+                result -> {
+                    isLoggingIn = false;
+                    if (context().channel().isActive()) {
+                        lastRead = System.nanoTime();
+                        onRequest(request, result);
+                        drainQueue();
+                    }
+                },
+                context().executor());
+    }
+
+    private void onRequest(HttpRequest request, RestSecurity.Login login) {
+        if (queued.isEmpty() && !context().channel().config().isAutoRead()) {
+            context().channel().config().setAutoRead(true); // Spring Boot's server turns it off for its own requests
+        }
+        if (login.refusal() == null) {
+            hasLoggedIn = true;
+            headBytes().clear();
+        }
+        isRefused = !hasLoggedIn;
+        Incoming started = new Incoming(request, login, connections.bodies().open(), lastRead);
+        incoming = started;
+        try {
+            if (request.decoderResult().isFailure()) {
+                throw new SearchException(ErrorCode.ILLEGAL_ARGUMENT, "the request line is not valid");
+            }
+            started.body().checkLength(HttpUtil.getContentLength(request, -1L));
+            if (HttpUtil.is100ContinueExpected(request)) {
+                SearchException refusal = login.refusal();
+                if (refusal != null) {
+                    throw refusal;
+                }
+                var _ = context()
+                        .writeAndFlush(new DefaultFullHttpResponse(HttpVersion.HTTP_1_1, HttpResponseStatus.CONTINUE));
+            }
+        } catch (SearchException rejected) {
+            process(started, rejected);
+        }
+    }
+
+    private void onBodyPart(HttpContent part) {
+        Incoming current = incoming;
+        if (current != null && !isProcessing && !isClosing) {
+            try {
+                if (part.decoderResult().isFailure()) {
+                    throw new SearchException(ErrorCode.ILLEGAL_ARGUMENT, "the request body is not valid");
+                }
+                if (current.login().refusal() == null) {
+                    headBytes().clear(); // of the chunked encoding
+                    current.body().add(part.content());
+                }
+            } catch (SearchException rejected) {
+                process(current, rejected);
+            }
+        }
+        if (part instanceof LastHttpContent) {
+            incoming = null;
+            if (isClosing) {
+                var _ = context().close();
+            } else if (current != null && !isProcessing) {
+                process(current, null);
+            }
+        }
+    }
+
+    /** @param rejection why the request is rejected; null: it is processed. The rest of a rejected request's body is discarded */
+    private void process(Incoming current, @Nullable Exception rejection) {
+        isProcessing = true;
+        boolean keepAlive = rejection == null && !connections.stopping() && HttpUtil.isKeepAlive(current.request());
+        HttpResponseStream response = new HttpResponseStream(this, current.request(), keepAlive);
+        connections
+                .dispatcher()
+                .dispatch(
+                        current.request(),
+                        current.login(),
+                        current.body(),
+                        rejection,
+                        response,
+                        context().channel().eventLoop());
+    }
+
+    ChannelFuture write(HttpObject part) {
+        return context().writeAndFlush(part);
+    }
+
+    /** Sends the last part of a response and continues with the next request. */
+    void finish(HttpObject last, boolean keepAlive) {
+        if (!onLoop()) {
+            context().executor().execute(() -> finish(last, keepAlive));
+            return;
+        }
+        ChannelFuture sent = context().writeAndFlush(last);
+        isProcessing = false;
+        if (keepAlive && !connections.stopping()) {
+            drainQueue();
+        } else if (incoming == null) {
+            dropQueue();
+            sent.addListener(ChannelFutureListener.CLOSE);
+        } else {
+            isClosing = true;
+        }
+    }
+
+    private void drainQueue() {
+        if (isDrainingQueue) {
+            return; // a response was sent at once, from within the loop below, which goes on
+        }
+        isDrainingQueue = true;
+        while (!queued.isEmpty() && mayReceive()) {
+            receive((HttpObject) queued.remove());
+        }
+        isDrainingQueue = false;
+        if (queued.isEmpty() && !context().channel().config().isAutoRead()) {
+            context().channel().config().setAutoRead(true);
+        }
+    }
+
+    private void dropQueue() {
+        queued.forEach(ReferenceCountUtil::release);
+        queued.clear();
+    }
+
+    boolean onLoop() {
+        return context().channel().eventLoop().inEventLoop();
+    }
+
+    void close() {
+        var _ = context().close();
+    }
+
+    /** Closes the connection now, or after the request of a user that is in progress. */
+    void stop() {
+        context().executor().execute(() -> {
+            if (isRefused || !isBusy()) {
+                var _ = context().close();
+            }
+        });
+    }
+
+    boolean isBusy() {
+        return isProcessing || isLoggingIn || incoming != null;
+    }
+
+    boolean isRefused() {
+        return isRefused;
+    }
+
+    long lastRead() {
+        return lastRead;
+    }
+
+    /** Closes idle connections and rejects requests whose body arrives too slowly. */
+    void checkTimeouts(long now, HttpConnections.Limits limits) {
+        long silent = now - lastRead;
+        Incoming current = incoming;
+        if (isProcessing) {
+            return;
+        }
+        if (isClosing) {
+            boolean takesTooLong =
+                    current != null && now - current.since() > TimeUnit.SECONDS.toNanos(MIN_RATE_AFTER_SECONDS);
+            if (takesTooLong || silent > limits.readTimeout().toNanos()) {
+                close();
+            }
+        } else if (current == null && silent > limits.idleTimeout().toNanos()) {
+            stop();
+        } else if (current != null && isTooSlow(current, now, limits)) {
+            context().executor().execute(() -> {
+                Incoming late = incoming;
+                if (late != null && !isProcessing && isTooSlow(late, now, limits)) {
+                    incoming = null;
+                    process(late, new SocketTimeoutException("request body arrives too slowly"));
+                }
+            });
+        }
+    }
+
+    private boolean isTooSlow(Incoming request, long now, HttpConnections.Limits limits) {
+        long seconds = TimeUnit.NANOSECONDS.toSeconds(now - request.since());
+        return now - lastRead > limits.readTimeout().toNanos()
+                || (seconds > MIN_RATE_AFTER_SECONDS && request.body().size() < seconds * MIN_BYTES_PER_SECOND);
+    }
+
+    @Override
+    public void channelInactive(ChannelHandlerContext ctx) {
+        Incoming current = incoming;
+        if (current != null && !isProcessing) {
+            current.body().close();
+        }
+        dropQueue();
+        ctx.fireChannelInactive();
+    }
+
+    @Override
+    public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
+        var _ = context().close(); // the client has disconnected or does not send HTTP
+    }
+}

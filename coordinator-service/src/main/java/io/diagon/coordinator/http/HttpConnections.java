@@ -1,0 +1,151 @@
+package io.diagon.coordinator.http;
+
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.ScheduledFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
+import org.jspecify.annotations.Nullable;
+import org.springframework.boot.web.server.context.WebServerApplicationContext;
+import org.springframework.context.SmartLifecycle;
+
+/**
+ * All client connections. They stay open between requests. If there are more than the limit, those with only failed logins are closed first, then those that have been idle longest.
+ * During shutdown each connection closes after its current response.
+ */
+final class HttpConnections implements SmartLifecycle {
+    /** One sixteenth of the connections is closed at a time, so that the search for idle ones runs rarely. */
+    private static final int CLOSE_FRACTION = 16;
+
+    /**
+     * @param connections maximum number of open connections
+     * @param headBytes of all request heads that have not logged in
+     * @param idleTimeout how long a connection may be idle between requests
+     * @param readTimeout how long a client may send nothing within a request
+     */
+    record Limits(int connections, long headBytes, Duration idleTimeout, Duration readTimeout) {}
+
+    private final RestDispatcher dispatcher;
+    private final RestSecurity security;
+    private final RequestBodies bodies;
+    private final RequestHeads heads;
+    private final Limits limits;
+    private final String managementPath;
+    private final ScheduledExecutorService timer;
+    private final Set<HttpConnection> open = ConcurrentHashMap.newKeySet();
+    private @Nullable ScheduledFuture<?> checks;
+    private volatile boolean stopping;
+    /** Called once, when the server stops and no connection is left. */
+    private final AtomicReference<@Nullable Runnable> stopped = new AtomicReference<>();
+
+    /** @param managementPath Spring Boot handles this path and all paths below it, without a login; empty: none */
+    HttpConnections(
+            RestDispatcher dispatcher,
+            RestSecurity security,
+            RequestBodies bodies,
+            Limits limits,
+            String managementPath,
+            ScheduledExecutorService timer) {
+        this.dispatcher = dispatcher;
+        this.security = security;
+        this.bodies = bodies;
+        this.heads = new RequestHeads(limits.headBytes());
+        this.limits = limits;
+        this.managementPath = managementPath;
+        this.timer = timer;
+    }
+
+    void opened(HttpConnection connection) {
+        open.add(connection);
+        if (open.size() > limits.connections()) {
+            closeIdle();
+        }
+    }
+
+    private void closeIdle() {
+        record Candidate(HttpConnection connection, boolean isRefused, long lastRead) {}
+        open.stream()
+                .filter(connection -> connection.isRefused() || !connection.isBusy())
+                .map(connection -> new Candidate(connection, connection.isRefused(), connection.lastRead()))
+                .sorted(Comparator.comparing(Candidate::isRefused).reversed().thenComparingLong(Candidate::lastRead))
+                .limit(limits.connections() / CLOSE_FRACTION + 1L)
+                .forEach(candidate -> candidate.connection.stop());
+    }
+
+    void closed(HttpConnection connection) {
+        open.remove(connection);
+        reportStopped();
+    }
+
+    boolean isForManagement(String uri) {
+        int end = managementPath.length();
+        return end > 0 && uri.startsWith(managementPath) && (uri.length() == end || "/?".indexOf(uri.charAt(end)) >= 0);
+    }
+
+    RestSecurity security() {
+        return security;
+    }
+
+    RequestHeads heads() {
+        return heads;
+    }
+
+    RequestBodies bodies() {
+        return bodies;
+    }
+
+    RestDispatcher dispatcher() {
+        return dispatcher;
+    }
+
+    @Override
+    public void start() {
+        long period = Math.max(1, limits.readTimeout().toMillis() / 4);
+        checks = timer.scheduleWithFixedDelay(
+                () -> {
+                    long now = System.nanoTime();
+                    open.forEach(connection -> connection.checkTimeouts(now, limits));
+                },
+                period,
+                period,
+                TimeUnit.MILLISECONDS);
+    }
+
+    @Override
+    public boolean isRunning() {
+        return checks != null && !stopping;
+    }
+
+    boolean stopping() {
+        return stopping;
+    }
+
+    /** After Spring Boot's server stops accepting connections, and before it terminates. */
+    @Override
+    public int getPhase() {
+        return WebServerApplicationContext.GRACEFUL_SHUTDOWN_PHASE - 1;
+    }
+
+    @Override
+    public void stop(Runnable callback) {
+        stopping = true;
+        stopped.set(callback);
+        open.forEach(HttpConnection::stop);
+        reportStopped();
+    }
+
+    private void reportStopped() {
+        Runnable callback = open.isEmpty() ? stopped.getAndSet(null) : null;
+        if (callback != null) {
+            callback.run();
+        }
+    }
+
+    @Override
+    public void stop() {
+        stop(() -> {});
+    }
+}

@@ -1,0 +1,152 @@
+package io.diagon.coordinator.http;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+import io.netty.channel.ChannelFuture;
+import io.netty.handler.codec.http.DefaultFullHttpResponse;
+import io.netty.handler.codec.http.DefaultHttpContent;
+import io.netty.handler.codec.http.DefaultHttpHeadersFactory;
+import io.netty.handler.codec.http.DefaultHttpResponse;
+import io.netty.handler.codec.http.DefaultLastHttpContent;
+import io.netty.handler.codec.http.EmptyHttpHeaders;
+import io.netty.handler.codec.http.HttpHeaderNames;
+import io.netty.handler.codec.http.HttpHeaders;
+import io.netty.handler.codec.http.HttpRequest;
+import io.netty.handler.codec.http.HttpResponseStatus;
+import io.netty.handler.codec.http.HttpUtil;
+import io.netty.handler.codec.http.HttpVersion;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.util.Arrays;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Writes the response to one request. A short response is sent at once with its length; a long one is sent in chunks. Writing blocks while two chunks
+ * wait for the client.
+ */
+final class HttpResponseStream extends OutputStream {
+    private static final int FIRST_BYTES = 4 << 10;
+    private static final int PART_BYTES = 256 << 10;
+    /** How long to wait for a client that does not read. */
+    private static final long WRITE_TIMEOUT_SECONDS = 60;
+
+    private final HttpConnection connection;
+    private final HttpRequest request;
+    private final HttpHeaders headers =
+            DefaultHttpHeadersFactory.headersFactory().newHeaders();
+    private boolean keepAlive;
+    private int status = HttpResponseStatus.OK.code();
+    private byte[] bytes = new byte[FIRST_BYTES];
+    private int size;
+    private @Nullable ChannelFuture lastPart;
+
+    HttpResponseStream(HttpConnection connection, HttpRequest request, boolean keepAlive) {
+        this.connection = connection;
+        this.request = request;
+        this.keepAlive = keepAlive;
+    }
+
+    void status(int code) {
+        status = code;
+    }
+
+    void header(CharSequence name, String value) {
+        headers.set(name, value);
+    }
+
+    /** Whether a chunk has been sent, so that status and headers can not change any more. */
+    boolean hasStarted() {
+        return lastPart != null;
+    }
+
+    /** Discards what was written. Allowed only if {@link #hasStarted} is false. */
+    void reset() {
+        size = 0;
+    }
+
+    @Override
+    public void write(int next) throws IOException {
+        write(new byte[] {(byte) next}, 0, 1);
+    }
+
+    @Override
+    public void write(byte[] source, int offset, int length) throws IOException {
+        int done = 0;
+        while (done < length) {
+            if (size == PART_BYTES) {
+                sendPart();
+            }
+            int more = Math.min(length - done, PART_BYTES - size);
+            if (size + more > bytes.length) {
+                bytes = Arrays.copyOf(bytes, Math.min(PART_BYTES, Math.max(size + more, 2 * bytes.length)));
+            }
+            System.arraycopy(source, offset + done, bytes, size, more);
+            size += more;
+            done += more;
+        }
+    }
+
+    private void sendPart() throws IOException {
+        ChannelFuture before = lastPart;
+        if (before == null) {
+            if (request.protocolVersion().equals(HttpVersion.HTTP_1_0)) {
+                keepAlive = false; // HTTP 1.0 has no chunks: the end of the connection ends the response
+            } else {
+                headers.set(HttpHeaderNames.TRANSFER_ENCODING, "chunked");
+            }
+            var _ = connection.write(head());
+        } else if (!connection.onLoop()) { // an event loop must not block, and writes no long responses
+            awaitClient(before);
+        }
+        lastPart = connection.write(new DefaultHttpContent(written()));
+        bytes = new byte[PART_BYTES];
+        size = 0;
+    }
+
+    private static void awaitClient(ChannelFuture part) throws IOException {
+        try {
+            if (!part.await(WRITE_TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
+                throw new IOException("the client does not read the response");
+            }
+        } catch (InterruptedException interrupted) {
+            Thread.currentThread().interrupt();
+            throw new IOException("interrupted", interrupted);
+        }
+        if (!part.isSuccess()) {
+            throw new IOException("the client has closed the connection", part.cause());
+        }
+    }
+
+    private DefaultHttpResponse head() {
+        HttpUtil.setKeepAlive(headers, request.protocolVersion(), keepAlive);
+        return new DefaultHttpResponse(HttpVersion.HTTP_1_1, HttpResponseStatus.valueOf(status), headers);
+    }
+
+    private ByteBuf written() {
+        return Unpooled.wrappedBuffer(bytes, 0, size);
+    }
+
+    /** Sends the rest of the response. */
+    void finish() {
+        if (hasStarted()) {
+            connection.finish(new DefaultLastHttpContent(written()), keepAlive);
+            return;
+        }
+        HttpUtil.setKeepAlive(headers, request.protocolVersion(), keepAlive);
+        headers.set(HttpHeaderNames.CONTENT_LENGTH, size);
+        connection.finish(
+                new DefaultFullHttpResponse(
+                        HttpVersion.HTTP_1_1,
+                        HttpResponseStatus.valueOf(status),
+                        written(),
+                        headers,
+                        EmptyHttpHeaders.INSTANCE),
+                keepAlive);
+    }
+
+    /** Closes the connection, so that the client notices that the response is incomplete. */
+    void abort() {
+        connection.close();
+    }
+}

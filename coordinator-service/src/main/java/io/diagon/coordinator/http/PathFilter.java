@@ -1,0 +1,143 @@
+package io.diagon.coordinator.http;
+
+import io.diagon.index.Wildcards;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JsonGenerator;
+import tools.jackson.core.filter.FilteringGeneratorDelegate;
+import tools.jackson.core.filter.TokenFilter;
+
+/**
+ * Filters JSON by paths, for {@code filter_path}. The elements of a path are separated by dots; {@code *} matches within an element, {@code **} any
+ * number of elements.
+ */
+final class PathFilter extends TokenFilter {
+    /** How many names each filter caches the result for. Hits repeat the same names. */
+    private static final int MAX_KNOWN = 256;
+
+    private final Patterns patterns;
+    /** The pattern elements that the next name is compared with. The patterns bound their number, not the depth of the JSON. */
+    private final BitSet states;
+
+    private final boolean keep;
+    private final boolean isRoot;
+    private final Map<String, Optional<TokenFilter>> known = new HashMap<>();
+
+    private PathFilter(Patterns patterns, BitSet states, boolean keep, boolean isRoot) {
+        this.patterns = patterns;
+        this.states = states;
+        this.keep = keep;
+        this.isRoot = isRoot;
+    }
+
+    /** The elements of all patterns in one list; null ends a pattern. */
+    private record Patterns(List<@Nullable String> elements, BitSet starts) {
+        static Patterns of(List<String> expressions) {
+            List<@Nullable String> elements = new ArrayList<>();
+            BitSet starts = new BitSet();
+            for (String expression : expressions) {
+                starts.set(elements.size());
+                elements.addAll(List.of(expression.split("\\.", -1)));
+                elements.add(null);
+            }
+            return new Patterns(elements, starts);
+        }
+
+        /** Adds the elements that may follow the name to {@code after}. Returns whether a pattern ends with the name. */
+        boolean step(BitSet states, String name, BitSet after) {
+            BitSet open = (BitSet) states.clone();
+            for (int state = open.nextSetBit(0); state >= 0; state = open.nextSetBit(state + 1)) {
+                String element = elements.get(state);
+                if (element == null) {
+                    continue;
+                }
+                boolean last = elements.get(state + 1) == null;
+                if (element.equals("**")) {
+                    after.set(state);
+                    open.set(state + 1); // it may also match no element
+                    if (last) {
+                        return true;
+                    }
+                } else if (Wildcards.matches(element, name)) {
+                    after.set(state + 1);
+                    if (last) {
+                        return true;
+                    }
+                }
+            }
+            return false;
+        }
+    }
+
+    /** Applies {@code filter_path}. Patterns that begin with a minus exclude. */
+    static JsonGenerator filter(JsonGenerator json, List<String> expressions) {
+        List<String> excludes = expressions.stream()
+                .filter(expression -> expression.startsWith("-"))
+                .map(expression -> expression.substring(1))
+                .toList();
+        List<String> includes = expressions.stream()
+                .filter(expression -> !expression.startsWith("-"))
+                .toList();
+        JsonGenerator filtered = json;
+        if (!excludes.isEmpty()) {
+            filtered = delegate(filtered, start(excludes, false));
+        }
+        if (!includes.isEmpty()) {
+            filtered = delegate(filtered, start(includes, true));
+        }
+        return filtered;
+    }
+
+    private static JsonGenerator delegate(JsonGenerator json, TokenFilter filter) {
+        return new FilteringGeneratorDelegate(json, filter, Inclusion.INCLUDE_ALL_AND_PATH, true);
+    }
+
+    private static PathFilter start(List<String> expressions, boolean keep) {
+        Patterns patterns = Patterns.of(expressions);
+        return new PathFilter(patterns, patterns.starts, keep, true);
+    }
+
+    @Override
+    public TokenFilter includeElement(int index) {
+        return this;
+    }
+
+    @Override
+    public @Nullable TokenFilter includeProperty(String name) {
+        Optional<TokenFilter> outcome = known.get(name);
+        if (outcome == null) {
+            outcome = Optional.ofNullable(filterOf(name));
+            if (known.size() < MAX_KNOWN) {
+                known.put(name, outcome);
+            }
+        }
+        return outcome.orElse(null);
+    }
+
+    private @Nullable TokenFilter filterOf(String name) {
+        BitSet after = new BitSet();
+        if (patterns.step(states, name, after)) {
+            return keep ? TokenFilter.INCLUDE_ALL : null;
+        }
+        if (after.isEmpty()) {
+            return keep ? null : TokenFilter.INCLUDE_ALL;
+        }
+        return new PathFilter(patterns, after, keep, false);
+    }
+
+    /** The response stays an object if nothing in it matches: clients cannot parse an empty body. */
+    @Override
+    public boolean includeEmptyObject(boolean contentsFiltered) {
+        return isRoot;
+    }
+
+    @Override
+    protected boolean _includeScalar() {
+        return !keep;
+    }
+}

@@ -1,0 +1,140 @@
+package io.diagon.coordinator.http;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.UnsafeByteOperations;
+import io.diagon.error.ErrorCode;
+import io.diagon.error.SearchException;
+import io.diagon.memory.HeapArrays;
+import io.diagon.memory.RequestBreaker;
+import io.diagon.memory.RequestMemory;
+import io.netty.buffer.ByteBuf;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.util.Arrays;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.zip.GZIPInputStream;
+
+/**
+ * Buffers request bodies. One limit applies to each body, another one to all bodies together. Memory is reserved as a body arrives, not by its {@code
+ * Content-Length}.
+ */
+final class RequestBodies {
+    private static final int FIRST_BYTES = 8 << 10;
+    private static final byte[] EMPTY = new byte[0];
+
+    private final long maxBytes;
+    private final long maxInFlightBytes;
+    private final RequestBreaker breaker;
+    private final AtomicLong inFlight = new AtomicLong();
+
+    RequestBodies(long maxBytes, long maxInFlightBytes, RequestBreaker breaker) {
+        this.maxBytes = maxBytes;
+        this.maxInFlightBytes = maxInFlightBytes;
+        this.breaker = breaker;
+    }
+
+    /** One request body. Closing it releases the memory of the request. Used by one thread at a time. */
+    final class Body implements AutoCloseable {
+        private final RequestMemory memory = breaker.open();
+        private byte[] bytes = EMPTY;
+        private int size;
+        private long contentLength = -1;
+        private long reserved;
+
+        /** Accounts for all other memory of the request too. */
+        RequestMemory memory() {
+            return memory;
+        }
+
+        int size() {
+            return size;
+        }
+
+        /** @param length the {@code Content-Length}; negative: unknown */
+        void checkLength(long length) {
+            if (length > maxBytes) {
+                throw tooLong();
+            }
+            contentLength = length;
+        }
+
+        void add(ByteBuf part) {
+            int length = part.readableBytes();
+            if (length > bytes.length - size) {
+                grow((long) size + length);
+            }
+            part.readBytes(bytes, size, length);
+            size += length;
+        }
+
+        ByteString content() {
+            return UnsafeByteOperations.unsafeWrap(bytes, 0, size);
+        }
+
+        /** Decompresses a gzip body. */
+        void decompress() throws IOException {
+            InputStream compressed = new ByteArrayInputStream(bytes, 0, size);
+            bytes = EMPTY;
+            size = 0;
+            contentLength = -1;
+            try (InputStream plain = new GZIPInputStream(compressed)) {
+                for (int next = plain.read(); next >= 0; next = plain.read()) {
+                    if (size == bytes.length) {
+                        grow(size + 1L);
+                    }
+                    bytes[size++] = (byte) next;
+                    size += Math.max(0, plain.read(bytes, size, bytes.length - size));
+                }
+            }
+        }
+
+        private void grow(long needed) {
+            if (needed > maxBytes) {
+                throw tooLong();
+            }
+            long most = contentLength < 0 ? maxBytes : Math.max(needed, contentLength);
+            long capacity = Math.max(needed, Math.min(Math.max(FIRST_BYTES, 2L * bytes.length), most));
+            reserve(HeapArrays.bytes(capacity) - (bytes.length == 0 ? 0 : HeapArrays.bytes(bytes.length)));
+            bytes = Arrays.copyOf(bytes, (int) capacity);
+        }
+
+        private void reserve(long more) {
+            if (inFlight.addAndGet(more) > maxInFlightBytes) {
+                inFlight.addAndGet(-more);
+                throw new SearchException(
+                        ErrorCode.REJECTED_EXECUTION,
+                        "rejected execution of coordinating operation: request bodies in work exceed the limit ["
+                                + maxInFlightBytes + " bytes]");
+            }
+            try {
+                memory.add(more, "<http_request>");
+                reserved += more;
+            } catch (SearchException full) {
+                inFlight.addAndGet(-more);
+                throw full;
+            }
+        }
+
+        @Override
+        public void close() {
+            inFlight.addAndGet(-reserved);
+            reserved = 0;
+            memory.close();
+        }
+    }
+
+    private SearchException tooLong() {
+        return new SearchException(
+                ErrorCode.CONTENT_TOO_LONG,
+                "entity content is longer than the configured buffer limit [" + maxBytes + "]");
+    }
+
+    Body open() {
+        return new Body();
+    }
+
+    long inFlightBytes() {
+        return inFlight.get();
+    }
+}

@@ -1,0 +1,95 @@
+package io.diagon.coordinator.http;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.handler.codec.http.HttpServerCodec;
+import java.util.Comparator;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
+
+/**
+ * Limits the request lines and headers that have arrived without a login. Anybody can send them, and the HTTP decoder keeps them on the heap. Above the limit,
+ * the connection with the most bytes is closed, so ordinary requests still get in. Thread-safe.
+ */
+final class RequestHeads {
+    /** A decoded header of five bytes takes over a hundred. So this many bytes on the wire fill about a tenth of the heap. */
+    static final long DEFAULT_LIMIT = Runtime.getRuntime().maxMemory() / 200;
+
+    private final long limit;
+    private final AtomicLong total = new AtomicLong();
+    private final Set<Counter> withBytes = ConcurrentHashMap.newKeySet();
+
+    RequestHeads(long limit) {
+        this.limit = limit;
+    }
+
+    /** Counts the bytes that go into the HTTP decoder of a connection. */
+    Counter count(Channel channel) {
+        Counter counter = new Counter(channel);
+        channel.pipeline()
+                .addBefore(channel.pipeline().context(HttpServerCodec.class).name(), null, counter);
+        return counter;
+    }
+
+    /** The bytes of one connection. Its methods run on the connection's event loop. */
+    final class Counter extends ChannelInboundHandlerAdapter {
+        private final Channel channel;
+        private long bytes;
+        /** The part of the total. It follows {@link #bytes} after each read, so a request that logs in at once does not change the total. */
+        private final AtomicLong reported = new AtomicLong();
+
+        private Counter(Channel channel) {
+            this.channel = channel;
+        }
+
+        @Override
+        public void channelRead(ChannelHandlerContext ctx, Object message) {
+            bytes += ((ByteBuf) message).readableBytes();
+            ctx.fireChannelRead(message);
+            report(bytes);
+            while (total.get() > limit && closeLargest()) {}
+        }
+
+        /** These bytes were part of a body. */
+        void subtract(int body) {
+            bytes = Math.max(0, bytes - body);
+        }
+
+        /** A request has logged in. */
+        void clear() {
+            bytes = 0;
+            report(0);
+        }
+
+        @Override
+        public void channelInactive(ChannelHandlerContext ctx) {
+            clear();
+            ctx.fireChannelInactive();
+        }
+
+        private void report(long now) {
+            if (reported.get() != now) {
+                total.addAndGet(now - reported.getAndSet(now));
+            }
+            if (now > 0) {
+                withBytes.add(this);
+            } else {
+                withBytes.remove(this);
+            }
+        }
+    }
+
+    private boolean closeLargest() {
+        Counter largest = withBytes.stream()
+                .max(Comparator.comparingLong(counter -> counter.reported.get()))
+                .orElse(null);
+        if (largest != null) {
+            largest.report(0);
+            var _ = largest.channel.close();
+        }
+        return largest != null;
+    }
+}

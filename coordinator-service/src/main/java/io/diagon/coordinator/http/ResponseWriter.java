@@ -1,0 +1,80 @@
+package io.diagon.coordinator.http;
+
+import io.netty.handler.codec.http.HttpHeaderNames;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Map;
+import tools.jackson.core.JsonGenerator;
+import tools.jackson.core.ObjectWriteContext;
+import tools.jackson.core.PrettyPrinter;
+import tools.jackson.core.util.DefaultIndenter;
+import tools.jackson.core.util.DefaultPrettyPrinter;
+
+/** Writes responses, and applies the URL parameters {@code format}, {@code pretty}, {@code human} and {@code filter_path}. */
+final class ResponseWriter {
+    private static final DefaultIndenter INDENTER = new DefaultIndenter("  ", "\n");
+
+    private ResponseWriter() {}
+
+    private static final class Indented extends ObjectWriteContext.Base {
+        @Override
+        public PrettyPrinter getPrettyPrinter() {
+            return new DefaultPrettyPrinter().withObjectIndenter(INDENTER).withArrayIndenter(INDENTER);
+        }
+
+        @Override
+        public boolean hasPrettyPrinter() {
+            return true;
+        }
+    }
+
+    static void write(RestResponse response, Map<String, String> parameters, HttpResponseStream out)
+            throws IOException {
+        out.status(response.status());
+        String contentType = ResponseFormat.of(parameters).contentType();
+        switch (response) {
+            case RestResponse.JsonResponse json -> {
+                out.header(HttpHeaderNames.CONTENT_TYPE, contentType);
+                json(json, parameters, out);
+            }
+            case RestResponse.TextResponse text -> {
+                out.header(HttpHeaderNames.CONTENT_TYPE, "text/plain; charset=UTF-8");
+                out.write(text.text().getBytes(StandardCharsets.UTF_8));
+            }
+            case RestResponse.BytesResponse bytes -> {
+                bytes.headers().forEach(out::header);
+                bytes.content().writeTo(out);
+            }
+            case RestResponse.LocatedResponse located -> {
+                out.header(HttpHeaderNames.LOCATION, located.location());
+                write(located.response(), parameters, out);
+            }
+            case RestResponse.PendingResponse pending ->
+                throw new IllegalStateException("the response is still pending");
+            case RestResponse.EmptyResponse empty -> out.header(HttpHeaderNames.CONTENT_TYPE, contentType);
+        }
+    }
+
+    static void json(RestResponse.JsonResponse response, Map<String, String> parameters, OutputStream out)
+            throws IOException {
+        ResponseFormat format = ResponseFormat.of(parameters);
+        boolean pretty = format == ResponseFormat.JSON
+                && parameters.containsKey("pretty")
+                && !"false".equals(parameters.get("pretty"));
+        ObjectWriteContext context = pretty ? new Indented() : ObjectWriteContext.empty();
+        String paths =
+                response.body() instanceof RestResponse.ErrorBody ? "" : parameters.getOrDefault("filter_path", "");
+        try (JsonGenerator generator = format.generator(context, out)) {
+            JsonGenerator target =
+                    paths.isEmpty() ? generator : PathFilter.filter(generator, List.of(paths.split(",", -1)));
+            boolean human = parameters.containsKey("human") && !"false".equals(parameters.get("human"));
+            response.body().write(human ? new HumanReadableValues(target) : target);
+            target.flush();
+        }
+        if (pretty) {
+            out.write('\n');
+        }
+    }
+}

@@ -1,0 +1,91 @@
+package io.diagon.coordinator.http;
+
+import io.diagon.coordinator.core.cluster.ClusterStateWatcher;
+import io.diagon.memory.BreakerLimit;
+import io.diagon.memory.RequestBreaker;
+import io.micrometer.core.instrument.FunctionCounter;
+import io.micrometer.core.instrument.Gauge;
+import io.micrometer.core.instrument.MeterRegistry;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import org.springframework.beans.factory.annotation.Value;
+import org.springframework.boot.reactor.netty.NettyReactiveWebServerFactory;
+import org.springframework.boot.web.server.WebServerFactoryCustomizer;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Configuration;
+import org.springframework.util.unit.DataSize;
+import reactor.netty.NettyPipeline;
+import reactor.netty.resources.LoopResources;
+
+/** Creates the REST API's server. Without security, it shares its port with Spring Boot's management endpoints. */
+@Configuration(proxyBeanMethods = false)
+class RestConfiguration {
+    /** The share of the heap that request bodies may use. */
+    private static final double BODY_SHARE = 0.4;
+
+    @Bean
+    RestRoutes restRoutes(List<RestEndpoint> endpoints) {
+        RestRoutes routes = new RestRoutes();
+        endpoints.forEach(endpoint -> endpoint.register(routes));
+        return routes;
+    }
+
+    @Bean
+    HttpConnections httpConnections(
+            RestRoutes routes,
+            Optional<RestSecurity> security,
+            MeterRegistry meters,
+            RequestBreaker breaker,
+            LoopResources loops,
+            @Value("${management.endpoints.web.base-path:/actuator}") String managementPath,
+            @Value("${diagon.http.max-content-length:100MB}") DataSize maxContentLength,
+            @Value("${diagon.http.max-connections:8192}") int maxConnections,
+            @Value("${diagon.http.idle-timeout:1h}") Duration idle,
+            @Value("${diagon.http.read-timeout:20s}") Duration readTimeout) {
+
+        long limit = (long) (Runtime.getRuntime().maxMemory() * BODY_SHARE);
+        RequestBodies bodies = new RequestBodies(maxContentLength.toBytes(), limit, breaker);
+        Gauge.builder("diagon.rest.in.flight.bytes", bodies, RequestBodies::inFlightBytes)
+                .description("size of the request bodies in memory")
+                .register(meters);
+        Gauge.builder("diagon.rest.in.flight.limit.bytes", () -> limit)
+                .description("limit for the request bodies in memory")
+                .register(meters);
+        return new HttpConnections(
+                new RestDispatcher(routes, new RestMetrics(meters)),
+                security.orElse(RestSecurity.OFF),
+                bodies,
+                new HttpConnections.Limits(maxConnections, RequestHeads.DEFAULT_LIMIT, idle, readTimeout),
+                security.isPresent() ? "" : managementPath,
+                loops.onServer(LoopResources.DEFAULT_NATIVE));
+    }
+
+    @Bean
+    RequestBreaker requestBreaker(ClusterStateWatcher watcher, MeterRegistry meters) {
+        BreakerLimit limit =
+                new BreakerLimit(watcher::current, Runtime.getRuntime().maxMemory());
+        RequestBreaker breaker = new RequestBreaker(limit);
+        Gauge.builder("diagon.request.breaker.bytes", breaker, RequestBreaker::usedBytes)
+                .description("heap memory that requests use")
+                .register(meters);
+        Gauge.builder("diagon.request.breaker.limit.bytes", breaker, RequestBreaker::limitBytes)
+                .description("limit for the heap memory that requests use")
+                .register(meters);
+        FunctionCounter.builder("diagon.request.breaker.tripped", breaker, RequestBreaker::tripped)
+                .description("requests rejected by the circuit breaker")
+                .register(meters);
+        return breaker;
+    }
+
+    /** Adds {@link HttpConnection} to each connection, before Spring Boot's own handlers. */
+    @Bean
+    WebServerFactoryCustomizer<NettyReactiveWebServerFactory> httpServer(HttpConnections connections) {
+        return factory -> factory.addServerCustomizers(server ->
+                server.doOnChannelInit((observer, channel, address) -> channel.pipeline()
+                        .addAfter(
+                                NettyPipeline.HttpCodec,
+                                HttpConnection.class.getName(),
+                                new HttpConnection(connections))));
+    }
+}

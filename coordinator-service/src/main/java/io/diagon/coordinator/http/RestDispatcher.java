@@ -1,0 +1,394 @@
+package io.diagon.coordinator.http;
+
+import com.google.protobuf.ByteString;
+import io.diagon.coordinator.core.access.Access;
+import io.diagon.coordinator.core.cluster.BlockingRequiredException;
+import io.diagon.coordinator.core.cluster.EventLoops;
+import io.diagon.coordinator.core.cluster.PendingResult;
+import io.diagon.dsl.format.DateMathNames;
+import io.diagon.error.ErrorCode;
+import io.diagon.error.SearchException;
+import io.netty.channel.EventLoop;
+import io.netty.handler.codec.http.HttpHeaderNames;
+import io.netty.handler.codec.http.HttpRequest;
+import java.io.IOException;
+import java.net.URLDecoder;
+import java.nio.charset.StandardCharsets;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.concurrent.ScheduledFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.slf4j.MDC;
+
+/** Processes every request of the REST API: finds its route, authorizes it, calls the handler, writes the response or the error, and records metrics. */
+final class RestDispatcher {
+    private static final Logger LOG = LoggerFactory.getLogger(RestDispatcher.class);
+    private static final String OPAQUE_ID = "X-Opaque-Id";
+
+    private final RestRoutes routes;
+    private final RestMetrics metrics;
+    private final ConsoleFiles console = new ConsoleFiles();
+
+    RestDispatcher(RestRoutes routes, RestMetrics metrics) {
+        this.routes = routes;
+        this.metrics = metrics;
+    }
+
+    /**
+     * Processes a request. Must be called on the event loop of its connection. Work that may block moves to a virtual thread.
+     *
+     * @param rejection why the request is rejected without being processed; null: it is processed
+     */
+    void dispatch(
+            HttpRequest request,
+            RestSecurity.Login login,
+            RequestBodies.Body body,
+            @Nullable Exception rejection,
+            HttpResponseStream out,
+            EventLoop loop) {
+        new Exchange(request, login, body, out, loop).start(rejection);
+    }
+
+    /** One request and its response. */
+    private final class Exchange {
+        private final long startNanos = System.nanoTime();
+        private final HttpRequest request;
+        private final RestSecurity.Login login;
+        private final RequestBodies.Body body;
+        private final HttpResponseStream out;
+        private final EventLoop loop;
+        private final @Nullable String opaqueId;
+        private Map<String, String> query = Map.of();
+        private RestApi api = RestApi.OTHER;
+        private @Nullable Throwable cause;
+
+        Exchange(
+                HttpRequest request,
+                RestSecurity.Login login,
+                RequestBodies.Body body,
+                HttpResponseStream out,
+                EventLoop loop) {
+            this.request = request;
+            this.login = login;
+            this.body = body;
+            this.out = out;
+            this.loop = loop;
+            this.opaqueId = request.headers().get(OPAQUE_ID);
+        }
+
+        void start(@Nullable Exception rejection) {
+            metrics.requestStarted();
+            if (opaqueId != null) {
+                out.header(OPAQUE_ID, opaqueId);
+            }
+            if (rejection == null && ConsoleFiles.serves(request)) {
+                Thread.startVirtualThread(this::serveConsole);
+                return;
+            }
+            Exception refusal = rejection == null ? login.refusal() : rejection;
+            if (refusal != null) {
+                respond(onFailure(refusal));
+                return;
+            }
+            try {
+                String uri = request.uri();
+                int mark = uri.indexOf('?');
+                String path = mark < 0 ? uri : uri.substring(0, mark);
+                query = parseQuery(mark < 0 ? null : uri.substring(mark + 1));
+                String format = ResponseFormat.accepted(request.headers().get(HttpHeaderNames.ACCEPT));
+                if (format != null) {
+                    query.putIfAbsent(ResponseFormat.PARAMETER, format);
+                }
+                RestMethod method = RestMethod.of(request.method().name());
+                RestRoutes.Match match = routes.find(decodedElements(path));
+                RestRoute route = match == null ? null : selectRoute(match, method);
+                if (match == null || route == null) {
+                    respond(notFoundOrNotAllowed(match, method, uri, out));
+                    return;
+                }
+                api = route.api();
+                route.checkParameters(path, query);
+                Map<String, String> parameters = new HashMap<>(query);
+                bind(route, match.variables(), parameters);
+                checkSite(request, method);
+                Access access = login.authorize(route.action(), parameters.getOrDefault("index", ""));
+                boolean isGzipped = isGzipped(request);
+                Runnable work = () -> handle(route, isGzipped, new Target(method, path, parameters, access));
+                if (route.isNonBlocking() && !isGzipped && EventLoops.isShortWork(body.size())) {
+                    work.run();
+                } else {
+                    Thread.startVirtualThread(work);
+                }
+            } catch (RuntimeException | Error failure) {
+                respond(onFailure(failure));
+            }
+        }
+
+        private void serveConsole() {
+            try {
+                respond(console.respond(request, login.refusal() != null));
+            } catch (RuntimeException failure) {
+                respond(onFailure(failure));
+            }
+        }
+
+        private record Target(RestMethod method, String path, Map<String, String> parameters, Access access) {}
+
+        private void handle(RestRoute route, boolean isGzipped, Target target) {
+            withOpaqueId(() -> {
+                RestResponse response;
+                try {
+                    if (isGzipped) {
+                        body.decompress();
+                    }
+                    ByteString content = bodyOrSource(request, route, target.parameters(), body);
+                    response = route.handler()
+                            .handle(new RestRequest(
+                                    target.method(),
+                                    target.path(),
+                                    target.parameters(),
+                                    content,
+                                    body.memory(),
+                                    target.access()));
+                } catch (BlockingRequiredException blocking) {
+                    Thread.startVirtualThread(() -> handle(route, isGzipped, target));
+                    return;
+                } catch (IOException | RuntimeException | Error failure) {
+                    response = onFailure(failure);
+                }
+                respondOrWait(response);
+            });
+        }
+
+        private void respondOrWait(RestResponse response) {
+            if (!(response instanceof RestResponse.PendingResponse waiting)) {
+                respond(response);
+            } else if (loop.inEventLoop()) {
+                await(waiting.pending());
+            } else {
+                finish(waiting.pending());
+            }
+        }
+
+        /** Finishes the request on the thread that receives the last response of a data node. If finishing may block, a virtual thread does it. */
+        private void await(PendingResult<RestResponse> pending) {
+            AtomicBoolean woken = new AtomicBoolean();
+            long wakeAt = pending.responses().wakeAt();
+            ScheduledFuture<?> timer = wakeAt == PendingResult.Responses.NEVER
+                    ? null
+                    : loop.schedule(
+                            () -> {
+                                if (woken.compareAndSet(false, true)) {
+                                    Thread.startVirtualThread(() -> finish(pending));
+                                }
+                            },
+                            wakeAt - System.nanoTime(),
+                            TimeUnit.NANOSECONDS);
+            pending.responses().whenReady(() -> {
+                if (!woken.compareAndSet(false, true)) {
+                    return;
+                }
+                if (timer != null) {
+                    timer.cancel(false);
+                }
+                try {
+                    if (pending.isReady()) {
+                        finish(pending);
+                    } else {
+                        Thread.startVirtualThread(() -> finish(pending));
+                    }
+                } catch (RuntimeException failure) {
+                    respond(onFailure(failure));
+                }
+            });
+        }
+
+        private void finish(PendingResult<RestResponse> pending) {
+            withOpaqueId(() -> {
+                RestResponse response;
+                try {
+                    response = pending.finish();
+                } catch (RuntimeException | Error failure) {
+                    response = onFailure(failure);
+                }
+                respondOrWait(response);
+            });
+        }
+
+        /** Adds the client's {@code X-Opaque-Id} to everything that is logged meanwhile. */
+        private void withOpaqueId(Runnable work) {
+            if (opaqueId == null) {
+                work.run();
+                return;
+            }
+            try (var _ = MDC.putCloseable("opaque_id", opaqueId)) {
+                work.run();
+            }
+        }
+
+        private RestResponse onFailure(Throwable failure) {
+            cause = failure;
+            return RestErrors.response(failure);
+        }
+
+        private void respond(RestResponse response) {
+            try (body) {
+                login.answered(response.status());
+                // The challenge would open the login dialog of the browser in front of that of the console.
+                if (response.status() == ErrorCode.UNAUTHENTICATED.status()
+                        && !request.headers().contains("x-diagon-console")) {
+                    out.header(HttpHeaderNames.WWW_AUTHENTICATE, "Basic realm=\"Diagon Search\"");
+                }
+                RestResponse written = response;
+                try {
+                    ResponseWriter.write(response, query, out);
+                } catch (RuntimeException | Error failure) {
+                    if (out.hasStarted()) {
+                        throw failure;
+                    }
+                    out.reset();
+                    written = onFailure(failure);
+                    ResponseWriter.write(written, query, out);
+                }
+                out.finish();
+                metrics.recordResponse(api, written.status(), System.nanoTime() - startNanos, cause);
+            } catch (IOException | RuntimeException | Error failure) {
+                out.abort();
+                LOG.debug("response could not be sent", failure);
+            } finally {
+                metrics.requestEnded();
+            }
+        }
+    }
+
+    /** HEAD uses the route of GET if it has none of its own. The HTTP server drops the body. */
+    private static @Nullable RestRoute selectRoute(RestRoutes.Match match, RestMethod method) {
+        RestRoute route = match.routes().get(method);
+        return route == null && method == RestMethod.HEAD ? match.routes().get(RestMethod.GET) : route;
+    }
+
+    private static RestResponse notFoundOrNotAllowed(
+            RestRoutes.@Nullable Match match, RestMethod method, String uri, HttpResponseStream out) {
+        if (match == null) {
+            return RestResponse.object(
+                    400,
+                    json -> json.writeStringProperty(
+                            "error", "no handler found for uri [" + uri + "] and method [" + method + "]"));
+        }
+        String allowed =
+                match.routes().keySet().stream().sorted().map(Enum::name).collect(Collectors.joining(", "));
+        out.header("Allow", allowed.replace(", ", ","));
+        if (method == RestMethod.OPTIONS) {
+            return new RestResponse.TextResponse(200, "");
+        }
+        return RestResponse.object(405, json -> {
+            json.writeStringProperty(
+                    "error",
+                    "Incorrect HTTP method for uri [" + uri + "] and method [" + method + "], allowed: [" + allowed
+                            + "]");
+            json.writeNumberProperty("status", 405);
+        });
+    }
+
+    private static void bind(RestRoute route, List<String> values, Map<String, String> parameters) {
+        int next = 0;
+        for (String element : RestRoutes.elements(route.path())) {
+            if (element.startsWith("{")) {
+                String name = element.substring(1, element.length() - 1);
+                String value = values.get(next++);
+                parameters.put(
+                        name, name.equals("index") ? DateMathNames.resolve(value, System.currentTimeMillis()) : value);
+            }
+        }
+    }
+
+    private static ByteString bodyOrSource(
+            HttpRequest request, RestRoute route, Map<String, String> parameters, RequestBodies.Body body) {
+        if (body.size() == 0) {
+            String source = parameters.get("source");
+            return source == null ? ByteString.EMPTY : ByteString.copyFromUtf8(source);
+        }
+        checkContentType(request.headers().get(HttpHeaderNames.CONTENT_TYPE), route.otherContentType());
+        return body.content();
+    }
+
+    /** A form on any web page can make a browser send a POST, with the password that it remembers or to a cluster on its own machine. */
+    private static void checkSite(HttpRequest request, RestMethod method) {
+        String site = method == RestMethod.POST ? request.headers().get("sec-fetch-site") : null;
+        if ("cross-site".equals(site) || "same-site".equals(site)) {
+            throw new SearchException(ErrorCode.FORBIDDEN, "requests from other web sites are not permitted");
+        }
+    }
+
+    private static boolean isGzipped(HttpRequest request) {
+        String encoding = request.headers().get(HttpHeaderNames.CONTENT_ENCODING);
+        if (encoding == null || encoding.equalsIgnoreCase("identity")) {
+            return false;
+        }
+        if (encoding.equalsIgnoreCase("gzip")) {
+            return true;
+        }
+        throw new SearchException(ErrorCode.ILLEGAL_ARGUMENT, "content encoding is not supported [" + encoding + "]");
+    }
+
+    /** The content type of a request body is not supported. The response is a 406 with a plain text reason, as in OpenSearch. */
+    static final class NotAcceptableException extends RuntimeException {
+        private static final long serialVersionUID = 1L;
+
+        NotAcceptableException(String reason) {
+            super(reason);
+        }
+    }
+
+    private static void checkContentType(@Nullable String header, @Nullable String other) {
+        if (header == null) {
+            throw new NotAcceptableException("Content-Type header is missing");
+        }
+        int semicolon = header.indexOf(';');
+        String type =
+                (semicolon < 0 ? header : header.substring(0, semicolon)).trim().toLowerCase(Locale.ROOT);
+        boolean accepted = type.equals("application/json") || type.equals(other);
+        if (!accepted) {
+            throw new NotAcceptableException("Content-Type header [" + header + "] is not supported");
+        }
+    }
+
+    /** Decodes the elements after splitting the path, because they may contain encoded slashes. */
+    private static List<String> decodedElements(String rawPath) {
+        return RestRoutes.elements(rawPath).stream()
+                .map(element -> decode(element.replace("+", "%2B")))
+                .toList();
+    }
+
+    private static Map<String, String> parseQuery(@Nullable String rawQuery) {
+        Map<String, String> parameters = new LinkedHashMap<>();
+        if (rawQuery == null || rawQuery.isEmpty()) {
+            return parameters;
+        }
+        for (String pair : rawQuery.split("&", -1)) {
+            if (!pair.isEmpty()) {
+                int equals = pair.indexOf('=');
+                String name = decode(equals < 0 ? pair : pair.substring(0, equals));
+                parameters.put(name, equals < 0 ? "" : decode(pair.substring(equals + 1)));
+            }
+        }
+        return parameters;
+    }
+
+    private static String decode(String text) {
+        try {
+            return URLDecoder.decode(text, StandardCharsets.UTF_8);
+        } catch (IllegalArgumentException malformed) {
+            throw new SearchException(
+                    ErrorCode.ILLEGAL_ARGUMENT, "malformed escape in the URI [" + text + "]", malformed);
+        }
+    }
+}

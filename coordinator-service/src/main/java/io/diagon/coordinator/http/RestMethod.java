@@ -1,0 +1,24 @@
+package io.diagon.coordinator.http;
+
+import io.diagon.error.ErrorCode;
+import io.diagon.error.SearchException;
+
+public enum RestMethod {
+    GET,
+    HEAD,
+    POST,
+    PUT,
+    DELETE,
+    OPTIONS,
+    PATCH,
+    TRACE,
+    CONNECT;
+
+    static RestMethod of(String name) {
+        try {
+            return valueOf(name);
+        } catch (IllegalArgumentException unknown) {
+            throw new SearchException(ErrorCode.ILLEGAL_ARGUMENT, "unknown HTTP method [" + name + "]", unknown);
+        }
+    }
+}

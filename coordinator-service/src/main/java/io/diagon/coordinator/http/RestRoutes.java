@@ -1,0 +1,137 @@
+package io.diagon.coordinator.http;
+
+import io.diagon.coordinator.core.access.Action;
+import java.util.Arrays;
+import java.util.EnumMap;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/** The routing table: a tree of path elements. Literal elements are tried before variables. */
+public final class RestRoutes {
+    /** The last element contains the rest of a longer path. */
+    private static final int MAX_ELEMENTS = 32;
+
+    private static final String LINES = "application/x-ndjson";
+
+    private final PathNode root = new PathNode();
+    private final Map<String, RestRoute> byName = new HashMap<>();
+
+    private static final class PathNode {
+        private final Map<String, PathNode> literals = new HashMap<>();
+        private final Map<RestMethod, RestRoute> routes = new EnumMap<>(RestMethod.class);
+        private @Nullable PathNode variable;
+        private @Nullable PathNode rest;
+    }
+
+    /**
+     * The routes that match a path.
+     *
+     * @param variables the values of the path variables, in the order of the path; each route has its own names for them
+     */
+    record Match(Map<RestMethod, RestRoute> routes, List<String> variables) {}
+
+    /**
+     * Registers a blocking handler.
+     *
+     * @param parameters the names of its URL parameters, separated by commas
+     */
+    public void on(RestMethod method, String path, Action action, RestHandler handler, String parameters) {
+        add(new RestRoute(method, path, action, handler, names(parameters), null, false, RestApi.of(method, path)));
+    }
+
+    /** Registers a handler that never blocks. */
+    public void onNonBlocking(RestMethod method, String path, Action action, RestHandler handler, String parameters) {
+        add(new RestRoute(method, path, action, handler, names(parameters), null, true, RestApi.of(method, path)));
+    }
+
+    /** Registers a blocking handler that also accepts newline-delimited JSON. */
+    public void onLines(RestMethod method, String path, Action action, RestHandler handler, String parameters) {
+        onContent(LINES, method, path, action, handler, parameters);
+    }
+
+    /** Registers a blocking handler that accepts another content type besides JSON. */
+    public void onContent(
+            String contentType, RestMethod method, String path, Action action, RestHandler handler, String parameters) {
+        add(new RestRoute(
+                method, path, action, handler, names(parameters), contentType, false, RestApi.of(method, path)));
+    }
+
+    /** Registers the refusal of an API that is not supported. It accepts any URL parameter and newline-delimited JSON. */
+    public void onUnsupported(RestMethod method, String path, RestHandler handler) {
+        add(new RestRoute(
+                method,
+                path,
+                Action.UNSUPPORTED,
+                handler,
+                Set.of(RestRoute.ANY_PARAMETER),
+                LINES,
+                false,
+                RestApi.OTHER));
+    }
+
+    private static Set<String> names(String parameters) {
+        return parameters.isEmpty() ? Set.of() : Set.copyOf(List.of(parameters.split(",", -1)));
+    }
+
+    /** The action of each route, by its method and path, such as {@code GET /_search}. */
+    public Map<String, Action> actions() {
+        Map<String, Action> actions = new TreeMap<>();
+        byName.forEach((name, route) -> actions.put(name, route.action()));
+        return actions;
+    }
+
+    /** The URL parameters of a route of {@link #actions}. */
+    public Set<String> parameters(String route) {
+        return Objects.requireNonNull(byName.get(route)).parameters();
+    }
+
+    private void add(RestRoute route) {
+        byName.put(route.method() + " " + route.path(), route);
+        PathNode node = root;
+        for (String element : elements(route.path())) {
+            if (element.equals("**")) {
+                node = node.rest = node.rest == null ? new PathNode() : node.rest;
+            } else if (element.startsWith("{")) {
+                node = node.variable = node.variable == null ? new PathNode() : node.variable;
+            } else {
+                node = node.literals.computeIfAbsent(element, key -> new PathNode());
+            }
+        }
+        if (node.routes.put(route.method(), route) != null) {
+            throw new IllegalStateException("two handlers for " + route.method() + " " + route.path());
+        }
+    }
+
+    @Nullable
+    Match find(List<String> elements) {
+        return find(root, elements, 0, new String[elements.size()], 0);
+    }
+
+    private static @Nullable Match find(PathNode node, List<String> elements, int at, String[] variables, int count) {
+        if (at == elements.size()) {
+            return node.routes.isEmpty() ? null : new Match(node.routes, List.of(Arrays.copyOf(variables, count)));
+        }
+        PathNode literal = node.literals.get(elements.get(at));
+        Match match = literal == null ? null : find(literal, elements, at + 1, variables, count);
+        if (match == null && node.variable != null) {
+            variables[count] = elements.get(at);
+            match = find(node.variable, elements, at + 1, variables, count + 1);
+        }
+        if (match == null && node.rest != null) {
+            match = new Match(node.rest.routes, List.of(Arrays.copyOf(variables, count)));
+        }
+        return match;
+    }
+
+    /** Splits a path. Skips empty elements, such as the one after a trailing slash. */
+    static List<String> elements(String path) {
+        return List.of(path.split("/", MAX_ELEMENTS)).stream()
+                .filter(element -> !element.isEmpty())
+                .toList();
+    }
+}

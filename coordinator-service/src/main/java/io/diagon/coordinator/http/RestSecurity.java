@@ -1,0 +1,37 @@
+package io.diagon.coordinator.http;
+
+import io.diagon.coordinator.core.access.Access;
+import io.diagon.coordinator.core.access.Action;
+import io.diagon.error.SearchException;
+import io.netty.channel.Channel;
+import io.netty.handler.codec.http.HttpRequest;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/** Lets requests in. A request logs in as soon as its head has arrived, so that strangers cannot fill the memory with bodies. */
+@FunctionalInterface
+public interface RestSecurity {
+    RestSecurity OFF = (_, _) -> Login.UNRESTRICTED;
+
+    /** Must not block. The result never fails. */
+    CompletableFuture<Login> login(HttpRequest request, Channel channel);
+
+    /** The login of one request. */
+    interface Login {
+        CompletableFuture<Login> UNRESTRICTED = CompletableFuture.completedFuture((_, _) -> Access.UNRESTRICTED);
+
+        /**
+         * Fails unless the user may take the action.
+         *
+         * @param indices the index expression in the URL; empty: none
+         */
+        Access authorize(Action action, String indices);
+
+        /** Why the login has failed; null if it has not. */
+        default @Nullable SearchException refusal() {
+            return null;
+        }
+
+        default void answered(int status) {}
+    }
+}

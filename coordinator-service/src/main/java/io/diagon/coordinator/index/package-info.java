@@ -1,8 +1,0 @@
-/**
- * Parses and writes the definition of indices: mappings, settings, analysis and aliases. Sends the commands to the master that change
- * them.
- */
-@NullMarked
-package io.diagon.coordinator.index;
-
-import org.jspecify.annotations.NullMarked;

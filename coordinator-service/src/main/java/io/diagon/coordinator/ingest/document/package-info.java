@@ -1,5 +1,0 @@
-/** Documents that ingest pipelines change: maps, and the values at their paths. */
-@NullMarked
-package io.diagon.coordinator.ingest.document;
-
-import org.jspecify.annotations.NullMarked;

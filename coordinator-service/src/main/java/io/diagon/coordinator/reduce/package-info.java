@@ -1,8 +1,0 @@
-/**
- * Merges the partial aggregation results of the shards, and writes them into the response. AggregationReducer picks the merger of an aggregation type.
- * The order in which shards answer does not change the result.
- */
-@NullMarked
-package io.diagon.coordinator.reduce;
-
-import org.jspecify.annotations.NullMarked;

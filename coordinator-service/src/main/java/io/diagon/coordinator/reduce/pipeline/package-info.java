@@ -1,5 +1,0 @@
-/** Computes pipeline aggregations from the reduced results of other aggregations. */
-@NullMarked
-package io.diagon.coordinator.reduce.pipeline;
-
-import org.jspecify.annotations.NullMarked;

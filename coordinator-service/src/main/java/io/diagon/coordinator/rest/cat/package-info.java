@@ -1,5 +1,0 @@
-/** The {@code _cat} endpoints, which return tables for people to read. */
-@NullMarked
-package io.diagon.coordinator.rest.cat;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** The endpoints for the whole cluster: health, state, settings, nodes, statistics and allocation. */
-@NullMarked
-package io.diagon.coordinator.rest.cluster;
-
-import org.jspecify.annotations.NullMarked;

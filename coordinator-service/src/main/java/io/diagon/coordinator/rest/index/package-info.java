@@ -1,5 +1,0 @@
-/** The endpoints for indices: creation, mappings, settings, aliases, analysis, recovery and maintenance. */
-@NullMarked
-package io.diagon.coordinator.rest.index;
-
-import org.jspecify.annotations.NullMarked;

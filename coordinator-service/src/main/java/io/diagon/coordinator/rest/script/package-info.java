@@ -1,5 +1,0 @@
-/** The APIs that store and try the code of users: pipelines, scripts and WASM functions. */
-@NullMarked
-package io.diagon.coordinator.rest.script;
-
-import org.jspecify.annotations.NullMarked;

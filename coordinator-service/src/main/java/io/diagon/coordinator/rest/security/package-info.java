@@ -1,5 +1,0 @@
-/** Logins of requests, and OpenSearch's {@code _plugins/_security} API. They exist only with security. */
-@NullMarked
-package io.diagon.coordinator.rest.security;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** Search pipelines, which change the request, the results of the shards and the hits of a search. */
-@NullMarked
-package io.diagon.coordinator.search.pipeline;
-
-import org.jspecify.annotations.NullMarked;

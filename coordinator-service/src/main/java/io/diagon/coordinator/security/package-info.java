@@ -1,5 +1,0 @@
-/** Authorization: the actions that a user may take, and the indices, documents and fields that the user may see. */
-@NullMarked
-package io.diagon.coordinator.security;
-
-import org.jspecify.annotations.NullMarked;

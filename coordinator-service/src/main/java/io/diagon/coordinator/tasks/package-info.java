@@ -1,5 +1,0 @@
-/** Long operations that users can list, cancel and leave running without waiting for them. */
-@NullMarked
-package io.diagon.coordinator.tasks;
-
-import org.jspecify.annotations.NullMarked;

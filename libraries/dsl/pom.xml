@@ -1,0 +1,28 @@
+<?xml version="1.0" encoding="UTF-8"?>
+<project xmlns="http://maven.apache.org/POM/4.0.0" xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance" xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
+  <modelVersion>4.0.0</modelVersion>
+
+  <parent>
+    <groupId>io.diagon</groupId>
+    <artifactId>diagon-parent</artifactId>
+    <version>0.1.0-SNAPSHOT</version>
+    <relativePath>../../pom.xml</relativePath>
+  </parent>
+  <artifactId>diagon-dsl</artifactId>
+  <name>Diagon Search: query DSL, mappings and reduce</name>
+
+  <dependencies>
+    <dependency>
+      <groupId>io.diagon</groupId>
+      <artifactId>diagon-protocol</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.diagon</groupId>
+      <artifactId>diagon-scripts</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>tools.jackson.core</groupId>
+      <artifactId>jackson-core</artifactId>
+    </dependency>
+  </dependencies>
+</project>

@@ -1,0 +1,181 @@
+package io.diagon.dsl;
+
+import io.diagon.dsl.format.ValueFormatter;
+import io.diagon.dsl.json.Json;
+import io.diagon.error.ErrorCode;
+import io.diagon.error.SearchException;
+import io.diagon.index.FieldTypes;
+import io.diagon.index.Wildcards;
+import io.diagon.protocol.mapping.FieldMapping;
+import io.diagon.protocol.mapping.FieldType;
+import io.diagon.protocol.mapping.IndexMapping;
+import io.diagon.protocol.mapping.SemanticMapping;
+import java.util.Collection;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.BiConsumer;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** The fields of the searched indices and their types. Parsers use it to expand field name patterns. */
+public final class FieldCatalog {
+    /** A format is applied to every value, so a long one would make the response large. */
+    private static final int MAX_FORMAT_LENGTH = 256;
+
+    /** The type that an unmapped field is assumed to have when its format is checked. */
+    public enum UnmappedType {
+        /** The field has no values, so every format is accepted. */
+        NONE,
+        NUMBER,
+        DATE
+    }
+
+    private final Supplier<Collection<IndexMapping>> mappings;
+    private @Nullable Map<String, FieldType> types;
+
+    /** @param mappings called once, when a parser first needs a field */
+    public FieldCatalog(Supplier<Collection<IndexMapping>> mappings) {
+        this.mappings = mappings;
+    }
+
+    /** Returns the type of the field in the first index that maps it, or null if no index does. */
+    public @Nullable FieldType type(String field) {
+        return types().get(field);
+    }
+
+    /** Returns the fields that match a pattern with {@code *}, without objects. A name without {@code *} is returned as it is. */
+    public List<String> expand(String pattern) {
+        if (!Wildcards.isPattern(pattern)) {
+            return List.of(pattern);
+        }
+        return types().entrySet().stream()
+                .filter(field -> !FieldTypes.isObject(field.getValue()) && Wildcards.matches(pattern, field.getKey()))
+                .map(Map.Entry::getKey)
+                .toList();
+    }
+
+    /** The different definitions that the indices have of a semantic field. Empty if none has such a field. */
+    public Set<SemanticMapping> semantic(String name) {
+        Set<SemanticMapping> found = new HashSet<>();
+        for (IndexMapping mapping : mappings.get()) {
+            forEachField(mapping, (path, field) -> {
+                if (field.hasSemantic() && path.equals(name)) {
+                    found.add(field.getSemantic());
+                }
+            });
+        }
+        return found;
+    }
+
+    private Map<String, FieldType> types() {
+        if (types == null) {
+            Map<String, FieldType> found = new TreeMap<>();
+            for (IndexMapping mapping : mappings.get()) {
+                forEachField(mapping, (name, field) -> found.putIfAbsent(name, basicType(field.getType())));
+            }
+            types = found;
+        }
+        return types;
+    }
+
+    /** The type whose queries the field takes. */
+    private static FieldType basicType(FieldType type) {
+        return switch (type) {
+            case MATCH_ONLY_TEXT, SEARCH_AS_YOU_TYPE, SEMANTIC -> FieldType.TEXT;
+            case TOKEN_COUNT -> FieldType.INTEGER;
+            case WILDCARD, FLAT_OBJECT, CONSTANT_KEYWORD, JOIN -> FieldType.KEYWORD;
+            default -> type;
+        };
+    }
+
+    /** Passes on each field with its full name, including objects, multi-fields and the fields of a join field for the ids of parents. */
+    public static void forEachField(IndexMapping mapping, BiConsumer<String, FieldMapping> consumer) {
+        forEachField("", mapping.getPropertiesList(), consumer);
+    }
+
+    private static void forEachField(
+            String prefix, List<FieldMapping> fields, BiConsumer<String, FieldMapping> consumer) {
+        for (FieldMapping field : fields) {
+            String name = prefix + field.getName();
+            consumer.accept(name, field);
+            forEachField(name + '.', field.getPropertiesList(), consumer);
+            forEachField(name + '.', field.getFieldsList(), consumer);
+            field.getRelationsList().forEach(relation -> {
+                String parentId = name + '#' + relation.getParent();
+                consumer.accept(
+                        parentId,
+                        FieldMapping.newBuilder()
+                                .setName(parentId)
+                                .setType(FieldType.JOIN)
+                                .build());
+            });
+        }
+    }
+
+    /**
+     * Checks that the format suits the field. This must happen before the search, because a response that is being written can not turn
+     * into an error.
+     */
+    public void checkFormat(String field, Json format, UnmappedType unmapped) {
+        String pattern = format.asText();
+        if (pattern.length() > MAX_FORMAT_LENGTH) {
+            throw format.error(
+                    ErrorCode.ILLEGAL_ARGUMENT,
+                    "format is longer than [" + MAX_FORMAT_LENGTH + "] characters [" + pattern.substring(0, 20)
+                            + "...]");
+        }
+        for (String name : expand(field)) {
+            try {
+                checkFormat(name, type(name), pattern, unmapped);
+            } catch (SearchException invalid) {
+                throw format.error(invalid.code(), invalid.toFailure().getReason());
+            }
+        }
+    }
+
+    private static void checkFormat(String field, @Nullable FieldType type, String pattern, UnmappedType unmapped) {
+        switch (type) {
+            case null -> {
+                if (unmapped != UnmappedType.NONE) {
+                    ValueFormatter.checkPattern(pattern, unmapped == UnmappedType.DATE);
+                }
+            }
+            case DATE, DATE_NANOS, DATE_RANGE -> ValueFormatter.checkPattern(pattern, true);
+            case LONG, INTEGER, SHORT, BYTE, DOUBLE, FLOAT, HALF_FLOAT, UNSIGNED_LONG, SCALED_FLOAT, TOKEN_COUNT ->
+                ValueFormatter.checkPattern(pattern, false);
+            case TEXT,
+                    MATCH_ONLY_TEXT,
+                    KEYWORD,
+                    WILDCARD,
+                    BINARY,
+                    BOOLEAN,
+                    IP,
+                    GEO_POINT,
+                    GEO_SHAPE,
+                    COMPLETION,
+                    FLAT_OBJECT,
+                    CONSTANT_KEYWORD,
+                    JOIN,
+                    PERCOLATOR,
+                    SEARCH_AS_YOU_TYPE,
+                    RANK_FEATURE,
+                    RANK_FEATURES,
+                    KNN_VECTOR,
+                    SEMANTIC,
+                    INTEGER_RANGE,
+                    LONG_RANGE,
+                    FLOAT_RANGE,
+                    DOUBLE_RANGE,
+                    IP_RANGE ->
+                throw new SearchException(
+                        ErrorCode.ILLEGAL_ARGUMENT,
+                        "Field [" + field + "] of type [" + type.name().toLowerCase(Locale.ROOT)
+                                + "] does not support custom formats");
+            case OBJECT, NESTED, ALIAS, FIELD_TYPE_UNSPECIFIED, UNRECOGNIZED -> {}
+        }
+    }
+}

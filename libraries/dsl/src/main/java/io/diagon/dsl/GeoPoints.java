@@ -1,0 +1,236 @@
+package io.diagon.dsl;
+
+import io.diagon.dsl.json.Json;
+import io.diagon.error.ErrorCode;
+import io.diagon.error.SearchException;
+import io.diagon.protocol.common.GeoPoint;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/** Parses geographic points and distances. */
+public final class GeoPoints {
+    private static final String GEOHASH_DIGITS = "0123456789bcdefghjkmnpqrstuvwxyz";
+    private static final int MAX_GEOHASH_LENGTH = 12;
+    private static final double EQUATOR_METERS = 2 * Math.PI * 6_378_137.0;
+    private static final double POLAR_METERS = Math.PI * 6_356_752.314245;
+    private static final Pattern WKT = Pattern.compile("\\s*POINT\\s*\\((.*)\\)\\s*", Pattern.CASE_INSENSITIVE);
+    private static final Pattern DISTANCE = Pattern.compile("\\s*(\\S*?[\\d.])\\s*([a-zA-Z]*)\\s*");
+    /** The length of each unit in meters, by all of its names. */
+    private static final Map<String, Double> UNITS = Map.ofEntries(
+            Map.entry("m", 1.0),
+            Map.entry("meters", 1.0),
+            Map.entry("km", 1000.0),
+            Map.entry("kilometers", 1000.0),
+            Map.entry("cm", 0.01),
+            Map.entry("centimeters", 0.01),
+            Map.entry("mm", 0.001),
+            Map.entry("millimeters", 0.001),
+            Map.entry("mi", 1609.344),
+            Map.entry("miles", 1609.344),
+            Map.entry("yd", 0.9144),
+            Map.entry("yards", 0.9144),
+            Map.entry("ft", 0.3048),
+            Map.entry("feet", 0.3048),
+            Map.entry("in", 0.0254),
+            Map.entry("inch", 0.0254),
+            Map.entry("nm", 1852.0),
+            Map.entry("nmi", 1852.0),
+            Map.entry("nauticalmiles", 1852.0));
+
+    private GeoPoints() {}
+
+    /** Parses an object with {@code lat} and {@code lon}, {@code [lon, lat]}, {@code "lat,lon"}, a WKT point or a geohash. */
+    public static GeoPoint parse(Json value) {
+        return switch (value.kind()) {
+            case STRING -> parseText(value);
+            case ARRAY -> position(value, value.elements());
+            case OBJECT -> parseObject(value);
+            case INTEGER, DECIMAL, BOOLEAN, NULL -> throw value.error(ErrorCode.PARSING, "geo_point expected");
+        };
+    }
+
+    /** Parses one point, or an array of points. */
+    public static List<GeoPoint> parseAll(Json value) {
+        boolean isArrayOfPoints = value.isArray()
+                && !value.elements().isEmpty()
+                && !value.elements().getFirst().isNumber();
+        return isArrayOfPoints ? value.elements().stream().map(GeoPoints::parse).toList() : List.of(parse(value));
+    }
+
+    private static GeoPoint position(Json at, List<Json> coordinates) {
+        if (coordinates.size() < 2 || coordinates.size() > 3) {
+            throw at.error(ErrorCode.PARSING, "geo_point expected");
+        }
+        return point(coordinates.get(1).asDouble(), coordinates.get(0).asDouble());
+    }
+
+    private static GeoPoint parseObject(Json value) {
+        Map<String, Json> members = value.members();
+        Json latitude = members.get("lat");
+        Json longitude = members.get("lon");
+        Json geohash = members.get("geohash");
+        Json coordinates = members.get("coordinates");
+        if (latitude != null && longitude != null && members.size() == 2) {
+            return point(latitude.asDouble(), longitude.asDouble());
+        }
+        if (geohash != null && members.size() == 1) {
+            return parseGeohash(geohash, geohash.asText());
+        }
+        if (coordinates != null && members.containsKey("type") && members.size() == 2) {
+            return position(coordinates, coordinates.elements());
+        }
+        throw value.error(
+                ErrorCode.PARSING,
+                latitude != null && members.size() == 1
+                        ? "field [lon] missing"
+                        : longitude != null && members.size() == 1
+                                ? "field [lat] missing"
+                                : "field must be either [lon|lat], [type|coordinates], or [geohash]");
+    }
+
+    private static GeoPoint parseText(Json value) {
+        String text = value.text();
+        Matcher wkt = WKT.matcher(text);
+        if (wkt.matches()) {
+            List<Json> coordinates = new ArrayList<>();
+            for (String coordinate : wkt.group(1).trim().split("\\s+", -1)) {
+                coordinates.add(Json.scalar(Json.Kind.DECIMAL, coordinate));
+            }
+            return position(value, coordinates);
+        }
+        if (text.indexOf(',') < 0) {
+            return parseGeohash(value, text);
+        }
+        String[] parts = text.split(",", -1);
+        if (parts.length > 3) {
+            throw value.error(
+                    ErrorCode.PARSING,
+                    "failed to parse [" + text + "], expected 2 or 3 coordinates but found: [" + parts.length + "]");
+        }
+        return point(coordinate(value, parts[0], "latitude"), coordinate(value, parts[1], "longitude"));
+    }
+
+    private static double coordinate(Json value, String text, String name) {
+        try {
+            return Double.parseDouble(text.trim());
+        } catch (NumberFormatException malformed) {
+            throw value.error(ErrorCode.PARSING, name + " must be a number");
+        }
+    }
+
+    /** Returns the south-west corner of the cell. Each character halves its longitudes and latitudes in turn, five times in all. */
+    private static GeoPoint parseGeohash(Json value, String text) {
+        if (text.isEmpty()) {
+            throw value.error(ErrorCode.PARSING, "empty geohash");
+        }
+        double[] corner = {-180, -90};
+        double[] extent = {360, 180};
+        int turn = 0;
+        for (char character :
+                text.substring(0, Math.min(text.length(), MAX_GEOHASH_LENGTH)).toCharArray()) {
+            int digit = GEOHASH_DIGITS.indexOf(character);
+            if (digit < 0) {
+                throw value.error(
+                        ErrorCode.PARSING, "unsupported symbol [" + character + "] in geohash [" + text + "]");
+            }
+            for (int bit = 4; bit >= 0; bit--) {
+                extent[turn] /= 2;
+                corner[turn] += (digit >> bit & 1) * extent[turn];
+                turn = 1 - turn;
+            }
+        }
+        return point(corner[1], corner[0]);
+    }
+
+    public static GeoPoint point(double latitude, double longitude) {
+        return GeoPoint.newBuilder()
+                .setLatitude(latitude)
+                .setLongitude(longitude)
+                .build();
+    }
+
+    /**
+     * Checks the coordinates of a query.
+     *
+     * @param coerce moves coordinates into their ranges instead of rejecting them
+     */
+    public static GeoPoint check(GeoPoint point, String query, boolean coerce) {
+        double latitude = point.getLatitude();
+        double longitude = point.getLongitude();
+        boolean isValid = Math.abs(latitude) <= 90 && Math.abs(longitude) <= 180;
+        if (isValid) {
+            return point;
+        }
+        if (!coerce || !Double.isFinite(latitude) || !Double.isFinite(longitude)) {
+            throw new SearchException(
+                    ErrorCode.QUERY_SHARD,
+                    "couldn't validate latitude/ longitude values of [" + query + "]: [" + latitude + ", " + longitude
+                            + "]");
+        }
+        // A latitude beyond a pole is one on the other side of it.
+        double turned = Math.IEEEremainder(latitude, 360);
+        boolean isBeyondPole = Math.abs(turned) > 90;
+        return point(
+                isBeyondPole ? Math.copySign(180, turned) - turned : turned,
+                Math.IEEEremainder(isBeyondPole ? longitude + 180 : longitude, 360));
+    }
+
+    /** Returns the length of the geohashes whose cells are about as large as a distance, as OpenSearch computes it. */
+    public static int geohashLength(double meters) {
+        if (meters == 0) {
+            return MAX_GEOHASH_LENGTH;
+        }
+        double width = meters / (1 + POLAR_METERS / EQUATOR_METERS);
+        long cells = Math.round(Math.ceil(EQUATOR_METERS / width));
+        int bits = Long.SIZE - Long.numberOfLeadingZeros(cells - 1); // of a longitude; two characters have five
+        return 2 * (bits / 5) + (bits % 5 > 3 ? 2 : bits % 5 > 0 ? 1 : 0);
+    }
+
+    /** Returns the length of the diagonal of a cell in meters. */
+    public static double cellMeters(int geohashLength) {
+        int longer = (geohashLength + 1) / 2;
+        int shorter = geohashLength / 2;
+        return Math.hypot(
+                EQUATOR_METERS / (1L << (longer * 3 + shorter * 2)), POLAR_METERS / (1L << (longer * 2 + shorter * 3)));
+    }
+
+    /** Reads the length of a geohash: a number, or a distance such as {@code 5km}. */
+    public static int geohashLength(Json value) {
+        String text = value.asText();
+        return text.matches("[+-]?\\d{1,9}") ? Integer.parseInt(text) : geohashLength(distance(value, 1));
+    }
+
+    /** The length of a unit in meters. */
+    public static double unit(Json value) {
+        Double meters = UNITS.get(value.asText().toLowerCase(Locale.ROOT));
+        if (meters == null) {
+            throw value.error(ErrorCode.ILLEGAL_ARGUMENT, "No distance unit match [" + value.asText() + "]");
+        }
+        return meters;
+    }
+
+    /**
+     * Parses a distance such as {@code 200km}. Returns meters.
+     *
+     * @param unitMeters the length of the unit if the distance has none
+     */
+    public static double distance(Json value, double unitMeters) {
+        Matcher distance = DISTANCE.matcher(value.asText());
+        if (distance.matches()) {
+            String name = distance.group(2).toLowerCase(Locale.ROOT);
+            Double unit = name.isEmpty() ? Double.valueOf(unitMeters) : UNITS.get(name);
+            if (unit != null) {
+                try {
+                    return Double.parseDouble(distance.group(1)) * unit;
+                } catch (NumberFormatException malformed) {
+                    // reported below
+                }
+            }
+        }
+        throw value.error(ErrorCode.NUMBER_FORMAT, "For input string: \"" + value.asText() + "\"");
+    }
+}

@@ -1,0 +1,32 @@
+package io.diagon.dsl;
+
+import com.google.protobuf.ByteString;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** Reads the documents of indices that queries name. */
+@FunctionalInterface
+public interface IndexedDocuments {
+    /**
+     * A document to read.
+     *
+     * @param routing empty: the id is the routing
+     * @param preference empty: none
+     * @param version the version that the document must have; null: any
+     */
+    record Reference(
+            String index,
+            String id,
+            String routing,
+            String preference,
+            @Nullable Long version) {}
+
+    /** Returns the {@code _source} of the document, which is empty if it is not stored; null if there is no such document. Blocks. */
+    @Nullable
+    ByteString read(Reference document);
+
+    /** The names of the indices that the request searches, in which documents are that a query names without an index. */
+    default List<String> searchedIndices() {
+        return List.of();
+    }
+}

@@ -1,0 +1,111 @@
+package io.diagon.dsl;
+
+import io.diagon.cluster.ClusterState;
+import io.diagon.dsl.json.Json;
+import io.diagon.error.ErrorCode;
+import io.diagon.error.SearchException;
+import io.diagon.protocol.script.Script;
+import io.diagon.script.Scripts;
+
+/** State that the parsers of one request share: the fields of the searched indices, the time, and the depth of the current query. */
+public final class QueryContext {
+    /** A nested query takes two nested messages, and a protobuf reader accepts a hundred. */
+    private static final int MAX_DEPTH = 40;
+
+    private final FieldCatalog fields;
+    private final long nowMillis;
+    private final boolean lenientQueryStrings;
+    private final IndexedDocuments documents;
+    private final InnerHitsDefinitions innerHits = new InnerHitsDefinitions();
+    private final ClusterState state;
+    private final VectorContext vectors;
+    private int depth;
+
+    public QueryContext(FieldCatalog fields, long nowMillis) {
+        this(fields, nowMillis, false);
+    }
+
+    /** @param lenientQueryStrings whether query strings ignore values that do not fit the type of a field, unless they say otherwise */
+    public QueryContext(FieldCatalog fields, long nowMillis, boolean lenientQueryStrings) {
+        this(fields, nowMillis, lenientQueryStrings, ClusterState.UNKNOWN, VectorContext.NONE, document -> {
+            throw new SearchException(
+                    ErrorCode.ILLEGAL_ARGUMENT,
+                    "the query can not refer to a document here [" + document.index() + "/" + document.id() + "]");
+        });
+    }
+
+    /** @param state has the stored scripts; unknown if the query is stored itself, and its scripts are looked up when it runs */
+    public QueryContext(
+            FieldCatalog fields,
+            long nowMillis,
+            boolean lenientQueryStrings,
+            ClusterState state,
+            VectorContext vectors,
+            IndexedDocuments documents) {
+        this.vectors = vectors;
+        this.state = state;
+        this.fields = fields;
+        this.nowMillis = nowMillis;
+        this.lenientQueryStrings = lenientQueryStrings;
+        this.documents = documents;
+    }
+
+    public ClusterState state() {
+        return state;
+    }
+
+    public Script script(Json json, Script.Context context) {
+        return pinned(ScriptParser.script(json, context));
+    }
+
+    public Script udf(Json json, Script.Context context) {
+        return pinned(ScriptParser.udf(json, context));
+    }
+
+    private Script pinned(Script script) {
+        return state.known() ? Scripts.pinned(state, script) : script;
+    }
+
+    public IndexedDocuments documents() {
+        return documents;
+    }
+
+    public VectorContext vectors() {
+        return vectors;
+    }
+
+    public InnerHitsDefinitions innerHits() {
+        return innerHits;
+    }
+
+    public boolean lenientQueryStrings() {
+        return lenientQueryStrings;
+    }
+
+    public FieldCatalog fields() {
+        return fields;
+    }
+
+    public long nowMillis() {
+        return nowMillis;
+    }
+
+    /** Called before a nested query is parsed. Throws if queries are nested too deeply. */
+    public void enterQuery(Json query) {
+        if (++depth > MAX_DEPTH) {
+            throw query.error(
+                    ErrorCode.ILLEGAL_ARGUMENT,
+                    "The nested depth of the query exceeds the maximum nested depth for queries of [" + MAX_DEPTH
+                            + "]");
+        }
+    }
+
+    /** Whether the current query is within another one. */
+    public boolean isWithinQuery() {
+        return depth > 1;
+    }
+
+    public void leaveQuery() {
+        depth--;
+    }
+}

@@ -1,0 +1,23 @@
+package io.diagon.dsl;
+
+import io.diagon.error.ErrorCode;
+import io.diagon.error.SearchException;
+import io.diagon.protocol.common.SpaceType;
+import java.util.Locale;
+
+/** Parses a {@code space_type}. */
+public final class SpaceTypes {
+    private SpaceTypes() {}
+
+    public static SpaceType parse(String name, ErrorCode failure) {
+        return switch (name) {
+            case "l2", "cosinesimil", "l1", "linf", "innerproduct", "hamming" ->
+                SpaceType.valueOf(name.toUpperCase(Locale.ROOT));
+            default ->
+                throw new SearchException(
+                        failure,
+                        "Unable to find space: " + name
+                                + " . Valid values are: [l2, cosinesimil, l1, linf, innerproduct, hamming]");
+        };
+    }
+}

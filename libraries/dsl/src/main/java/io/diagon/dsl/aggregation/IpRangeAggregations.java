@@ -1,0 +1,127 @@
+package io.diagon.dsl.aggregation;
+
+import io.diagon.dsl.QueryContext;
+import io.diagon.dsl.format.ValueFormatter;
+import io.diagon.dsl.json.Json;
+import io.diagon.error.ErrorCode;
+import io.diagon.protocol.aggregation.Aggregation;
+import io.diagon.protocol.aggregation.RangeAggregation;
+import io.diagon.protocol.common.ValueFormat;
+import java.math.BigInteger;
+import java.net.InetAddress;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** Parses {@code ip_range}. Addresses are numbers of 128 bits; those of IPv4 are mapped into IPv6. */
+final class IpRangeAggregations {
+    private static final int BITS = 128;
+    private static final int IPV4_BITS = 32;
+    private static final BigInteger IPV4_PREFIX = BigInteger.valueOf(0xffff).shiftLeft(IPV4_BITS);
+    private static final BigInteger LAST = BigInteger.ONE.shiftLeft(BITS).subtract(BigInteger.ONE);
+
+    private IpRangeAggregations() {}
+
+    /** @param from null: no lower bound */
+    private record Range(
+            String key, @Nullable BigInteger from, @Nullable BigInteger to) {}
+
+    static void ipRange(String name, Json body, Aggregation.Builder aggregation, QueryContext context) {
+        RangeAggregation.Builder request = aggregation.getRangeBuilder().setIp(true);
+        List<Range> ranges = new ArrayList<>();
+        body.members().forEach((key, value) -> {
+            switch (key) {
+                case "ranges" -> value.asList().forEach(range -> ranges.add(parse(range)));
+                case "keyed" -> request.setKeyed(value.asBoolean());
+                default -> {
+                    if (!AggregationParameters.readValueSource(key, value, request.getSourceBuilder())) {
+                        throw AggregationParameters.unknownField("ip_range", key, value);
+                    }
+                }
+            }
+        });
+        AggregationParameters.requireField(body, request.getSourceBuilder());
+        if (ranges.isEmpty()) {
+            throw body.error(ErrorCode.ILLEGAL_ARGUMENT, "No [ranges] specified for the [" + name + "] aggregation");
+        }
+        ranges.sort(Comparator.comparing(Range::from, Comparator.nullsFirst(Comparator.naturalOrder()))
+                .thenComparing(Range::to, Comparator.nullsLast(Comparator.naturalOrder())));
+        for (Range range : ranges) {
+            String from = text(range.from);
+            String to = text(range.to);
+            String key =
+                    range.key.isEmpty() ? (from.isEmpty() ? "*" : from) + '-' + (to.isEmpty() ? "*" : to) : range.key;
+            request.addRangesBuilder().setKey(key).setFromDate(from).setToDate(to);
+        }
+    }
+
+    private static Range parse(Json range) {
+        Json mask = range.members().get("mask");
+        Json key = range.members().get("key");
+        range.members().keySet().forEach(parameter -> {
+            if (!List.of("key", "from", "to", "mask").contains(parameter)) {
+                throw range.error(ErrorCode.PARSING, "Unexpected ip range parameter: [" + parameter + "]");
+            }
+        });
+        if (mask != null && !mask.isNull()) {
+            return network(mask, key == null ? mask.asText() : key.asText());
+        }
+        return new Range(
+                key == null || key.isNull() ? "" : key.asText(),
+                bound(range.members().get("from")),
+                bound(range.members().get("to")));
+    }
+
+    private static Range network(Json mask, String key) {
+        String[] parts = mask.asText().split("/", -1);
+        if (parts.length != 2) {
+            throw mask.error(ErrorCode.ILLEGAL_ARGUMENT, "Expected [ip/prefix] but was [" + mask.asText() + "]");
+        }
+        BigInteger address = address(parts[0], mask);
+        int bits = parts[0].contains(":") ? BITS : IPV4_BITS;
+        int prefix = prefix(parts[1], bits, mask);
+        BigInteger size = BigInteger.ONE.shiftLeft(bits - prefix);
+        BigInteger from = address.subtract(address.mod(size));
+        BigInteger to = from.add(size);
+        return new Range(key, from.signum() == 0 ? null : from, to.compareTo(LAST) > 0 ? null : to);
+    }
+
+    private static int prefix(String text, int bits, Json mask) {
+        int prefix = text.matches("\\d{1,3}") ? Integer.parseInt(text) : -1;
+        if (prefix < 0 || prefix > bits) {
+            throw mask.error(
+                    ErrorCode.ILLEGAL_ARGUMENT,
+                    "Illegal prefix length [" + text + "] in [" + mask.asText()
+                            + "]. Must be 0-32 for IPv4 ranges, 0-128 for IPv6 ranges");
+        }
+        return prefix;
+    }
+
+    private static @Nullable BigInteger bound(@Nullable Json value) {
+        return value == null || value.isNull() ? null : address(value.asText(), value);
+    }
+
+    private static BigInteger address(String text, Json at) {
+        try {
+            byte[] bytes = InetAddress.ofLiteral(text).getAddress();
+            BigInteger number = new BigInteger(1, bytes);
+            return bytes.length == Integer.BYTES ? number.add(IPV4_PREFIX) : number;
+        } catch (IllegalArgumentException invalid) {
+            throw at.error(ErrorCode.ILLEGAL_ARGUMENT, "'" + text + "' is not an IP string literal.");
+        }
+    }
+
+    private static String text(@Nullable BigInteger address) {
+        if (address == null) {
+            return "";
+        }
+        byte[] bytes = new byte[BITS / Byte.SIZE];
+        for (int i = 0; i < bytes.length; i++) {
+            bytes[bytes.length - 1 - i] = address.shiftRight(i * Byte.SIZE).byteValue();
+        }
+        return new ValueFormatter(
+                        ValueFormat.newBuilder().setKind(ValueFormat.Kind.IP).build())
+                .text(bytes);
+    }
+}

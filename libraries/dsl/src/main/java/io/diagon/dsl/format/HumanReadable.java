@@ -1,0 +1,57 @@
+package io.diagon.dsl.format;
+
+import io.diagon.error.ErrorCode;
+import io.diagon.error.SearchException;
+import java.util.Locale;
+
+/** Formats byte sizes and durations for people, such as {@code 1.2mb} and {@code 1.5s}. */
+public final class HumanReadable {
+    private static final String[] BYTE_UNITS = {"b", "kb", "mb", "gb", "tb", "pb"};
+    private static final String[] TIME_UNITS = {"ms", "s", "m", "h", "d"};
+    /** How many of each time unit make one of the next. */
+    private static final int[] TIME_STEPS = {1000, 60, 60, 24};
+
+    private HumanReadable() {}
+
+    public static String bytes(long bytes) {
+        double value = bytes;
+        int unit = 0;
+        while (value >= 1024 && unit < BYTE_UNITS.length - 1) {
+            value /= 1024;
+            unit++;
+        }
+        return oneDecimal(value) + BYTE_UNITS[unit];
+    }
+
+    /** @param unit the unit of the parameter {@code bytes}, in which the size is a whole number; empty for the most readable unit */
+    public static String bytes(long bytes, String unit) {
+        if (unit.isEmpty()) {
+            return bytes(bytes);
+        }
+        String name = unit.length() == 1 && !unit.equals("b") ? unit + "b" : unit;
+        for (int i = 0; i < BYTE_UNITS.length; i++) {
+            if (BYTE_UNITS[i].equals(name)) {
+                return Long.toString(bytes >> (10 * i));
+            }
+        }
+        throw new SearchException(ErrorCode.ILLEGAL_ARGUMENT, "unknown unit of bytes [" + unit + "]");
+    }
+
+    public static String duration(long millis) {
+        if (millis == 0) {
+            return "0s";
+        }
+        double value = millis;
+        int unit = 0;
+        while (unit < TIME_STEPS.length && value >= TIME_STEPS[unit]) {
+            value /= TIME_STEPS[unit];
+            unit++;
+        }
+        return oneDecimal(value) + TIME_UNITS[unit];
+    }
+
+    private static String oneDecimal(double value) {
+        String number = String.format(Locale.ROOT, "%.1f", Math.floor(value * 10) / 10);
+        return number.endsWith(".0") ? number.substring(0, number.length() - 2) : number;
+    }
+}

@@ -1,0 +1,164 @@
+package io.diagon.dsl.format;
+
+import io.diagon.error.ErrorCode;
+import io.diagon.error.SearchException;
+import io.diagon.protocol.common.ValueFormat;
+import java.net.InetAddress;
+import java.net.UnknownHostException;
+import java.nio.charset.StandardCharsets;
+import java.text.DecimalFormat;
+import java.text.DecimalFormatSymbols;
+import java.time.ZoneId;
+import java.time.ZoneOffset;
+import java.util.Locale;
+import org.jspecify.annotations.Nullable;
+
+/** Formats the values of one field as text. Not thread-safe. */
+public final class ValueFormatter {
+    private final ValueFormat.Kind kind;
+    private final ZoneId zone;
+    private final @Nullable DateFormatter date;
+    private final @Nullable DecimalFormat decimal;
+
+    /**
+     * @param format the format of the field, as the shard returned it
+     * @param pattern the format that the request asks for; empty for the format of the field
+     */
+    public ValueFormatter(ValueFormat format, String pattern, ZoneId zone) {
+        this.kind = format.getKind();
+        this.zone = zone;
+        String chosen = pattern.isEmpty() ? format.getPattern() : pattern;
+        boolean isDate = kind == ValueFormat.Kind.DATE || kind == ValueFormat.Kind.DATE_NANOS;
+        String usable = isUsable(chosen, isDate) ? chosen : "";
+        this.date = isDate ? DateFormatter.of(firstPattern(usable)) : null;
+        this.decimal = isDate || usable.isEmpty() ? null : decimal(usable);
+    }
+
+    public ValueFormatter(ValueFormat format) {
+        this(format, "", ZoneOffset.UTC);
+    }
+
+    /** Throws ILLEGAL_ARGUMENT if the pattern is not a valid format for dates, or for numbers. */
+    public static void checkPattern(String pattern, boolean date) {
+        if (date) {
+            for (String each : pattern.split("\\|\\|", -1)) {
+                DateFormatter.of(each);
+            }
+        } else {
+            decimal(pattern);
+        }
+    }
+
+    /** The pattern of the request suits the type of the field in one index. In an index with another type it is ignored. */
+    private static boolean isUsable(String pattern, boolean date) {
+        try {
+            if (!pattern.isEmpty()) {
+                checkPattern(pattern, date);
+            }
+            return true;
+        } catch (SearchException otherType) {
+            return false;
+        }
+    }
+
+    public ValueFormat.Kind kind() {
+        return kind;
+    }
+
+    /** Returns whether responses contain the formatted value, such as {@code key_as_string}, besides the number. */
+    public boolean hasStringForm() {
+        return decimal != null || date != null || kind == ValueFormat.Kind.BOOLEAN;
+    }
+
+    public String text(double value) {
+        if (decimal != null) {
+            return decimal.format(value);
+        }
+        return switch (kind) {
+            case DATE, DATE_NANOS, BOOLEAN -> text((long) value);
+            case KIND_UNSPECIFIED, STRING, LONG, DOUBLE, UNSIGNED_LONG, IP, GEO_POINT, UNRECOGNIZED ->
+                Double.toString(value);
+        };
+    }
+
+    public String text(long value) {
+        if (date != null) {
+            return kind == ValueFormat.Kind.DATE ? date.format(value, zone) : date.formatNanos(value, zone);
+        }
+        if (kind == ValueFormat.Kind.GEO_POINT) {
+            return (value >> 32) * (180.0 / (1L << 32)) + ", " + (int) value * (360.0 / (1L << 32));
+        }
+        if (decimal != null) {
+            return decimal.format(value);
+        }
+        return switch (kind) {
+            case BOOLEAN -> value == 0 ? "false" : "true";
+            case UNSIGNED_LONG -> Long.toUnsignedString(value);
+            case KIND_UNSPECIFIED, STRING, LONG, DOUBLE, DATE, DATE_NANOS, IP, GEO_POINT, UNRECOGNIZED ->
+                Long.toString(value);
+        };
+    }
+
+    /** Formats a string value, or the 4 or 16 bytes of an IP address. */
+    public String text(byte[] value) {
+        if (kind != ValueFormat.Kind.IP || (value.length != 4 && value.length != 16)) {
+            return new String(value, StandardCharsets.UTF_8);
+        }
+        try {
+            // The JDK converts IPv4-mapped IPv6 addresses to IPv4.
+            InetAddress address = InetAddress.getByAddress(value);
+            return address.getHostAddress().contains(":") ? ipv6(value) : address.getHostAddress();
+        } catch (UnknownHostException invalid) {
+            throw new SearchException(ErrorCode.INTERNAL, "address has a length of [" + value.length + "]", invalid);
+        }
+    }
+
+    private static String firstPattern(String patterns) {
+        if (patterns.isEmpty()) {
+            return "strict_date_optional_time";
+        }
+        int bars = patterns.indexOf("||");
+        return bars < 0 ? patterns : patterns.substring(0, bars);
+    }
+
+    private static DecimalFormat decimal(String pattern) {
+        try {
+            return new DecimalFormat(pattern, DecimalFormatSymbols.getInstance(Locale.ROOT));
+        } catch (IllegalArgumentException invalid) {
+            throw new SearchException(ErrorCode.ILLEGAL_ARGUMENT, String.valueOf(invalid.getMessage()), invalid);
+        }
+    }
+
+    /** Formats an IPv6 address by RFC 5952: {@code ::} replaces the longest run of two or more zero groups. */
+    private static String ipv6(byte[] address) {
+        int[] groups = new int[8];
+        for (int i = 0; i < 8; i++) {
+            groups[i] = (address[2 * i] & 0xff) << 8 | (address[2 * i + 1] & 0xff);
+        }
+        int best = -1;
+        int bestLength = 1;
+        for (int i = 0; i < 8; i++) {
+            int j = i;
+            while (j < 8 && groups[j] == 0) {
+                j++;
+            }
+            if (j - i > bestLength) {
+                best = i;
+                bestLength = j - i;
+            }
+        }
+        StringBuilder text = new StringBuilder();
+        for (int i = 0; i < 8; i++) {
+            if (i == best) {
+                text.append("::");
+                i += bestLength - 1;
+                continue;
+            }
+            if (!text.isEmpty() && text.charAt(text.length() - 1) != ':') {
+                text.append(':');
+            }
+            text.append(Integer.toHexString(groups[i]));
+        }
+        return text.toString();
+    }
+}

@@ -1,0 +1,316 @@
+package io.diagon.dsl.json;
+
+import com.google.protobuf.ByteString;
+import io.diagon.error.ErrorCode;
+import io.diagon.error.SearchException;
+import io.diagon.memory.RequestBreaker;
+import io.diagon.memory.RequestMemory;
+import io.diagon.protocol.common.Value;
+import java.math.BigInteger;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JsonGenerator;
+import tools.jackson.core.ObjectWriteContext;
+import tools.jackson.core.io.NumberInput;
+import tools.jackson.core.json.JsonFactory;
+
+/**
+ * A JSON value of a request body as a tree, with its position for error messages. Documents are never parsed into this tree.
+ *
+ * @param members the members of an object in the order of the body; empty for other values
+ * @param elements the elements of an array; empty for other values
+ * @param text the text of a scalar, with numbers as the user typed them; empty for other values
+ */
+public record Json(Kind kind, Map<String, Json> members, List<Json> elements, String text, int line, int column) {
+    public enum Kind {
+        OBJECT,
+        ARRAY,
+        STRING,
+        INTEGER,
+        DECIMAL,
+        BOOLEAN,
+        NULL;
+
+        /** The name of the token in error messages. */
+        public String token() {
+            return switch (this) {
+                case OBJECT -> "START_OBJECT";
+                case ARRAY -> "START_ARRAY";
+                case STRING -> "VALUE_STRING";
+                case INTEGER, DECIMAL -> "VALUE_NUMBER";
+                case BOOLEAN -> "VALUE_BOOLEAN";
+                case NULL -> "VALUE_NULL";
+            };
+        }
+    }
+
+    public static final Json EMPTY_OBJECT = new Json(Kind.OBJECT, Map.of(), List.of(), "", 0, 0);
+
+    private static final JsonFactory FACTORY = new JsonFactory();
+    private static final String INT_RANGE = "int (" + Integer.MIN_VALUE + " - " + Integer.MAX_VALUE + ")";
+    private static final String LONG_RANGE = "long (" + Long.MIN_VALUE + " - " + Long.MAX_VALUE + ")";
+    private static final BigInteger UNSIGNED_LIMIT = BigInteger.ONE.shiftLeft(64);
+
+    /** Parses a small or trusted body without accounting for its memory. */
+    public static Json parse(byte[] body) {
+        return parse(ByteString.copyFrom(body), RequestBreaker.unlimited().open());
+    }
+
+    /** Throws CIRCUIT_BREAKING if the tree takes too much memory. Its size stays accounted for until {@code memory} is closed. */
+    public static Json parse(ByteString body, RequestMemory memory) {
+        return new JsonReader(memory).read(body);
+    }
+
+    /** Creates a scalar without a position in a body, such as the value of a URL parameter. */
+    public static Json scalar(Kind kind, String text) {
+        return new Json(kind, Map.of(), List.of(), text, 0, 0);
+    }
+
+    public boolean isObject() {
+        return kind == Kind.OBJECT;
+    }
+
+    public boolean isArray() {
+        return kind == Kind.ARRAY;
+    }
+
+    public boolean isNull() {
+        return kind == Kind.NULL;
+    }
+
+    public boolean isString() {
+        return kind == Kind.STRING;
+    }
+
+    public boolean isNumber() {
+        return kind == Kind.INTEGER || kind == Kind.DECIMAL;
+    }
+
+    public boolean isScalar() {
+        return !isObject() && !isArray();
+    }
+
+    /** Returns a member of an object. Fails if it is missing. */
+    public Json required(String name) {
+        Json member = members.get(name);
+        if (member == null) {
+            throw error(ErrorCode.ILLEGAL_ARGUMENT, "Required [" + name + "]");
+        }
+        return member;
+    }
+
+    /** Returns a boolean member of an object, or the default if it is missing. */
+    public boolean flag(String name, boolean otherwise) {
+        Json member = members.get(name);
+        return member == null ? otherwise : member.asBoolean();
+    }
+
+    /** Returns a member of an object; empty if it is missing or null. */
+    public Optional<Json> find(String name) {
+        return Optional.ofNullable(members.get(name)).filter(member -> !member.isNull());
+    }
+
+    /** Fails if the object has other members than these. */
+    public void allowOnly(String object, String... names) {
+        members.forEach((name, value) -> {
+            if (!List.of(names).contains(name)) {
+                throw value.error(ErrorCode.X_CONTENT_PARSE, "[" + object + "] unknown field [" + name + "]");
+            }
+        });
+    }
+
+    /** Returns a copy of this object in which a member is replaced; null: removed. */
+    public Json with(String name, @Nullable Json value) {
+        Map<String, Json> changed = new LinkedHashMap<>(members);
+        changed.compute(name, (_, _) -> value);
+        return new Json(kind, changed, elements, text, line, column);
+    }
+
+    /** Returns the elements of an array, or a list of this value. For parameters that accept one value or an array. */
+    public List<Json> asList() {
+        return isArray() ? elements : List.of(this);
+    }
+
+    /** Returns the texts of an array of scalars, or of this scalar. */
+    public List<String> asTexts() {
+        return asList().stream().map(Json::asText).toList();
+    }
+
+    /** Returns the values at a path such as {@code user.name}, also those in arrays and under names with dots. */
+    public List<Json> valuesAt(String path) {
+        List<Json> values = new ArrayList<>();
+        collect(this, path, values);
+        return values;
+    }
+
+    private static void collect(Json value, String path, List<Json> values) {
+        if (value.isArray()) {
+            value.elements.forEach(element -> collect(element, path, values));
+        } else if (path.isEmpty() && !value.isNull()) {
+            values.add(value);
+        } else if (value.isObject()) {
+            value.members.forEach((name, member) -> {
+                if (path.equals(name)) {
+                    collect(member, "", values);
+                } else if (path.startsWith(name + ".")) {
+                    collect(member, path.substring(name.length() + 1), values);
+                }
+            });
+        }
+    }
+
+    /** Returns a scalar as text, with numbers and booleans as the user typed them. */
+    public String asText() {
+        if (!isScalar() || isNull()) {
+            throw error(ErrorCode.PARSING, "Can't get text on a " + kind.token() + " at " + line + ":" + column);
+        }
+        return text;
+    }
+
+    public boolean asBoolean() {
+        return switch (text) {
+            case "true" -> true;
+            case "false" -> false;
+            default ->
+                throw error(
+                        ErrorCode.ILLEGAL_ARGUMENT,
+                        "Failed to parse value [" + (isScalar() ? text : kind.token())
+                                + "] as only [true] or [false] are allowed.");
+        };
+    }
+
+    public int asInt() {
+        long value = asLong(INT_RANGE);
+        if (value != (int) value) {
+            throw outOfRange(INT_RANGE);
+        }
+        return (int) value;
+    }
+
+    public long asLong() {
+        return asLong(LONG_RANGE);
+    }
+
+    private long asLong(String range) {
+        try {
+            if (kind == Kind.DECIMAL) {
+                double value = Double.parseDouble(text);
+                if (value != Math.rint(value)) {
+                    throw error(ErrorCode.ILLEGAL_ARGUMENT, text + " cannot be converted to Long without data loss");
+                }
+                return (long) value;
+            }
+            return Long.parseLong(numericText());
+        } catch (NumberFormatException malformed) {
+            if (kind == Kind.INTEGER) {
+                throw outOfRange(range);
+            }
+            throw error(ErrorCode.NUMBER_FORMAT, "For input string: \"" + text + "\"");
+        }
+    }
+
+    private SearchException outOfRange(String range) {
+        return error(
+                isString() ? ErrorCode.ILLEGAL_ARGUMENT : ErrorCode.INPUT_COERCION,
+                "Numeric value (" + text + ") out of range of " + range);
+    }
+
+    public double asDouble() {
+        try {
+            // For the many digits in vectors, this parser is several times faster than that of the JDK.
+            return NumberInput.parseDouble(numericText(), true);
+        } catch (NumberFormatException malformed) {
+            throw error(ErrorCode.NUMBER_FORMAT, "For input string: \"" + text + "\"");
+        }
+    }
+
+    public float asFloat() {
+        return (float) asDouble();
+    }
+
+    /** Returns a scalar with its JSON type. The shard converts it to the type of the field. */
+    public Value asValue() {
+        Value.Builder value = Value.newBuilder();
+        switch (kind) {
+            case STRING -> value.setStringValue(text);
+            case BOOLEAN -> value.setBoolValue(asBoolean());
+            case DECIMAL -> value.setDoubleValue(asDouble());
+            case INTEGER -> setInteger(value);
+            case NULL, OBJECT, ARRAY ->
+                throw error(ErrorCode.PARSING, "Can't get text on a " + kind.token() + " at " + line + ":" + column);
+        }
+        return value.build();
+    }
+
+    private void setInteger(Value.Builder value) {
+        if (text.length() < 19) {
+            value.setLongValue(Long.parseLong(text));
+            return;
+        }
+        BigInteger integer = new BigInteger(text);
+        if (integer.bitLength() < Long.SIZE) {
+            value.setLongValue(integer.longValue());
+        } else if (integer.signum() > 0 && integer.compareTo(UNSIGNED_LIMIT) < 0) {
+            value.setUnsignedLongValue(integer.longValue());
+        } else {
+            value.setDoubleValue(integer.doubleValue());
+        }
+    }
+
+    /** Creates an exception that points to the position of this value. */
+    public SearchException error(ErrorCode code, String reason) {
+        return new SearchException(code, reason, line, column);
+    }
+
+    /** Creates an exception for a member of an object, whose invalid value this is. */
+    public SearchException failedToParse(String object, String member, SearchException cause) {
+        return new SearchException(
+                ErrorCode.X_CONTENT_PARSE,
+                "[" + line + ":" + column + "] [" + object + "] failed to parse field [" + member + "]",
+                cause);
+    }
+
+    private String numericText() {
+        if (!isScalar() || isNull() || kind == Kind.BOOLEAN) {
+            throw error(
+                    ErrorCode.PARSING,
+                    "Current token (" + kind.token() + ") not numeric, can not use numeric value accessors");
+        }
+        return text;
+    }
+
+    /** Writes the value as JSON again. */
+    public ByteString toBytes() {
+        ByteString.Output out = ByteString.newOutput();
+        try (JsonGenerator generator = FACTORY.createGenerator(ObjectWriteContext.empty(), out)) {
+            writeTo(generator);
+        }
+        return out.toByteString();
+    }
+
+    private void writeTo(JsonGenerator generator) {
+        switch (kind) {
+            case OBJECT -> {
+                generator.writeStartObject();
+                members.forEach((name, member) -> {
+                    generator.writeName(name);
+                    member.writeTo(generator);
+                });
+                generator.writeEndObject();
+            }
+            case ARRAY -> {
+                generator.writeStartArray();
+                elements.forEach(element -> element.writeTo(generator));
+                generator.writeEndArray();
+            }
+            case STRING -> generator.writeString(text);
+            case INTEGER, DECIMAL -> generator.writeNumber(text);
+            case BOOLEAN -> generator.writeBoolean(asBoolean());
+            case NULL -> generator.writeNull();
+        }
+    }
+}

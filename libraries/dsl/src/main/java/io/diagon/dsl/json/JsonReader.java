@@ -1,0 +1,121 @@
+package io.diagon.dsl.json;
+
+import com.google.protobuf.ByteString;
+import io.diagon.error.ErrorCode;
+import io.diagon.error.SearchException;
+import io.diagon.memory.RequestMemory;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.JsonToken;
+import tools.jackson.core.ObjectReadContext;
+import tools.jackson.core.StreamReadConstraints;
+import tools.jackson.core.StreamReadFeature;
+import tools.jackson.core.TokenStreamLocation;
+import tools.jackson.core.json.JsonFactory;
+
+/** Parses bytes into {@link Json}. */
+final class JsonReader {
+    /** Deeper bodies are rejected, because parsing them could overflow the stack. */
+    private static final int MAX_DEPTH = 400;
+
+    private static final JsonFactory FACTORY = JsonFactory.builder()
+            .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
+            .streamReadConstraints(
+                    StreamReadConstraints.builder().maxNestingDepth(MAX_DEPTH).build())
+            .build();
+
+    /** The average heap size of a value and of a member, without their text. */
+    private static final int VALUE_BYTES = 96;
+
+    private static final int MEMBER_BYTES = 112;
+    /** Memory is accounted for in steps of this size. Most bodies are smaller, so they never touch the circuit breaker. */
+    private static final int STEP_BYTES = 256 << 10;
+
+    private final RequestMemory memory;
+    private int unaccounted;
+
+    JsonReader(RequestMemory memory) {
+        this.memory = memory;
+    }
+
+    private void account(int bytes) {
+        unaccounted += bytes;
+        if (unaccounted >= STEP_BYTES) {
+            memory.add(unaccounted, "<request_body>");
+            unaccounted = 0;
+        }
+    }
+
+    Json read(ByteString body) {
+        try (JsonParser parser = FACTORY.createParser(ObjectReadContext.empty(), body.newInput())) {
+            if (parser.nextToken() == null) {
+                throw new SearchException(ErrorCode.PARSING, "request body is required");
+            }
+            Json value = value(parser);
+            if (parser.nextToken() != null) {
+                TokenStreamLocation at = parser.currentTokenLocation();
+                throw new SearchException(
+                        ErrorCode.PARSING,
+                        "Unexpected token [" + parser.currentToken() + "] after the end of the body",
+                        at.getLineNr(),
+                        at.getColumnNr());
+            }
+            return value;
+        } catch (JacksonException malformed) {
+            TokenStreamLocation at = malformed.getLocation();
+            throw new SearchException(
+                    ErrorCode.JSON_PARSE,
+                    malformed.getOriginalMessage(),
+                    at == null ? 0 : at.getLineNr(),
+                    at == null ? 0 : at.getColumnNr());
+        }
+    }
+
+    private Json value(JsonParser parser) {
+        TokenStreamLocation at = parser.currentTokenLocation();
+        int line = at.getLineNr();
+        int column = at.getColumnNr();
+        JsonToken token = parser.currentToken();
+        account(VALUE_BYTES);
+        return switch (token) {
+            case START_OBJECT -> new Json(Json.Kind.OBJECT, members(parser), List.of(), "", line, column);
+            case START_ARRAY -> new Json(Json.Kind.ARRAY, Map.of(), elements(parser), "", line, column);
+            case VALUE_STRING -> scalar(Json.Kind.STRING, parser, line, column);
+            case VALUE_NUMBER_INT -> scalar(Json.Kind.INTEGER, parser, line, column);
+            case VALUE_NUMBER_FLOAT -> scalar(Json.Kind.DECIMAL, parser, line, column);
+            case VALUE_TRUE, VALUE_FALSE -> scalar(Json.Kind.BOOLEAN, parser, line, column);
+            case VALUE_NULL -> scalar(Json.Kind.NULL, parser, line, column);
+            case END_OBJECT, END_ARRAY, PROPERTY_NAME, NOT_AVAILABLE, VALUE_EMBEDDED_OBJECT ->
+                throw new SearchException(ErrorCode.PARSING, "Unexpected token [" + token + "]", line, column);
+        };
+    }
+
+    private Json scalar(Json.Kind kind, JsonParser parser, int line, int column) {
+        String text = parser.getString();
+        account(text.length());
+        return new Json(kind, Map.of(), List.of(), text, line, column);
+    }
+
+    private Map<String, Json> members(JsonParser parser) {
+        Map<String, Json> members = new LinkedHashMap<>();
+        while (parser.nextToken() != JsonToken.END_OBJECT) {
+            String name = parser.currentName();
+            account(MEMBER_BYTES + name.length());
+            parser.nextToken();
+            members.put(name, value(parser));
+        }
+        return members;
+    }
+
+    private List<Json> elements(JsonParser parser) {
+        List<Json> elements = new ArrayList<>();
+        while (parser.nextToken() != JsonToken.END_ARRAY) {
+            elements.add(value(parser));
+        }
+        return elements;
+    }
+}

@@ -1,0 +1,396 @@
+package io.diagon.dsl.mapping;
+
+import com.google.protobuf.ByteString;
+import io.diagon.dsl.GeoPoints;
+import io.diagon.dsl.json.Json;
+import io.diagon.error.ErrorCode;
+import io.diagon.error.SearchException;
+import io.diagon.index.FieldTypes;
+import io.diagon.index.SemanticFields;
+import io.diagon.protocol.common.GeoPoint;
+import io.diagon.protocol.common.Value;
+import io.diagon.protocol.mapping.Dynamic;
+import io.diagon.protocol.mapping.FieldMapping;
+import io.diagon.protocol.mapping.FieldType;
+import io.diagon.protocol.mapping.JoinRelation;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/** Parses the fields of a mapping. Unknown parameters are rejected. */
+final class FieldParser {
+    private static final int MAX_DEPTH = 50;
+
+    private FieldParser() {}
+
+    /** @param depth the depth of these fields in the mapping, from 1 */
+    static List<FieldMapping> parseProperties(Json properties, int depth) {
+        if (!properties.isObject()) {
+            throw failure("Expected map for property [properties] but got a value");
+        }
+        checkDepth(depth);
+        List<FieldMapping> fields = new ArrayList<>();
+        properties.members().forEach((name, definition) -> fields.add(parseField(name, definition, depth)));
+        for (FieldMapping field : List.copyOf(fields)) {
+            // A mapping that the API has returned names the object too.
+            if (field.hasSemantic() && !properties.members().containsKey(field.getName() + SemanticFields.SUFFIX)) {
+                fields.add(SemanticParameters.embeddingsOf(field));
+            }
+        }
+        return DottedNames.expand(fields, depth);
+    }
+
+    static void checkDepth(int depth) {
+        if (depth > MAX_DEPTH) {
+            throw failure("fields are nested more than [" + MAX_DEPTH + "] deep");
+        }
+    }
+
+    private static FieldMapping parseField(String name, Json definition, int depth) {
+        if (name.isEmpty()) {
+            throw new SearchException(ErrorCode.ILLEGAL_ARGUMENT, "name cannot be empty string");
+        }
+        if (!definition.isObject()) {
+            throw failure("Expected map for property [fields] on field [" + name + "] but got a value");
+        }
+        FieldType type = type(name, definition);
+        FieldMapping.Builder field = FieldMapping.newBuilder().setName(name).setType(type);
+        for (Map.Entry<String, Json> parameter : definition.members().entrySet()) {
+            if (!FieldParameters.accepts(type, parameter.getKey())) {
+                throw unknown(name, type, parameter.getKey(), parameter.getValue());
+            }
+            if (!FieldParameters.isOfVectors(type, parameter.getKey())) {
+                readParameter(field, parameter.getKey(), parameter.getValue(), depth);
+            }
+        }
+        checkParameters(field);
+        if (type == FieldType.KNN_VECTOR) {
+            VectorParameters.read(field, definition);
+        }
+        if (type == FieldType.SEMANTIC) {
+            SemanticParameters.read(field, definition);
+        }
+        if (type == FieldType.COMPLETION) {
+            addCompletionDefaults(field);
+        }
+        if (type == FieldType.JOIN) {
+            field.setEagerGlobalOrdinals(!field.hasEagerGlobalOrdinals() || field.getEagerGlobalOrdinals());
+        }
+        if (type == FieldType.RANK_FEATURE) {
+            field.setPositiveScoreImpact(!field.hasPositiveScoreImpact() || field.getPositiveScoreImpact());
+        }
+        if (type == FieldType.SEARCH_AS_YOU_TYPE) {
+            addShingles(field, definition.members().get("max_shingle_size"));
+        }
+        return field.build();
+    }
+
+    /** Adds the multi-fields {@code _2gram}, {@code _3gram} and so on. */
+    private static void addShingles(FieldMapping.Builder field, @Nullable Json maxSize) {
+        int max = maxSize == null ? 3 : maxSize.asInt();
+        if (max < 2 || max > 4) {
+            throw failure("[max_shingle_size] must be at least [2] and at most [4], got [" + max + "]");
+        }
+        for (int size = 2; size <= max; size++) {
+            field.addFields(FieldMapping.newBuilder()
+                    .setName("_" + size + "gram")
+                    .setType(FieldType.TEXT)
+                    .setAnalyzer(field.getAnalyzer())
+                    .setSearchAnalyzer(field.getSearchAnalyzer())
+                    .setShingleSize(size));
+        }
+    }
+
+    /** Completion fields are returned with all of their parameters. */
+    private static void addCompletionDefaults(FieldMapping.Builder field) {
+        if (field.getAnalyzer().isEmpty()) {
+            field.setAnalyzer("simple");
+        }
+        field.setPreserveSeparators(!field.hasPreserveSeparators() || field.getPreserveSeparators());
+        field.setMaxInputLength(field.hasMaxInputLength() ? field.getMaxInputLength() : 50);
+        if (!field.containsOtherParameters("preserve_position_increments")) {
+            field.putOtherParameters("preserve_position_increments", ByteString.copyFromUtf8("true"));
+        }
+    }
+
+    private static SearchException unknown(String name, FieldType type, String parameter, Json value) {
+        if (FieldTypes.isObject(type)
+                || type == FieldType.GEO_POINT
+                || type == FieldType.GEO_SHAPE
+                || type == FieldType.FLAT_OBJECT
+                || type == FieldType.JOIN
+                || type == FieldType.PERCOLATOR) {
+            String text = value.isScalar() && !value.isNull()
+                    ? value.asText()
+                    : value.toBytes().toStringUtf8();
+            return failure("Mapping definition for [" + name + "] has unsupported parameters:  [" + parameter + " : "
+                    + text + "]");
+        }
+        return failure("unknown parameter [" + parameter + "] on mapper [" + name + "] of type ["
+                + FieldParameters.name(type) + "]");
+    }
+
+    private static FieldType type(String name, Json definition) {
+        Json type = definition.members().get("type");
+        if (type == null) {
+            if (definition.members().containsKey("properties")
+                    || definition.members().containsKey("dynamic")
+                    || definition.members().containsKey("enabled")
+                    || definition.members().isEmpty()) {
+                return FieldType.OBJECT;
+            }
+            throw failure("No type specified for field [" + name + "]");
+        }
+        return FieldParameters.type(type.asText())
+                .orElseThrow(
+                        () -> failure("No handler for type [" + type.asText() + "] declared on field [" + name + "]"));
+    }
+
+    private static void readParameter(FieldMapping.Builder field, String parameter, Json value, int depth) {
+        if (field.getType() == FieldType.GEO_SHAPE && GeoShapeParameters.read(field, parameter, value)) {
+            return;
+        }
+        if (FieldParameters.WITHOUT_EFFECT.contains(parameter)) {
+            if (parameter.equals("similarity") && !Set.of("BM25", "boolean").contains(value.asText())) {
+                throw failure("Unknown Similarity type [" + value.asText() + "] for field [" + field.getName() + "]");
+            }
+            if (parameter.equals("locale")) {
+                checkLocale(field.getName(), value.asText());
+            }
+            boolean isFlag = parameter.equals("fielddata") && value.isScalar();
+            field.putOtherParameters(
+                    parameter, isFlag ? ByteString.copyFromUtf8(Boolean.toString(value.asBoolean())) : value.toBytes());
+            return;
+        }
+        boolean isFeature = field.getType() == FieldType.RANK_FEATURE || field.getType() == FieldType.RANK_FEATURES;
+        if (isFeature && Set.of("index", "store", "doc_values").contains(parameter)) {
+            return; // OpenSearch ignores them
+        }
+        switch (parameter) {
+            case "type" -> {}
+            case "properties" -> field.addAllProperties(parseProperties(value, depth + 1));
+            case "fields" ->
+                value.members()
+                        .forEach((name, sub) -> field.addFields(parseMultiField(field.getName(), name, sub, depth)));
+            case "dynamic" -> field.setDynamic(parseDynamic(value));
+            case "include_in_parent" -> field.setIncludeInParent(value.asBoolean());
+            case "include_in_root" -> field.setIncludeInRoot(value.asBoolean());
+            case "enabled" -> field.setEnabled(value.asBoolean());
+            case "path" -> field.setAliasPath(value.asText());
+            case "copy_to" -> value.asList().forEach(target -> field.addCopyTo(target.asText()));
+            case "index" -> field.setIndex(value.asBoolean());
+            case "doc_values" -> field.setDocValues(value.asBoolean());
+            case "store" -> field.setStore(value.asBoolean());
+            case "norms" -> field.setNorms(value.asBoolean());
+            case "coerce" -> field.setCoerce(value.asBoolean());
+            case "ignore_z_value" -> field.setIgnoreZValue(value.asBoolean());
+            case "ignore_malformed" -> field.setIgnoreMalformed(value.asBoolean());
+            case "eager_global_ordinals" -> field.setEagerGlobalOrdinals(value.asBoolean());
+            case "split_queries_on_whitespace" -> field.setSplitQueriesOnWhitespace(value.asBoolean());
+            case "ignore_above" -> field.setIgnoreAbove(nonNegative(field, parameter, value));
+            case "preserve_separators" -> field.setPreserveSeparators(value.asBoolean());
+            case "max_input_length" -> field.setMaxInputLength(nonNegative(field, parameter, value));
+            case "contexts" -> field.addAllContexts(CompletionContexts.parse(value));
+            case "position_increment_gap" -> field.setPositionIncrementGap(nonNegative(field, parameter, value));
+            case "null_value" -> {
+                if (!value.isNull()) {
+                    field.setNullValue(field.getType() == FieldType.GEO_POINT ? point(value) : value.asValue());
+                }
+            }
+            case "relations" -> addRelations(field, value);
+            case "positive_score_impact" -> {
+                boolean isPositive = value.asBoolean();
+                if (field.getType() == FieldType.RANK_FEATURE) {
+                    field.setPositiveScoreImpact(isPositive);
+                }
+            }
+            case "enable_position_increments" -> field.setEnablePositionIncrements(value.asBoolean());
+            case "max_shingle_size" -> {} // read with the shingles
+            case "value" -> field.setNullValue(Value.newBuilder().setStringValue(value.asText()));
+            case "analyzer" -> field.setAnalyzer(value.asText());
+            case "search_analyzer" -> field.setSearchAnalyzer(value.asText());
+            case "normalizer" -> field.setNormalizer(value.asText());
+            case "format" -> field.setFormat(value.asText());
+            case "scaling_factor" -> field.setScalingFactor(value.asDouble());
+            case "index_options" -> field.setIndexOptions(indexOptions(field, value.asText()));
+            default -> throw new IllegalStateException("parameter is accepted but not read: " + parameter);
+        }
+    }
+
+    private static void addRelations(FieldMapping.Builder field, Json relations) {
+        if (!relations.isObject()) {
+            throw failure("relations should be a hash but was of type: "
+                    + relations.kind().token());
+        }
+        relations
+                .members()
+                .forEach((parent, children) -> field.addRelations(JoinRelation.newBuilder()
+                        .setParent(parent)
+                        .addAllChildren(new LinkedHashSet<>(children.asTexts()))));
+    }
+
+    private static Value point(Json value) {
+        GeoPoint point = GeoPoints.parse(value);
+        return Value.newBuilder()
+                .setStringValue(point.getLatitude() + "," + point.getLongitude())
+                .build();
+    }
+
+    /** Only English is supported, because the engine parses dates with English month and day names only. */
+    private static void checkLocale(String field, String value) {
+        String language = value.split("[-_]", 2)[0];
+        if (!Set.of("", "ROOT", "en").contains(language)) {
+            boolean known = List.of(Locale.getISOLanguages()).contains(language);
+            throw failure(
+                    known
+                            ? "[locale] of field [" + field + "] other than English is not supported, got [" + value
+                                    + "]"
+                            : "Error parsing [locale] on field [" + field + "]: Unknown language: " + language);
+        }
+    }
+
+    private static FieldMapping parseMultiField(String parent, String name, Json definition, int depth) {
+        if (name.indexOf('.') >= 0) {
+            throw failure("Field name [" + name + "] which is a multi field of [" + parent + "] cannot contain '.'");
+        }
+        FieldMapping field = parseField(name, definition, depth + 1);
+        if (FieldTypes.isObject(field.getType())
+                || field.getType() == FieldType.ALIAS
+                || field.getType() == FieldType.SEMANTIC
+                || field.getType() == FieldType.PERCOLATOR) {
+            throw failure("Type [" + FieldParameters.name(field.getType()) + "] cannot be used in multi field");
+        }
+        return field;
+    }
+
+    private static String indexOptions(FieldMapping.Builder field, String value) {
+        return switch (value) {
+            case "docs", "freqs" -> value;
+            case "positions", "offsets" -> {
+                if (field.getType() == FieldType.KEYWORD) {
+                    throw failure("Unknown value [" + value
+                            + "] for field [index_options] - accepted values are [docs, freqs]");
+                }
+                yield value;
+            }
+            default ->
+                throw failure("Unknown value [" + value
+                        + "] for field [index_options] - accepted values are [positions, docs, freqs, offsets]");
+        };
+    }
+
+    private static int nonNegative(FieldMapping.Builder field, String parameter, Json value) {
+        int number = value.asInt();
+        if (number < 0) {
+            throw failure("[" + parameter + "] of field [" + field.getName() + "] must not be negative, got [" + number
+                    + "]");
+        }
+        return number;
+    }
+
+    static Dynamic parseDynamic(Json value) {
+        return switch (value.asText()) {
+            case "true" -> Dynamic.DYNAMIC_TRUE;
+            case "false" -> Dynamic.DYNAMIC_FALSE;
+            case "strict" -> Dynamic.DYNAMIC_STRICT;
+            case "strict_allow_templates" -> Dynamic.DYNAMIC_STRICT_ALLOW_TEMPLATES;
+            case "false_allow_templates" -> Dynamic.DYNAMIC_FALSE_ALLOW_TEMPLATES;
+            default -> throw failure("[dynamic] does not take the value [" + value.asText() + "]");
+        };
+    }
+
+    private static void checkParameters(FieldMapping.Builder field) {
+        if (field.getType() == FieldType.SCALED_FLOAT && !(field.getScalingFactor() > 0)) {
+            throw failure(
+                    "Field [scaling_factor] is required and has to be positive for field [" + field.getName() + "]");
+        }
+        if (field.getType() == FieldType.TOKEN_COUNT && field.getAnalyzer().isEmpty()) {
+            throw failure("Analyzer must be set for field [" + field.getName() + "] but wasn't.");
+        }
+        if (field.getType() == FieldType.CONSTANT_KEYWORD && !field.hasNullValue()) {
+            throw failure("Field [" + field.getName() + "] is missing required parameter [value]");
+        }
+        if (field.getType() == FieldType.ALIAS && field.getAliasPath().isEmpty()) {
+            throw failure("The [path] property must be specified for field [" + field.getName() + "].");
+        }
+        if (!field.getSearchAnalyzer().isEmpty() && field.getAnalyzer().isEmpty()) {
+            throw failure("analyzer on field [" + field.getName() + "] must be set when search_analyzer is set");
+        }
+    }
+
+    static SearchException failure(String reason) {
+        return new SearchException(ErrorCode.MAPPER_PARSING, reason);
+    }
+
+    /** Expands field names with dots into objects: {@code {"a.b": …}} becomes {@code {"a": {"properties": {"b": …}}}}. */
+    private static final class DottedNames {
+        static List<FieldMapping> expand(List<FieldMapping> fields, int depth) {
+            return fields.stream().anyMatch(field -> field.getName().indexOf('.') >= 0) ? merge(fields, depth) : fields;
+        }
+
+        private static List<FieldMapping> merge(List<FieldMapping> fields, int depth) {
+            checkDepth(depth);
+            Map<String, FieldMapping.Builder> merged = new LinkedHashMap<>();
+            for (FieldMapping field : fields) {
+                String name = withoutTrailingDots(field.getName());
+                int dot = name.indexOf('.');
+                if (dot < 0) {
+                    add(merged, field.toBuilder().setName(name));
+                } else if (dot == 0) {
+                    throw failure("name cannot be empty string");
+                } else {
+                    FieldMapping child =
+                            field.toBuilder().setName(name.substring(dot + 1)).build();
+                    add(
+                            merged,
+                            FieldMapping.newBuilder()
+                                    .setName(name.substring(0, dot))
+                                    .setType(FieldType.OBJECT)
+                                    .addProperties(child));
+                }
+            }
+            return merged.values().stream()
+                    .map(field -> {
+                        List<FieldMapping> children = List.copyOf(field.getPropertiesList());
+                        return children.isEmpty()
+                                ? field.build()
+                                : field.clearProperties()
+                                        .addAllProperties(merge(children, depth + 1))
+                                        .build();
+                    })
+                    .toList();
+        }
+
+        private static void add(Map<String, FieldMapping.Builder> merged, FieldMapping.Builder field) {
+            FieldMapping.Builder existing = merged.putIfAbsent(field.getName(), field);
+            if (existing == null) {
+                return;
+            }
+            if (!FieldTypes.isObject(existing.getType()) || !FieldTypes.isObject(field.getType())) {
+                throw failure("can't merge a non object mapping [" + field.getName() + "] with an object mapping");
+            }
+            boolean isNested = existing.getType() == FieldType.NESTED;
+            existing.mergeFrom(field.build());
+            if (isNested) {
+                existing.setType(FieldType.NESTED);
+            }
+        }
+
+        /** Dots at the end of a name have no meaning. */
+        private static String withoutTrailingDots(String name) {
+            int end = name.length();
+            while (end > 0 && name.charAt(end - 1) == '.') {
+                end--;
+            }
+            if (end == 0) {
+                throw failure("Invalid field name " + name);
+            }
+            return name.substring(0, end);
+        }
+    }
+}

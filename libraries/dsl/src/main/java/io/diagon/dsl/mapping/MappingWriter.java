@@ -1,0 +1,269 @@
+package io.diagon.dsl.mapping;
+
+import com.google.protobuf.ByteString;
+import io.diagon.index.FieldTypes;
+import io.diagon.protocol.common.Value;
+import io.diagon.protocol.mapping.Dynamic;
+import io.diagon.protocol.mapping.DynamicTemplate;
+import io.diagon.protocol.mapping.FieldMapping;
+import io.diagon.protocol.mapping.FieldType;
+import io.diagon.protocol.mapping.IndexMapping;
+import io.diagon.protocol.mapping.JoinRelation;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Locale;
+import java.util.function.BiConsumer;
+import tools.jackson.core.JsonGenerator;
+
+/** Writes mappings in the form of OpenSearch: fields are sorted by name, and defaults are left out. */
+public final class MappingWriter {
+    private final JsonGenerator json;
+    private final BiConsumer<JsonGenerator, ByteString> raw;
+
+    private MappingWriter(JsonGenerator json, BiConsumer<JsonGenerator, ByteString> raw) {
+        this.json = json;
+        this.raw = raw;
+    }
+
+    /**
+     * Writes the mapping of an index as an object.
+     *
+     * @param raw writes JSON that is stored as bytes
+     */
+    public static void write(IndexMapping mapping, JsonGenerator json, BiConsumer<JsonGenerator, ByteString> raw) {
+        new MappingWriter(json, raw).mapping(mapping);
+    }
+
+    /** Writes the definition of one field, without its name. */
+    public static void writeField(FieldMapping field, JsonGenerator json, BiConsumer<JsonGenerator, ByteString> raw) {
+        new MappingWriter(json, raw).field(field);
+    }
+
+    private void mapping(IndexMapping mapping) {
+        json.writeStartObject();
+        dynamic(mapping.getDynamic());
+        if (!mapping.getMeta().isEmpty()) {
+            raw("_meta", mapping.getMeta());
+        }
+        if (mapping.getRoutingRequired()) {
+            json.writeObjectPropertyStart("_routing");
+            json.writeBooleanProperty("required", true);
+            json.writeEndObject();
+        }
+        flag("enabled", mapping.hasEnabled() && !mapping.getEnabled(), false);
+        boolean withoutSource = mapping.hasSourceEnabled() && !mapping.getSourceEnabled();
+        if (withoutSource || mapping.hasSourceFilter()) {
+            json.writeObjectPropertyStart("_source");
+            flag("enabled", withoutSource, false);
+            texts("includes", mapping.getSourceFilter().getIncludesList(), true);
+            texts("excludes", mapping.getSourceFilter().getExcludesList(), true);
+            json.writeEndObject();
+        }
+        texts("dynamic_date_formats", mapping.getDynamicDateFormatsList(), true);
+        if (mapping.getDynamicTemplatesCount() > 0) {
+            json.writeArrayPropertyStart("dynamic_templates");
+            mapping.getDynamicTemplatesList().forEach(this::template);
+            json.writeEndArray();
+        }
+        if (mapping.hasDateDetection()) {
+            json.writeBooleanProperty("date_detection", mapping.getDateDetection());
+        }
+        if (mapping.hasNumericDetection()) {
+            json.writeBooleanProperty("numeric_detection", mapping.getNumericDetection());
+        }
+        children("properties", mapping.getPropertiesList());
+        json.writeEndObject();
+    }
+
+    private void children(String name, List<FieldMapping> fields) {
+        if (fields.isEmpty()) {
+            return;
+        }
+        json.writeObjectPropertyStart(name);
+        fields.stream().sorted(Comparator.comparing(FieldMapping::getName)).forEach(field -> {
+            json.writeName(field.getName());
+            field(field);
+        });
+        json.writeEndObject();
+    }
+
+    private void field(FieldMapping field) {
+        json.writeStartObject();
+        FieldType type = field.getType();
+        if (FieldTypes.isObject(type)) {
+            if (type == FieldType.NESTED || field.getPropertiesCount() == 0) {
+                json.writeStringProperty("type", FieldParameters.name(type));
+            }
+            flag("include_in_parent", field.getIncludeInParent(), true);
+            flag("include_in_root", field.getIncludeInRoot(), true);
+            dynamic(field.getDynamic());
+            flag("enabled", field.hasEnabled() && !field.getEnabled(), false);
+            children("properties", field.getPropertiesList());
+        } else {
+            if (type != FieldType.FIELD_TYPE_UNSPECIFIED) {
+                json.writeStringProperty("type", FieldParameters.typeName(field));
+            }
+            parameters(field, type);
+        }
+        json.writeEndObject();
+    }
+
+    private void parameters(FieldMapping field, FieldType type) {
+        text("path", field.getAliasPath());
+        flag("index", field.hasIndex() && !field.getIndex(), false);
+        if (field.hasDocValues() && field.getDocValues() != FieldParameters.hasDocValuesByDefault(type)) {
+            json.writeBooleanProperty("doc_values", field.getDocValues());
+        }
+        flag("store", field.getStore(), true);
+        if (field.hasNorms() && field.getNorms() != (type == FieldType.TEXT || type == FieldType.SEMANTIC)) {
+            json.writeBooleanProperty("norms", field.getNorms());
+        }
+        if (type == FieldType.JOIN && field.hasEagerGlobalOrdinals()) {
+            join(field);
+            return;
+        }
+        flag("eager_global_ordinals", field.getEagerGlobalOrdinals(), true);
+        text("index_options", field.getIndexOptions());
+        text("analyzer", field.getAnalyzer());
+        text("search_analyzer", field.getSearchAnalyzer());
+        text("normalizer", field.getNormalizer());
+        text("format", field.getFormat());
+        if (field.getScalingFactor() > 0) {
+            json.writeNumberProperty("scaling_factor", field.getScalingFactor());
+        }
+        if (field.hasIgnoreMalformed()) {
+            json.writeBooleanProperty("ignore_malformed", field.getIgnoreMalformed());
+        }
+        if (field.hasIgnoreZValue()) {
+            json.writeBooleanProperty("ignore_z_value", field.getIgnoreZValue());
+        }
+        if (field.hasCoerce()) {
+            json.writeBooleanProperty("coerce", field.getCoerce());
+        }
+        if (field.hasClockwise()) {
+            json.writeStringProperty("orientation", field.getClockwise() ? "LEFT" : "RIGHT");
+        }
+        flag("positive_score_impact", field.hasPositiveScoreImpact() && !field.getPositiveScoreImpact(), false);
+        if (field.hasNullValue()) {
+            json.writeName(type == FieldType.CONSTANT_KEYWORD ? "value" : "null_value");
+            if (type == FieldType.GEO_POINT) {
+                point(field.getNullValue().getStringValue());
+            } else {
+                value(field.getNullValue());
+            }
+        }
+        if (field.getIgnoreAbove() > 0) {
+            json.writeNumberProperty("ignore_above", field.getIgnoreAbove());
+        }
+        if (field.hasPreserveSeparators()) {
+            json.writeBooleanProperty("preserve_separators", field.getPreserveSeparators());
+        }
+        if (field.hasMaxInputLength()) {
+            json.writeNumberProperty("max_input_length", field.getMaxInputLength());
+        }
+        CompletionContexts.write(field.getContextsList(), json);
+        if (field.hasPositionIncrementGap()) {
+            json.writeNumberProperty("position_increment_gap", field.getPositionIncrementGap());
+        }
+        flag("split_queries_on_whitespace", field.getSplitQueriesOnWhitespace(), true);
+        if (field.hasSemantic()) {
+            SemanticParameters.write(field, json);
+        }
+        field.getOtherParametersMap().forEach(this::raw);
+        texts("copy_to", field.getCopyToList(), true);
+        if (field.hasEnablePositionIncrements()) {
+            json.writeBooleanProperty("enable_position_increments", field.getEnablePositionIncrements());
+        }
+        List<FieldMapping> named = field.getFieldsList().stream()
+                .filter(other -> other.getShingleSize() == 0)
+                .toList();
+        if (type == FieldType.SEARCH_AS_YOU_TYPE) {
+            json.writeNumberProperty("max_shingle_size", 1 + field.getFieldsCount() - named.size());
+        }
+        children("fields", named);
+    }
+
+    private void join(FieldMapping field) {
+        json.writeBooleanProperty("eager_global_ordinals", field.getEagerGlobalOrdinals());
+        json.writeObjectPropertyStart("relations");
+        for (JoinRelation relation : field.getRelationsList()) {
+            if (relation.getChildrenCount() == 0) {
+                json.writeArrayPropertyStart(relation.getParent());
+                json.writeEndArray();
+            }
+            texts(relation.getParent(), relation.getChildrenList(), false);
+        }
+        json.writeEndObject();
+    }
+
+    private void template(DynamicTemplate template) {
+        json.writeStartObject();
+        json.writeObjectPropertyStart(template.getName());
+        texts("match", template.getMatchList(), false);
+        texts("unmatch", template.getUnmatchList(), false);
+        texts("path_match", template.getPathMatchList(), false);
+        texts("path_unmatch", template.getPathUnmatchList(), false);
+        text("match_mapping_type", template.getMatchMappingType());
+        if (template.getRegex()) {
+            json.writeStringProperty("match_pattern", "regex");
+        }
+        json.writeName("mapping");
+        field(template.getMapping());
+        json.writeEndObject();
+        json.writeEndObject();
+    }
+
+    private void dynamic(Dynamic dynamic) {
+        if (dynamic != Dynamic.DYNAMIC_UNSPECIFIED) {
+            json.writeStringProperty(
+                    "dynamic", dynamic.name().substring("DYNAMIC_".length()).toLowerCase(Locale.ROOT));
+        }
+    }
+
+    private void value(Value value) {
+        switch (value.getKindCase()) {
+            case STRING_VALUE -> json.writeString(value.getStringValue());
+            case LONG_VALUE -> json.writeNumber(value.getLongValue());
+            case DOUBLE_VALUE -> json.writeNumber(value.getDoubleValue());
+            case BOOL_VALUE -> json.writeBoolean(value.getBoolValue());
+            case UNSIGNED_LONG_VALUE -> json.writeNumber(Long.toUnsignedString(value.getUnsignedLongValue()));
+            case KIND_NOT_SET -> json.writeNull();
+        }
+    }
+
+    /** @param coordinates the latitude and the longitude, separated by a comma */
+    private void point(String coordinates) {
+        int comma = coordinates.indexOf(',');
+        json.writeStartObject();
+        json.writeNumberProperty("lat", Double.parseDouble(coordinates.substring(0, comma)));
+        json.writeNumberProperty("lon", Double.parseDouble(coordinates.substring(comma + 1)));
+        json.writeEndObject();
+    }
+
+    private void text(String name, String value) {
+        if (!value.isEmpty()) {
+            json.writeStringProperty(name, value);
+        }
+    }
+
+    private void texts(String name, List<String> values, boolean alwaysList) {
+        if (values.size() == 1 && !alwaysList) {
+            json.writeStringProperty(name, values.getFirst());
+        } else if (!values.isEmpty()) {
+            json.writeArrayPropertyStart(name);
+            values.forEach(json::writeString);
+            json.writeEndArray();
+        }
+    }
+
+    private void flag(String name, boolean shown, boolean value) {
+        if (shown) {
+            json.writeBooleanProperty(name, value);
+        }
+    }
+
+    private void raw(String name, ByteString value) {
+        json.writeName(name);
+        raw.accept(json, value);
+    }
+}

@@ -1,0 +1,85 @@
+package io.diagon.dsl.query;
+
+import com.google.protobuf.ByteString;
+import io.diagon.dsl.IndexedDocuments;
+import io.diagon.dsl.QueryContext;
+import io.diagon.dsl.json.Json;
+import io.diagon.error.ErrorCode;
+import io.diagon.error.SearchException;
+import java.util.Base64;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+
+/** Reads the values of {@code terms} queries from documents, and bitmaps of values. */
+final class TermsLookup {
+    private TermsLookup() {}
+
+    /** Returns the values at the path of the document that the query names. There are none if the document does not exist. */
+    static List<Json> read(Json lookup, QueryContext context) {
+        Map<String, Json> members = lookup.members();
+        members.forEach((key, value) -> {
+            switch (key) {
+                case "index", "id", "path", "routing" -> {
+                    if (!value.isString()) {
+                        throw malformed(
+                                value,
+                                key + " doesn't support values of type: "
+                                        + value.kind().token());
+                    }
+                }
+                case "store" -> value.asBoolean(); // the source has the stored values too
+                default -> throw malformed(value, "unknown field [" + key + "]");
+            }
+        });
+        List<String> missing = List.of("index", "path").stream()
+                .filter(name -> !members.containsKey(name))
+                .toList();
+        if (!missing.isEmpty()) {
+            throw new SearchException(ErrorCode.ILLEGAL_ARGUMENT, "Required " + missing);
+        }
+        if (!members.containsKey("id")) {
+            throw lookup.error(ErrorCode.ILLEGAL_ARGUMENT, "[terms] query lookup element requires specifying the [id]");
+        }
+        ByteString source = context.documents()
+                .read(new IndexedDocuments.Reference(
+                        text(members, "index"), text(members, "id"), text(members, "routing"), "", null));
+        return source == null || source.isEmpty()
+                ? List.of()
+                : Json.parse(source.toByteArray()).valuesAt(text(members, "path"));
+    }
+
+    private static String text(Map<String, Json> members, String name) {
+        Json value = members.get(name);
+        return value == null ? "" : value.text();
+    }
+
+    private static SearchException malformed(Json value, String problem) {
+        return new SearchException(
+                ErrorCode.PARSING, "[" + value.line() + ":" + value.column() + "] [terms_lookup] " + problem);
+    }
+
+    static boolean isBitmap(Json valueType) {
+        return switch (valueType.asText().toLowerCase(Locale.ROOT)) {
+            case "default" -> false;
+            case "bitmap" -> true;
+            default ->
+                throw new SearchException(ErrorCode.ILLEGAL_ARGUMENT, valueType.asText() + " is not valid value_type");
+        };
+    }
+
+    /** @param query for the position in errors */
+    static ByteString bitmap(Json query, List<Json> values) {
+        if (values.size() != 1 || !values.getFirst().isString()) {
+            throw query.error(
+                    ErrorCode.ILLEGAL_ARGUMENT,
+                    "Invalid value for bitmap type: Expected a single-element array with a base64 encoded serialized bitmap.");
+        }
+        try {
+            return ByteString.copyFrom(
+                    Base64.getDecoder().decode(values.getFirst().text()));
+        } catch (IllegalArgumentException malformed) {
+            throw query.error(ErrorCode.ILLEGAL_ARGUMENT, String.valueOf(malformed.getMessage()));
+        }
+    }
+}

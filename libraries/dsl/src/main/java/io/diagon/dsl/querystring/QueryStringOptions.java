@@ -1,0 +1,195 @@
+package io.diagon.dsl.querystring;
+
+import io.diagon.dsl.QueryParameters;
+import io.diagon.dsl.TimeZones;
+import io.diagon.dsl.json.Json;
+import io.diagon.error.ErrorCode;
+import io.diagon.protocol.common.TimeZone;
+import io.diagon.protocol.query.FieldAndBoost;
+import io.diagon.protocol.query.Fuzziness;
+import io.diagon.protocol.query.FuzzyQuery;
+import io.diagon.protocol.query.MultiMatchQuery;
+import io.diagon.protocol.query.Operator;
+import io.diagon.protocol.query.RegexpQuery;
+import io.diagon.protocol.query.WildcardQuery;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** The parameters of a {@code query_string} or {@code simple_query_string}. */
+final class QueryStringOptions {
+    private final boolean lenientByDefault;
+    private final List<FieldAndBoost> fields = new ArrayList<>();
+    private Operator operator = Operator.OR;
+    private MultiMatchQuery.Type type = MultiMatchQuery.Type.BEST_FIELDS;
+    private String analyzer = "";
+    private String quoteAnalyzer = "";
+    private @Nullable Boolean lenient;
+    private @Nullable Float tieBreaker;
+    private boolean sumsFieldScores;
+    private boolean splitOnWhitespace;
+    private TimeZone timeZone = TimeZone.getDefaultInstance();
+    private Fuzziness fuzziness = QueryParameters.FUZZINESS_AUTO;
+    private final FuzzyQuery.Builder fuzzy = FuzzyQuery.newBuilder();
+    private final WildcardQuery.Builder wildcard = WildcardQuery.newBuilder();
+    private final RegexpQuery.Builder regexp = RegexpQuery.newBuilder();
+    private boolean synonymsMatchAllWords;
+    private String quoteFieldSuffix = "";
+    private boolean escapes;
+    private int phraseSlop;
+    private boolean allowLeadingWildcard = true;
+
+    /** @param lenientByDefault the setting {@code index.query_string.lenient} */
+    QueryStringOptions(boolean lenientByDefault) {
+        this.lenientByDefault = lenientByDefault;
+    }
+
+    /** Reads a parameter that both query types have. Returns false for any other parameter. */
+    boolean readSharedParameter(String key, Json value) {
+        switch (key) {
+            case "fields" ->
+                value.asList().forEach(field -> {
+                    if (field.isNull()) {
+                        throw field.error(ErrorCode.PARSING, "[query_string] field name in [fields] cannot be null");
+                    }
+                    fields.add(QueryParameters.fieldAndBoost(field));
+                });
+            case "default_operator" -> operator = QueryParameters.operator(value);
+            case "analyzer" -> analyzer = value.asText();
+            case "lenient" -> lenient = value.asBoolean();
+            case "fuzzy_prefix_length" -> fuzzy.setPrefixLength(QueryParameters.nonNegative(value, key));
+            case "fuzzy_max_expansions" -> fuzzy.setMaxExpansions(QueryParameters.positive(value, key));
+            case "fuzzy_transpositions" -> fuzzy.setTranspositions(value.asBoolean());
+            case "auto_generate_synonyms_phrase_query" -> synonymsMatchAllWords = !value.asBoolean();
+            case "quote_field_suffix" -> quoteFieldSuffix = value.asText();
+            case "analyze_wildcard" -> value.asBoolean();
+            default -> {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    /** Reads a parameter that only {@code query_string} has. Returns false for any other parameter. */
+    boolean readQueryStringParameter(String key, Json value) {
+        switch (key) {
+            case "default_field" -> fields.add(QueryParameters.fieldAndBoost(value));
+            case "type" -> type = QueryParameters.multiMatchType(value);
+            case "quote_analyzer" -> quoteAnalyzer = value.asText();
+            case "tie_breaker" -> tieBreaker = value.asFloat();
+            case "time_zone" -> timeZone = TimeZones.parse(value);
+            case "fuzziness" -> fuzziness = QueryParameters.fuzziness(value);
+            case "phrase_slop" -> phraseSlop = QueryParameters.nonNegative(value, key);
+            case "allow_leading_wildcard" -> allowLeadingWildcard = value.asBoolean();
+            case "escape" -> escapes = value.asBoolean();
+            case "enable_position_increments" -> value.asBoolean();
+            case "rewrite" ->
+                regexp.setRewrite(
+                        wildcard.setRewrite(QueryParameters.rewrite(value)).getRewrite());
+            case "fuzzy_rewrite" -> fuzzy.setRewrite(QueryParameters.rewrite(value));
+            case "max_determinized_states" -> regexp.setMaxDeterminizedStates(QueryParameters.positive(value, key));
+            default -> {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    /** Returns the fields to search: all fields unless the request names some. */
+    List<FieldAndBoost> fields() {
+        return fields.isEmpty()
+                ? List.of(FieldAndBoost.newBuilder().setField("*").build())
+                : fields;
+    }
+
+    Operator operator() {
+        return operator;
+    }
+
+    MultiMatchQuery.Type type() {
+        return type;
+    }
+
+    String analyzer() {
+        return analyzer;
+    }
+
+    String quoteAnalyzer() {
+        return quoteAnalyzer.isEmpty() ? analyzer : quoteAnalyzer;
+    }
+
+    /** Defaults to true when all fields are searched, because a text can not be parsed as a value of every numeric field. */
+    boolean lenient() {
+        return lenient == null
+                ? lenientByDefault
+                        || fields().stream().anyMatch(field -> field.getField().equals("*"))
+                : lenient;
+    }
+
+    @Nullable
+    Float tieBreaker() {
+        return tieBreaker;
+    }
+
+    /** Scores a word by the sum over its fields. A phrase keeps the score of its best field. */
+    void sumFieldScores() {
+        sumsFieldScores = true;
+        tieBreaker = 1f;
+    }
+
+    @Nullable
+    Float phraseTieBreaker() {
+        return sumsFieldScores ? null : tieBreaker;
+    }
+
+    /** Makes each word of a text field a clause of its own, so that {@code minimum_should_match} counts words. */
+    void enableSplitOnWhitespace() {
+        splitOnWhitespace = true;
+    }
+
+    boolean splitOnWhitespace() {
+        return splitOnWhitespace;
+    }
+
+    TimeZone timeZone() {
+        return timeZone;
+    }
+
+    Fuzziness fuzziness() {
+        return fuzziness;
+    }
+
+    /** Returns a new query with the options of fuzzy clauses. The next two methods do the same for their clauses. */
+    FuzzyQuery.Builder newFuzzy() {
+        return fuzzy.clone();
+    }
+
+    WildcardQuery.Builder newWildcard() {
+        return wildcard.clone();
+    }
+
+    RegexpQuery.Builder newRegexp() {
+        return regexp.clone();
+    }
+
+    boolean synonymsMatchAllWords() {
+        return synonymsMatchAllWords;
+    }
+
+    String quoteFieldSuffix() {
+        return quoteFieldSuffix;
+    }
+
+    /** Whether the operators in the query are plain text. */
+    boolean escapes() {
+        return escapes;
+    }
+
+    int phraseSlop() {
+        return phraseSlop;
+    }
+
+    boolean allowLeadingWildcard() {
+        return allowLeadingWildcard;
+    }
+}

@@ -1,0 +1,175 @@
+package io.diagon.dsl.reduce;
+
+import com.google.protobuf.ByteString;
+import io.diagon.dsl.json.RawJson;
+import io.diagon.protocol.aggregation.Aggregation;
+import io.diagon.protocol.aggregation.PartialAggregation;
+import io.diagon.protocol.aggregation.TermsAggregation;
+import io.diagon.protocol.common.ValueFormat;
+import io.diagon.protocol.search.FetchedHits;
+import io.diagon.protocol.search.InnerHits;
+import java.util.IdentityHashMap;
+import java.util.List;
+import java.util.Locale;
+import tools.jackson.core.JsonGenerator;
+
+/** Writes the merged aggregation results into a response. */
+public final class AggregationWriter {
+    /** Writes the result of a {@code top_hits} aggregation. Gets the same request object for all buckets. */
+    @FunctionalInterface
+    public interface TopHitsWriter {
+        void write(InnerHits request, FetchedHits hits);
+    }
+
+    private final JsonGenerator json;
+    private final TopHitsWriter topHits;
+    private final IdentityHashMap<Aggregation, InnerHits> topHitsRequests = new IdentityHashMap<>();
+    private final boolean typedKeys;
+    private final BucketWriter buckets;
+
+    /** @param typedKeys whether names have their type as a prefix, such as {@code avg#price}. Some clients need it to deserialize responses. */
+    public AggregationWriter(JsonGenerator json, boolean typedKeys, TopHitsWriter topHits) {
+        this.topHits = topHits;
+        this.json = json;
+        this.typedKeys = typedKeys;
+        this.buckets = new BucketWriter(json, this);
+    }
+
+    /** Writes the results as members of the current object. */
+    public void write(List<Aggregation> aggregations, List<PartialAggregation> partials) {
+        for (int i = 0; i < aggregations.size(); i++) {
+            write(aggregations.get(i), partials.get(i));
+        }
+    }
+
+    private void write(Aggregation aggregation, PartialAggregation partial) {
+        if (partial.getKindCase() == PartialAggregation.KindCase.KIND_NOT_SET) {
+            return; // a pipeline aggregation without a result for this bucket
+        }
+        json.writeName(typedKeys ? typeKey(aggregation, partial) + '#' + aggregation.getName() : aggregation.getName());
+        json.writeStartObject();
+        ByteString meta = aggregation.getMeta();
+        if (!meta.isEmpty()) {
+            json.writeName("meta");
+            RawJson.write(json, meta);
+        }
+        switch (aggregation.getKindCase()) {
+            case TERMS -> buckets.terms(aggregation, partial);
+            case COMPOSITE -> buckets.composite(aggregation, partial);
+            case HISTOGRAM, DATE_HISTOGRAM -> buckets.histogram(aggregation, partial);
+            case AUTO_HISTOGRAM -> buckets.autoHistogram(aggregation, partial);
+            case RANGE -> buckets.ranges(aggregation, partial);
+            case FILTERS, NESTED, SAMPLER, JOIN -> buckets.filters(aggregation, partial);
+            case TOP_HITS ->
+                topHits.write(
+                        topHitsRequests.computeIfAbsent(aggregation, TopHitsMerger::request),
+                        TopHitsMerger.hits(partial));
+            default -> new MetricWriter(json).write(aggregation, partial);
+        }
+        json.writeEndObject();
+    }
+
+    private static String typeKey(Aggregation aggregation, PartialAggregation partial) {
+        TermsAggregation terms = aggregation.getTerms();
+        if (terms.getMaxDocCount() > 0) {
+            String key = termsKey(partial);
+            return partial.hasFormat() ? key.charAt(0) + "rareterms" : key;
+        }
+        if (terms.hasSource() && !terms.hasGrid()) {
+            return (terms.hasSignificance() ? "sig" : "") + termsKey(partial);
+        }
+        if (aggregation.hasSampler()) {
+            return "sampler";
+        }
+        return switch (aggregation.getKindCase()) {
+            case PERCENTILES, PERCENTILE_RANKS -> (partial.hasHdr() ? "hdr_" : "tdigest_") + typeName(aggregation);
+            case PIPELINE ->
+                switch (aggregation.getPipeline().getType()) {
+                    case CUMULATIVE_SUM, SERIAL_DIFF, MOVING_FN, MOVING_AVG, BUCKET_SCRIPT, AVG_BUCKET, SUM_BUCKET ->
+                        "simple_value";
+                    case MIN_BUCKET, MAX_BUCKET -> "bucket_metric_value";
+                    default -> typeName(aggregation);
+                };
+            default -> typeName(aggregation);
+        };
+    }
+
+    /** Returns the name that error messages have for a result, such as {@code LongTerms}. */
+    public static String className(Aggregation aggregation, PartialAggregation partial) {
+        if (aggregation.hasTerms() && !aggregation.getTerms().hasGrid()) {
+            String prefix =
+                    switch (termsKey(partial)) {
+                        case "lterms" -> "Long";
+                        case "dterms" -> "Double";
+                        case "ulterms" -> "UnsignedLong";
+                        default -> "String";
+                    };
+            return prefix + "Terms";
+        }
+        StringBuilder name = new StringBuilder("Internal");
+        for (String word : typeName(aggregation).split("_", -1)) {
+            name.append(Character.toUpperCase(word.charAt(0))).append(word.substring(1));
+        }
+        return name.toString();
+    }
+
+    private static String termsKey(PartialAggregation partial) {
+        ValueFormat.Kind kind = partial.getFormat().getKind();
+        return switch (kind) {
+            case LONG, BOOLEAN, DATE, DATE_NANOS -> "lterms";
+            case DOUBLE -> "dterms";
+            case UNSIGNED_LONG -> "ulterms";
+            case KIND_UNSPECIFIED, STRING, IP, GEO_POINT, UNRECOGNIZED -> "sterms";
+        };
+    }
+
+    private static String termsName(TermsAggregation terms) {
+        if (terms.hasSignificance()) {
+            return terms.getSignificantText() ? "significant_text" : "significant_terms";
+        }
+        if (terms.hasGrid()) {
+            return terms.getGrid().getTiles() ? "geotile_grid" : "geohash_grid";
+        }
+        if (terms.hasAdjacencyMatrix()) {
+            return "adjacency_matrix";
+        }
+        if (terms.getKeySourcesCount() > 0) {
+            return "multi_terms";
+        }
+        return terms.getMaxDocCount() > 0 ? "rare_terms" : "terms";
+    }
+
+    /** Returns the name of the aggregation type in requests, such as {@code date_range}. */
+    static String typeName(Aggregation aggregation) {
+        String single = aggregation.getFilters().getSingleBucketType();
+        if (!single.isEmpty()) {
+            return single;
+        }
+        if (aggregation.hasTerms()) {
+            return termsName(aggregation.getTerms());
+        }
+        if (aggregation.getNested().getReverse()) {
+            return "reverse_nested";
+        }
+        if (aggregation.hasJoin()) {
+            return aggregation.getJoin().getParent() ? "parent" : "children";
+        }
+        if (aggregation.getRange().getIp()) {
+            return "ip_range";
+        }
+        if (aggregation.hasAutoHistogram()) {
+            return aggregation.getAutoHistogram().getDate() ? "auto_date_histogram" : "variable_width_histogram";
+        }
+        if (aggregation.getSampler().hasSource()) {
+            return "diversified_sampler";
+        }
+        if (aggregation.getRange().hasDistance()) {
+            return "geo_distance";
+        }
+        if (aggregation.hasPipeline()) {
+            return aggregation.getPipeline().getType().name().toLowerCase(Locale.ROOT);
+        }
+        boolean dates = aggregation.hasRange() && aggregation.getRange().getDate();
+        return dates ? "date_range" : aggregation.getKindCase().name().toLowerCase(Locale.ROOT);
+    }
+}

@@ -1,0 +1,126 @@
+package io.diagon.dsl.reduce;
+
+import io.diagon.dsl.format.ValueFormatter;
+import io.diagon.protocol.aggregation.Aggregation;
+import io.diagon.protocol.aggregation.FiltersAggregation;
+import io.diagon.protocol.aggregation.PartialAggregation;
+import io.diagon.protocol.aggregation.RangePartial;
+import io.diagon.protocol.aggregation.TermsPartial;
+import io.diagon.protocol.aggregation.ValueSource;
+import io.diagon.protocol.common.TimeZone;
+import io.diagon.protocol.common.ValueFormat;
+import java.time.ZoneId;
+import java.time.ZoneOffset;
+
+/** Formats the keys of the buckets of one aggregation. Not thread-safe. */
+public final class BucketKeys {
+    private final Aggregation aggregation;
+    private final ValueFormatter formatter;
+    private final CompositeKeys composite;
+
+    public BucketKeys(Aggregation aggregation, PartialAggregation partial) {
+        this.aggregation = aggregation;
+        this.formatter = formatter(aggregation, partial);
+        this.composite = new CompositeKeys(aggregation, partial.getTerms());
+    }
+
+    private static ValueFormatter formatter(Aggregation aggregation, PartialAggregation partial) {
+        ValueFormat format = partial.getFormat();
+        return switch (aggregation.getKindCase()) {
+            case DATE_HISTOGRAM ->
+                new ValueFormatter(
+                        withKind(format, ValueFormat.Kind.DATE),
+                        aggregation.getDateHistogram().getSource().getFormat(),
+                        DateRounding.zone(aggregation.getDateHistogram()));
+            case AUTO_HISTOGRAM ->
+                new ValueFormatter(
+                        format,
+                        aggregation.getAutoHistogram().getSource().getFormat(),
+                        zone(
+                                aggregation.getAutoHistogram().hasTimeZone(),
+                                aggregation.getAutoHistogram().getTimeZone()));
+            case RANGE -> {
+                boolean dates = aggregation.getRange().getDate();
+                yield new ValueFormatter(
+                        withKind(format, dates ? ValueFormat.Kind.DATE : ValueFormat.Kind.DOUBLE),
+                        aggregation.getRange().getSource().getFormat(),
+                        zone(
+                                aggregation.getRange().hasTimeZone(),
+                                aggregation.getRange().getTimeZone()));
+            }
+            default -> {
+                ValueSource source = aggregation.hasTerms()
+                        ? aggregation.getTerms().getSource()
+                        : aggregation.getHistogram().getSource();
+                yield new ValueFormatter(format, source.getFormat(), ZoneOffset.UTC);
+            }
+        };
+    }
+
+    private static ZoneId zone(boolean isSet, TimeZone zone) {
+        return isSet ? ZoneId.of(zone.getId()) : ZoneOffset.UTC;
+    }
+
+    private static ValueFormat withKind(ValueFormat format, ValueFormat.Kind kind) {
+        return format.toBuilder().setKind(kind).build();
+    }
+
+    ValueFormatter formatter() {
+        return formatter;
+    }
+
+    /** Formats the keys of {@code multi_terms}. */
+    CompositeKeys composite() {
+        return composite;
+    }
+
+    /** Whether the buckets are those of a histogram of dates. */
+    public static boolean areDates(Aggregation aggregation) {
+        return aggregation.hasDateHistogram() || aggregation.getAutoHistogram().getDate();
+    }
+
+    public String term(TermsPartial.Bucket bucket) {
+        if (aggregation.getTerms().hasGrid()) {
+            return GeoMetrics.cell(aggregation.getTerms().getGrid(), bucket.getLongKey());
+        }
+        if (bucket.getCompositeKeyCount() > 0) {
+            return composite.text(bucket.getCompositeKeyList());
+        }
+        return switch (bucket.getKeyCase()) {
+            case STRING_KEY -> formatter.text(bucket.getStringKey().toByteArray());
+            case LONG_KEY -> formatter.text(bucket.getLongKey());
+            case DOUBLE_KEY -> formatter.text(bucket.getDoubleKey());
+            case UNSIGNED_LONG_KEY -> Long.toUnsignedString(bucket.getUnsignedLongKey());
+            case KEY_NOT_SET -> "";
+        };
+    }
+
+    public String histogram(double key) {
+        return areDates(aggregation) ? formatter.text((long) key) : formatter.text(key);
+    }
+
+    /** Returns the key of the next bucket of a histogram. */
+    public double next(double key) {
+        return HistogramMerger.next(aggregation).applyAsDouble(key);
+    }
+
+    /** @param i the position of the bucket in the result */
+    public String range(RangePartial ranges, int i) {
+        String requested =
+                aggregation.getRange().getRanges(ranges.getPositions(i)).getKey();
+        return requested.isEmpty() ? bound(ranges.getFrom(i)) + '-' + bound(ranges.getTo(i)) : requested;
+    }
+
+    private String bound(double bound) {
+        return Double.isInfinite(bound) ? "*" : formatter.text(bound);
+    }
+
+    /** @param position the position of the filter in the request */
+    public String filter(int position) {
+        FiltersAggregation filters = aggregation.getFilters();
+        if (position == filters.getFiltersCount()) {
+            return filters.getOtherBucketKey();
+        }
+        return filters.getKeysCount() == 0 ? Integer.toString(position) : filters.getKeys(position);
+    }
+}

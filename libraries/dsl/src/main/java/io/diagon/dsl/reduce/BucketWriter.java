@@ -1,0 +1,245 @@
+package io.diagon.dsl.reduce;
+
+import io.diagon.dsl.format.ValueFormatter;
+import io.diagon.protocol.aggregation.Aggregation;
+import io.diagon.protocol.aggregation.AutoHistogramAggregation;
+import io.diagon.protocol.aggregation.FiltersAggregation;
+import io.diagon.protocol.aggregation.FiltersPartial;
+import io.diagon.protocol.aggregation.HistogramPartial;
+import io.diagon.protocol.aggregation.PartialAggregation;
+import io.diagon.protocol.aggregation.RangeAggregation;
+import io.diagon.protocol.aggregation.RangePartial;
+import io.diagon.protocol.aggregation.TermsPartial;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JsonGenerator;
+
+/** Writes the buckets of bucket aggregations: as an array, or as an object if the request has {@code keyed}. */
+final class BucketWriter {
+    private final JsonGenerator json;
+    private final AggregationWriter aggregations;
+
+    BucketWriter(JsonGenerator json, AggregationWriter aggregations) {
+        this.json = json;
+        this.aggregations = aggregations;
+    }
+
+    void terms(Aggregation aggregation, PartialAggregation partial) {
+        TermsPartial terms = partial.getTerms();
+        BucketKeys keys = new BucketKeys(aggregation, partial);
+        boolean isSignificant = aggregation.getTerms().hasSignificance();
+        boolean isGrid = aggregation.getTerms().hasGrid();
+        if (isSignificant) {
+            json.writeNumberProperty("doc_count", terms.getDocCount());
+            json.writeNumberProperty("bg_count", terms.getBackgroundDocCount());
+        } else if (!isGrid
+                && !aggregation.getTerms().hasAdjacencyMatrix()
+                && aggregation.getTerms().getMaxDocCount() == 0) {
+            json.writeNumberProperty("doc_count_error_upper_bound", terms.getDocCountErrorUpperBound());
+            json.writeNumberProperty("sum_other_doc_count", terms.getSumOtherDocCount());
+        }
+        start(false);
+        for (TermsPartial.Bucket bucket : terms.getBucketsList()) {
+            startBucket(null);
+            if (bucket.getCompositeKeyCount() > 0) {
+                keys.composite().writeArray(bucket.getCompositeKeyList(), json);
+            } else if (isGrid) {
+                json.writeStringProperty("key", keys.term(bucket));
+            } else {
+                writeKey(bucket, keys.formatter());
+            }
+            json.writeNumberProperty("doc_count", bucket.getDocCount());
+            if (isSignificant) {
+                json.writeNumberProperty("score", bucket.getScore());
+                json.writeNumberProperty("bg_count", bucket.getBackgroundDocCount());
+            }
+            if (aggregation.getTerms().getShowTermDocCountError()) {
+                json.writeNumberProperty("doc_count_error_upper_bound", bucket.getDocCountError());
+            }
+            aggregations.write(aggregation.getSubAggregationsList(), bucket.getSubAggregationsList());
+            json.writeEndObject();
+        }
+        end(false);
+    }
+
+    void composite(Aggregation aggregation, PartialAggregation partial) {
+        TermsPartial composite = partial.getTerms();
+        CompositeKeys keys = new CompositeKeys(aggregation, composite);
+        if (composite.getAfterKeyCount() > 0) {
+            keys.writeObject("after_key", composite.getAfterKeyList(), json);
+        }
+        start(false);
+        for (TermsPartial.Bucket bucket : composite.getBucketsList()) {
+            startBucket(null);
+            keys.writeObject("key", bucket.getCompositeKeyList(), json);
+            json.writeNumberProperty("doc_count", bucket.getDocCount());
+            aggregations.write(aggregation.getSubAggregationsList(), bucket.getSubAggregationsList());
+            json.writeEndObject();
+        }
+        end(false);
+    }
+
+    private void writeKey(TermsPartial.Bucket bucket, ValueFormatter formatter) {
+        switch (bucket.getKeyCase()) {
+            case STRING_KEY ->
+                json.writeStringProperty(
+                        "key", formatter.text(bucket.getStringKey().toByteArray()));
+            case LONG_KEY -> {
+                json.writeNumberProperty("key", bucket.getLongKey());
+                if (formatter.hasStringForm()) {
+                    json.writeStringProperty("key_as_string", formatter.text(bucket.getLongKey()));
+                }
+            }
+            case DOUBLE_KEY -> writeNumber("key", bucket.getDoubleKey(), formatter);
+            case UNSIGNED_LONG_KEY -> {
+                json.writeName("key");
+                json.writeNumber(Long.toUnsignedString(bucket.getUnsignedLongKey()));
+            }
+            case KEY_NOT_SET -> json.writeStringProperty("key", "");
+        }
+    }
+
+    void histogram(Aggregation aggregation, PartialAggregation partial) {
+        boolean keyed = aggregation.getHistogram().getKeyed()
+                || aggregation.getDateHistogram().getKeyed();
+        histogram(aggregation, partial.getHistogram(), keyed, new BucketKeys(aggregation, partial));
+    }
+
+    private void histogram(Aggregation aggregation, HistogramPartial histogram, boolean keyed, BucketKeys keys) {
+        boolean dates = !aggregation.hasHistogram();
+        start(keyed);
+        for (int i = 0; i < histogram.getDocCountsCount(); i++) {
+            String text = keys.histogram(dates ? histogram.getLongKeys(i) : histogram.getKeys(i));
+            startBucket(keyed ? text : null);
+            if (keys.formatter().hasStringForm()) {
+                json.writeStringProperty("key_as_string", text);
+            }
+            if (dates) {
+                json.writeNumberProperty("key", histogram.getLongKeys(i));
+            } else {
+                json.writeNumberProperty("key", histogram.getKeys(i));
+            }
+            endBucket(aggregation, histogram.getDocCounts(i), histogram.getSubAggregationsList(), i);
+        }
+        end(keyed);
+    }
+
+    void autoHistogram(Aggregation aggregation, PartialAggregation partial) {
+        AutoHistogramAggregation request = aggregation.getAutoHistogram();
+        HistogramPartial histogram = partial.getHistogram();
+        BucketKeys keys = new BucketKeys(aggregation, partial);
+        if (request.getDate()) {
+            histogram(aggregation, histogram, false, keys);
+            json.writeStringProperty("interval", histogram.getInterval());
+            return;
+        }
+        start(false);
+        for (int i = 0; i < histogram.getDocCountsCount(); i++) {
+            startBucket(null);
+            writeNumber("min", histogram.getMinimums(i), keys.formatter());
+            writeNumber("key", histogram.getKeys(i), keys.formatter());
+            writeNumber("max", histogram.getMaximums(i), keys.formatter());
+            endBucket(aggregation, histogram.getDocCounts(i), histogram.getSubAggregationsList(), i);
+        }
+        end(false);
+    }
+
+    void ranges(Aggregation aggregation, PartialAggregation partial) {
+        RangeAggregation request = aggregation.getRange();
+        RangePartial ranges = partial.getRange();
+        BucketKeys keys = new BucketKeys(aggregation, partial);
+        start(request.getKeyed());
+        for (int i = 0; i < ranges.getDocCountsCount(); i++) {
+            double from = ranges.getFrom(i);
+            double to = ranges.getTo(i);
+            String key = keys.range(ranges, i);
+            startBucket(request.getKeyed() ? key : null);
+            if (!request.getKeyed()) {
+                json.writeStringProperty("key", key);
+            }
+            if (request.getIp()) {
+                RangeAggregation.Range requested = request.getRanges(ranges.getPositions(i));
+                writeAddress("from", requested.getFromDate());
+                writeAddress("to", requested.getToDate());
+                endBucket(aggregation, ranges.getDocCounts(i), ranges.getSubAggregationsList(), i);
+                continue;
+            }
+            if (!Double.isInfinite(from)) {
+                writeNumber("from", from, keys.formatter());
+            }
+            if (!Double.isInfinite(to)) {
+                writeNumber("to", to, keys.formatter());
+            }
+            endBucket(aggregation, ranges.getDocCounts(i), ranges.getSubAggregationsList(), i);
+        }
+        end(request.getKeyed());
+    }
+
+    private void writeAddress(String name, String address) {
+        if (!address.isEmpty()) {
+            json.writeStringProperty(name, address);
+        }
+    }
+
+    void filters(Aggregation aggregation, PartialAggregation partial) {
+        FiltersAggregation request = aggregation.getFilters();
+        FiltersPartial filters = partial.getFilters();
+        if (aggregation.hasNested()
+                || aggregation.hasSampler()
+                || aggregation.hasJoin()
+                || !request.getSingleBucketType().isEmpty()) {
+            writeBucket(aggregation, filters.getDocCounts(0), filters.getSubAggregationsList(), 0);
+            return;
+        }
+        boolean named = request.getKeysCount() > 0;
+        BucketKeys keys = new BucketKeys(aggregation, partial);
+        start(named);
+        for (int i = 0; i < filters.getDocCountsCount(); i++) {
+            startBucket(named ? keys.filter(filters.getPositions(i)) : null);
+            endBucket(aggregation, filters.getDocCounts(i), filters.getSubAggregationsList(), i);
+        }
+        end(named);
+    }
+
+    private void writeNumber(String name, double value, ValueFormatter formatter) {
+        json.writeNumberProperty(name, value);
+        if (formatter.hasStringForm()) {
+            json.writeStringProperty(name + "_as_string", formatter.text(value));
+        }
+    }
+
+    private void start(boolean keyed) {
+        if (keyed) {
+            json.writeObjectPropertyStart("buckets");
+        } else {
+            json.writeArrayPropertyStart("buckets");
+        }
+    }
+
+    private void startBucket(@Nullable String name) {
+        if (name != null) {
+            json.writeName(name);
+        }
+        json.writeStartObject();
+    }
+
+    private void endBucket(Aggregation aggregation, long docCount, List<PartialAggregation> partials, int bucket) {
+        writeBucket(aggregation, docCount, partials, bucket);
+        json.writeEndObject();
+    }
+
+    /** @param partials the sub-aggregations of all buckets, bucket by bucket */
+    private void writeBucket(Aggregation aggregation, long docCount, List<PartialAggregation> partials, int bucket) {
+        json.writeNumberProperty("doc_count", docCount);
+        aggregations.write(
+                aggregation.getSubAggregationsList(), AggregationReducer.ofBucket(aggregation, partials, bucket));
+    }
+
+    private void end(boolean keyed) {
+        if (keyed) {
+            json.writeEndObject();
+        } else {
+            json.writeEndArray();
+        }
+    }
+}

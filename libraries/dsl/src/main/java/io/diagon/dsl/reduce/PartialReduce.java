@@ -1,0 +1,53 @@
+package io.diagon.dsl.reduce;
+
+import io.diagon.protocol.aggregation.Aggregation;
+import io.diagon.protocol.aggregation.PartialAggregation;
+import io.diagon.protocol.aggregation.TermsAggregation;
+import java.util.List;
+
+/** Merges the aggregations of some shards into what one shard with all their documents could have returned, for a later reduce with the other shards. */
+public final class PartialReduce {
+    private final Aggregation aggregations;
+
+    /** @param aggregations for which {@link #isPossible} is true */
+    public PartialReduce(List<Aggregation> aggregations) {
+        this.aggregations = withAllBuckets(
+                Aggregation.newBuilder().addAllSubAggregations(aggregations).build());
+    }
+
+    /** Whether a merged result can be merged again. */
+    public static boolean isPossible(Aggregation aggregation) {
+        boolean own =
+                switch (aggregation.getKindCase()) {
+                    case TERMS -> isPossible(aggregation.getTerms());
+                    case HISTOGRAM, DATE_HISTOGRAM, RANGE, FILTERS, NESTED -> true;
+                    case AVG, MIN, MAX, SUM, VALUE_COUNT, STATS, EXTENDED_STATS, WEIGHTED_AVG, CARDINALITY -> true;
+                    default -> false;
+                };
+        return own && aggregation.getSubAggregationsList().stream().allMatch(PartialReduce::isPossible);
+    }
+
+    private static boolean isPossible(TermsAggregation terms) {
+        return !terms.hasSignificance() && terms.getMaxDocCount() == 0 && terms.getKeySourcesCount() == 0;
+    }
+
+    /** @param shards for each shard, its partial results in the order of the request */
+    public List<PartialAggregation> merge(List<List<PartialAggregation>> shards) {
+        return new AggregationReducer(Integer.MAX_VALUE).mergeSubAggregations(aggregations, shards);
+    }
+
+    /** Lets the aggregation keep the buckets that have too few documents so far, and add no empty ones. */
+    private static Aggregation withAllBuckets(Aggregation aggregation) {
+        Aggregation.Builder all = aggregation.toBuilder();
+        switch (aggregation.getKindCase()) {
+            case TERMS -> all.getTermsBuilder().setSize(Integer.MAX_VALUE).setMinDocCount(0);
+            case HISTOGRAM -> all.getHistogramBuilder().setMinDocCount(1);
+            case DATE_HISTOGRAM -> all.getDateHistogramBuilder().setMinDocCount(1);
+            default -> {}
+        }
+        for (int i = 0; i < aggregation.getSubAggregationsCount(); i++) {
+            all.setSubAggregations(i, withAllBuckets(aggregation.getSubAggregations(i)));
+        }
+        return all.build();
+    }
+}

@@ -1,0 +1,195 @@
+package io.diagon.dsl.reduce;
+
+import io.diagon.protocol.aggregation.PartialAggregation;
+import io.diagon.protocol.aggregation.PercentilesPartial;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+
+/**
+ * Merges the t-digests (Dunning and Ertl 2019) that the engines of the shards have built. Coordinators also run on platforms without the engine's
+ * native library, so they merge in Java. The engine's {@code quantile} returns the same values, because shards choose their first terms by them.
+ */
+final class TDigest {
+    private final PercentilesPartial digest;
+    private final double totalWeight;
+
+    TDigest(PercentilesPartial digest) {
+        this.digest = digest;
+        double total = 0;
+        for (int i = 0; i < digest.getWeightsCount(); i++) {
+            total += digest.getWeights(i);
+        }
+        this.totalWeight = total;
+    }
+
+    static PercentilesPartial merge(List<PartialAggregation> partials, double compression) {
+        List<double[]> centroids = new ArrayList<>();
+        double min = Double.POSITIVE_INFINITY;
+        double max = Double.NEGATIVE_INFINITY;
+        double total = 0;
+        for (PartialAggregation partial : partials) {
+            PercentilesPartial shard = partial.getPercentiles();
+            if (shard.getMeansCount() == 0) {
+                continue;
+            }
+            min = Math.min(min, shard.getMin());
+            max = Math.max(max, shard.getMax());
+            for (int i = 0; i < shard.getMeansCount(); i++) {
+                centroids.add(new double[] {shard.getMeans(i), shard.getWeights(i)});
+                total += shard.getWeights(i);
+            }
+        }
+        double[][] sorted = centroids.toArray(double[][]::new);
+        Arrays.sort(sorted, (a, b) -> {
+            int byMean = Double.compare(a[0], b[0]);
+            return byMean != 0 ? byMean : Double.compare(a[1], b[1]);
+        });
+        PercentilesPartial.Builder merged =
+                PercentilesPartial.newBuilder().setMin(min).setMax(max).setCompression(compression);
+        // Clusters of different shards overlap, but quantile() needs disjoint clusters.
+        return sorted.length == 0 ? merged.build() : compress(sorted, total, compression, merged);
+    }
+
+    /** Joins adjacent centroids while their cluster stays within one unit of the scale function k1. */
+    private static PercentilesPartial compress(
+            double[][] sorted, double total, double compression, PercentilesPartial.Builder merged) {
+        double mean = sorted[0][0];
+        double weight = sorted[0][1];
+        double before = 0;
+        double limit = total * nextQuantile(0, compression);
+        for (int i = 1; i < sorted.length; i++) {
+            double nextWeight = sorted[i][1];
+            if (before + weight + nextWeight <= limit) {
+                weight += nextWeight;
+                mean = interpolate(mean, sorted[i][0], nextWeight / weight);
+            } else {
+                merged.addMeans(mean).addWeights(weight);
+                before += weight;
+                limit = total * nextQuantile(before / total, compression);
+                mean = sorted[i][0];
+                weight = nextWeight;
+            }
+        }
+        return merged.addMeans(mean).addWeights(weight).build();
+    }
+
+    /** Interpolates between two numbers. Their distance can exceed the range of a double. */
+    private static double interpolate(double from, double to, double part) {
+        double distance = to - from;
+        return Double.isInfinite(distance) ? from * (1 - part) + to * part : from + distance * part;
+    }
+
+    /** Returns the quantile one unit of the scale function further: k1(q) = compression / (2 pi) * asin(2q - 1). */
+    private static double nextQuantile(double quantile, double compression) {
+        double k = Math.asin(2 * Math.min(1, quantile) - 1) + 2 * Math.PI / compression;
+        return k >= Math.PI / 2 ? 1 : (Math.sin(k) + 1) / 2;
+    }
+
+    /** Interpolates between centroids. Single values, the minimum and the maximum are exact. Returns NaN if there are no values. */
+    double quantile(double quantile) {
+        int count = digest.getMeansCount();
+        if (count == 0) {
+            return Double.NaN;
+        }
+        if (count == 1 && digest.getWeights(0) == 1) {
+            return digest.getMeans(0);
+        }
+        double index = quantile * totalWeight;
+        double firstWeight = digest.getWeights(0);
+        double lastWeight = digest.getWeights(count - 1);
+        if (index < 1) {
+            return digest.getMin();
+        }
+        if (index > totalWeight - 1) {
+            return digest.getMax();
+        }
+        if (firstWeight > 1 && index < firstWeight / 2) {
+            // one value of the cluster is the minimum
+            return interpolate(digest.getMin(), digest.getMeans(0), (index - 1) / (firstWeight / 2 - 1));
+        }
+        if (lastWeight > 1 && totalWeight - index <= lastWeight / 2) {
+            double fromEnd = (totalWeight - index - 1) / (lastWeight / 2 - 1);
+            return interpolate(digest.getMax(), digest.getMeans(count - 1), fromEnd);
+        }
+        return amongCentroids(index, firstWeight / 2);
+    }
+
+    /** Returns the share of the values that are below a value, with half of those that are equal to it. */
+    double rank(double value) {
+        int count = digest.getMeansCount();
+        if (count == 0) {
+            return Double.NaN;
+        }
+        if (value < digest.getMin() || value > digest.getMax()) {
+            return value < digest.getMin() ? 0 : 1;
+        }
+        double below = 0;
+        double equal = 0;
+        int next = 0;
+        for (; next < count && digest.getMeans(next) <= value; next++) {
+            if (digest.getMeans(next) < value) {
+                below += digest.getWeights(next);
+            } else {
+                equal += digest.getWeights(next);
+            }
+        }
+        if (equal > 0) {
+            return (below + equal / 2) / totalWeight;
+        }
+        // The minimum and the maximum are single values within the outermost clusters.
+        if (value == digest.getMin() || value == digest.getMax()) {
+            return value == digest.getMin() ? 0.5 / totalWeight : 1 - 0.5 / totalWeight;
+        }
+        double left = next == 0 ? digest.getMin() : digest.getMeans(next - 1);
+        double right = next == count ? digest.getMax() : digest.getMeans(next);
+        double from = next == 0 ? 1 : below - halfOfCluster(next - 1);
+        double to = next == count ? totalWeight - 1 : below + halfOfCluster(next);
+        return interpolate(from, to, (value - left) / (right - left)) / totalWeight;
+    }
+
+    /** A cluster of one value is exact: the ranks around it are not interpolated. */
+    private double halfOfCluster(int i) {
+        return digest.getWeights(i) == 1 ? 0 : digest.getWeights(i) / 2;
+    }
+
+    double medianAbsoluteDeviation() {
+        double median = quantile(0.5);
+        PercentilesPartial.Builder deviations =
+                PercentilesPartial.newBuilder().setMin(Double.POSITIVE_INFINITY).addAllWeights(digest.getWeightsList());
+        for (double mean : digest.getMeansList()) {
+            double deviation = Math.abs(mean - median);
+            deviations.addMeans(deviation);
+            deviations
+                    .setMin(Math.min(deviations.getMin(), deviation))
+                    .setMax(Math.max(deviations.getMax(), deviation));
+        }
+        PartialAggregation unsorted =
+                PartialAggregation.newBuilder().setPercentiles(deviations).build();
+        return new TDigest(merge(List.of(unsorted), digest.getCompression())).quantile(0.5);
+    }
+
+    private double amongCentroids(double index, double firstMiddle) {
+        double middle = firstMiddle;
+        for (int i = 0; i + 1 < digest.getMeansCount(); i++) {
+            double step = (digest.getWeights(i) + digest.getWeights(i + 1)) / 2;
+            if (middle + step > index) {
+                boolean leftSingle = digest.getWeights(i) == 1;
+                boolean rightSingle = digest.getWeights(i + 1) == 1;
+                if (leftSingle && index - middle < 0.5) {
+                    return digest.getMeans(i);
+                }
+                if (rightSingle && middle + step - index <= 0.5) {
+                    return digest.getMeans(i + 1);
+                }
+                double fromLeft = index - middle - (leftSingle ? 0.5 : 0);
+                double fromRight = middle + step - index - (rightSingle ? 0.5 : 0);
+                double left = digest.getMeans(i);
+                double right = digest.getMeans(i + 1);
+                return Math.clamp(interpolate(left, right, fromLeft / (fromLeft + fromRight)), left, right);
+            }
+            middle += step;
+        }
+        return digest.getMax();
+    }
+}

@@ -1,0 +1,84 @@
+package io.diagon.dsl.reduce;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.InvalidProtocolBufferException;
+import io.diagon.error.ErrorCode;
+import io.diagon.error.SearchException;
+import io.diagon.protocol.aggregation.Aggregation;
+import io.diagon.protocol.aggregation.PartialAggregation;
+import io.diagon.protocol.search.FetchedHits;
+import io.diagon.protocol.search.InnerHits;
+import io.diagon.protocol.search.SortField;
+import io.diagon.protocol.search.TopHits;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+
+/** Merges the partial results of {@code top_hits} aggregations: the best hits of each shard. */
+public final class TopHitsMerger {
+    private record Hit(FetchedHits shard, int position) {
+        float score() {
+            return shard.getTopHits().getScores(position);
+        }
+    }
+
+    private TopHitsMerger() {}
+
+    /** Returns the hits that a {@code top_hits} aggregation asks for. */
+    public static InnerHits request(Aggregation aggregation) {
+        try {
+            return InnerHits.parseFrom(aggregation.getTopHits());
+        } catch (InvalidProtocolBufferException malformed) {
+            throw new SearchException(ErrorCode.INTERNAL, "top_hits request is malformed", malformed);
+        }
+    }
+
+    static FetchedHits hits(PartialAggregation partial) {
+        try {
+            return FetchedHits.parseFrom(partial.getTopHits());
+        } catch (InvalidProtocolBufferException malformed) {
+            throw new SearchException(ErrorCode.INTERNAL, "top hits of the shard are malformed", malformed);
+        }
+    }
+
+    static ByteString merge(Aggregation aggregation, List<PartialAggregation> partials) {
+        InnerHits request = request(aggregation);
+        TopHits.Builder top = TopHits.newBuilder();
+        List<Hit> all = new ArrayList<>();
+        for (PartialAggregation partial : partials) {
+            FetchedHits shard = hits(partial);
+            TopHits found = shard.getTopHits();
+            top.setTotalHits(top.getTotalHits() + found.getTotalHits());
+            if (found.hasMaxScore() && !(top.hasMaxScore() && top.getMaxScore() >= found.getMaxScore())) {
+                top.setMaxScore(found.getMaxScore());
+            }
+            if (all.isEmpty()) {
+                top.clearSortFormats().addAllSortFormats(found.getSortFormatsList());
+            }
+            for (int i = 0; i < shard.getDocumentsCount(); i++) {
+                all.add(new Hit(shard, i));
+            }
+        }
+        all.sort(order(request.getSortList())); // stable: equal hits stay in the order of the shards
+        FetchedHits.Builder merged = FetchedHits.newBuilder();
+        for (Hit hit : all.subList(0, Math.min(all.size(), request.getFrom() + request.getSize()))) {
+            TopHits found = hit.shard().getTopHits();
+            merged.addDocuments(hit.shard().getDocuments(hit.position()));
+            if (found.getScoresCount() > 0) {
+                top.addScores(hit.score());
+            }
+            if (found.getSortKeysCount() > 0) {
+                top.addSortKeys(found.getSortKeys(hit.position()));
+            }
+        }
+        return merged.setTopHits(top).build().toByteString();
+    }
+
+    private static Comparator<Hit> order(List<SortField> sort) {
+        if (sort.isEmpty()) {
+            return Comparator.comparingDouble(Hit::score).reversed();
+        }
+        SortKeyComparator keys = new SortKeyComparator(sort);
+        return Comparator.comparing(hit -> hit.shard().getTopHits().getSortKeys(hit.position()), keys);
+    }
+}

@@ -1,0 +1,111 @@
+package io.diagon.dsl.reduce.pipeline;
+
+import io.diagon.dsl.reduce.AggregationWriter;
+import io.diagon.dsl.reduce.BucketKeys;
+import io.diagon.dsl.reduce.MetricValues;
+import io.diagon.dsl.reduce.pipeline.Buckets.Bucket;
+import io.diagon.error.ErrorCode;
+import io.diagon.error.SearchException;
+import io.diagon.protocol.aggregation.Aggregation;
+import io.diagon.protocol.aggregation.PartialAggregation;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Finds the value at a {@code buckets_path} in a bucket.
+ *
+ * @param names the elements of the path within the bucket
+ * @param insertZeros the {@code gap_policy}: whether an empty bucket has the value 0 instead of none
+ */
+record BucketValues(Buckets buckets, List<String> names, boolean insertZeros) {
+    /** Returns NaN if the bucket is empty or has no value, and null if it does not have the aggregation. */
+    @Nullable
+    Double of(Bucket bucket) {
+        Double value = value(buckets.aggregation(), bucket, names);
+        if (value == null) {
+            return null;
+        }
+        boolean isCount = names.size() == 1 && names.getFirst().equals("_count");
+        boolean isGap = !Double.isFinite(value) || (bucket.docCount() == 0 && !isCount);
+        return isGap ? Double.valueOf(insertZeros ? 0 : Double.NaN) : value;
+    }
+
+    private @Nullable Double value(Aggregation parent, Bucket bucket, List<String> path) {
+        if (path.isEmpty()) {
+            throw noNumber("got: [Bucket] at aggregation [" + parent.getName() + "]");
+        }
+        String name = path.getFirst();
+        List<String> rest = path.subList(1, path.size());
+        if (name.equals("_count")) {
+            return rest.isEmpty() ? (double) bucket.docCount() : null;
+        }
+        if (name.equals("_key") && rest.isEmpty()) {
+            if (bucket.key() instanceof Number number && !BucketKeys.areDates(parent)) {
+                return number.doubleValue();
+            }
+            String type = BucketKeys.areDates(parent) ? "ZonedDateTime" : "String";
+            throw noNumber("got: [" + type + "] at aggregation [_key]");
+        }
+        for (int i = 0; i < bucket.results().size(); i++) {
+            Aggregation aggregation = parent.getSubAggregations(i);
+            PartialAggregation result = bucket.results().get(i);
+            if (aggregation.getName().equals(name)) {
+                return result.getKindCase() == PartialAggregation.KindCase.KIND_NOT_SET
+                        ? null
+                        : value(aggregation, result, rest);
+            }
+        }
+        return null;
+    }
+
+    private @Nullable Double value(Aggregation aggregation, PartialAggregation result, List<String> path) {
+        if (!Buckets.areIn(result)) {
+            return metric(aggregation, result, path);
+        }
+        Buckets inner = new Buckets(aggregation, result);
+        String name = aggregation.getName();
+        if (path.isEmpty()) {
+            throw noNumber(
+                    "got: [" + AggregationWriter.className(aggregation, result) + "] at aggregation [" + name + "]");
+        }
+        if (!Buckets.isMultiBucket(aggregation)) {
+            return value(aggregation, inner.all.getFirst(), path);
+        }
+        String first = path.getFirst();
+        if (first.equals("_bucket_count")) {
+            return (double) inner.all.size();
+        }
+        if (!first.startsWith("'") || !first.endsWith("'") || first.length() < 2) {
+            throw noNumber("got: [Object[]] at aggregation [" + name + "]");
+        }
+        String key = first.substring(1, first.length() - 1);
+        for (Bucket bucket : inner.all) {
+            if (inner.keyAsText(bucket).equals(key)) {
+                return value(aggregation, bucket, path.subList(1, path.size()));
+            }
+        }
+        return null;
+    }
+
+    private static double metric(Aggregation aggregation, PartialAggregation result, List<String> path) {
+        if (path.size() > 1) {
+            throw new SearchException(
+                    ErrorCode.ILLEGAL_ARGUMENT, "path not supported for [" + aggregation.getName() + "]: " + path);
+        }
+        if (!path.isEmpty()) {
+            return MetricValues.value(aggregation, path.getFirst(), result);
+        }
+        if (!MetricValues.hasSingleValue(aggregation)) {
+            throw noNumber(
+                    "but [" + aggregation.getName() + "] contains multiple values. Please specify which to use.");
+        }
+        return MetricValues.value(aggregation, "value", result);
+    }
+
+    private static SearchException noNumber(String reason) {
+        return new SearchException(
+                ErrorCode.ILLEGAL_ARGUMENT,
+                "buckets_path must reference either a number value or a single value numeric metric aggregation, "
+                        + reason);
+    }
+}

@@ -1,0 +1,335 @@
+package io.diagon.dsl.search;
+
+import io.diagon.dsl.FieldCatalog.UnmappedType;
+import io.diagon.dsl.Queries;
+import io.diagon.dsl.QueryContext;
+import io.diagon.dsl.QueryParameters;
+import io.diagon.dsl.SourceFilters;
+import io.diagon.dsl.aggregation.AggregationParser;
+import io.diagon.dsl.json.Json;
+import io.diagon.dsl.query.HybridQueries;
+import io.diagon.dsl.query.QueryParser;
+import io.diagon.error.ErrorCode;
+import io.diagon.error.SearchException;
+import io.diagon.protocol.aggregation.Aggregation;
+import io.diagon.protocol.common.SourceFilter;
+import io.diagon.protocol.query.Query;
+import io.diagon.protocol.query.SliceQuery;
+import io.diagon.protocol.script.Script;
+import io.diagon.protocol.script.ScriptField;
+import io.diagon.protocol.search.FetchSpec;
+import io.diagon.protocol.search.FetchSpecOrBuilder;
+import io.diagon.protocol.search.FieldAndFormat;
+import io.diagon.protocol.search.SearchBody;
+import io.diagon.protocol.search.ShardSearchRequest;
+import io.diagon.protocol.search.ShardSearchRequestOrBuilder;
+import io.diagon.protocol.search.SortField;
+import io.diagon.settings.TimeValues;
+import java.util.List;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/** Parses the body of a search request. */
+public final class SearchBodyParser {
+    static final int DEFAULT_SIZE = 10;
+    /** The default of {@code track_total_hits}. Beyond this number the total is a lower bound. */
+    private static final long DEFAULT_TRACK_TOTAL_HITS = 10_000;
+
+    /** The query of a search that has none. */
+    public static final Query DEFAULT_QUERY = Queries.matchAll();
+
+    private SearchBodyParser() {}
+
+    /** Returns a request with the defaults: it matches all documents and returns ten. */
+    public static SearchBody.Builder defaults(long nowMillis) {
+        SearchBody.Builder body = SearchBody.newBuilder().setReturnTotalHits(true);
+        body.setShard(ShardSearchRequest.newBuilder()
+                .setQuery(DEFAULT_QUERY)
+                .setSize(DEFAULT_SIZE)
+                .setTrackTotalHitsUpTo(DEFAULT_TRACK_TOTAL_HITS)
+                .setNowMillis(nowMillis));
+        body.getFetchBuilder().setSource(true);
+        return body;
+    }
+
+    public static void parse(Json json, SearchBody.Builder body, QueryContext context) {
+        if (!json.isObject()) {
+            throw json.error(
+                    ErrorCode.PARSING,
+                    "Expected [START_OBJECT] but found [" + json.kind().token() + "]");
+        }
+        context.innerHits().enable(options -> InnerHitsParser.parse(options, context));
+        List<String> queries = List.of("query", "post_filter");
+        readMembers(json, queries::contains, body, context);
+        body.getFetchBuilder().addAllInnerHits(context.innerHits().endQuery());
+        readMembers(json, "stored_fields"::equals, body, context);
+        readMembers(json, key -> !queries.contains(key) && !key.equals("stored_fields"), body, context);
+        omitSourceBesideScripts(json, body);
+        Json storedFields = json.members().get("stored_fields");
+        if (storedFields != null
+                && !storedFields.isNull()
+                && storedFields.asTexts().contains("_source")) {
+            body.getFetchBuilder().setSource(true); // as in OpenSearch, even with "_source": false
+        }
+        Json after = json.members().get("search_after");
+        ShardSearchRequest.Builder shard = body.getShardBuilder();
+        Json slice = json.members().get("slice");
+        if (slice != null) {
+            shard.setQuery(Queries.filtered(shard.getQuery(), slice(slice)));
+        }
+        shard.getSuggestersBuilderList()
+                .forEach(suggester -> suggester.setSource(body.getFetch().getSource()));
+        if (json.members().containsKey("suggest")
+                && !json.members().containsKey("query")
+                && shard.getAggregationsCount() == 0) {
+            shard.setQuery(Queries.matchNone()).setSize(0); // only suggestions are wanted
+        }
+        if (!body.getPitId().isEmpty() && needsTieBreaker(shard, after)) {
+            shard.addSort(SortField.newBuilder().setShardDoc(true));
+        }
+        if (after != null && !after.isNull()) {
+            shard.addAllSearchAfter(SearchAfterParser.parse(after, shard.getSortList(), context.fields()));
+        }
+    }
+
+    /** A sorted search of a point in time gets {@code _shard_doc} as tie-breaker, unless its {@code search_after} has no value for it. */
+    private static boolean needsTieBreaker(ShardSearchRequest.Builder shard, @Nullable Json after) {
+        int fields = shard.getSortCount();
+        if (fields == 0 || shard.getSort(fields - 1).hasShardDoc()) {
+            return false;
+        }
+        return after == null || after.elements().size() == fields + 1;
+    }
+
+    /** Checks the whole request, after its body and its URL parameters have been parsed. */
+    public static void validate(SearchBody.Builder body) {
+        ShardSearchRequestOrBuilder shard = body.getShard();
+        if (shard.getSearchAfterCount() > 0 && body.getFrom() > 0) {
+            throw new SearchException(
+                    ErrorCode.ACTION_REQUEST_VALIDATION,
+                    "Validation Failed: 1: `from` parameter must be set to 0 when `search_after` is used;");
+        }
+        FetchSpecOrBuilder fetch = body.getFetch();
+        if (fetch.getWithoutIds() && (fetch.getSource() || fetch.getFieldsCount() > 0)) {
+            throw new SearchException(
+                    ErrorCode.ILLEGAL_ARGUMENT,
+                    "[stored_fields] cannot be disabled "
+                            + (fetch.getSource() ? "if [_source] is requested" : "when using the [fields] option"));
+        }
+        CollapseParser.validate(body);
+        if (body.hasFusion()) {
+            HybridQueries.validate(body);
+        }
+        if (shard.getRescoresCount() > 0 && shard.getSortCount() + shard.getSearchAfterCount() > 0) {
+            throw new SearchException(
+                    ErrorCode.ILLEGAL_ARGUMENT,
+                    "Cannot use [" + (shard.getSortCount() > 0 ? "sort" : "search_after")
+                            + "] option in conjunction with [rescore].");
+        }
+    }
+
+    private static void readMembers(Json json, Predicate<String> keys, SearchBody.Builder body, QueryContext context) {
+        json.members().forEach((key, value) -> {
+            if (keys.test(key) && !value.isNull()) {
+                readMember(key, value, body, context);
+            }
+        });
+    }
+
+    public static void readMember(String key, Json value, SearchBody.Builder body, QueryContext context) {
+        ShardSearchRequest.Builder shard = body.getShardBuilder();
+        switch (key) {
+            case "query" -> {
+                shard.setQuery(QueryParser.parseNested(value, context));
+                value.find("hybrid").ifPresent(hybrid -> body.setFusion(HybridQueries.fusionOf(hybrid)));
+            }
+            case "post_filter" -> shard.setPostFilter(QueryParser.parseNested(value, context));
+            case "from" -> body.setFrom(from(value));
+            case "size" -> shard.setSize(size(value));
+            case "sort" -> shard.clearSort().addAllSort(SortParser.parse(value, context));
+            case "search_after", "slice" -> {} // read last
+            case "indices_boost", "search_pipeline" -> {} // read by the caller, who knows the indices
+            case "_source" -> parseSourceFilter(value, body);
+            case "docvalue_fields" -> docValueFields(value, body, context);
+            case "fields" ->
+                value.asList().forEach(field -> body.getFetchBuilder().addFields(fieldAndFormat(field)));
+            case "stored_fields" -> storedFields(value.asTexts(), body);
+            case "highlight" -> body.getFetchBuilder().setHighlight(HighlightParser.parse(value, context));
+            case "track_total_hits" -> trackTotalHits(value, body);
+            case "track_scores" -> shard.setTrackScores(value.asBoolean());
+            case "min_score" -> shard.setMinScore(value.asFloat());
+            case "timeout" -> body.setTimeoutMillis(timeout(value));
+            case "terminate_after" -> shard.setTerminateAfter(QueryParameters.nonNegative(value, "terminateAfter"));
+            case "aggs", "aggregations" -> {
+                List<Aggregation> aggregations = AggregationParser.parse(value, context);
+                body.addAllAggregations(aggregations);
+                shard.addAllAggregations(AggregationParser.ofShards(aggregations));
+            }
+            case "pit" -> pointInTime(value, body);
+            case "version" -> body.getFetchBuilder().setVersion(value.asBoolean());
+            case "seq_no_primary_term" -> body.getFetchBuilder().setSeqNoAndPrimaryTerm(value.asBoolean());
+            case "stats" -> value.asList().forEach(group -> body.addStatsGroups(group.asText()));
+            case "ext" -> {} // ignored: parameters of plugins
+            case "explain" -> body.getFetchBuilder().setExplain(value.asBoolean());
+            case "include_named_queries_score" -> value.asBoolean(); // only the URL parameter has an effect
+            case "profile" -> {
+                shard.setProfile(value.asBoolean());
+                body.getFetchBuilder().setProfile(value.asBoolean());
+            }
+            case "rescore" -> shard.clearRescores().addAllRescores(RescoreParser.parse(value, context));
+            case "suggest" -> SuggestParser.parse(value, shard, context);
+            case "collapse" -> CollapseParser.parse(value, body, context);
+            case "script_fields" ->
+                value.members()
+                        .forEach((name, field) ->
+                                body.getFetchBuilder().addScriptFields(scriptField(name, field, context)));
+            case "derived", "verbose_pipeline" ->
+                throw value.error(ErrorCode.ILLEGAL_ARGUMENT, "[" + key + "] is not supported by this search");
+            default ->
+                throw value.error(
+                        ErrorCode.PARSING, "Unknown key for a " + value.kind().token() + " in [" + key + "].");
+        }
+    }
+
+    /** As in OpenSearch, hits with script fields have a source only if the request asks for it. */
+    static void omitSourceBesideScripts(Json json, SearchBody.Builder body) {
+        if (body.getFetch().getScriptFieldsCount() > 0 && !json.members().containsKey("_source")) {
+            body.getFetchBuilder().setSource(false);
+        }
+    }
+
+    private static ScriptField scriptField(String name, Json json, QueryContext context) {
+        Json udf = json.members().get("udf");
+        ScriptField.Builder field = ScriptField.newBuilder().setName(name);
+        if (udf != null) {
+            json.allowOnly("script_fields", "udf");
+            udf.allowOnly("udf", "name", "parameters");
+            return field.setScript(context.udf(udf, Script.Context.FIELD)).build();
+        }
+        json.allowOnly("script_fields", "script", "ignore_failure");
+        Json ignore = json.members().get("ignore_failure");
+        return field.setScript(context.script(json.required("script"), Script.Context.FIELD))
+                .setIgnoreFailure(ignore != null && ignore.asBoolean())
+                .build();
+    }
+
+    private static Query slice(Json definition) {
+        SliceQuery.Builder slice = SliceQuery.newBuilder();
+        definition.members().forEach((key, value) -> {
+            switch (key) {
+                case "id" -> slice.setId(QueryParameters.nonNegative(value, key));
+                case "max" -> slice.setMax(QueryParameters.positive(value, key));
+                case "field" -> value.asText(); // the slices are disjoint whatever they are made by
+                default -> throw value.error(ErrorCode.PARSING, "[slice] unknown field [" + key + "]");
+            }
+        });
+        return Queries.slice(slice.getId(), slice.getMax());
+    }
+
+    static int from(Json value) {
+        int from = value.asInt();
+        if (from < 0) {
+            throw value.error(ErrorCode.ILLEGAL_ARGUMENT, "[from] parameter cannot be negative, found [" + from + "]");
+        }
+        return from;
+    }
+
+    static int size(Json value) {
+        int size = value.asInt();
+        if (size < 0) {
+            throw value.error(ErrorCode.ILLEGAL_ARGUMENT, "[size] parameter cannot be negative, found [" + size + "]");
+        }
+        return size;
+    }
+
+    private static long timeout(Json value) {
+        return value.isNumber() ? value.asLong() : TimeValues.millis(value.asText(), "timeout");
+    }
+
+    private static void trackTotalHits(Json value, SearchBody.Builder body) {
+        if (value.isNumber()) {
+            trackTotalHits(value.asInt(), body);
+        } else {
+            trackTotalHits(value.asBoolean() ? -1 : 0, body);
+            body.setReturnTotalHits(value.asBoolean());
+        }
+    }
+
+    /** @param limit the number of hits to count; -1 for all */
+    public static void trackTotalHits(int limit, SearchBody.Builder body) {
+        if (limit < -1) {
+            throw new SearchException(
+                    ErrorCode.ILLEGAL_ARGUMENT,
+                    "[track_total_hits] parameter must be positive or equals to -1, got " + limit);
+        }
+        body.getShardBuilder().setTrackTotalHitsUpTo(limit);
+        body.setReturnTotalHits(true);
+    }
+
+    private static void docValueFields(Json value, SearchBody.Builder body, QueryContext context) {
+        for (Json element : value.asList()) {
+            FieldAndFormat field = fieldAndFormat(element);
+            Json format = element.members().get("format");
+            if (format != null) {
+                context.fields().checkFormat(field.getField(), format, UnmappedType.NONE);
+            }
+            body.getFetchBuilder().addDocvalueFields(field);
+        }
+    }
+
+    private static FieldAndFormat fieldAndFormat(Json json) {
+        FieldAndFormat.Builder field = FieldAndFormat.newBuilder();
+        if (!json.isObject()) {
+            return field.setField(json.asText()).build();
+        }
+        json.members().forEach((key, option) -> {
+            switch (key) {
+                case "field" -> field.setField(option.asText());
+                case "format" -> field.setFormat(option.asText());
+                default -> throw option.error(ErrorCode.PARSING, "[docvalues_field] unknown field [" + key + "]");
+            }
+        });
+        if (field.getField().isEmpty()) {
+            throw json.error(ErrorCode.ILLEGAL_ARGUMENT, "Required [field]");
+        }
+        return field.build();
+    }
+
+    /** A request with {@code stored_fields} returns {@code _source} only if they list it, or if the request asks for it otherwise. */
+    static void storedFields(List<String> names, SearchBody.Builder body) {
+        boolean none = names.contains("_none_");
+        if (none && names.size() > 1) {
+            throw new SearchException(ErrorCode.ILLEGAL_ARGUMENT, "cannot combine _none_ with other fields");
+        }
+        FetchSpec.Builder fetch = body.getFetchBuilder().setWithoutIds(none).setSource(names.contains("_source"));
+        names.stream()
+                .filter(name -> !name.equals("_none_") && !name.equals("_source"))
+                .forEach(fetch::addStoredFields);
+    }
+
+    private static void pointInTime(Json value, SearchBody.Builder body) {
+        value.members().forEach((key, option) -> {
+            switch (key) {
+                case "id" -> body.setPitId(option.asText());
+                case "keep_alive" -> body.setPitKeepAliveMillis(TimeValues.millis(option.asText(), "keep_alive"));
+                default -> throw option.error(ErrorCode.PARSING, "[pit] unknown field [" + key + "]");
+            }
+        });
+        if (body.getPitId().isEmpty()) {
+            throw value.error(ErrorCode.ILLEGAL_ARGUMENT, "Required [id]");
+        }
+    }
+
+    private static void parseSourceFilter(Json value, SearchBody.Builder body) {
+        SourceFilter filter = SourceFilters.parse(value);
+        body.getFetchBuilder().setSource(filter != null);
+        if (filter != null && !filter.equals(SourceFilter.getDefaultInstance())) {
+            body.setSource(filter);
+        }
+    }
+
+    static void setSourceFilter(SearchBody.Builder body, List<String> includes, List<String> excludes) {
+        body.getFetchBuilder().setSource(true);
+        body.setSource(SourceFilter.newBuilder().addAllIncludes(includes).addAllExcludes(excludes));
+    }
+}

@@ -1,0 +1,238 @@
+package io.diagon.dsl.search;
+
+import io.diagon.dsl.FieldCatalog.UnmappedType;
+import io.diagon.dsl.GeoPoints;
+import io.diagon.dsl.QueryContext;
+import io.diagon.dsl.json.Json;
+import io.diagon.dsl.query.QueryParser;
+import io.diagon.error.ErrorCode;
+import io.diagon.error.SearchException;
+import io.diagon.protocol.common.GeoDistance;
+import io.diagon.protocol.script.Script;
+import io.diagon.protocol.search.NestedSort;
+import io.diagon.protocol.search.SortField;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+
+/** Parses {@code sort}, in the body and in the URL. */
+final class SortParser {
+    private SortParser() {}
+
+    /** Returns an empty list if hits are sorted by descending score only, the default of the shards. */
+    static List<SortField> parse(Json sort, QueryContext context) {
+        List<SortField> fields = new ArrayList<>();
+        for (Json element : sort.asList()) {
+            if (element.isString()) {
+                fields.add(key(element.text(), SortField.newBuilder()).build());
+            } else if (element.isObject()) {
+                for (Map.Entry<String, Json> member : element.members().entrySet()) {
+                    fields.add(
+                            switch (member.getKey()) {
+                                case "_geo_distance", "_geoDistance" -> distance(member.getValue(), context);
+                                case "_script" -> script(member.getValue(), context);
+                                case "_udf" -> udf(member.getValue(), context);
+                                default -> field(member.getKey(), member.getValue(), context);
+                            });
+                }
+            } else {
+                throw element.error(
+                        ErrorCode.ILLEGAL_ARGUMENT,
+                        "malformed sort format, within the sort array, an object, or an actual string are allowed");
+            }
+        }
+        return withoutDefault(fields);
+    }
+
+    /** Parses the form of the URL: {@code field:desc,other}. */
+    static List<SortField> parse(String parameter) {
+        List<SortField> fields = new ArrayList<>();
+        for (String part : parameter.split(",", -1)) {
+            int colon = part.lastIndexOf(':');
+            String name = colon < 0 ? part : part.substring(0, colon);
+            SortField.Builder field = key(name.trim(), SortField.newBuilder());
+            if (colon >= 0) {
+                field.setDescending(descending(part.substring(colon + 1)));
+            }
+            fields.add(field.build());
+        }
+        return withoutDefault(fields);
+    }
+
+    private static List<SortField> withoutDefault(List<SortField> fields) {
+        boolean scoreOnly = fields.size() == 1
+                && fields.get(0).getKeyCase() == SortField.KeyCase.SCORE
+                && fields.get(0).getDescending();
+        return scoreOnly ? List.of() : fields;
+    }
+
+    private static SortField.Builder key(String name, SortField.Builder field) {
+        return switch (name) {
+            case "_score" -> field.setScore(true).setDescending(true);
+            case "_doc" -> field.setDoc(true);
+            case "_shard_doc" -> field.setShardDoc(true);
+            default -> field.setField(name);
+        };
+    }
+
+    private static SortField field(String name, Json options, QueryContext context) {
+        SortField.Builder field = key(name, SortField.newBuilder());
+        if (options.isString()) {
+            return field.setDescending(descending(options.text())).build();
+        }
+        if (!options.isObject()) {
+            throw options.error(
+                    ErrorCode.PARSING, "[field_sort] malformed, expected an object or an order for [" + name + "]");
+        }
+        options.members().forEach((key, value) -> {
+            switch (key) {
+                case "order" -> field.setDescending(descending(value.asText()));
+                case "mode" -> field.setMode(mode(value));
+                case "missing" -> missing(value, field);
+                case "unmapped_type" -> field.setUnmappedType(value.asText());
+                case "format" -> {
+                    context.fields().checkFormat(name, value, UnmappedType.NONE);
+                    field.setFormat(value.asText());
+                }
+                case "numeric_type" -> field.setNumericType(numericType(value));
+                case "nested" -> field.setNested(nested(value, context));
+                case "nested_path" -> field.getNestedBuilder().setPath(value.asText());
+                case "nested_filter" -> field.getNestedBuilder().setFilter(QueryParser.parseNested(value, context));
+                default -> throw value.error(ErrorCode.PARSING, "[field_sort] unknown field [" + key + "]");
+            }
+        });
+        if (field.hasNested() && field.getMode() == SortField.Mode.MEDIAN) {
+            throw options.error(ErrorCode.ILLEGAL_ARGUMENT, "Unsupported sort mode: MEDIAN");
+        }
+        return field.build();
+    }
+
+    /** A script has one value for each document, so its {@code mode} changes nothing. */
+    private static SortField script(Json options, QueryContext context) {
+        options.allowOnly("_script", "script", "type", "order", "mode");
+        Json type = options.required("type");
+        return byScript(
+                options,
+                context.script(
+                        options.required("script"),
+                        switch (type.asText().toLowerCase(Locale.ROOT)) {
+                            case "number" -> Script.Context.NUMBER_SORT;
+                            case "string" -> Script.Context.STRING_SORT;
+                            default ->
+                                throw type.error(
+                                        ErrorCode.ILLEGAL_ARGUMENT, "Unknown ScriptSortType [" + type.text() + "]");
+                        }));
+    }
+
+    private static SortField udf(Json options, QueryContext context) {
+        options.allowOnly("_udf", "name", "parameters", "order");
+        return byScript(options, context.udf(options, Script.Context.NUMBER_SORT));
+    }
+
+    private static SortField byScript(Json options, Script script) {
+        Json order = options.members().get("order");
+        return SortField.newBuilder()
+                .setScript(script)
+                .setDescending(order != null && descending(order.asText()))
+                .build();
+    }
+
+    /** Parses {@code _geo_distance}. The member without a known name is the field, with the points that distances are measured from. */
+    private static SortField distance(Json options, QueryContext context) {
+        SortField.Builder field = SortField.newBuilder();
+        GeoDistance.Builder distance = field.getDistanceBuilder().setUnitMeters(1);
+        boolean coerce = options.members().containsKey("validation_method")
+                && !options.members().get("validation_method").asText().equalsIgnoreCase("strict");
+        options.members().forEach((key, value) -> {
+            switch (key) {
+                case "order" -> field.setDescending(descending(value.asText()));
+                case "unit" -> distance.setUnitMeters(GeoPoints.unit(value));
+                case "ignore_unmapped" -> field.setIgnoreUnmapped(value.asBoolean());
+                case "distance_type", "validation_method" -> value.asText();
+                case "nested" -> field.setNested(nested(value, context));
+                case "nested_path" -> field.getNestedBuilder().setPath(value.asText());
+                case "nested_filter" -> field.getNestedBuilder().setFilter(QueryParser.parseNested(value, context));
+                case "mode" -> {
+                    field.setMode(mode(value));
+                    if (field.getMode() == SortField.Mode.SUM) {
+                        throw value.error(
+                                ErrorCode.ILLEGAL_ARGUMENT,
+                                "sort_mode [sum] isn't supported for sorting by geo distance");
+                    }
+                }
+                default -> {
+                    if (value.isNumber() || value.isNull() || field.hasField()) {
+                        throw value.error(ErrorCode.PARSING, "[_geo_distance] does not support [" + key + "]");
+                    }
+                    field.setField(key);
+                    GeoPoints.parseAll(value)
+                            .forEach(point -> distance.addOrigins(GeoPoints.check(point, "_geo_distance", coerce)));
+                }
+            }
+        });
+        if (distance.getOriginsCount() == 0) {
+            throw options.error(ErrorCode.ILLEGAL_ARGUMENT, "Geo distance sorting needs at least one point.");
+        }
+        return field.build();
+    }
+
+    private static NestedSort nested(Json options, QueryContext context) {
+        NestedSort.Builder nested = NestedSort.newBuilder();
+        context.enterQuery(options); // limits the depth
+        options.members().forEach((key, value) -> {
+            switch (key) {
+                case "path" -> nested.setPath(value.asText());
+                case "filter" -> nested.setFilter(QueryParser.parseNested(value, context));
+                case "max_children" -> nested.setMaxChildren(Math.max(0, value.asInt()));
+                case "nested" -> {
+                    nested.setNested(nested(value, context));
+                    if (nested.getNested().hasMaxChildren()) {
+                        throw value.error(
+                                ErrorCode.QUERY_SHARD, "max_children is only supported on top level of nested sort");
+                    }
+                }
+                default -> throw value.error(ErrorCode.PARSING, "[nested_sort] unknown field [" + key + "]");
+            }
+        });
+        context.leaveQuery();
+        return nested.build();
+    }
+
+    private static boolean descending(String order) {
+        return switch (order.toLowerCase(Locale.ROOT)) {
+            case "asc" -> false;
+            case "desc" -> true;
+            default -> throw new SearchException(ErrorCode.ILLEGAL_ARGUMENT, "Unknown SortOrder [" + order + "]");
+        };
+    }
+
+    private static SortField.Mode mode(Json value) {
+        return switch (value.asText().toLowerCase(Locale.ROOT)) {
+            case "min" -> SortField.Mode.MIN;
+            case "max" -> SortField.Mode.MAX;
+            case "sum" -> SortField.Mode.SUM;
+            case "avg" -> SortField.Mode.AVG;
+            case "median" -> SortField.Mode.MEDIAN;
+            default -> throw value.error(ErrorCode.ILLEGAL_ARGUMENT, "Unknown SortMode [" + value.asText() + "]");
+        };
+    }
+
+    private static void missing(Json value, SortField.Builder field) {
+        switch (value.asText()) {
+            case "_first" -> field.setMissingFirst(true);
+            case "_last" -> field.setMissingLast(true);
+            default -> field.setMissingValue(value.asValue());
+        }
+    }
+
+    private static String numericType(Json value) {
+        String type = value.asText();
+        if (!List.of("long", "double", "date", "date_nanos").contains(type)) {
+            throw value.error(
+                    ErrorCode.ILLEGAL_ARGUMENT,
+                    "invalid value for [numeric_type], must be [long, double, date, date_nanos], got " + type);
+        }
+        return type;
+    }
+}

@@ -1,0 +1,51 @@
+package io.diagon.dsl.template;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class TemplateTest {
+    private static final Map<String, Object> MODEL =
+            Map.of("a", "x\"y", "l", List.of("p", "q"), "m", Map.of("k", 1), "n", 5, "t", true, "e", "");
+
+    /** The expected texts are those of OpenSearch. */
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '`', ignoreLeadingAndTrailingWhitespace = true, textBlock = """
+        {{a}} {{{a}}} {{&a}}                | x\\"y x"y x"y
+        {{l.0}} {{l.size}} {{l.7}}{{l}}     | p 2 {0=p, 1=q}
+        {{m.k}} {{m}} {{x.y}}{{n}}          | 1 {k=1} 5
+        {{#l}}<{{.}}>{{/l}}                 | <p><q>
+        {{#m}}{{k}}{{n}}{{/m}}              | 15
+        {{#t}}yes{{/t}}{{^t}}no{{/t}}       | yes
+        {{#e}}yes{{/e}}{{^e}}no{{/e}}       | no
+        {{#toJson}}m{{/toJson}}{{!ignored}} | {"k":1}
+        {{#join}}l{{/join}}                 | p,q
+        {{#join delimiter='; '}}l{{/join delimiter='; '}} | p; q
+        {{#url}}{{{a}}}{{/url}}             | x%22y
+        """)
+    void rendersValues(String template, String expected) {
+        assertThat(Template.parse(template).render(MODEL::get)).isEqualTo(expected);
+    }
+
+    /** Ten lists of ten elements within each other have ten billion combinations. */
+    @Test
+    void sectionsAreBounded() {
+        Map<String, Object> model = Map.of("l", List.of(1, 2, 3, 4, 5, 6, 7, 8, 9, 10));
+        Template template = Template.parse("{{#l}}".repeat(10) + "{{/l}}".repeat(10));
+
+        assertThatThrownBy(() -> template.render(model::get)).hasMessageContaining("repeat more than [1000000] parts");
+    }
+
+    @Test
+    void malformedTemplatesAreRejected() {
+        for (String template :
+                List.of("{{a", "{{#a}}", "{{#a}}{{/b}}", "{{/a}}", "{{>a}}", "{{#join}}{{a}}{{/join}}")) {
+            assertThatThrownBy(() -> Template.parse(template)).as(template).hasMessageMatching("(?s).+");
+        }
+    }
+}

@@ -1,0 +1,60 @@
+package io.diagon.ingest.document;
+
+import io.diagon.script.runtime.JsonMaps;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/** Operations on the values of documents: maps, lists, strings, numbers, booleans and null. */
+public final class Values {
+    private Values() {}
+
+    /** The class that OpenSearch names in error messages for a value. */
+    public static String typeName(Object value) {
+        return switch (value) {
+            case Map<?, ?> _ -> "java.util.HashMap";
+            case List<?> _ -> "java.util.ArrayList";
+            default -> value.getClass().getName();
+        };
+    }
+
+    /** The approximate number of characters of the value as JSON. */
+    public static long length(@Nullable Object value) {
+        long length = 8;
+        switch (value) {
+            case String text -> length += text.length();
+            case Map<?, ?> map -> {
+                for (Map.Entry<?, ?> member : map.entrySet()) {
+                    length += length(member.getKey()) + length(member.getValue());
+                }
+            }
+            case List<?> list -> {
+                for (Object element : list) {
+                    length += length(element);
+                }
+            }
+            case null, default -> {}
+        }
+        return length;
+    }
+
+    public static @Nullable Object copy(@Nullable Object value) {
+        return switch (value) {
+            case Map<?, ?> map -> copy(JsonMaps.cast(map));
+            case List<?> list -> {
+                List<@Nullable Object> copy = new ArrayList<>(list.size());
+                list.forEach(element -> copy.add(copy(element)));
+                yield copy;
+            }
+            case null, default -> value;
+        };
+    }
+
+    public static Map<String, @Nullable Object> copy(Map<String, @Nullable Object> map) {
+        Map<String, @Nullable Object> copy = LinkedHashMap.newLinkedHashMap(map.size());
+        map.forEach((name, value) -> copy.put(name, copy(value)));
+        return copy;
+    }
+}

@@ -1,0 +1,83 @@
+package io.diagon.ingest.processors;
+
+import io.diagon.ingest.document.FieldPath;
+import io.diagon.ingest.document.IngestDocument;
+import io.diagon.ingest.document.Values;
+import io.diagon.ingest.pipeline.ProcessorOptions;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The field that a processor reads, from the options {@code field} and {@code ignore_missing}.
+ *
+ * @param path null if it is invalid; then the processor fails for each document, as in OpenSearch
+ */
+record Field(String name, @Nullable FieldPath path, boolean ignoresMissing) {
+    static Field of(ProcessorOptions options) {
+        return of(options.text("field"), options.flag("ignore_missing", false));
+    }
+
+    static Field of(String name, boolean ignoresMissing) {
+        return new Field(name, name.isEmpty() ? null : FieldPath.parse(name), ignoresMissing);
+    }
+
+    FieldPath validPath() {
+        return path == null ? FieldPath.parse(name) : path;
+    }
+
+    /** The value; null if it is null, or if it is missing and may be. */
+    @Nullable
+    Object find(IngestDocument document) {
+        FieldPath valid = validPath();
+        return ignoresMissing && !document.has(valid) ? null : document.get(valid);
+    }
+
+    /** @param expected a class that OpenSearch names in its errors as {@code typeName} */
+    private <T> @Nullable T find(IngestDocument document, Class<T> expected, String typeName) {
+        Object value = find(document);
+        if (value == null || expected.isInstance(value)) {
+            return expected.cast(value);
+        }
+        throw Errors.invalid(
+                "field [" + name + "] of type [" + Values.typeName(value) + "] cannot be cast to [" + typeName + "]");
+    }
+
+    @Nullable
+    String text(IngestDocument document) {
+        return find(document, String.class, "java.lang.String");
+    }
+
+    /**
+     * The text; null if the processor has nothing to do.
+     *
+     * @param purpose the end of the message if the value is null
+     */
+    @Nullable
+    String text(IngestDocument document, String purpose) {
+        String value = text(document);
+        if (value == null) {
+            requireIgnored(purpose);
+        }
+        return value;
+    }
+
+    @Nullable
+    List<?> list(IngestDocument document, String purpose) {
+        List<?> value = find(document, List.class, "java.util.List");
+        if (value == null) {
+            requireIgnored(purpose);
+        }
+        return value;
+    }
+
+    @Nullable
+    Integer integer(IngestDocument document) {
+        return find(document, Integer.class, "java.lang.Integer");
+    }
+
+    private void requireIgnored(String purpose) {
+        if (!ignoresMissing) {
+            throw Errors.invalid("field [" + name + "] is null, " + purpose);
+        }
+    }
+}

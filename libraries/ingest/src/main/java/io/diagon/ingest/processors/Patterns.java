@@ -1,0 +1,121 @@
+package io.diagon.ingest.processors;
+
+import io.diagon.ingest.document.FieldPath;
+import io.diagon.ingest.document.IngestDocument;
+import io.diagon.ingest.pipeline.Operation;
+import io.diagon.ingest.pipeline.ProcessorOptions;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+import org.opensearch.dissect.DissectException;
+import org.opensearch.dissect.DissectParser;
+import org.opensearch.grok.Grok;
+import org.opensearch.grok.MatcherWatchdog;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The processors {@code grok} and {@code dissect}, which read fields from a text by a pattern. */
+public final class Patterns {
+    private static final Logger LOG = LoggerFactory.getLogger(Patterns.class);
+    private static final String MATCH_INDEX = "_ingest._grok_match_index";
+    private static final long MAX_MILLIS = 1000;
+
+    /** Interrupts matches that take longer than a second. It only runs while there are matches. */
+    private static final MatcherWatchdog WATCHDOG = MatcherWatchdog.newInstance(
+            MAX_MILLIS,
+            MAX_MILLIS,
+            () -> TimeUnit.NANOSECONDS.toMillis(System.nanoTime()),
+            (delay, task) -> CompletableFuture.delayedExecutor(delay, TimeUnit.MILLISECONDS)
+                    .execute(task));
+
+    private Patterns() {}
+
+    /** The patterns that every {@code grok} processor knows, by name. */
+    public static Map<String, String> builtIn() {
+        return Grok.BUILTIN_PATTERNS;
+    }
+
+    static Operation grok(ProcessorOptions options) {
+        Field field = Field.of(options);
+        List<String> patterns = options.texts("patterns");
+        boolean traces = options.flag("trace_match", false);
+        boolean capturesAll = options.flag("capture_all_matches", false);
+        if (patterns.isEmpty()) {
+            throw options.error("patterns", "List of patterns must not be empty");
+        }
+        Map<String, String> definitions = new HashMap<>(builtIn());
+        Map<String, @Nullable Object> own = options.optionalMap("pattern_definitions");
+        if (own != null) {
+            own.forEach((name, definition) -> definitions.put(name, String.valueOf(definition)));
+        }
+        Grok grok;
+        try {
+            grok = new Grok(definitions, combined(patterns, traces), WATCHDOG, LOG::debug, capturesAll);
+        } catch (RuntimeException invalid) {
+            throw options.error(
+                    "patterns", "Invalid regex pattern found in: " + patterns + ". " + invalid.getMessage());
+        }
+        return document -> {
+            String text = field.text(document, "cannot process it.");
+            if (text != null) {
+                Map<String, Object> captures = grok.captures(text);
+                if (captures == null) {
+                    throw Errors.invalid("Provided Grok expressions do not match field value: [" + text + "]");
+                }
+                captures.forEach((name, value) -> document.set(FieldPath.parse(name), value));
+                if (traces) {
+                    traceMatch(document, patterns.size());
+                }
+            }
+        };
+    }
+
+    /** One expression with an alternative for each pattern. If the match is traced, each is a group with its position as its name. */
+    private static String combined(List<String> patterns, boolean traces) {
+        if (patterns.size() == 1) {
+            return patterns.getFirst();
+        }
+        StringBuilder combined = new StringBuilder();
+        for (int i = 0; i < patterns.size(); i++) {
+            combined.append(i == 0 ? "" : "|")
+                    .append(traces ? "(?<" + MATCH_INDEX + "." + i + ">" : "(?:")
+                    .append(patterns.get(i))
+                    .append(')');
+        }
+        return combined.toString();
+    }
+
+    private static void traceMatch(IngestDocument document, int patterns) {
+        FieldPath path = FieldPath.parse(MATCH_INDEX);
+        Object matched = patterns > 1 ? document.get(path) : null;
+        document.set(
+                path, matched instanceof Map<?, ?> map ? map.keySet().iterator().next() : "0");
+    }
+
+    static Operation dissect(ProcessorOptions options) {
+        Field field = Field.of(options);
+        DissectParser parser;
+        try {
+            parser = new DissectParser(options.text("pattern"), options.text("append_separator", ""));
+        } catch (DissectException invalid) {
+            throw options.error("pattern", String.valueOf(invalid.getMessage()));
+        }
+        return document -> {
+            String text = field.text(document, "cannot process it.");
+            if (text != null) {
+                parse(parser, text).forEach((name, value) -> document.set(FieldPath.parse(name), value));
+            }
+        };
+    }
+
+    private static Map<String, String> parse(DissectParser parser, String text) {
+        try {
+            return parser.parse(text);
+        } catch (DissectException mismatch) {
+            throw Errors.invalid(String.valueOf(mismatch.getMessage()));
+        }
+    }
+}

@@ -1,0 +1,112 @@
+package io.diagon.ingest.processors;
+
+import io.diagon.ingest.document.IngestDocument;
+import io.diagon.ingest.pipeline.ProcessorOptions;
+import io.diagon.script.sandbox.EmptyMatches;
+import java.util.concurrent.TimeUnit;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.regex.PatternSyntaxException;
+
+/**
+ * A regular expression of a user. Some expressions take exponential time, so a match is stopped after a second.
+ *
+ * <p>RE2/J would need no limit, but has neither lookarounds nor backreferences, which pipelines for OpenSearch may use. The limit costs a virtual call per
+ * character. Expressions without operators can not take long, and do not pay for it.
+ */
+public final class Regex {
+    private static final long MAX_NANOS = TimeUnit.SECONDS.toNanos(1);
+    private static final String OPERATORS = "\\[](){}.*+?^$|";
+
+    private final Pattern pattern;
+    private final boolean isLiteral;
+
+    /** @param option has the expression, and is named if that is invalid */
+    public Regex(String option, String expression, ProcessorOptions options) {
+        try {
+            pattern = Pattern.compile(expression);
+        } catch (PatternSyntaxException invalid) {
+            throw options.error(option, "Invalid regex pattern. " + invalid.getMessage());
+        }
+        if (EmptyMatches.areTooMany(expression)) {
+            throw options.error(option, "the regular expression matches an empty text in too many ways");
+        }
+        isLiteral = expression.chars().noneMatch(c -> OPERATORS.indexOf(c) >= 0);
+    }
+
+    Matcher matcher(String text) {
+        return pattern.matcher(limited(text));
+    }
+
+    private CharSequence limited(String text) {
+        return isLiteral ? text : new LimitedText(text, new Deadline(System.nanoTime() + MAX_NANOS));
+    }
+
+    /** Like {@link String#split(String, int)}. */
+    public String[] split(String text, int limit) {
+        return pattern.split(limited(text), limit);
+    }
+
+    /** Like {@link String#replaceAll}. */
+    String replaceAll(String text, String replacement, IngestDocument document) {
+        Matcher matcher = matcher(text);
+        if (!matcher.find()) {
+            return text;
+        }
+        StringBuilder out = new StringBuilder(text.length());
+        int reserved = 0;
+        do {
+            matcher.appendReplacement(out, replacement);
+            if (out.length() - reserved > text.length()) {
+                document.reserve(out.length() - reserved);
+                reserved = out.length();
+            }
+        } while (matcher.find());
+        return matcher.appendTail(out).toString();
+    }
+
+    /** Reads the clock once for many characters. Used by one thread. */
+    private static final class Deadline {
+        private static final int CHARACTERS_PER_CHECK = 4096;
+
+        private final long end;
+        private int left = CHARACTERS_PER_CHECK;
+
+        Deadline(long end) {
+            this.end = end;
+        }
+
+        void count() {
+            if (--left == 0) {
+                left = CHARACTERS_PER_CHECK;
+                if (System.nanoTime() - end > 0) {
+                    throw Errors.invalid("the regular expression took longer than ["
+                            + TimeUnit.NANOSECONDS.toMillis(MAX_NANOS) + "ms]");
+                }
+            }
+        }
+    }
+
+    private record LimitedText(String text, Deadline deadline) implements CharSequence {
+        @Override
+        public int length() {
+            return text.length();
+        }
+
+        @Override
+        public char charAt(int index) {
+            deadline.count();
+            return text.charAt(index);
+        }
+
+        @Override
+        public CharSequence subSequence(int start, int end) {
+            return text.substring(start, end);
+        }
+
+        @Override
+        public String toString() {
+            return text;
+        }
+    }
+}

@@ -1,0 +1,125 @@
+package io.diagon.ingest.processors;
+
+import io.diagon.error.ErrorCode;
+import io.diagon.error.SearchException;
+import io.diagon.ingest.document.FieldPath;
+import io.diagon.ingest.document.IngestDocument;
+import io.diagon.ingest.document.Values;
+import io.diagon.ingest.pipeline.Operation;
+import io.diagon.ingest.pipeline.ProcessorOptions;
+import io.diagon.settings.ByteSizeValues;
+import java.io.IOException;
+import java.io.StringReader;
+import java.io.StringWriter;
+import java.io.UncheckedIOException;
+import java.net.URLDecoder;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.function.BiFunction;
+import java.util.function.Function;
+import org.apache.lucene.analysis.charfilter.HTMLStripCharFilter;
+import org.jspecify.annotations.Nullable;
+
+/** The processors that change a text, or each text of a list. */
+final class TextOperations {
+    private TextOperations() {}
+
+    static Operation lowercase(ProcessorOptions options) {
+        return each(options, text -> text.toLowerCase(Locale.ROOT));
+    }
+
+    static Operation uppercase(ProcessorOptions options) {
+        return each(options, text -> text.toUpperCase(Locale.ROOT));
+    }
+
+    static Operation trim(ProcessorOptions options) {
+        return each(options, String::trim);
+    }
+
+    static Operation bytes(ProcessorOptions options) {
+        return each(options, TextOperations::bytes);
+    }
+
+    private static Object bytes(String text) {
+        try {
+            return ByteSizeValues.parse(text, "Ingest Field");
+        } catch (SearchException invalid) {
+            throw new SearchException(ErrorCode.PARSE, String.valueOf(invalid.getMessage()));
+        }
+    }
+
+    static Operation decodeUrl(ProcessorOptions options) {
+        return each(options, text -> URLDecoder.decode(text, StandardCharsets.UTF_8));
+    }
+
+    static Operation stripHtml(ProcessorOptions options) {
+        return each(options, text -> text.contains("<") && text.contains(">") ? stripHtml(text) : text);
+    }
+
+    private static String stripHtml(String text) {
+        try (HTMLStripCharFilter filter = new HTMLStripCharFilter(new StringReader(text))) {
+            StringWriter out = new StringWriter(text.length());
+            var _ = filter.transferTo(out);
+            return out.toString();
+        } catch (IOException impossible) {
+            throw new UncheckedIOException(impossible);
+        }
+    }
+
+    static Operation replace(ProcessorOptions options) {
+        Field field = Field.of(options);
+        FieldPath target = target(field, options);
+        String pattern = options.text("pattern");
+        String replacement = options.text("replacement");
+        Regex regex = new Regex("pattern", pattern, options);
+        return each(field, target, (text, document) -> regex.replaceAll(text, replacement, document));
+    }
+
+    private static Operation each(ProcessorOptions options, Function<String, Object> change) {
+        Field field = Field.of(options);
+        return each(field, target(field, options), (text, document) -> change.apply(text));
+    }
+
+    /** The option {@code target_field}; without it, the field itself. */
+    static @Nullable FieldPath target(Field field, ProcessorOptions options) {
+        String target = options.optionalText("target_field");
+        return target == null ? field.path() : FieldPath.parse(target);
+    }
+
+    private static Operation each(
+            Field field, @Nullable FieldPath target, BiFunction<String, IngestDocument, Object> change) {
+        return document -> {
+            Object value = field.find(document);
+            if (value == null) {
+                if (!field.ignoresMissing()) {
+                    throw Errors.invalid("field [" + field.name() + "] is null, cannot process it.");
+                }
+                return;
+            }
+            document.set(target == null ? field.validPath() : target, changed(field, value, change, document));
+        };
+    }
+
+    private static Object changed(
+            Field field, Object value, BiFunction<String, IngestDocument, Object> change, IngestDocument document) {
+        if (value instanceof String text) {
+            return change.apply(text, document);
+        }
+        if (!(value instanceof List<?> list)) {
+            throw Errors.invalid("field [" + field.name() + "] of type [" + Values.typeName(value)
+                    + "] cannot be cast to [java.lang.String]");
+        }
+        List<Object> changed = new ArrayList<>(list.size());
+        for (Object element : list) {
+            if (!(element instanceof String text)) {
+                String type = element == null ? "null" : Values.typeName(element);
+                throw Errors.invalid("value [" + element + "] of type [" + type + "] in list field [" + field.name()
+                        + "] cannot be cast to [java.lang.String]");
+            }
+            changed.add(change.apply(text, document));
+        }
+        return changed;
+    }
+}

@@ -1,0 +1,159 @@
+package io.diagon.membership;
+
+import io.diagon.error.SearchException;
+import io.diagon.protocol.cluster.HeartbeatRequest;
+import io.diagon.protocol.cluster.HeartbeatResponse;
+import io.diagon.protocol.cluster.Node;
+import io.diagon.protocol.cluster.RegisterRequest;
+import java.time.Duration;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
+
+/**
+ * Keeps a node in the cluster: registers it with the master and sends its heartbeats. Registers it again when its description changes, or when the
+ * master does not know it any more.
+ */
+public final class Membership implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(Membership.class);
+    private static final Duration CALL_TIMEOUT = Duration.ofSeconds(3);
+    private static final Duration MAX_RETRY_PAUSE = Duration.ofMillis(500);
+    private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(6);
+
+    private final LeaderClient master;
+    private final Supplier<Node> node;
+    private final Supplier<HeartbeatRequest.Builder> report;
+    private final Duration interval;
+    private final CountDownLatch stop = new CountDownLatch(1);
+    /** Reaches 0 with the first registration, and also when the node stops before it. */
+    private final CountDownLatch firstRegistration = new CountDownLatch(1);
+
+    private volatile @Nullable Thread thread;
+    private volatile boolean joined;
+    private volatile boolean connected;
+    private volatile boolean mayRejoin = true;
+    /** The node as the master last registered it. Used by the heartbeat thread only. */
+    private @Nullable Node registered;
+    /** Whether the current failure is already logged. Used by the heartbeat thread only. */
+    private boolean failureLogged;
+
+    /**
+     * @param node the current description of the node
+     * @param report what a heartbeat tells the master besides the ids of the node
+     * @param interval between heartbeats; the master expects one every second
+     */
+    public Membership(
+            LeaderClient master, Supplier<Node> node, Supplier<HeartbeatRequest.Builder> report, Duration interval) {
+        this.master = master;
+        this.node = node;
+        this.report = report;
+        this.interval = interval;
+    }
+
+    /** Uses a platform thread: native calls can occupy all carriers of virtual threads, and would delay heartbeats. */
+    public void start() {
+        thread = Thread.ofPlatform().daemon().name("diagon-heartbeat").start(this::run);
+    }
+
+    /** Whether the master has registered this node. */
+    public boolean joined() {
+        return joined;
+    }
+
+    /** Waits for the first registration. Returns false if the node stops before it. */
+    public boolean awaitJoined() throws InterruptedException {
+        firstRegistration.await();
+        return joined;
+    }
+
+    /** Whether a master answered the last heartbeat. */
+    public boolean connected() {
+        return connected;
+    }
+
+    /** @param allowed whether the node registers again when the master does not know it any more */
+    public void allowRejoin(boolean allowed) {
+        mayRejoin = allowed;
+    }
+
+    private void run() {
+        try {
+            Duration pause = Duration.ZERO;
+            while (!stop.await(pause.toMillis(), TimeUnit.MILLISECONDS)) {
+                pause = heartbeat();
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    /** Registers the node if necessary and sends a heartbeat. Returns the pause before the next one. */
+    private Duration heartbeat() {
+        try {
+            Node self = node.get();
+            HeartbeatRequest request = report.get()
+                    .setNodeId(self.getId())
+                    .setEphemeralId(self.getEphemeralId())
+                    .build();
+            if (!joined || !self.equals(registered)) {
+                register(self, request);
+            }
+            HeartbeatResponse response = master.call(CALL_TIMEOUT, Duration.ZERO, stub -> stub.heartbeat(request));
+            if (!connected) {
+                connected = true;
+                failureLogged = false;
+                LOG.info("connected to a master");
+            }
+            if (response.getUnknownNode() && mayRejoin) {
+                LOG.info("master does not know this node any more, registering again [{}]", self.getName());
+                joined = false;
+                return Duration.ZERO;
+            }
+            return interval;
+        } catch (SearchException e) {
+            connected = false;
+            if (!failureLogged) {
+                failureLogged = true;
+                // Masters may start after the other nodes and have to elect a leader, so the first failure is not an
+                // error.
+                LOG.atLevel(registered == null ? Level.INFO : Level.ERROR)
+                        .log("no connection to a master: {}", e.getMessage());
+            }
+        } catch (RuntimeException e) {
+            LOG.error("heartbeat failed", e);
+        }
+        return interval.compareTo(MAX_RETRY_PAUSE) < 0 ? interval : MAX_RETRY_PAUSE;
+    }
+
+    private void register(Node self, HeartbeatRequest report) {
+        RegisterRequest request = RegisterRequest.newBuilder()
+                .setNode(self)
+                .addAllShards(report.getShardsList())
+                .build();
+        master.call(CALL_TIMEOUT, Duration.ZERO, stub -> stub.register(request));
+        registered = self;
+        joined = true;
+        firstRegistration.countDown();
+        LOG.info("joined the cluster as [{}] [{}]", self.getName(), self.getId());
+    }
+
+    /** Stops the heartbeats, and waits for one that is in flight, so that no registration follows. */
+    @Override
+    public void close() {
+        stop.countDown();
+        firstRegistration.countDown();
+        Thread running = thread;
+        if (running == null) {
+            return;
+        }
+        try {
+            running.join(CLOSE_TIMEOUT);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+}

@@ -1,0 +1,105 @@
+package io.diagon.metrics;
+
+import io.prometheus.metrics.model.registry.MultiCollector;
+import io.prometheus.metrics.model.snapshots.MetricSnapshots;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.util.HexFormat;
+import java.util.Locale;
+import java.util.Map;
+import java.util.OptionalLong;
+import java.util.TreeMap;
+
+/** Reports the version, the configuration hash and the memory of a service to Prometheus. */
+public final class ServiceCollector implements MultiCollector {
+    private static final int HASH_BYTES = 6;
+
+    private final Labelled self;
+    private final String version;
+    private final String configurationHash;
+    private final MemoryProbe memory = new MemoryProbe(Path.of("/sys/fs/cgroup"), Path.of("/proc"));
+
+    /** The labels of the service that reports. */
+    public record Labelled(String cluster, String node, String role) {
+        public Samples samples() {
+            return new Samples("cluster", cluster, "node", node);
+        }
+    }
+
+    /** @param configuration the settings under {@code diagon} that the service started with */
+    public ServiceCollector(Labelled self, String version, Map<String, String> configuration) {
+        this.self = self;
+        this.version = version;
+        this.configurationHash = configurationHash(configuration);
+    }
+
+    @Override
+    public MetricSnapshots collect() {
+        Samples samples = self.samples()
+                .info(
+                        "diagon_build",
+                        "version of the service",
+                        "role",
+                        self.role(),
+                        "version",
+                        version,
+                        "java",
+                        Runtime.version().toString())
+                .info(
+                        "diagon_config_hash",
+                        "hash of the settings that are equal on all nodes of a role",
+                        "role",
+                        self.role(),
+                        "hash",
+                        configurationHash);
+        add(samples, "diagon_process_resident_bytes", "resident memory of the process", residentBytes());
+        add(samples, "diagon_process_memory_maps", "mapped memory areas of the process", memory.memoryMaps());
+        add(samples, "diagon_process_memory_maps_limit", "limit of mapped memory areas", memory.maxMemoryMaps());
+        add(samples, "diagon_container_memory_bytes", "working set of the container", memory.workingSetBytes());
+        add(samples, "diagon_container_memory_limit_bytes", "memory limit of the container", memory.limitBytes());
+        return samples.snapshots();
+    }
+
+    private static OptionalLong residentBytes() {
+        long bytes = ProcessCounters.residentBytes();
+        return bytes > 0 ? OptionalLong.of(bytes) : OptionalLong.empty();
+    }
+
+    private static void add(Samples samples, String name, String help, OptionalLong value) {
+        value.ifPresent(known -> samples.gauge(name, help, known));
+    }
+
+    /**
+     * A short hash that is equal on all nodes of a role with the same configuration.
+     *
+     * @param settings by name without {@code diagon.}, in any spelling that Spring accepts
+     */
+    static String configurationHash(Map<String, String> settings) {
+        Map<String, String> shared = new TreeMap<>();
+        settings.forEach((name, value) -> {
+            String canonical = name.toLowerCase(Locale.ROOT).replace("-", "");
+            if (!differsByNode(canonical)) {
+                shared.put(canonical, value);
+            }
+        });
+        try {
+            MessageDigest digest = MessageDigest.getInstance("SHA-256");
+            shared.forEach(
+                    (name, value) -> digest.update((name + '\0' + value + '\0').getBytes(StandardCharsets.UTF_8)));
+            return HexFormat.of().formatHex(digest.digest(), 0, HASH_BYTES);
+        } catch (NoSuchAlgorithmException impossible) {
+            throw new IllegalStateException(impossible);
+        }
+    }
+
+    /** Names, addresses, directories and ports of a single node. */
+    private static boolean differsByNode(String name) {
+        return name.startsWith("node.")
+                || name.startsWith("path.")
+                || name.startsWith("grpc.")
+                || name.equals("raft.directory")
+                || name.equals("raft.port");
+    }
+}

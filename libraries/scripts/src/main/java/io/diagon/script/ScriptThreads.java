@@ -1,0 +1,85 @@
+package io.diagon.script;
+
+import io.diagon.error.ErrorCode;
+import io.diagon.error.SearchException;
+import io.diagon.script.sandbox.Sandbox;
+import io.diagon.script.sandbox.SandboxThread;
+import java.time.Duration;
+import java.util.concurrent.ArrayBlockingQueue;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+import java.util.function.Function;
+
+/**
+ * Runs scripts and pipelines on a few threads. They only compute, so on the virtual threads of requests, a few slow ones would hold up all other
+ * requests.
+ */
+public final class ScriptThreads implements AutoCloseable {
+    private static final int MAX_WAITING = 1000;
+
+    private final ThreadPoolExecutor threads;
+
+    private final Scripts scripts;
+    private final Duration maxTime;
+
+    /** @param maxTime for the scripts of a task, with the time that it waits */
+    public ScriptThreads(String name, int count, Duration maxTime, Scripts scripts) {
+        this.scripts = scripts;
+        this.maxTime = maxTime;
+        threads = new ThreadPoolExecutor(
+                count,
+                count,
+                1,
+                TimeUnit.MINUTES,
+                new ArrayBlockingQueue<>(MAX_WAITING),
+                SandboxThread.factory(name + "-"));
+        threads.allowCoreThreadTimeOut(true);
+    }
+
+    public Scripts scripts() {
+        return scripts;
+    }
+
+    /**
+     * Runs the task and waits for it.
+     *
+     * @throws SearchException REJECTED_EXECUTION if too many requests wait already
+     */
+    public <T> T call(Function<Scripts, T> task) {
+        BooleanSupplier isOverdue = Sandbox.after(maxTime);
+        Future<T> running;
+        try {
+            running = threads.submit(() -> Sandbox.until(isOverdue, () -> {
+                Sandbox.checkDeadline();
+                return task.apply(scripts);
+            }));
+        } catch (RejectedExecutionException full) {
+            throw new SearchException(
+                    ErrorCode.REJECTED_EXECUTION,
+                    "too many requests wait for their scripts or pipelines, limit [" + MAX_WAITING + "]");
+        }
+        try {
+            return running.get();
+        } catch (ExecutionException failed) {
+            if (failed.getCause() instanceof StackOverflowError deep) {
+                throw deep;
+            }
+            throw failed.getCause() instanceof RuntimeException failure
+                    ? failure
+                    : new IllegalStateException(failed.getCause());
+        } catch (InterruptedException interrupted) {
+            running.cancel(false);
+            Thread.currentThread().interrupt();
+            throw new SearchException(ErrorCode.TASK_CANCELLED, "interrupted while waiting for scripts", interrupted);
+        }
+    }
+
+    @Override
+    public void close() {
+        threads.shutdown();
+    }
+}

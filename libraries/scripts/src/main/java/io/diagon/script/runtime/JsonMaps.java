@@ -1,0 +1,166 @@
+package io.diagon.script.runtime;
+
+import com.google.protobuf.ByteString;
+import io.diagon.error.ErrorCode;
+import io.diagon.error.SearchException;
+import io.diagon.memory.RequestMemory;
+import java.math.BigDecimal;
+import java.math.BigInteger;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.JsonGenerator;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.JsonToken;
+import tools.jackson.core.ObjectReadContext;
+import tools.jackson.core.ObjectWriteContext;
+import tools.jackson.core.StreamReadConstraints;
+import tools.jackson.core.StreamWriteConstraints;
+import tools.jackson.core.json.JsonFactory;
+
+/**
+ * Converts JSON to maps, lists, strings, numbers, booleans and null, and back. An integer is the smallest of {@link Integer}, {@link Long} and {@link
+ * BigInteger} that holds it; all other numbers are a {@link Double}.
+ */
+public final class JsonMaps {
+    /** The heap that a byte of JSON takes as a map. It is about 3 for texts, and 20 for empty objects. */
+    public static final int HEAP_BYTES = 8;
+
+    /** Smaller documents are not accounted for, because few are in memory at the same time. */
+    private static final int SMALL_BYTES = 256 << 10;
+
+    /** Deeper documents are rejected, because the code for them is recursive. */
+    public static final int MAX_DEPTH = 1000;
+
+    private static final JsonFactory FACTORY = JsonFactory.builder()
+            .streamReadConstraints(StreamReadConstraints.builder()
+                    .maxStringLength(Integer.MAX_VALUE)
+                    .maxNameLength(Integer.MAX_VALUE)
+                    .maxNestingDepth(MAX_DEPTH)
+                    .build())
+            .streamWriteConstraints(
+                    StreamWriteConstraints.builder().maxNestingDepth(MAX_DEPTH).build())
+            .build();
+
+    private JsonMaps() {}
+
+    /** Accounts for the heap that a document takes while it is a map. */
+    public static void account(ByteString json, RequestMemory memory) {
+        if (json.size() > SMALL_BYTES) {
+            memory.add((long) json.size() * HEAP_BYTES, "<document>");
+        }
+    }
+
+    /** Reads an object. Fails with PARSE if the JSON is something else or malformed. */
+    public static Map<String, @Nullable Object> readObject(ByteString json) {
+        if (read(json) instanceof Map<?, ?> map) {
+            return cast(map);
+        }
+        throw new SearchException(ErrorCode.PARSE, "Failed to parse content to map");
+    }
+
+    /** Reads a value of any type. */
+    public static @Nullable Object read(ByteString json) {
+        try (JsonParser parser = FACTORY.createParser(ObjectReadContext.empty(), json.toByteArray())) {
+            if (parser.nextToken() == null) {
+                throw new SearchException(ErrorCode.PARSE, "request body or source parameter is required");
+            }
+            return value(parser);
+        } catch (JacksonException malformed) {
+            throw SearchException.causedBy(
+                    new SearchException(ErrorCode.JSON_PARSE, malformed.getOriginalMessage()),
+                    ErrorCode.PARSE,
+                    "Failed to parse content to map");
+        }
+    }
+
+    /** A map whose keys are known to be strings, because it was read from JSON. */
+    @SuppressWarnings("unchecked")
+    public static Map<String, @Nullable Object> cast(Map<?, ?> map) {
+        return (Map<String, @Nullable Object>) map;
+    }
+
+    @SuppressWarnings("unchecked")
+    public static List<@Nullable Object> cast(List<?> list) {
+        return (List<@Nullable Object>) list;
+    }
+
+    private static @Nullable Object value(JsonParser parser) {
+        return switch (parser.currentToken()) {
+            case START_OBJECT -> {
+                Map<String, @Nullable Object> map = new LinkedHashMap<>();
+                while (parser.nextToken() != JsonToken.END_OBJECT) {
+                    String name = parser.currentName();
+                    parser.nextToken();
+                    if (map.put(name, value(parser)) != null) {
+                        throw new SearchException(ErrorCode.PARSE, "Duplicate field '" + name + "'");
+                    }
+                }
+                yield map;
+            }
+            case START_ARRAY -> {
+                List<@Nullable Object> list = new ArrayList<>();
+                while (parser.nextToken() != JsonToken.END_ARRAY) {
+                    list.add(value(parser));
+                }
+                yield list;
+            }
+            case VALUE_STRING -> parser.getString();
+            case VALUE_NUMBER_INT -> parser.getNumberValue();
+            case VALUE_NUMBER_FLOAT -> parser.getDoubleValue();
+            case VALUE_TRUE -> true;
+            case VALUE_FALSE -> false;
+            default -> null;
+        };
+    }
+
+    public static ByteString write(@Nullable Object value) {
+        return write(value, 64);
+    }
+
+    /**
+     * @param sizeHint the expected number of bytes
+     * @throws SearchException ILLEGAL_ARGUMENT if the value is nested too deeply
+     */
+    public static ByteString write(@Nullable Object value, int sizeHint) {
+        ByteString.Output out = ByteString.newOutput(sizeHint);
+        try (JsonGenerator json = FACTORY.createGenerator(ObjectWriteContext.empty(), out)) {
+            write(value, json);
+        } catch (JacksonException invalid) {
+            throw new SearchException(ErrorCode.ILLEGAL_ARGUMENT, invalid.getOriginalMessage());
+        }
+        return out.toByteString();
+    }
+
+    /** Values of other classes are written as text. */
+    public static void write(@Nullable Object value, JsonGenerator json) {
+        switch (value) {
+            case null -> json.writeNull();
+            case String text -> json.writeString(text);
+            case Map<?, ?> map -> {
+                json.writeStartObject();
+                map.forEach((name, member) -> {
+                    json.writeName(String.valueOf(name));
+                    write(member, json);
+                });
+                json.writeEndObject();
+            }
+            case List<?> list -> {
+                json.writeStartArray();
+                list.forEach(element -> write(element, json));
+                json.writeEndArray();
+            }
+            case Integer number -> json.writeNumber(number);
+            case Long number -> json.writeNumber(number);
+            case Double number -> json.writeNumber(number);
+            case Float number -> json.writeNumber(number);
+            case Boolean flag -> json.writeBoolean(flag);
+            case BigInteger number -> json.writeNumber(number);
+            case BigDecimal number -> json.writeNumber(number);
+            default -> json.writeString(value.toString());
+        }
+    }
+}

@@ -1,0 +1,42 @@
+package io.diagon.storage;
+
+import java.io.IOException;
+import java.nio.channels.ReadableByteChannel;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.function.LongConsumer;
+
+/** Named sequences of bytes. Names are paths with slashes. A blob is durable when its write returns. Thread-safe. */
+public interface BlobStore extends AutoCloseable {
+    /** @param uploadId set if this is an upload that was never completed */
+    record Blob(String name, long bytes, String uploadId) {}
+
+    /** Readers see the whole blob or none. */
+    void write(String name, byte[] content) throws IOException;
+
+    /**
+     * A failure may leave a part of the blob.
+     *
+     * @param beforePart gets the size of each part; it may wait or throw
+     */
+    void write(String name, Path file, LongConsumer beforePart) throws IOException;
+
+    /**
+     * Reads the bytes in [from, to). The channel may continue after them, and ends early if the blob is shorter.
+     *
+     * @throws NoSuchFileException if there is no such blob
+     */
+    ReadableByteChannel read(String name, long from, long to) throws IOException;
+
+    /** @param directory without a slash at its end; blobs in its subdirectories are included */
+    List<Blob> list(String directory) throws IOException;
+
+    /** Uploads that were never completed. They take space, but are no blobs. */
+    List<Blob> listUploads() throws IOException;
+
+    /** Missing blobs are ignored. */
+    void delete(List<Blob> blobs) throws IOException;
+
+    @Override
+    void close();
+}

@@ -1,0 +1,128 @@
+package io.diagon.storage;
+
+import java.io.EOFException;
+import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.channels.ReadableByteChannel;
+import java.nio.file.FileVisitResult;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.nio.file.SimpleFileVisitor;
+import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.BasicFileAttributes;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.function.LongConsumer;
+
+/** Blobs as files in a directory that all data nodes share. */
+public final class FileBlobStore implements BlobStore {
+    private static final long PART_BYTES = 4 << 20;
+
+    private final Path root;
+
+    public FileBlobStore(Path root) {
+        this.root = root;
+    }
+
+    /** Names come from the repository itself, so they may be made up. */
+    private Path path(String name) throws IOException {
+        Path path = root.resolve(name).normalize();
+        if (!path.startsWith(root)) {
+            throw new IOException("blob is outside of the repository");
+        }
+        return path;
+    }
+
+    private Path directoryOf(String name) throws IOException {
+        Path directory = Objects.requireNonNull(path(name).getParent());
+        DurableFiles.createDirectories(directory);
+        return directory;
+    }
+
+    @Override
+    public void write(String name, byte[] content) throws IOException {
+        directoryOf(name);
+        DurableFiles.replace(path(name), content);
+    }
+
+    @Override
+    public void write(String name, Path file, LongConsumer beforePart) throws IOException {
+        Path directory = directoryOf(name);
+        try (FileChannel from = FileChannel.open(file);
+                FileChannel to =
+                        FileChannel.open(path(name), StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE)) {
+            long size = from.size();
+            for (long position = 0; position < size; ) {
+                long part = Math.min(PART_BYTES, size - position);
+                beforePart.accept(part);
+                long copied = from.transferTo(position, part, to);
+                if (copied == 0) {
+                    throw new EOFException(file.toString());
+                }
+                position += copied;
+            }
+            to.force(true);
+        }
+        DurableFiles.sync(directory);
+    }
+
+    @Override
+    public ReadableByteChannel read(String name, long from, long to) throws IOException {
+        return Files.newByteChannel(path(name)).position(from);
+    }
+
+    @Override
+    public List<Blob> list(String directory) throws IOException {
+        List<Blob> blobs = new ArrayList<>();
+        Files.walkFileTree(path(directory), new SimpleFileVisitor<>() {
+            @Override
+            public FileVisitResult visitFile(Path file, BasicFileAttributes attributes) {
+                blobs.add(new Blob(root.relativize(file).toString(), attributes.size(), ""));
+                return FileVisitResult.CONTINUE;
+            }
+
+            @Override
+            public FileVisitResult visitFileFailed(Path file, IOException failure) throws IOException {
+                if (failure instanceof NoSuchFileException) {
+                    return FileVisitResult.CONTINUE;
+                }
+                throw failure;
+            }
+        });
+        return blobs;
+    }
+
+    @Override
+    public List<Blob> listUploads() {
+        return List.of();
+    }
+
+    /** The deletions are durable, so that no snapshot comes back after the deletion of its files. */
+    @Override
+    public void delete(List<Blob> blobs) throws IOException {
+        Set<Path> directories = new HashSet<>();
+        for (Blob blob : blobs) {
+            if (Files.deleteIfExists(path(blob.name()))) {
+                directories.add(path(blob.name()).getParent());
+            }
+        }
+        for (Path directory : directories) {
+            DurableFiles.sync(directory);
+            // Directories of shards go with their last blob. Those at the top stay, because other nodes may be about to
+            // write there.
+            Path empty = directory;
+            while (empty != null
+                    && empty.getNameCount() > root.getNameCount() + 1
+                    && empty.toFile().delete()) {
+                empty = empty.getParent();
+            }
+        }
+    }
+
+    @Override
+    public void close() {}
+}

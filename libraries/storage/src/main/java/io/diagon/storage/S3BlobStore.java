@@ -1,0 +1,226 @@
+package io.diagon.storage;
+
+import io.diagon.settings.RepositorySettings;
+import java.io.ByteArrayInputStream;
+import java.io.DataInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.net.URI;
+import java.nio.channels.Channels;
+import java.nio.channels.ReadableByteChannel;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.LongConsumer;
+import java.util.function.Supplier;
+import javax.xml.stream.XMLStreamException;
+import org.jspecify.annotations.Nullable;
+import software.amazon.awssdk.awscore.retry.AwsRetryStrategy;
+import software.amazon.awssdk.core.checksums.RequestChecksumCalculation;
+import software.amazon.awssdk.core.checksums.ResponseChecksumValidation;
+import software.amazon.awssdk.core.exception.SdkException;
+import software.amazon.awssdk.core.sync.RequestBody;
+import software.amazon.awssdk.http.urlconnection.UrlConnectionHttpClient;
+import software.amazon.awssdk.regions.Region;
+import software.amazon.awssdk.services.s3.S3Client;
+import software.amazon.awssdk.services.s3.S3ClientBuilder;
+import software.amazon.awssdk.services.s3.model.CompletedPart;
+import software.amazon.awssdk.services.s3.model.NoSuchKeyException;
+import software.amazon.awssdk.services.s3.model.NoSuchUploadException;
+import software.amazon.awssdk.utils.Md5Utils;
+
+/**
+ * Blobs as objects of a bucket. The client repeats requests that were throttled or lost their connection. Its credentials come from the default
+ * chain: environment variables, a web identity token, or the role of the container or machine.
+ */
+public final class S3BlobStore implements BlobStore {
+    private static final int MAX_PARTS = 10_000;
+
+    private final S3Client client;
+    private final String bucket;
+    private final String prefix;
+    private final long partBytes;
+    private final @Nullable String encryption;
+    private final @Nullable String kmsKey;
+    private final @Nullable String storageClass;
+
+    /** @param directory below the base path */
+    public S3BlobStore(Map<String, String> settings, String directory) {
+        this.bucket = RepositorySettings.BUCKET.in(settings);
+        this.prefix = (RepositorySettings.BASE_PATH.in(settings) + "/" + directory + "/")
+                .replaceAll("/+", "/")
+                .replaceFirst("^/", "");
+        this.partBytes = Math.min(
+                RepositorySettings.PART_BYTES.in(settings), Runtime.getRuntime().maxMemory() / 16);
+        this.encryption = switch (RepositorySettings.ENCRYPTION_TYPE.in(settings)) {
+            case "aws:kms" -> "aws:kms";
+            case "aes256" -> "AES256";
+            default -> RepositorySettings.ENCRYPTION.in(settings) ? "AES256" : null;
+        };
+        this.kmsKey = settings.get(RepositorySettings.KMS_KEY.name());
+        String storage = settings.get(RepositorySettings.STORAGE_CLASS.name());
+        this.storageClass = storage == null ? null : storage.toUpperCase(Locale.ROOT);
+        this.client = client(settings);
+    }
+
+    /** Other servers than Amazon's may not know checksums in trailers, so uploads have an MD5 instead. */
+    private static S3Client client(Map<String, String> settings) {
+        S3ClientBuilder builder = S3Client.builder()
+                .httpClientBuilder(
+                        UrlConnectionHttpClient.builder().socketTimeout(RepositorySettings.READ_TIMEOUT.in(settings)))
+                .overrideConfiguration(
+                        client -> client.retryStrategy(AwsRetryStrategy.standardRetryStrategy().toBuilder()
+                                .maxAttempts(RepositorySettings.MAX_RETRIES.in(settings) + 1)
+                                .retryOnExceptionOrCauseInstanceOf(XMLStreamException.class) // a response was cut off
+                                .circuitBreakerEnabled(false)
+                                .build()))
+                .serviceConfiguration(
+                        service -> service.pathStyleAccessEnabled(RepositorySettings.PATH_STYLE.in(settings))
+                                .chunkedEncodingEnabled(false)
+                                .expectContinueEnabled(false))
+                .requestChecksumCalculation(RequestChecksumCalculation.WHEN_REQUIRED)
+                .responseChecksumValidation(ResponseChecksumValidation.WHEN_REQUIRED)
+                .region(Region.of(settings.getOrDefault(
+                        RepositorySettings.REGION.name(),
+                        Objects.requireNonNullElse(System.getenv("AWS_REGION"), "us-east-1"))));
+        String endpoint = RepositorySettings.ENDPOINT.in(settings);
+        if (!endpoint.isEmpty()) {
+            builder.endpointOverride(URI.create(
+                    endpoint.contains("://") ? endpoint : RepositorySettings.PROTOCOL.in(settings) + "://" + endpoint));
+        }
+        return builder.build();
+    }
+
+    private static <T> T call(Supplier<T> request) throws IOException {
+        try {
+            return request.get();
+        } catch (NoSuchKeyException | NoSuchUploadException missing) {
+            throw (IOException) new NoSuchFileException(missing.getMessage()).initCause(missing);
+        } catch (SdkException | UncheckedIOException failure) {
+            throw new IOException(failure.getMessage(), failure);
+        }
+    }
+
+    @Override
+    public void write(String name, byte[] content) throws IOException {
+        call(() -> client.putObject(
+                put -> put.bucket(bucket)
+                        .key(prefix + name)
+                        .contentMD5(Md5Utils.md5AsBase64(content))
+                        .serverSideEncryption(encryption)
+                        .ssekmsKeyId(kmsKey)
+                        .storageClass(storageClass),
+                body(content)));
+    }
+
+    private static RequestBody body(byte[] content) {
+        return RequestBody.fromContentProvider(
+                () -> new ByteArrayInputStream(content), content.length, "application/octet-stream");
+    }
+
+    @Override
+    public void write(String name, Path file, LongConsumer beforePart) throws IOException {
+        long size = Files.size(file);
+        if (size <= partBytes) {
+            beforePart.accept(size);
+            write(name, Files.readAllBytes(file));
+            return;
+        }
+        String key = prefix + name;
+        String upload = call(() -> client.createMultipartUpload(create -> create.bucket(bucket)
+                        .key(key)
+                        .serverSideEncryption(encryption)
+                        .ssekmsKeyId(kmsKey)
+                        .storageClass(storageClass)))
+                .uploadId();
+        try (InputStream content = Files.newInputStream(file)) {
+            List<CompletedPart> parts = new ArrayList<>();
+            long length = Math.max(partBytes, Math.ceilDiv(size, MAX_PARTS));
+            for (long position = 0; position < size; position += length) {
+                byte[] part = new byte[Math.toIntExact(Math.min(length, size - position))];
+                new DataInputStream(content).readFully(part);
+                beforePart.accept(part.length);
+                int number = parts.size() + 1;
+                String tag = call(() -> client.uploadPart(
+                                put -> put.bucket(bucket)
+                                        .key(key)
+                                        .uploadId(upload)
+                                        .partNumber(number)
+                                        .contentMD5(Md5Utils.md5AsBase64(part)),
+                                body(part)))
+                        .eTag();
+                parts.add(CompletedPart.builder().partNumber(number).eTag(tag).build());
+            }
+            complete(key, upload, parts);
+        } catch (IOException | RuntimeException failure) {
+            try {
+                delete(List.of(new Blob(name, 0, upload)));
+            } catch (IOException another) {
+                failure.addSuppressed(another);
+            }
+            throw failure;
+        }
+    }
+
+    private void complete(String key, String upload, List<CompletedPart> parts) throws IOException {
+        try {
+            call(() -> client.completeMultipartUpload(complete ->
+                    complete.bucket(bucket).key(key).uploadId(upload).multipartUpload(all -> all.parts(parts))));
+        } catch (NoSuchFileException repeated) {
+            // The answer to the first attempt may have been lost. Then the object exists.
+            call(() -> client.headObject(head -> head.bucket(bucket).key(key)));
+        }
+    }
+
+    @Override
+    public ReadableByteChannel read(String name, long from, long to) throws IOException {
+        String range = to == Long.MAX_VALUE && from == 0 ? null : "bytes=" + from + "-" + (to - 1);
+        return Channels.newChannel(call(() ->
+                client.getObject(get -> get.bucket(bucket).key(prefix + name).range(range))));
+    }
+
+    @Override
+    public List<Blob> list(String directory) throws IOException {
+        return call(() ->
+                client
+                        .listObjectsV2Paginator(list -> list.bucket(bucket).prefix(prefix + directory + "/"))
+                        .contents()
+                        .stream()
+                        .map(object -> new Blob(object.key().substring(prefix.length()), object.size(), ""))
+                        .toList());
+    }
+
+    /** Lists the whole bucket, because MinIO takes a prefix for the name of one object. */
+    @Override
+    public List<Blob> listUploads() throws IOException {
+        return call(() -> client.listMultipartUploadsPaginator(list -> list.bucket(bucket)).uploads().stream()
+                .filter(upload -> upload.key().startsWith(prefix))
+                .map(upload -> new Blob(upload.key().substring(prefix.length()), 0, upload.uploadId()))
+                .toList());
+    }
+
+    @Override
+    public void delete(List<Blob> blobs) throws IOException {
+        for (Blob blob : blobs) {
+            try {
+                call(() -> blob.uploadId().isEmpty()
+                        ? client.deleteObject(delete -> delete.bucket(bucket).key(prefix + blob.name()))
+                        : client.abortMultipartUpload(abort ->
+                                abort.bucket(bucket).key(prefix + blob.name()).uploadId(blob.uploadId())));
+            } catch (NoSuchFileException deleted) {
+                // An earlier attempt has deleted the blob.
+            }
+        }
+    }
+
+    @Override
+    public void close() {
+        client.close();
+    }
+}
