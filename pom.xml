@@ -17,6 +17,7 @@
   </licenses>
 
   <modules>
+    <module>testing/kit</module>
     <module>libraries/protocol</module>
     <module>libraries/node</module>
     <module>libraries/scripts</module>
@@ -76,6 +77,8 @@
     <!-- Allows -Dtest=... in a build of several modules, of which only one has the test -->
     <surefire.failIfNoSpecifiedTests>false</surefire.failIfNoSpecifiedTests>
     <skipTests>false</skipTests>
+    <!-- make test-full excludes no tag -->
+    <excludedGroups>full</excludedGroups>
     <!-- Whether no other module uses the tests of this module -->
     <tests.unused>true</tests.unused>
 
@@ -144,6 +147,11 @@
       <dependency>
         <groupId>io.diagon</groupId>
         <artifactId>diagon-console</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.diagon</groupId>
+        <artifactId>test-kit</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

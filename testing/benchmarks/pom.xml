@@ -42,6 +42,10 @@
       <artifactId>wabt</artifactId>
       <version>${chicory.version}</version>
     </dependency>
+    <dependency>
+      <groupId>io.diagon</groupId>
+      <artifactId>test-kit</artifactId>
+    </dependency>
   </dependencies>
 
   <build>

@@ -73,6 +73,11 @@
       <version>${chicory.version}</version>
       <scope>test</scope>
     </dependency>
+    <dependency>
+      <groupId>io.diagon</groupId>
+      <artifactId>test-kit</artifactId>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
 
   <build>

@@ -9,6 +9,7 @@ import io.diagon.protocol.search.ShardSearchResponse;
 import io.diagon.protocol.shard.ShardConfig;
 import io.diagon.protocol.write.WriteBatch;
 import io.diagon.protocol.write.WriteResult;
+import io.diagon.testing.Suite;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Random;
@@ -18,20 +19,14 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Compares the native engine with the engine in Java, by random documents and searches. {@code -Ddiagon.tests=full} runs more of them,
- * {@code -Ddiagon.seed=N} repeats one.
+ * Compares the native engine with the engine in Java, by random documents and searches.
  */
 class DifferentialTest {
     private static final int SEARCHES = 40;
     private static final List<String> SORTS = List.of("tag", "count", "price", "day", "flag", "address", "_id");
 
     static LongStream seeds() {
-        String seed = System.getProperty("diagon.seed");
-        if (seed != null) {
-            return LongStream.of(Long.parseLong(seed));
-        }
-        boolean full = "full".equals(System.getProperty("diagon.tests"));
-        return new Random().longs(full ? 1000 : 40, 0, Integer.MAX_VALUE);
+        return new Random(Suite.seed()).longs(Suite.volume(40, 1000), 0, Integer.MAX_VALUE);
     }
 
     @ParameterizedTest(name = "seed {0}")
@@ -63,7 +58,7 @@ class DifferentialTest {
                         Answers.assertSame(
                                 search(actual, request), search(expected, request), request.getSortCount() > 0);
                     } catch (AssertionError | RuntimeException e) {
-                        throw new AssertionError("-Ddiagon.seed=" + seed + "\n" + request, e);
+                        throw new AssertionError("seed " + seed + "\n" + request, e);
                     }
                 }
             }

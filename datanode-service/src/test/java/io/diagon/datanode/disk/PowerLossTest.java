@@ -9,6 +9,7 @@ import io.diagon.error.SearchException;
 import io.diagon.protocol.node.RefreshPolicy;
 import io.diagon.protocol.node.ShardBulkResult;
 import io.diagon.protocol.write.WriteOperation;
+import io.diagon.testing.Suite;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -22,11 +23,11 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Clients write to a primary and its replica, refresh, and commit, while some engine calls fail half-way. Then the power fails for both copies at the
- * same moment. Whichever copy is promoted has to open, and to have everything acknowledged. The test tries many such moments: -Ddiagon.tests=full
+ * same moment. Whichever copy is promoted has to open, and to have everything acknowledged. The test tries many such moments: make test-full
  * tries 1,000; -Ddiagon.seed=n repeats a run, except for the order of its threads.
  */
 class PowerLossTest {
-    private static final int RUNS = "full".equals(System.getProperty("diagon.tests")) ? 50 : 4;
+    private static final int RUNS = Suite.volume(4, 50);
     private static final int CUTS_PER_RUN = 20;
     private static final int CLIENTS = 4;
     private static final int STEPS = 40;
@@ -40,7 +41,7 @@ class PowerLossTest {
 
     @Test
     void acknowledgedWritesSurviveAPowerFailureOfAllCopies() throws Exception {
-        long seed = Long.getLong("diagon.seed", System.nanoTime());
+        long seed = Suite.seed();
         int acknowledged = 0;
         int failed = 0;
         for (int run = 0; run < RUNS; run++) {

@@ -1,5 +1,6 @@
 package io.diagon.benchmarks.cluster;
 
+import io.diagon.testing.LocalCluster;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -35,14 +36,14 @@ public final class ClusterBenchmark {
             return;
         }
         for (int nodes : options.dataNodes()) {
-            try (LocalCluster cluster = LocalCluster.start(nodes)) {
+            try (LocalCluster cluster = LocalCluster.startForMeasurement(nodes)) {
                 benchmark.measure(nodes, cluster);
             }
         }
     }
 
     private void measure(int nodes, LocalCluster cluster) throws IOException, InterruptedException {
-        Endpoint endpoint = cluster.endpoint();
+        Endpoint endpoint = Endpoint.of(cluster);
         BulkLoad bulk = new BulkLoad(endpoint, documents);
         double coldRate = bulk.index("warm-up", options.shards(), 0);
         endpoint.send("DELETE", "/warm-up", "");

@@ -1,5 +1,7 @@
 package io.diagon.benchmarks.cluster;
 
+import io.diagon.testing.LocalCluster;
+import io.diagon.testing.RestClient;
 import java.io.IOException;
 import java.net.Socket;
 import java.net.URI;
@@ -13,7 +15,6 @@ import java.util.Base64;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executors;
 import javax.net.SocketFactory;
-import javax.net.ssl.SSLContext;
 
 /** An HTTP client of one coordinator. Every status from 300 on is a failure. */
 public final class Endpoint {
@@ -25,9 +26,14 @@ public final class Endpoint {
         this(url, HttpClient.newBuilder());
     }
 
-    /** An endpoint of a cluster with security. It has no credentials. */
-    Endpoint(String url, SSLContext tls) {
-        this(url, HttpClient.newBuilder().sslContext(tls));
+    /** The first coordinator of a cluster. With security, the endpoint logs in as {@code admin}. */
+    public static Endpoint of(LocalCluster cluster) {
+        String url = cluster.rest().base();
+        if (!url.startsWith("https:")) {
+            return new Endpoint(url);
+        }
+        RestClient.Login admin = cluster.admin();
+        return new Endpoint(url, HttpClient.newBuilder().sslContext(admin.tls())).as(admin.user(), admin.password());
     }
 
     private Endpoint(String url, HttpClient.Builder http) {

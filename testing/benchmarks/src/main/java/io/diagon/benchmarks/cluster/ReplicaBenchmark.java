@@ -1,5 +1,6 @@
 package io.diagon.benchmarks.cluster;
 
+import io.diagon.testing.LocalCluster;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -15,8 +16,8 @@ final class ReplicaBenchmark {
 
     static void run(BenchmarkOptions options, SyntheticDocuments documents, SearchMix mix)
             throws IOException, InterruptedException {
-        try (LocalCluster cluster = LocalCluster.start(NODES)) {
-            Endpoint endpoint = cluster.endpoint();
+        try (LocalCluster cluster = LocalCluster.startForMeasurement(NODES)) {
+            Endpoint endpoint = Endpoint.of(cluster);
             BulkLoad bulk = new BulkLoad(endpoint, documents);
             bulk.index("warm-up", options.shards(), 1);
             endpoint.send("DELETE", "/warm-up", "");

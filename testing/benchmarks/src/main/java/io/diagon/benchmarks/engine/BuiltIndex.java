@@ -1,6 +1,6 @@
 package io.diagon.benchmarks.engine;
 
-import io.diagon.benchmarks.Directories;
+import io.diagon.testing.Directories;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

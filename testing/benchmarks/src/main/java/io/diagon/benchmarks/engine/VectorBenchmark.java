@@ -1,10 +1,10 @@
 package io.diagon.benchmarks.engine;
 
 import io.diagon.benchmarks.Arguments;
-import io.diagon.benchmarks.Directories;
 import io.diagon.benchmarks.Machine;
 import io.diagon.benchmarks.corpus.Recall;
 import io.diagon.benchmarks.corpus.VectorCorpus;
+import io.diagon.testing.Directories;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;

@@ -2,8 +2,8 @@ package io.diagon.benchmarks.quality;
 
 import io.diagon.benchmarks.Arguments;
 import io.diagon.benchmarks.cluster.Endpoint;
-import io.diagon.benchmarks.cluster.LocalCluster;
 import io.diagon.benchmarks.quality.TestCollection.Hit;
+import io.diagon.testing.LocalCluster;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.HashMap;
@@ -27,8 +27,8 @@ public final class HybridBenchmark {
         System.out.println(
                 "| collection | model | documents a second | BM25 | neural | hybrid | hybrid ÷ BM25 | BM25, english | hybrid, english |");
         System.out.println("|---|---|---:|---:|---:|---:|---:|---:|---:|");
-        try (LocalCluster cluster = LocalCluster.start(1)) {
-            Endpoint endpoint = cluster.endpoint();
+        try (LocalCluster cluster = LocalCluster.startForMeasurement(1)) {
+            Endpoint endpoint = Endpoint.of(cluster);
             for (String model : options.list("models")) {
                 for (Path directory :
                         options.list("collections").stream().map(Path::of).toList()) {

@@ -1,7 +1,7 @@
 package io.diagon.benchmarks.rest;
 
 import io.diagon.benchmarks.cluster.Endpoint;
-import io.diagon.benchmarks.cluster.LocalCluster;
+import io.diagon.testing.LocalCluster;
 import java.io.IOException;
 import java.util.Collection;
 
@@ -13,12 +13,12 @@ final class DiagonServer implements SearchServer {
 
     private DiagonServer(LocalCluster cluster) throws IOException {
         this.cluster = cluster;
-        this.endpoint = cluster.endpoint();
+        this.endpoint = Endpoint.of(cluster);
         this.processes = cluster.processes().values();
     }
 
     static DiagonServer start(int dataNodes, String... options) throws IOException {
-        return new DiagonServer(LocalCluster.start(dataNodes, options));
+        return new DiagonServer(LocalCluster.startForMeasurement(dataNodes, options));
     }
 
     @Override
@@ -33,7 +33,9 @@ final class DiagonServer implements SearchServer {
 
     @Override
     public long restart() throws IOException {
-        long stopped = cluster.restart("data-node-0");
+        cluster.stopNode("data-node-0");
+        long stopped = System.nanoTime();
+        cluster.startNodes("data-node-0");
         processes = cluster.processes().values();
         return stopped;
     }

@@ -1,7 +1,7 @@
 package io.diagon.benchmarks.rest;
 
-import io.diagon.benchmarks.Directories;
 import io.diagon.benchmarks.cluster.Endpoint;
+import io.diagon.testing.Directories;
 import java.io.IOException;
 import java.net.ServerSocket;
 import java.nio.file.Files;

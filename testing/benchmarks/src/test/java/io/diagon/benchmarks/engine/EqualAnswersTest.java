@@ -7,6 +7,7 @@ import io.diagon.benchmarks.engine.ResultCheck.SearchResult;
 import io.diagon.benchmarks.engine.Workload.QuerySpec.Bool;
 import io.diagon.benchmarks.engine.Workload.QuerySpec.Phrase;
 import io.diagon.benchmarks.engine.Workload.QuerySpec.Word;
+import io.diagon.testing.Suite;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;
@@ -22,7 +23,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** Diagon returns the same results as Lucene. */
 class EqualAnswersTest {
-    private static final long SEED = Long.getLong("diagon.seed", System.nanoTime());
+    private static final long SEED = Suite.seed();
 
     @ParameterizedTest
     @EnumSource

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.diagon.engine.NativeShardEngine;
 import io.diagon.protocol.shard.AnalyzeRequest;
 import io.diagon.protocol.shard.AnalyzeResponse.Token;
+import io.diagon.testing.Suite;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -17,7 +18,7 @@ import org.junit.jupiter.api.Test;
 
 /** The english analyzer returns the same stems as Lucene's. */
 class StemmingTest {
-    private static final long SEED = Long.getLong("diagon.seed", System.nanoTime());
+    private static final long SEED = Suite.seed();
     private static final String[] BEGINNINGS =
             "a,ab,as,ge,bio,psych,semb,vers,pos,trans,form,re,un,tech,no,rel,at,y,by,fl,ex,oper,or,st,on,ch,i"
                     .split(",");

@@ -3,8 +3,8 @@ package io.diagon.cluster.conformance;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.diagon.cluster.conformance.PublishedTest.Step;
-import io.diagon.cluster.tests.LocalCluster;
-import io.diagon.cluster.tests.RestClient;
+import io.diagon.testing.ClusterContents;
+import io.diagon.testing.LocalCluster;
 import java.io.IOException;
 import java.net.http.HttpClient;
 import java.nio.file.Files;
@@ -16,7 +16,6 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
-import tools.jackson.databind.JsonNode;
 
 /**
  * Runs the REST tests that OpenSearch publishes on three data nodes. The file {@code failing.tsv} names those that fail, each with the reason. A test
@@ -37,7 +36,6 @@ class PublishedRestTest {
         ApiSpecs specs = ApiSpecs.read(VERSION);
         try (LocalCluster cluster = LocalCluster.start(1, 3, "--diagon.node.attributes.testattr=test");
                 HttpClient http = HttpClient.newHttpClient()) {
-            List<String> processes = cluster.processes();
             for (PublishedTest test : specs.tests()) {
                 if (!selected.isEmpty() && !test.id().matches(selected)) {
                     continue;
@@ -50,9 +48,9 @@ class PublishedRestTest {
                 } else {
                     failures.put(test.id(), failure);
                 }
-                reset(cluster.rest());
+                ClusterContents.delete(cluster.rest());
             }
-            assertThat(cluster.processes()).isEqualTo(processes);
+            assertThat(cluster.crashedNodes()).isEmpty();
         }
         System.out.println(passed.size() + " published tests pass, " + failures.size() + " fail");
         if (!selected.isEmpty()) {
@@ -88,33 +86,6 @@ class PublishedRestTest {
             failure = failure == null ? "teardown: " + failed : failure;
         }
         return failure;
-    }
-
-    /** Deletes all that a test can leave behind. */
-    private static void reset(RestClient rest) {
-        for (String repository : rest.ok("GET", "/_snapshot", "").propertyNames()) {
-            rest.send("DELETE", "/_snapshot/" + repository + "/*", "");
-            rest.ok("DELETE", "/_snapshot/" + repository, "");
-        }
-        rest.send("DELETE", "/_data_stream/*", "");
-        if (rest.send("DELETE", "/*?expand_wildcards=all", "").status() == 403) {
-            rest.ok(
-                    "PUT",
-                    "/_all/_settings?expand_wildcards=all",
-                    "{\"index.blocks.read_only\": false, \"index.blocks.metadata\": false}");
-            rest.ok("DELETE", "/*?expand_wildcards=all", "");
-        }
-        rest.send("DELETE", "/_search/scroll/_all", "");
-        rest.send("DELETE", "/_search/point_in_time/_all", "");
-        rest.send("DELETE", "/_template/*", "");
-        rest.send("DELETE", "/_index_template/*", "");
-        rest.send("DELETE", "/_component_template/*", "");
-        JsonNode settings = rest.ok("GET", "/_cluster/settings", "");
-        for (String scope : List.of("persistent", "transient")) {
-            if (!settings.get(scope).isEmpty()) {
-                rest.ok("PUT", "/_cluster/settings", "{\"" + scope + "\": {\"*\": null}}");
-            }
-        }
     }
 
     private static Map<String, String> known() throws IOException {

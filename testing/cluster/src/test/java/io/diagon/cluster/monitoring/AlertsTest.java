@@ -1,8 +1,9 @@
 package io.diagon.cluster.monitoring;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.diagon.testing.Repository;
+import io.diagon.testing.Tools;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -118,7 +119,7 @@ class AlertsTest {
     }
 
     private static void requirePromtool() {
-        assumeTrue(Prometheus.isInstalled(), "no Prometheus: rules are not checked (scripts/prometheus)");
+        Tools.requirePrograms("promtool");
     }
 
     private static void promtool(String verb, String noun, List<Path> files) throws IOException, InterruptedException {

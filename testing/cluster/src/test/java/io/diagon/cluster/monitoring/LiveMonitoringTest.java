@@ -1,11 +1,12 @@
 package io.diagon.cluster.monitoring;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.diagon.cluster.monitoring.Dashboard.Panel;
-import io.diagon.cluster.tests.LocalCluster;
-import io.diagon.cluster.tests.Poll;
+import io.diagon.testing.LocalCluster;
+import io.diagon.testing.Poll;
+import io.diagon.testing.Repository;
+import io.diagon.testing.Tools;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -14,8 +15,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -28,7 +27,6 @@ import org.junit.jupiter.api.io.TempDir;
 class LiveMonitoringTest {
     private static final String NAME = "library";
     private static final String NAMED = "--diagon.cluster.name=" + NAME;
-    private static final Pattern NODE = Pattern.compile("(\\S+)-\\d+ .*?http=(\\S+) .*");
 
     /** Metrics that may be missing in this test, with the condition under which they exist. */
     private static final Map<String, String> SOMETIMES = Map.of(
@@ -64,9 +62,7 @@ class LiveMonitoringTest {
 
     @BeforeAll
     static void startClusterAndPrometheus() throws IOException {
-        assumeTrue(
-                Prometheus.isInstalled(),
-                "no prometheus: dashboards are not compared with a cluster (scripts/prometheus)");
+        Tools.requirePrograms("prometheus");
         cluster = LocalCluster.start(1, 2, NAMED);
         prometheus = Prometheus.start(directory, targets());
         Load load = new Load(cluster.rest());
@@ -81,7 +77,7 @@ class LiveMonitoringTest {
             return prometheus.value("sum(diagon_search_partial_total)") > 0
                     && prometheus.value("max(diagon_cluster_status)") == 2;
         });
-        cluster.startNodes(Map.of("DIAGON_NODE_ARGS", NAMED), "data-node-1");
+        cluster.startNodes("data-node-1");
         load.awaitGreen();
         loadUntilScraped(load, 12);
         Poll.until("rules were evaluated", () -> prometheus.metrics().containsAll(recorded()));
@@ -91,16 +87,13 @@ class LiveMonitoringTest {
     /** The scrape configuration, with the same labels as the chart's monitors. */
     private static String targets() {
         StringBuilder yaml = new StringBuilder();
-        for (String line : cluster.status()) {
-            Matcher node = NODE.matcher(line);
-            if (node.matches()) {
-                yaml.append("""
-                          - job_name: %1$s
-                            honor_labels: true
-                            metrics_path: /actuator/prometheus
-                            static_configs: [{targets: ["%2$s"], labels: {job: diagon-%3$s, cluster: %4$s, namespace: books, pod: %1$s}}]
-                        """.formatted(line.split(" ")[0], node.group(2), node.group(1), NAME));
-            }
+        for (String node : cluster.nodes()) {
+            yaml.append("""
+                      - job_name: %1$s
+                        honor_labels: true
+                        metrics_path: /actuator/prometheus
+                        static_configs: [{targets: ["127.0.0.1:%2$d"], labels: {job: diagon-%3$s, cluster: %4$s, namespace: books, pod: %1$s}}]
+                    """.formatted(node, cluster.port(node, "http"), node.substring(0, node.lastIndexOf('-')), NAME));
         }
         return yaml.toString();
     }

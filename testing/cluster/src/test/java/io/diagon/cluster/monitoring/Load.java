@@ -1,7 +1,7 @@
 package io.diagon.cluster.monitoring;
 
-import io.diagon.cluster.tests.Poll;
-import io.diagon.cluster.tests.RestClient;
+import io.diagon.testing.Poll;
+import io.diagon.testing.RestClient;
 import java.util.List;
 
 /** A load with requests of every kind. */

@@ -1,7 +1,7 @@
 package io.diagon.cluster.monitoring;
 
-import io.diagon.cluster.tests.Poll;
-import io.diagon.cluster.tests.RestClient;
+import io.diagon.testing.Poll;
+import io.diagon.testing.RestClient;
 import java.io.IOException;
 import java.net.ServerSocket;
 import java.net.URLEncoder;
@@ -16,7 +16,6 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Stream;
 import tools.jackson.databind.JsonNode;
 
 /** A Prometheus process with the chart's rules that scrapes every second. */
@@ -34,12 +33,6 @@ final class Prometheus implements AutoCloseable {
         double last() {
             return points.isEmpty() ? Double.NaN : points.lastEntry().getValue();
         }
-    }
-
-    static boolean isInstalled() {
-        return Stream.of(System.getenv("PATH").split(":"))
-                .anyMatch(directory -> Files.isExecutable(Path.of(directory, "promtool"))
-                        && Files.isExecutable(Path.of(directory, "prometheus")));
     }
 
     /** @param targets the list of scrape configurations in YAML */

@@ -1,5 +1,6 @@
 package io.diagon.cluster.monitoring;
 
+import io.diagon.testing.Repository;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;

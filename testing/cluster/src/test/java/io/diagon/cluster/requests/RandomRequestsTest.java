@@ -2,9 +2,9 @@ package io.diagon.cluster.requests;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.diagon.cluster.tests.LocalCluster;
-import io.diagon.cluster.tests.Poll;
-import io.diagon.cluster.tests.RestClient;
+import io.diagon.testing.LocalCluster;
+import io.diagon.testing.Poll;
+import io.diagon.testing.RestClient;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -55,7 +55,7 @@ class RandomRequestsTest {
         Map<String, String> failures = new ConcurrentHashMap<>();
         try (LocalCluster cluster = LocalCluster.start(ENVIRONMENT, 1, dataNodes);
                 ExecutorService clients = Executors.newFixedThreadPool(CLIENTS)) {
-            List<String> processes = cluster.processes();
+            Map<String, Long> processes = cluster.processes();
             List<RandomRequests> drawn = IntStream.range(0, CLIENTS)
                     .mapToObj(client -> new RandomRequests(seed + client, String.valueOf((char) ('a' + client))))
                     .toList();
@@ -100,9 +100,8 @@ class RandomRequestsTest {
         cluster.rest().send("DELETE", "/_search/scroll/_all", "");
         cluster.rest().send("DELETE", "/_search/point_in_time/_all", "");
         cluster.rest().ok("DELETE", "/*?expand_wildcards=all", "");
-        return cluster.status().stream()
-                .map(line -> line.split("\\s+"))
-                .collect(Collectors.toMap(node -> node[0], node -> resident(node[1])));
+        return cluster.processes().entrySet().stream()
+                .collect(Collectors.toMap(Map.Entry::getKey, node -> resident(node.getValue().toString())));
     }
 
     /** Waits until the memory is free again. Nodes free it when they have closed the shards of deleted indices. */

@@ -2,13 +2,14 @@ package io.diagon.cluster.simulation;
 
 import static org.assertj.core.api.Assumptions.assumeThat;
 
+import io.diagon.testing.Suite;
 import java.util.EnumSet;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** The simulation detects every broken rule. That shows that its invariants can fail. */
 class BrokenRulesTest {
-    private static final boolean FULL = "full".equals(System.getProperty("diagon.tests"));
+    private static final boolean FULL = Suite.isFull();
     private static final int SEEDS = FULL ? 10_000 : 2_000;
 
     @ParameterizedTest

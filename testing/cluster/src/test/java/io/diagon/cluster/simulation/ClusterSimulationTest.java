@@ -2,6 +2,7 @@ package io.diagon.cluster.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.diagon.testing.Suite;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Map;
@@ -11,17 +12,14 @@ import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-/**
- * Runs thousands of simulated clusters, each with another seed. -Ddiagon.tests=full runs more of them. -Ddiagon.seed=n runs one and prints its
- * events.
- */
+/** Runs many simulated clusters, each with another seed. {@code -Ddiagon.simulation=SEED} runs one and prints its events. */
 class ClusterSimulationTest {
-    private static final int SEEDS = "full".equals(System.getProperty("diagon.tests")) ? 10_000 : 1_000;
+    private static final int SEEDS = Suite.volume(1_000, 10_000);
     private static final int TRACED = 400;
 
     @Test
     void acknowledgedWritesSurviveAllFaultsAndTheClusterBecomesGreen() {
-        Long one = Long.getLong("diagon.seed");
+        Long one = Long.getLong("diagon.simulation");
         if (one != null) {
             new SimulatedCluster(one, null, System.out::println).run();
             return;
@@ -31,12 +29,13 @@ class ClusterSimulationTest {
         Map<String, Integer> faults = new ConcurrentSkipListMap<>();
         LongAdder events = new LongAdder();
         long start = System.nanoTime();
-        LongStream.range(0, SEEDS).parallel().forEach(seed -> {
+        long first = Suite.seed();
+        LongStream.range(first, first + SEEDS).parallel().forEach(seed -> {
             SimulatedCluster cluster = new SimulatedCluster(seed, null, null);
             try {
                 cluster.run();
             } catch (RuntimeException | AssertionError e) {
-                throw new AssertionError("-Ddiagon.seed=" + seed + "\n" + trace(seed, null), e);
+                throw new AssertionError("-Ddiagon.simulation=" + seed + "\n" + trace(seed, null), e);
             }
             acknowledged.add(cluster.acknowledged.count());
             terms.add(cluster.terms());
@@ -44,7 +43,7 @@ class ClusterSimulationTest {
             events.add(cluster.time.happened());
         });
         System.out.printf(
-                "seeds [0, %d), seconds %.1f, events %d, acknowledged writes %d, terms %d%n",
+                "seeds %d, seconds %.1f, events %d, acknowledged writes %d, terms %d%n",
                 SEEDS, (System.nanoTime() - start) / 1e9, events.sum(), acknowledged.sum(), terms.sum());
         System.out.println("faults " + faults);
         System.out.println("violations 0");

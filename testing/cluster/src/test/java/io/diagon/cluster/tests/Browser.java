@@ -2,6 +2,7 @@ package io.diagon.cluster.tests;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.diagon.testing.Poll;
 import java.io.File;
 import java.util.List;
 import java.util.Map;

@@ -2,6 +2,11 @@ package io.diagon.cluster.tests;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.diagon.testing.Corpus;
+import io.diagon.testing.LocalCluster;
+import io.diagon.testing.Poll;
+import io.diagon.testing.RestClient;
+import io.diagon.testing.Tools;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.LocalDate;
@@ -10,14 +15,10 @@ import java.util.Map;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIf;
 import org.openqa.selenium.Keys;
 import tools.jackson.databind.json.JsonMapper;
 
 /** The console in a real browser, on a cluster of three data nodes. */
-@EnabledIf(
-        value = "io.diagon.cluster.tests.Browser#isInstalled",
-        disabledReason = "the packages chromium and chromium-driver are not installed")
 class ConsoleTest {
     private static final String ZONE = "--diagon.node.attributes.zone=";
     private static LocalCluster cluster;
@@ -25,6 +26,7 @@ class ConsoleTest {
 
     @BeforeAll
     static void start() {
+        Tools.require("chromium and chromium-driver", Browser.isInstalled());
         cluster = LocalCluster.start(1, 2, ZONE + "east");
         cluster.startNodes(Map.of("DIAGON_NODE_ARGS", ZONE + "west"), "data-node-2");
         cluster.awaitNodes(3);
@@ -59,7 +61,9 @@ class ConsoleTest {
 
     @AfterAll
     static void stop() {
-        cluster.close();
+        if (cluster != null) {
+            cluster.close();
+        }
     }
 
     @Test

@@ -1,5 +1,6 @@
 package io.diagon.cluster.tests;
 
+import io.diagon.testing.RestClient;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;

@@ -2,6 +2,7 @@ package io.diagon.cluster.tests;
 
 import com.github.dockerjava.api.DockerClient;
 import com.github.dockerjava.api.model.ContainerNetwork;
+import io.diagon.testing.RestClient;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;

@@ -2,6 +2,10 @@ package io.diagon.cluster.tests;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.diagon.testing.LocalCluster;
+import io.diagon.testing.Poll;
+import io.diagon.testing.RestClient;
+import io.diagon.testing.Suite;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -33,8 +37,7 @@ class CorruptionTest {
 
     @Test
     void corruptedCopiesAreReplacedAndNoAcknowledgedWriteIsLost() throws Exception {
-        long seed = Long.getLong("diagon.seed", System.nanoTime());
-        System.out.println("seed " + seed);
+        long seed = Suite.seed();
         Random random = new Random(seed);
         rest.put("/copies", """
                 {"settings": {"number_of_shards": 3, "number_of_replicas": 1, "refresh_interval": "-1", "max_result_window": 200000,

@@ -2,6 +2,11 @@ package io.diagon.cluster.tests;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.diagon.testing.Corpus;
+import io.diagon.testing.LocalCluster;
+import io.diagon.testing.Poll;
+import io.diagon.testing.RestClient;
+import io.diagon.testing.Suite;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
@@ -15,7 +20,7 @@ import tools.jackson.databind.JsonNode;
 
 /** Kills, restarts and adds data nodes. The indices have no replicas, so the shards of a dead node are missing. */
 class DataNodeFaultTest {
-    private static final int KILLS = "full".equals(System.getProperty("diagon.tests")) ? 10 : 3;
+    private static final int KILLS = Suite.volume(3, 10);
 
     private static LocalCluster cluster;
     private static RestClient rest;
@@ -119,8 +124,7 @@ class DataNodeFaultTest {
 
     @Test
     void killingNodesDuringBulkLosesNoAcknowledgedWrite() throws InterruptedException {
-        long seed = Long.getLong("diagon.seed", System.nanoTime());
-        System.out.println("seed " + seed);
+        long seed = Suite.seed();
         Random random = new Random(seed);
         rest.put("/writes", """
                 {"settings": {"number_of_shards": 8, "number_of_replicas": 0}}""");

@@ -3,6 +3,7 @@ package io.diagon.cluster.tests;
 import io.diagon.cluster.tests.DocumentOperation.Kind;
 import io.diagon.cluster.tests.DocumentOperation.Outcome;
 import io.diagon.cluster.tests.DocumentOperation.Stamp;
+import io.diagon.testing.RestClient;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,5 +1,7 @@
 package io.diagon.cluster.tests;
 
+import io.diagon.testing.LocalCluster;
+import io.diagon.testing.RestClient;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

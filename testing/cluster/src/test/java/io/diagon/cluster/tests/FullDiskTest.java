@@ -3,6 +3,9 @@ package io.diagon.cluster.tests;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.diagon.testing.LocalCluster;
+import io.diagon.testing.Poll;
+import io.diagon.testing.RestClient;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.io.UncheckedIOException;

@@ -7,11 +7,11 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
 /** Tests the chart on the Kubernetes cluster of {@code KUBECONFIG}. Skipped without a cluster or the images. */
-@EnabledIfSystemProperty(named = "diagon.tests", matches = "full", disabledReason = "long: make test-full runs it")
+@Tag("full")
 class KubernetesTest {
     private static final Path SCRIPT = Path.of("kubernetes", "run").toAbsolutePath();
 

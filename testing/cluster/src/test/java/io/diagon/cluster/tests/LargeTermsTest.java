@@ -2,6 +2,8 @@ package io.diagon.cluster.tests;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.diagon.testing.LocalCluster;
+import io.diagon.testing.RestClient;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;

@@ -2,6 +2,9 @@ package io.diagon.cluster.tests;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.diagon.testing.Corpus;
+import io.diagon.testing.LocalCluster;
+import io.diagon.testing.RestClient;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterAll;

@@ -13,6 +13,10 @@ import io.diagon.protocol.cluster.NodeRole;
 import io.diagon.protocol.cluster.RegisterRequest;
 import io.diagon.protocol.cluster.WatchStateRequest;
 import io.diagon.protocol.security.SecurityChange;
+import io.diagon.testing.Certificates;
+import io.diagon.testing.LocalCluster;
+import io.diagon.testing.Poll;
+import io.diagon.testing.RestClient;
 import io.grpc.CallOptions;
 import io.grpc.ChannelCredentials;
 import io.grpc.Grpc;
@@ -66,20 +70,13 @@ class MutualTlsTest {
         cluster.rest().put("/old/_doc/1", "{}");
         cluster = cluster.restartSecure();
         rest = cluster.rest();
-        createCertificates(otherCluster);
+        Certificates.issue(otherCluster);
         awaitGreen();
     }
 
     @AfterAll
     static void stop() {
         cluster.close();
-    }
-
-    private static void createCertificates(Path directory) throws Exception {
-        assertThat(new ProcessBuilder("../../bin/certificates", directory.toString())
-                        .start()
-                        .waitFor())
-                .isZero();
     }
 
     private static void awaitGreen() {
@@ -280,7 +277,7 @@ class MutualTlsTest {
     private static void renew(VerifiedLoad load) throws Exception {
         List<Integer> before =
                 NODES.stream().map(node -> cluster.log(node).length()).toList();
-        createCertificates(cluster.certificates());
+        Certificates.issue(cluster.certificates());
         for (String node : NODES) {
             Poll.until(
                     node + " has loaded them",

@@ -2,6 +2,9 @@ package io.diagon.cluster.tests;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.diagon.testing.Corpus;
+import io.diagon.testing.LocalCluster;
+import io.diagon.testing.RestClient;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;

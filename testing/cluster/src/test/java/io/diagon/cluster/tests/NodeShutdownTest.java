@@ -7,6 +7,8 @@ import io.diagon.datanode.settings.DataNodeSettings;
 import io.diagon.datanode.shard.NativeEngines;
 import io.diagon.datanode.shutdown.ShutdownReason;
 import io.diagon.datanode.shutdown.ShutdownResult;
+import io.diagon.testing.LocalCluster;
+import io.diagon.testing.RestClient;
 import io.grpc.netty.NettyChannelBuilder;
 import io.grpc.netty.NettyServerBuilder;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;

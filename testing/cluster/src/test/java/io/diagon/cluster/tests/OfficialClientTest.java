@@ -2,8 +2,10 @@ package io.diagon.cluster.tests;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.diagon.testing.LocalCluster;
+import io.diagon.testing.RestClient;
+import io.diagon.testing.Tools;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
@@ -224,7 +226,7 @@ class OfficialClientTest {
 
     @Test
     void opensearchJavaScriptWorks(@TempDir Path directory) throws Exception {
-        assumeTrue(works("node", "--version") && works("npm", "--version"), "node and npm are not on this machine");
+        Tools.requirePrograms("node", "npm");
         Path sources = Path.of("src/test/js");
         for (String file : List.of("package.json", "package-lock.json", "round.mjs")) {
             Files.copy(sources.resolve(file), directory.resolve(file));
@@ -270,14 +272,6 @@ class OfficialClientTest {
     }
 
     private record Outcome(int code, String output) {}
-
-    private static boolean works(String... command) throws InterruptedException {
-        try {
-            return run(Path.of("."), command).code() == 0;
-        } catch (IOException e) {
-            return false;
-        }
-    }
 
     private static Outcome run(Path directory, String... command) throws IOException, InterruptedException {
         Path output = Files.createTempFile("client", ".out");

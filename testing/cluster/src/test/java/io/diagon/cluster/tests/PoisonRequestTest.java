@@ -2,6 +2,9 @@ package io.diagon.cluster.tests;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.diagon.testing.LocalCluster;
+import io.diagon.testing.Poll;
+import io.diagon.testing.RestClient;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -141,14 +144,11 @@ class PoisonRequestTest {
     }
 
     private static List<String> dead() {
-        return cluster.status().stream()
-                .filter(line -> line.startsWith("data-node-") && line.endsWith("stopped"))
-                .map(line -> line.substring(0, line.indexOf(' ')))
-                .toList();
+        return cluster.crashedNodes();
     }
 
     private static void restart(List<String> dead) {
-        cluster.startNodes(Map.of("LD_PRELOAD", temporary.resolve("crash.so").toString()), dead.toArray(String[]::new));
+        cluster.startNodes(dead.toArray(String[]::new));
         cluster.awaitNodes(NODES.length);
         rest.get("/_cluster/health/books?wait_for_status=green&timeout=120s");
     }

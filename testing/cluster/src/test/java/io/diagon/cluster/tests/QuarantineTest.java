@@ -2,6 +2,9 @@ package io.diagon.cluster.tests;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.diagon.testing.LocalCluster;
+import io.diagon.testing.Poll;
+import io.diagon.testing.RestClient;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -66,10 +69,7 @@ class QuarantineTest {
             rest.post("/poison/_refresh", "");
             Files.createFile(sign);
             rest.send("POST", "/poison/_search?preference=_only_nodes:" + NODE, searches[crash]);
-            Poll.until(
-                    "the process is gone",
-                    () -> cluster.status().stream()
-                            .anyMatch(line -> line.startsWith(NODE + " ") && line.endsWith("stopped")));
+            Poll.until("the process is gone", () -> !cluster.isRunning(NODE));
             Files.delete(sign);
             cluster.startNodes(environment, NODE);
             cluster.awaitNodes(2);

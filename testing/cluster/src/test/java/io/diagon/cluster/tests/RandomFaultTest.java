@@ -5,6 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.diagon.cluster.tests.DocumentOperation.Kind;
 import io.diagon.cluster.tests.DocumentOperation.Outcome;
 import io.diagon.cluster.tests.DocumentOperation.Stamp;
+import io.diagon.testing.Poll;
+import io.diagon.testing.RestClient;
+import io.diagon.testing.Suite;
 import java.io.UncheckedIOException;
 import java.util.Comparator;
 import java.util.HashSet;
@@ -22,7 +25,7 @@ import tools.jackson.databind.JsonNode;
 
 /** Injects random faults into nodes and networks while clients write and read. The same seed gives the same faults. */
 class RandomFaultTest {
-    private static final int ROUNDS = "full".equals(System.getProperty("diagon.tests")) ? 20 : 1;
+    private static final int ROUNDS = Suite.volume(1, 20);
     private static final int FAULTS = 4;
     private static final String INDEX = "registers";
 
@@ -47,8 +50,7 @@ class RandomFaultTest {
 
     @Test
     void acknowledgedWritesSurviveAndHistoriesAreLinearizable() throws InterruptedException {
-        long seed = Long.getLong("diagon.seed", System.nanoTime());
-        System.out.println("seed " + seed);
+        long seed = Suite.seed();
         Random random = new Random(seed);
         Nemesis nemesis = new Nemesis(cluster, random);
         long acknowledged = 0;

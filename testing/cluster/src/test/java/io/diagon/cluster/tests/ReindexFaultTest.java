@@ -2,13 +2,17 @@ package io.diagon.cluster.tests;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.diagon.testing.LocalCluster;
+import io.diagon.testing.Poll;
+import io.diagon.testing.RestClient;
+import io.diagon.testing.Suite;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import tools.jackson.databind.JsonNode;
 
-/** A data node dies while an index is copied. {@code -Ddiagon.tests=full} copies a million documents. */
+/** A data node dies while an index is copied. {@code make test-full} copies a million documents. */
 class ReindexFaultTest {
-    private static final int DOCUMENTS = "full".equals(System.getProperty("diagon.tests")) ? 1_000_000 : 50_000;
+    private static final int DOCUMENTS = Suite.volume(50_000, 1_000_000);
     private static final int BULK = 10_000;
 
     @Test

@@ -2,6 +2,10 @@ package io.diagon.cluster.tests;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.diagon.testing.LocalCluster;
+import io.diagon.testing.Poll;
+import io.diagon.testing.RestClient;
+import io.diagon.testing.Suite;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -14,7 +18,7 @@ import org.junit.jupiter.api.Test;
 
 /** Moves shards between nodes, by command and after a node has joined. No request fails, and no files are left behind. */
 class RelocationTest {
-    private static final int MOVES = "full".equals(System.getProperty("diagon.tests")) ? 30 : 3;
+    private static final int MOVES = Suite.volume(3, 30);
 
     private static LocalCluster cluster;
     private static RestClient rest;
@@ -67,8 +71,7 @@ class RelocationTest {
     }
 
     private static long seed() {
-        long seed = Long.getLong("diagon.seed", System.nanoTime());
-        System.out.println("seed " + seed);
+        long seed = Suite.seed();
         return seed;
     }
 

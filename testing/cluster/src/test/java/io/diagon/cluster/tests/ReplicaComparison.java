@@ -2,6 +2,8 @@ package io.diagon.cluster.tests;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.diagon.testing.Poll;
+import io.diagon.testing.RestClient;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

@@ -1,5 +1,8 @@
 package io.diagon.cluster.tests;
 
+import io.diagon.testing.LocalCluster;
+import io.diagon.testing.RestClient;
+import io.diagon.testing.Suite;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterAll;
@@ -8,7 +11,7 @@ import org.junit.jupiter.api.Test;
 
 /** Kills data nodes while clients write to an index with replicas. */
 class ReplicaFaultTest {
-    private static final int ROUNDS = "full".equals(System.getProperty("diagon.tests")) ? 10 : 2;
+    private static final int ROUNDS = Suite.volume(2, 10);
 
     private static LocalCluster cluster;
     private static RestClient rest;
@@ -26,8 +29,7 @@ class ReplicaFaultTest {
 
     @Test
     void killingNodesLosesNoAcknowledgedWriteOnAnyCopy() throws InterruptedException {
-        long seed = Long.getLong("diagon.seed", System.nanoTime());
-        System.out.println("seed " + seed);
+        long seed = Suite.seed();
         Random random = new Random(seed);
         rest.put("/copies", """
                 {"settings": {"number_of_shards": 3, "number_of_replicas": 1, "refresh_interval": "-1", "max_result_window": 200000}}""");

@@ -2,6 +2,10 @@ package io.diagon.cluster.tests;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.diagon.testing.LocalCluster;
+import io.diagon.testing.Poll;
+import io.diagon.testing.RestClient;
+import io.diagon.testing.Suite;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
@@ -11,7 +15,7 @@ import org.junit.jupiter.api.Test;
 
 /** Kills one of three data nodes under a constant load. */
 class ReplicaSearchFaultTest {
-    private static final int KILLS = "full".equals(System.getProperty("diagon.tests")) ? 6 : 1;
+    private static final int KILLS = Suite.volume(1, 6);
     private static final int PER_SECOND = 50;
     private static final int SHARDS = 3;
     /** The documented limits are 2 s and 5 s. The test allows three times as much, because the machine is busy. */
@@ -35,8 +39,7 @@ class ReplicaSearchFaultTest {
 
     @Test
     void searchesAndWritesResumeSoonAfterANodeIsKilled() throws InterruptedException {
-        long seed = Long.getLong("diagon.seed", System.nanoTime());
-        System.out.println("seed " + seed);
+        long seed = Suite.seed();
         Random random = new Random(seed);
         rest.put("/steady", """
                 {"settings": {"number_of_shards": %d, "number_of_replicas": 1, "max_result_window": 200000}}""".formatted(SHARDS));

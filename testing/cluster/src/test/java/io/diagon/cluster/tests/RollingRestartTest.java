@@ -1,5 +1,8 @@
 package io.diagon.cluster.tests;
 
+import io.diagon.testing.LocalCluster;
+import io.diagon.testing.RestClient;
+import io.diagon.testing.Suite;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterAll;
@@ -8,7 +11,7 @@ import org.junit.jupiter.api.Test;
 
 /** Restarts all data nodes and all masters one by one. No request fails. */
 class RollingRestartTest {
-    private static final int ROUNDS = "full".equals(System.getProperty("diagon.tests")) ? 5 : 1;
+    private static final int ROUNDS = Suite.volume(1, 5);
 
     private static LocalCluster cluster;
     private static RestClient rest;
@@ -35,8 +38,7 @@ class RollingRestartTest {
     }
 
     private static void restart(String index, List<String> nodes) {
-        long seed = Long.getLong("diagon.seed", System.nanoTime());
-        System.out.println("seed " + seed);
+        long seed = Suite.seed();
         rest.put("/" + index, """
                 {"settings": {"number_of_shards": 3, "number_of_replicas": 1, "refresh_interval": "500ms", "max_result_window": 200000},
                  "mappings": {"properties": {"value": {"type": "long"}, "text": {"type": "text"}, "parity": {"type": "keyword"}}}}""");

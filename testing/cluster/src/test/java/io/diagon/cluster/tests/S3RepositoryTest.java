@@ -1,8 +1,10 @@
 package io.diagon.cluster.tests;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.diagon.testing.LocalCluster;
+import io.diagon.testing.RestClient;
+import io.diagon.testing.Tools;
 import java.nio.file.Path;
 import java.util.Base64;
 import java.util.List;
@@ -20,7 +22,7 @@ class S3RepositoryTest {
 
     @Test
     void aSnapshotIsUploadedRestoredSearchedAndDeleted() throws Exception {
-        assumeTrue(UnreliableS3.isInstalled(), "no minio on the PATH: S3 repositories are not tested");
+        Tools.requirePrograms("minio");
         try (UnreliableS3 s3 = new UnreliableS3(disk);
                 LocalCluster cluster =
                         LocalCluster.start(UnreliableS3.CREDENTIALS, 1, 1, "--diagon.search.snapshot-cache-size=8MB")) {

@@ -3,6 +3,9 @@ package io.diagon.cluster.tests;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.within;
 
+import io.diagon.testing.Corpus;
+import io.diagon.testing.LocalCluster;
+import io.diagon.testing.RestClient;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;

@@ -2,6 +2,11 @@ package io.diagon.cluster.tests;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.diagon.testing.Corpus;
+import io.diagon.testing.LocalCluster;
+import io.diagon.testing.Poll;
+import io.diagon.testing.RestClient;
+import io.diagon.testing.Suite;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
@@ -12,9 +17,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;
 
-/** A node dies during a snapshot of an index that is written to. {@code -Ddiagon.tests=full} runs 20 rounds. */
+/** A node dies during a snapshot of an index that is written to. {@code make test-full} runs 20 rounds. */
 class SnapshotFaultTest {
-    private static final int ROUNDS = "full".equals(System.getProperty("diagon.tests")) ? 20 : 3;
+    private static final int ROUNDS = Suite.volume(3, 20);
     private static final String SNAPSHOT = "/_snapshot/backup/s";
 
     @TempDir

@@ -2,6 +2,11 @@ package io.diagon.cluster.tests;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.diagon.testing.Corpus;
+import io.diagon.testing.LocalCluster;
+import io.diagon.testing.Poll;
+import io.diagon.testing.RestClient;
+import io.diagon.testing.Suite;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -16,9 +21,9 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import tools.jackson.databind.JsonNode;
 
-/** Splits of indices that are written to. {@code -Ddiagon.tests=full} begins with a million documents. */
+/** Splits of indices that are written to. {@code make test-full} begins with a million documents. */
 class SplitTest {
-    private static final int DOCUMENTS = "full".equals(System.getProperty("diagon.tests")) ? 1_000_000 : 30_000;
+    private static final int DOCUMENTS = Suite.volume(30_000, 1_000_000);
     private static final int BULK = 10;
     private static final Duration BULK_INTERVAL = Duration.ofMillis(10);
 

@@ -2,7 +2,8 @@ package io.diagon.cluster.tests;
 
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
-import java.io.File;
+import io.diagon.testing.Poll;
+import io.diagon.testing.RestClient;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -22,7 +23,6 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.stream.Stream;
 
 /** MinIO behind a proxy that throttles some requests and breaks the connections of others. */
 final class UnreliableS3 implements AutoCloseable {
@@ -40,11 +40,6 @@ final class UnreliableS3 implements AutoCloseable {
     private final HttpServer proxy = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
     private final AtomicInteger requests = new AtomicInteger();
     private final Set<String> seen = ConcurrentHashMap.newKeySet();
-
-    static boolean isInstalled() {
-        return Stream.of(System.getenv("PATH").split(File.pathSeparator))
-                .anyMatch(directory -> Files.isExecutable(Path.of(directory, "minio")));
-    }
 
     UnreliableS3(Path directory) throws IOException {
         Files.createDirectories(directory.resolve(BUCKET));

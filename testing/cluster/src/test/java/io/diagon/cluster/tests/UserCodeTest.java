@@ -3,6 +3,9 @@ package io.diagon.cluster.tests;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.dylibso.chicory.wabt.Wat2Wasm;
+import io.diagon.testing.LocalCluster;
+import io.diagon.testing.Poll;
+import io.diagon.testing.RestClient;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;

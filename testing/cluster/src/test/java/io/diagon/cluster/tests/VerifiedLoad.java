@@ -2,6 +2,7 @@ package io.diagon.cluster.tests;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.diagon.testing.RestClient;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;

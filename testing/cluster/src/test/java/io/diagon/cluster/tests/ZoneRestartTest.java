@@ -2,15 +2,18 @@ package io.diagon.cluster.tests;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.diagon.testing.LocalCluster;
+import io.diagon.testing.RestClient;
+import io.diagon.testing.Suite;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
 /** Restarts the data nodes of two zones at the same time. Together they have both copies of every shard. */
-@EnabledIfSystemProperty(named = "diagon.tests", matches = "full", disabledReason = "long: make test-full runs it")
+@Tag("full")
 class ZoneRestartTest {
     private static final List<String> NODES = List.of("data-node-0", "data-node-1");
 
@@ -40,8 +43,7 @@ class ZoneRestartTest {
 
     @Test
     void noRequestFailsWhenTheNodesOfBothZonesStopAtOnce() {
-        long seed = Long.getLong("diagon.seed", System.nanoTime());
-        System.out.println("seed " + seed);
+        long seed = Suite.seed();
         rest.put("/zones", """
                 {"settings": {"number_of_shards": 2, "number_of_replicas": 1, "refresh_interval": "500ms", "max_result_window": 200000},
                  "mappings": {"properties": {"value": {"type": "long"}, "text": {"type": "text"}, "parity": {"type": "keyword"}}}}""");

@@ -1,4 +1,4 @@
-package io.diagon.cluster.tests;
+package io.diagon.testing;
 
 import java.io.UncheckedIOException;
 import java.time.Duration;
@@ -7,13 +7,13 @@ import java.util.function.BooleanSupplier;
 
 /** Waits until a condition holds. */
 public final class Poll {
-    private static final Duration PATIENCE = Duration.ofMinutes(2);
+    private static final Duration TIMEOUT = Duration.ofMinutes(2);
 
     private Poll() {}
 
     /** Polls until the condition returns true. A failed request counts as false. */
     public static void until(String what, BooleanSupplier condition) {
-        long deadline = System.nanoTime() + PATIENCE.toNanos();
+        long deadline = System.nanoTime() + TIMEOUT.toNanos();
         AssertionError last = null;
         while (System.nanoTime() < deadline) {
             try {
@@ -25,8 +25,8 @@ public final class Poll {
             } catch (UncheckedIOException e) {
                 last = new AssertionError(e);
             }
-            LockSupport.parkNanos(Duration.ofMillis(100).toNanos());
+            LockSupport.parkNanos(Duration.ofMillis(50).toNanos());
         }
-        throw new AssertionError("never came: " + what, last);
+        throw new AssertionError("waited in vain until " + what, last);
     }
 }

@@ -1,4 +1,4 @@
-package io.diagon.cluster.tests;
+package io.diagon.testing;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -25,8 +25,8 @@ public final class RestClient {
     private final @Nullable Login login;
 
     /** How to reach a cluster with security. */
-    record Login(SSLContext tls, String user, String password) {
-        String header() {
+    public record Login(SSLContext tls, String user, String password) {
+        public String header() {
             return "Basic "
                     + Base64.getEncoder().encodeToString((user + ':' + password).getBytes(StandardCharsets.UTF_8));
         }
@@ -36,7 +36,7 @@ public final class RestClient {
         this(base, null);
     }
 
-    RestClient(String base, @Nullable Login login) {
+    public RestClient(String base, @Nullable Login login) {
         HttpClient.Builder builder =
                 HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).connectTimeout(Duration.ofSeconds(10));
         this.base = base;
@@ -86,24 +86,24 @@ public final class RestClient {
         return answer.json();
     }
 
-    JsonNode get(String path) {
+    public JsonNode get(String path) {
         return ok("GET", path, "");
     }
 
-    JsonNode put(String path, String body) {
+    public JsonNode put(String path, String body) {
         return ok("PUT", path, body);
     }
 
-    JsonNode post(String path, String body) {
+    public JsonNode post(String path, String body) {
         return ok("POST", path, body);
     }
 
-    JsonNode search(String index, String body) {
+    public JsonNode search(String index, String body) {
         return post("/" + index + "/_search", body);
     }
 
     /** Sends a bulk request and fails if an item fails. */
-    JsonNode bulk(String path, String ndjson) {
+    public JsonNode bulk(String path, String ndjson) {
         JsonNode answer = post(path, ndjson);
         assertThat(answer.get("errors").asBoolean())
                 .as(answer.toString()

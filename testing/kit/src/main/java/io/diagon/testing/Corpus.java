@@ -1,12 +1,12 @@
-package io.diagon.cluster.tests;
+package io.diagon.testing;
 
 import java.time.Instant;
 import java.util.Locale;
 import java.util.Random;
 
 /** Random sales documents with every field type, skewed values, and missing and multiple values. The same seed gives the same documents. */
-final class Corpus {
-    static final String MAPPING = """
+public final class Corpus {
+    public static final String MAPPING = """
             {"properties": {
               "text": {"type": "text"}, "category": {"type": "keyword"}, "tags": {"type": "keyword"}, "user": {"type": "keyword"},
               "price": {"type": "double"}, "quantity": {"type": "integer"}, "rating": {"type": "half_float"}, "serial": {"type": "long"},
@@ -14,12 +14,12 @@ final class Corpus {
 
     private final Random random;
 
-    Corpus(long seed) {
+    public Corpus(long seed) {
         random = new Random(seed);
     }
 
     /** The bulk request body for the documents {@code first} to {@code first + count - 1}. The id of a document is its number. */
-    String bulk(int first, int count) {
+    public String bulk(int first, int count) {
         StringBuilder out = new StringBuilder();
         for (int i = first; i < first + count; i++) {
             out.append("{\"index\":{\"_id\":\"")

@@ -1,4 +1,4 @@
-package io.diagon.cluster.monitoring;
+package io.diagon.testing;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -8,14 +8,15 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /** The files of the repository that are tested. */
-final class Repository {
-    static final Path ROOT = root();
-    static final Path CHART = ROOT.resolve("helm/diagon");
-    static final Path RUNBOOKS = ROOT.resolve("docs/guides/runbooks");
+public final class Repository {
+    public static final Path ROOT = root();
+    public static final Path CHART = ROOT.resolve("helm/diagon");
+    public static final Path RUNBOOKS = ROOT.resolve("docs/guides/runbooks");
 
     private Repository() {}
 
-    static List<Path> files(Path directory, String extension) {
+    /** The sorted entries of a directory whose names have this ending. */
+    public static List<Path> files(Path directory, String extension) {
         try (Stream<Path> files = Files.list(directory)) {
             return files.filter(file -> file.toString().endsWith(extension))
                     .sorted()
@@ -25,7 +26,7 @@ final class Repository {
         }
     }
 
-    static String read(Path file) {
+    public static String read(Path file) {
         try {
             return Files.readString(file);
         } catch (IOException e) {

@@ -1,0 +1,52 @@
+package io.diagon.testing;
+
+import java.util.List;
+import tools.jackson.databind.JsonNode;
+
+/** What a test can leave behind in a cluster. */
+public final class ClusterContents {
+    private ClusterContents() {}
+
+    /** Deletes indices, repositories, templates, pipelines, stored code, policies, open searches and settings. Users and roles stay. */
+    public static void delete(RestClient rest) {
+        JsonNode settings = rest.get("/_cluster/settings");
+        for (String scope : List.of("persistent", "transient")) {
+            if (!settings.path(scope).isEmpty()) {
+                rest.put("/_cluster/settings", "{\"" + scope + "\": {\"*\": null}}");
+            }
+        }
+        rest.send("DELETE", "/_search/scroll/_all", "");
+        rest.send("DELETE", "/_search/point_in_time/_all", "");
+        deleteIndices(rest);
+        for (String repository : rest.get("/_snapshot").propertyNames()) {
+            rest.send("DELETE", "/_snapshot/" + repository + "/*", "");
+            rest.ok("DELETE", "/_snapshot/" + repository, "");
+        }
+        for (String kind :
+                List.of("_template", "_index_template", "_component_template", "_ingest/pipeline", "_search/pipeline")) {
+            // A read is cheaper than a command to the master, and most tests leave nothing.
+            if (rest.send("GET", "/" + kind, "").text().matches("(?s).*:\\s*\\[?\\s*\\{.*")) {
+                rest.ok("DELETE", "/" + kind + "/*", "");
+            }
+        }
+        for (String policies : List.of("/_plugins/_ism/policies", "/_plugins/_sm/policies")) {
+            for (JsonNode policy : rest.get(policies).path("policies")) {
+                String name = policy.at("/sm_policy/name").asString(policy.path("_id").asString());
+                rest.ok("DELETE", policies + "/" + name, "");
+            }
+        }
+        JsonNode scripts = rest.get("/_cluster/state/metadata").at("/metadata/stored_scripts");
+        scripts.propertyNames().forEach(name -> rest.ok("DELETE", "/_scripts/" + name, ""));
+        rest.get("/_udf").propertyNames().forEach(name -> rest.ok("DELETE", "/_udf/" + name, ""));
+    }
+
+    private static void deleteIndices(RestClient rest) {
+        rest.send("DELETE", "/_data_stream/*", "");
+        if (rest.send("DELETE", "/*?expand_wildcards=all", "").status() == 403) {
+            rest.put(
+                    "/_all/_settings?expand_wildcards=all",
+                    "{\"index.blocks.read_only\": false, \"index.blocks.metadata\": false}");
+            rest.ok("DELETE", "/*?expand_wildcards=all", "");
+        }
+    }
+}

@@ -1,0 +1,266 @@
+package io.diagon.testing;
+
+import static java.util.Objects.requireNonNull;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
+
+/**
+ * A cluster of separate JVMs that {@code bin/local-cluster} runs in a temporary directory. A node that starts again gets the configuration of the
+ * first start. Several threads may stop and start different nodes. The end of this JVM closes the cluster.
+ */
+public final class LocalCluster implements AutoCloseable {
+    /** The JVMs of tests run only briefly, many at a time on two CPUs. With the C1 compiler alone, they respond faster and more evenly. */
+    private static final Map<String, String> SHORT_RUNS = Map.of(
+            "DIAGON_MASTER_OPTS", "-Xmx192m -XX:TieredStopAtLevel=1",
+            "DIAGON_DATA_NODE_OPTS", "-Xmx256m -XX:TieredStopAtLevel=1",
+            "DIAGON_COORDINATOR_OPTS", "-Xmx512m -XX:TieredStopAtLevel=1");
+
+    private final Path directory;
+    private final Map<String, String> environment;
+    private final RestClient client;
+    private final Set<String> stoppedOnPurpose = ConcurrentHashMap.newKeySet();
+    private final Map<String, Integer> logStarts = new ConcurrentHashMap<>();
+
+    private LocalCluster(Path directory, Map<String, String> environment, List<String> options) {
+        this.directory = directory;
+        this.environment = environment;
+        Runtime.getRuntime().addShutdownHook(new Thread(this::close));
+        String url = run(Map.of(), "start --port 0", options).strip();
+        this.client = new RestClient(url, options.contains("--secure") ? admin() : null);
+    }
+
+    /** @param arguments additional configuration of all nodes, as {@code --key=value} */
+    public static LocalCluster start(int masters, int dataNodes, String... arguments) {
+        return start(Map.of(), masters, dataNodes, arguments);
+    }
+
+    /** @param environment of all nodes */
+    public static LocalCluster start(Map<String, String> environment, int masters, int dataNodes, String... arguments) {
+        Map<String, String> variables = new HashMap<>(SHORT_RUNS);
+        variables.putAll(environment);
+        variables.put("DIAGON_NODE_ARGS", String.join(" ", arguments));
+        return new LocalCluster(
+                Directories.create(), variables, List.of("--masters", "" + masters, "--data-nodes", "" + dataNodes));
+    }
+
+    public static LocalCluster startSecure(int dataNodes) {
+        return new LocalCluster(Directories.create(), SHORT_RUNS, List.of("--secure", "--data-nodes", "" + dataNodes));
+    }
+
+    /**
+     * Starts nodes with the JVM options of users, which include the optimizing compiler.
+     *
+     * @param options of {@code bin/local-cluster start}
+     */
+    public static LocalCluster startForMeasurement(int dataNodes, String... options) {
+        List<String> all = new ArrayList<>(List.of("--data-nodes", "" + dataNodes));
+        all.addAll(List.of(options));
+        return new LocalCluster(Directories.create(), Map.of(), all);
+    }
+
+    /** Kills all nodes, and starts them again with security and with a second coordinator. */
+    public LocalCluster restartSecure() {
+        run(Map.of(), "stop --kill", List.of());
+        return new LocalCluster(directory, environment, List.of("--secure", "--data-nodes", "0", "--coordinators", "2"));
+    }
+
+    /** A client of the first coordinator. With security, it logs in as {@code admin}. */
+    public RestClient rest() {
+        return client;
+    }
+
+    /** A client of the HTTP port of a node. */
+    public RestClient http(String name) {
+        return new RestClient("http://127.0.0.1:" + port(name, "http"));
+    }
+
+    /** The directory that {@code bin/certificates} has filled. */
+    public Path certificates() {
+        return directory.resolve("security");
+    }
+
+    /** Trusts the authorities that the cluster has now. */
+    public RestClient.Login admin() {
+        return new RestClient.Login(
+                Certificates.trusting(certificates()),
+                "admin",
+                Repository.read(certificates().resolve("admin-password")).strip());
+    }
+
+    /** Starts the nodes that do not run, also new ones, and waits until they are ready. Masters are ready only when a majority runs. */
+    public void startNodes(String... names) {
+        startNodes(Map.of(), names);
+    }
+
+    /** @param variables replace those of the first start; {@code bin/local-cluster} describes its own */
+    public void startNodes(Map<String, String> variables, String... names) {
+        run(variables, "start-node", List.of(names));
+        List.of(names).forEach(stoppedOnPurpose::remove);
+    }
+
+    /**
+     * Starts one node with its own configuration.
+     *
+     * @param masters gRPC addresses of the masters, as {@code host:port}
+     * @param arguments additional configuration, as {@code --key=value}
+     */
+    public void startNode(String name, String masters, String... arguments) {
+        startNodes(Map.of("DIAGON_MASTERS", masters, "DIAGON_NODE_ARGS", String.join(" ", arguments)), name);
+    }
+
+    /** Sends SIGTERM, and SIGKILL after 30 s. */
+    public void stopNode(String name) {
+        stoppedOnPurpose.add(name);
+        run(Map.of(), "stop-node", List.of(name));
+    }
+
+    /** Sends SIGTERM and waits until the process stops. */
+    public void terminateNode(String name) {
+        stoppedOnPurpose.add(name);
+        signal(name, "TERM");
+        Poll.until(name + " has stopped", () -> !isRunning(name));
+    }
+
+    /** Sends SIGKILL. */
+    public void killNode(String name) {
+        stoppedOnPurpose.add(name);
+        run(Map.of(), "stop-node --kill", List.of(name));
+    }
+
+    /** Stops a node, and deletes its ports and its data. */
+    void removeNode(String name) {
+        stopNode(name);
+        Directories.remove(directory.resolve("nodes").resolve(name));
+        Directories.remove(data(name));
+    }
+
+    /** Pauses a process. Its connections stay open. */
+    public void freezeNode(String name) {
+        signal(name, "STOP");
+    }
+
+    public void thawNode(String name) {
+        signal(name, "CONT");
+    }
+
+    private void signal(String name, String signal) {
+        Tools.run(Map.of(), List.of("kill", "-" + signal, Long.toString(pid(name))));
+    }
+
+    /** Waits until the coordinator knows this number of data nodes. */
+    public void awaitNodes(int dataNodes) {
+        Poll.until(
+                "the coordinator sees " + dataNodes + " data nodes",
+                () -> client.get("/_cluster/health?timeout=1s")
+                                .path("number_of_data_nodes")
+                                .asInt()
+                        == dataNodes);
+    }
+
+    /** The sorted names of all nodes, also of the stopped ones. */
+    public List<String> nodes() {
+        return Repository.files(directory.resolve("nodes"), "").stream()
+                .map(file -> file.getFileName().toString())
+                .toList();
+    }
+
+    /** The nodes whose process has ended without a call of this class. */
+    public List<String> crashedNodes() {
+        return nodes().stream()
+                .filter(name -> !stoppedOnPurpose.contains(name) && !isRunning(name))
+                .toList();
+    }
+
+    /** The process id of each running node, by name. */
+    public Map<String, Long> processes() {
+        Map<String, Long> processes = new TreeMap<>();
+        for (String name : nodes()) {
+            Path file = directory.resolve("run").resolve(name + ".pid");
+            if (Files.exists(file)) {
+                // A process that has ended has no command, also before its parent has noticed the end.
+                ProcessHandle.of(Long.parseLong(Repository.read(file).strip()))
+                        .filter(process -> process.info().command().isPresent())
+                        .ifPresent(process -> processes.put(name, process.pid()));
+            }
+        }
+        return processes;
+    }
+
+    public boolean isRunning(String name) {
+        return processes().containsKey(name);
+    }
+
+    public long pid(String name) {
+        return requireNonNull(processes().get(name), name + " does not run");
+    }
+
+    public int grpcPort(String name) {
+        return port(name, "grpc");
+    }
+
+    /** @param kind {@code http}, {@code grpc} or {@code raft} */
+    public int port(String name, String kind) {
+        return Repository.read(directory.resolve("nodes").resolve(name))
+                .lines()
+                .filter(line -> line.startsWith(kind + '='))
+                .mapToInt(line -> Integer.parseInt(line.substring(kind.length() + 1)))
+                .findFirst()
+                .orElseThrow();
+    }
+
+    /** The data directory of a node. */
+    public Path data(String name) {
+        return directory.resolve("data").resolve(name);
+    }
+
+    /** The directory of snapshot repositories. */
+    public Path repositories() {
+        return directory.resolve("repositories");
+    }
+
+    /** What a node has logged since the test got the cluster. */
+    public String log(String name) {
+        return Repository.read(directory.resolve("logs").resolve(name + ".log"))
+                .substring(logStarts.getOrDefault(name, 0));
+    }
+
+    void forgetLogs() {
+        for (Path file : Repository.files(directory.resolve("logs"), ".log")) {
+            logStarts.put(
+                    file.getFileName().toString().replace(".log", ""),
+                    Repository.read(file).length());
+        }
+    }
+
+    void printLogs() {
+        nodes().forEach(name -> System.out.println("The log of " + name + ":\n" + log(name)));
+    }
+
+    /** Kills all nodes, because an orderly shutdown of the last data node waits for its timeout, and deletes the directory. */
+    @Override
+    public synchronized void close() {
+        if (Files.exists(directory)) {
+            run(Map.of(), "stop --kill", List.of());
+            Directories.remove(directory);
+        }
+    }
+
+    private String run(Map<String, String> variables, String command, List<String> arguments) {
+        Map<String, String> all = new HashMap<>(environment);
+        all.putAll(variables);
+        List<String> words = new ArrayList<>(List.of(Repository.ROOT.resolve("bin/local-cluster").toString()));
+        Stream.of(command.split(" ")).forEach(words::add);
+        words.addAll(arguments);
+        words.addAll(List.of("--dir", directory.toString()));
+        return Tools.run(all, words);
+    }
+}
