@@ -1,4 +1,3 @@
-MAVEN ?= mvn --batch-mode --no-transfer-progress
 CLANG_FORMAT ?= clang-format-16
 CPP := $(shell find diagon-jna/src -name '*.cpp' -o -name '*.h' 2>/dev/null)
 
@@ -10,34 +9,23 @@ run:
 
 build:
 	scripts/prerequisites
-	$(MAVEN) package -DskipTests
+	scripts/build
 
 # OpenSearch, for the comparison of responses and speed
-OPENSEARCH = $(MAVEN) -q -f testing/benchmarks/opensearch/pom.xml package
+OPENSEARCH = scripts/maven -q -f testing/benchmarks/opensearch/pom.xml package
 
-# All tests but the long ones, or only TEST: a Java class or a C++ file. Tests whose tools are missing are skipped with a message.
-ifdef TEST
+# The short tests, or only TEST: a Java class or a C++ file
 test:
-	@scripts/test '$(TEST)'
-else
-test:
-	scripts/prerequisites
-	$(OPENSEARCH) || echo "no OpenSearch: responses are not compared with it"
-	scripts/prerequisites valgrind || echo "no valgrind: the instructions of searches are not counted"
-	prometheus=$$(scripts/prometheus) || echo "no Prometheus: dashboards and alerts are not tested"; \
-	PATH="$${prometheus:-/usr/bin}:$$PATH" $(MAVEN) verify
-endif
+	@$(if $(TEST),scripts/test '$(TEST)',scripts/suite)
 
+# All tests with a new seed, or only PART: units, api, cluster or comparison
 test-full:
-	scripts/prerequisites valgrind clang-16 lld-16 rustc libstd-rust-dev-wasm32 lld-14
-	$(OPENSEARCH)
-	PATH="$$(scripts/prometheus):$$PATH" $(MAVEN) verify -Ddiagon.tests=full
-	testing/cluster/spring-ai/run
+	@scripts/suite full $(PART)
 
 # Records the number of instructions of searches, with which the tests compare
 instructions:
 	scripts/prerequisites valgrind
-	$(MAVEN) package -DskipTests -pl diagon-jna -am
+	scripts/maven package -DskipTests -pl diagon-jna -am
 	diagon-jna/test-instructions diagon-jna/target/native/diagon_instructions write
 
 # The C++ tests with each sanitizer
@@ -109,17 +97,16 @@ images: build
 	scripts/prerequisites unzip
 	scripts/images $(IMAGES)
 
-# The Java formatter uses the compiler of its own JDK, so it needs JDK 25.
 format:
 	scripts/prerequisites $(CLANG_FORMAT)
-	JAVA_HOME=$$(scripts/jdk) $(MAVEN) spotless:apply
+	scripts/maven spotless:apply
 	$(CLANG_FORMAT) -i $(CPP)
 
 check:
 	scripts/prerequisites $(CLANG_FORMAT)
-	JAVA_HOME=$$(scripts/jdk) $(MAVEN) spotless:check
+	scripts/maven spotless:check
 	$(CLANG_FORMAT) --dry-run --Werror $(CPP)
-	$(MAVEN) test-compile -Dnative.skip=true
+	scripts/maven test-compile -Dnative.skip=true
 
 clean:
-	$(MAVEN) clean
+	scripts/maven clean

@@ -83,6 +83,8 @@
     <tests.unused>true</tests.unused>
 
     <jvm.flags>--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow</jvm.flags>
+    <!-- Most tests end before the optimizing compiler pays off. The full suite uses it, as users do -->
+    <test.jvm.flags>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC</test.jvm.flags>
   </properties>
 
   <dependencyManagement>
@@ -321,7 +323,7 @@
           <artifactId>maven-compiler-plugin</artifactId>
           <version>3.15.0</version>
           <configuration>
-            <fork>true</fork>
+            <!-- Error Prone needs the options of .mvn/jvm.config and a Maven that runs on JDK 25, as in scripts/maven -->
             <parameters>true</parameters>
             <showWarnings>true</showWarnings>
             <compilerArgs>
@@ -331,17 +333,6 @@
               <arg>--should-stop=ifError=FLOW</arg>
               <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
               <arg>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/target/generated-.* -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -Xep:MissingSummary:OFF -Xep:InvalidBlockTag:OFF -Xep:OperatorPrecedence:OFF</arg>
-              <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.api=ALL-UNNAMED</arg>
-              <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.file=ALL-UNNAMED</arg>
-              <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.main=ALL-UNNAMED</arg>
-              <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.model=ALL-UNNAMED</arg>
-              <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.parser=ALL-UNNAMED</arg>
-              <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.processing=ALL-UNNAMED</arg>
-              <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.tree=ALL-UNNAMED</arg>
-              <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.util=ALL-UNNAMED</arg>
-              <arg>-J--add-opens=jdk.compiler/com.sun.tools.javac.code=ALL-UNNAMED</arg>
-              <arg>-J--add-opens=jdk.compiler/com.sun.tools.javac.comp=ALL-UNNAMED</arg>
-              <arg>-J--sun-misc-unsafe-memory-access=allow</arg>
             </compilerArgs>
             <annotationProcessorPaths>
               <path>
@@ -375,7 +366,7 @@
           <version>3.5.6</version>
           <configuration>
             <!-- The classes of OpenSearch assert the exact version of Lucene -->
-            <argLine>${jvm.flags} -Xmx1g -da:org.opensearch...</argLine>
+            <argLine>${jvm.flags} ${test.jvm.flags} -Xmx1g -da:org.opensearch...</argLine>
             <trimStackTrace>false</trimStackTrace>
             <redirectTestOutputToFile>true</redirectTestOutputToFile>
           </configuration>
@@ -504,10 +495,7 @@
               <groupId>org.apache.maven.plugins</groupId>
               <artifactId>maven-compiler-plugin</artifactId>
               <configuration>
-                <compilerArgs combine.self="override">
-                  <arg>-J-XX:TieredStopAtLevel=1</arg>
-                  <arg>-J-XX:+UseSerialGC</arg>
-                </compilerArgs>
+                <compilerArgs combine.self="override" />
                 <annotationProcessorPaths combine.self="override" />
               </configuration>
               <executions>

@@ -13,6 +13,7 @@
   <properties>
     <native.build>${project.build.directory}/native</native.build>
     <native.skip>false</native.skip>
+    <native.build.skip>${native.skip}</native.build.skip>
     <native.tests.skip>${skipTests}</native.tests.skip>
     <native.type>Release</native.type>
   </properties>
@@ -58,7 +59,7 @@
               <goal>exec</goal>
             </goals>
             <configuration>
-              <skip>${native.skip}</skip>
+              <skip>${native.build.skip}</skip>
               <executable>${project.basedir}/build-native</executable>
               <arguments>
                 <argument>${native.build}</argument>

@@ -13,6 +13,8 @@
 
   <properties>
     <banned.services>none:none</banned.services>
+    <!-- These tests mostly wait for nodes, so two classes run at a time -->
+    <cluster.forks>2</cluster.forks>
   </properties>
 
   <dependencies>
@@ -86,6 +88,7 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
+          <forkCount>${cluster.forks}</forkCount>
           <environmentVariables>
             <!-- The tests remove their containers themselves, so the image of Ryuk is not needed. -->
             <TESTCONTAINERS_RYUK_DISABLED>true</TESTCONTAINERS_RYUK_DISABLED>
@@ -93,24 +96,6 @@
             <TESTCONTAINERS_HOST_OVERRIDE>localhost</TESTCONTAINERS_HOST_OVERRIDE>
           </environmentVariables>
         </configuration>
-      </plugin>
-      <!-- The tests start some hundred JVMs. Ahead-of-time caches more than halve their start time. -->
-      <plugin>
-        <groupId>org.codehaus.mojo</groupId>
-        <artifactId>exec-maven-plugin</artifactId>
-        <executions>
-          <execution>
-            <id>train</id>
-            <phase>process-test-classes</phase>
-            <goals>
-              <goal>exec</goal>
-            </goals>
-            <configuration>
-              <skip>${native.skip}</skip>
-              <executable>${project.basedir}/../../scripts/train</executable>
-            </configuration>
-          </execution>
-        </executions>
       </plugin>
     </plugins>
   </build>
