@@ -31,6 +31,7 @@
     <module>coordinator-service</module>
     <module>datanode-service</module>
     <module>standalone</module>
+    <module>testing/api</module>
     <module>testing/chart</module>
     <module>testing/cluster</module>
     <module>testing/benchmarks</module>
@@ -323,7 +324,6 @@
           <artifactId>maven-compiler-plugin</artifactId>
           <version>3.15.0</version>
           <configuration>
-            <!-- Error Prone needs the options of .mvn/jvm.config and a Maven that runs on JDK 25, as in scripts/maven -->
             <parameters>true</parameters>
             <showWarnings>true</showWarnings>
             <compilerArgs>
@@ -333,6 +333,18 @@
               <arg>--should-stop=ifError=FLOW</arg>
               <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
               <arg>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/target/generated-.* -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -Xep:MissingSummary:OFF -Xep:InvalidBlockTag:OFF -Xep:OperatorPrecedence:OFF</arg>
+              <!-- A Maven on another JDK forks the compiler with these options. A Maven on JDK 25 has them from .mvn/jvm.config -->
+              <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.api=ALL-UNNAMED</arg>
+              <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.file=ALL-UNNAMED</arg>
+              <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.main=ALL-UNNAMED</arg>
+              <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.model=ALL-UNNAMED</arg>
+              <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.parser=ALL-UNNAMED</arg>
+              <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.processing=ALL-UNNAMED</arg>
+              <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.tree=ALL-UNNAMED</arg>
+              <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.util=ALL-UNNAMED</arg>
+              <arg>-J--add-opens=jdk.compiler/com.sun.tools.javac.code=ALL-UNNAMED</arg>
+              <arg>-J--add-opens=jdk.compiler/com.sun.tools.javac.comp=ALL-UNNAMED</arg>
+              <arg>-J--sun-misc-unsafe-memory-access=allow</arg>
             </compilerArgs>
             <annotationProcessorPaths>
               <path>

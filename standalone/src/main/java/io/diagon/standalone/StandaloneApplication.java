@@ -64,8 +64,8 @@ public final class StandaloneApplication implements AutoCloseable {
         return (isValid ? Path.of(dataHome) : Path.of(userHome, ".local", "share")).resolve("diagon-search");
     }
 
-    /** The coordinator starts last. */
-    ConfigurableApplicationContext coordinator() {
+    /** The beans of the coordinator, which starts last. */
+    public ConfigurableApplicationContext coordinator() {
         return roles.getFirst();
     }
 

@@ -1,0 +1,175 @@
+package io.diagon.api;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.net.http.HttpResponse;
+import java.util.List;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import tools.jackson.databind.JsonNode;
+
+/**
+ * Document-level security, field-level security and field masking. Everything that the user may not see contains the word "secret". The comparison
+ * of random roles and searches is {@code RandomRolesTest}.
+ */
+class DocumentAndFieldRulesTest extends SecureClusterTest {
+    private static Client reader;
+
+    @BeforeAll
+    static void createIndex() {
+        ADMIN.ok("PUT", "/staff", """
+            {"mappings": {"properties": {"team": {"type": "keyword"}, "name": {"type": "text", "fielddata": true, "store": true},
+              "salary": {"type": "keyword", "store": true, "copy_to": "all", "fields": {"text": {"type": "text"}}}, "pay": {"type": "alias", "path": "salary"},
+              "all": {"type": "text"}, "mail": {"type": "keyword"}, "hint": {"type": "completion"}, "tag": {"type": "keyword"}, "rank": {"type": "long"},
+              "extra": {"type": "flat_object"}, "child": {"type": "nested", "properties": {"name": {"type": "keyword"}, "note": {"type": "keyword"}}}}}}""");
+        ADMIN.ok("POST", "/staff/_bulk?refresh=true", """
+            {"index": {"_id": "1"}}
+            {"team": "reader", "name": "ann", "salary": "secretsalary", "mail": "secretmail", "hint": "search", "tag": "open", "rank": 1, \
+            "extra": {"pin": "secretpin"}, "child": [{"note": "secretnote"}, {"name": "tim", "note": "secretnote"}]}
+            {"index": {"_id": "2"}}
+            {"team": "other", "name": "secretname", "hint": "secrethint", "tag": "secrettag", "rank": -777, "child": {"name": "secretchild"}}
+            """);
+        reader = user("reader", """
+            {"cluster_permissions": ["cluster_composite_ops"],
+             "index_permissions": [{"index_patterns": ["staff"], "allowed_actions": ["indices_all"], "dls": "{\\"term\\": {\\"team\\": \\"${user.name}\\"}}",
+                                    "fls": ["~salary", "~extra.pin", "~child.note"], "masked_fields": ["mail"]},
+                                   {"index_patterns": ["copy"], "allowed_actions": ["indices_all"]}]}""");
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
+        /staff/_search        | {}
+        /staff/_search        | {"fields": ["*"], "_source": false}
+        /staff/_search        | {"stored_fields": ["*"]}
+        /staff/_search        | {"docvalue_fields": ["pay", "mail", "tag"], "_source": false}
+        /staff/_search        | {"sort": ["mail", {"pay": {"unmapped_type": "keyword"}}], "_source": false}
+        /staff/_search        | {"query": {"query_string": {"query": "s*"}}, "highlight": {"fields": {"*": {}}}, "_source": false}
+        /staff/_search        | {"query": {"match": {"all": {"query": "secritsalary", "fuzziness": 1}}}, "explain": true}
+        /staff/_search        | {"query": {"nested": {"path": "child", "query": {"match_all": {}}, "inner_hits": {}}}, "_source": false}
+        /staff/_search        | {"script_fields": {"a": {"script": "params._source"}}}
+        /staff/_search        | {"script_fields": {"a": {"script": "doc['pay']"}}}
+        /staff/_search        | {"query": {"script": {"script": "throw new Exception(doc['mail'].value)"}}}
+        /staff/_search        | {"query": {"script": {"script": "if (doc['rank'].value < 0) throw new Exception(doc['tag'].value); true"}}}
+        /staff/_search?size=0 | {"aggs": {"a": {"filter": {"script": {"script": "if (doc['rank'].value < 0) throw new Exception(doc['tag'].value); true"}}}}}
+        /staff/_search?size=0 | {"query": {"match_none": {}}, "aggs": {"a": {"terms": {"field": "tag", "min_doc_count": 0}}}}
+        /staff/_search?size=0 | {"query": {"match_none": {}}, "aggs": {"a": {"terms": {"field": "name", "min_doc_count": 0}}}}
+        /staff/_search?size=0 | {"aggs": {"a": {"nested": {"path": "child"}, "aggs": {"b": {"terms": {"field": "child.name", "min_doc_count": 0}}}}}}
+        /staff/_search?size=0 | {"aggs": {"a": {"global": {}, "aggs": {"b": {"top_hits": {}}}}}}
+        /staff/_search?size=0 | {"aggs": {"a": {"composite": {"sources": [{"b": {"terms": {"field": "mail"}}}]}}}}
+        /staff/_search?size=0 | {"aggs": {"a": {"rare_terms": {"field": "tag"}}}}
+        /staff/_search?size=0 | {"suggest": {"a": {"prefix": "se", "completion": {"field": "hint"}}}}
+        /staff/_search?size=0 | {"suggest": {"a": {"text": "secritname", "term": {"field": "name"}}}}
+        /staff/_search?size=0 | {"suggest": {"a": {"text": "secritname", "phrase": {"field": "name"}}}}
+        /staff/_doc/1         |
+        /staff/_doc/2         |
+        /staff/_doc/1?stored_fields=salary |
+        /staff/_source/1      |
+        /staff/_mget          | {"ids": ["1", "2"]}
+        /staff/_termvectors/1?fields=* |
+        /staff/_termvectors/2?fields=* |
+        /staff/_explain/2?_source=true | {"query": {"match_all": {}}}
+        """)
+    void aResponseHasNothingHidden(String path, String body) {
+        String request = body == null ? "" : body;
+        assertThat(ADMIN.send("GET", path, request).body()).contains("secret");
+        HttpResponse<String> response = reader.send("GET", path, request);
+        assertThat(response.statusCode()).isLessThan(500);
+        assertThat(response.body()).doesNotContain("secret");
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+        {"term": {"salary": "secretsalary"}}
+        {"term": {"pay": "secretsalary"}}
+        {"match": {"salary.text": "secretsalary"}}
+        {"match": {"all": "secretsalary"}}
+        {"exists": {"field": "salary"}}
+        {"term": {"mail": "secretmail"}}
+        {"prefix": {"mail": "secret"}}
+        {"range": {"mail": {"gte": "secret", "lt": "t"}}}
+        {"term": {"extra": "secretpin"}}
+        {"term": {"extra.pin": "secretpin"}}
+        {"query_string": {"query": "secret*"}}
+        {"ids": {"values": ["2"]}}
+        {"nested": {"path": "child", "query": {"term": {"child.note": "secretnote"}}}}
+        {"terms": {"tag": {"index": "staff", "id": "2", "path": "tag"}}}
+        """)
+    void aQueryFindsNothingHidden(String query) {
+        String body = "{\"query\": " + query + "}";
+        assertThat(ADMIN.ok("POST", "/staff/_count", body).get("count").asInt()).isPositive();
+        assertThat(reader.ok("POST", "/staff/_count", body).get("count").asInt())
+                .isZero();
+    }
+
+    @Test
+    void aMaskedFieldHasTheSameHashEverywhere() {
+        JsonNode response = reader.ok("POST", "/staff/_search", """
+            {"docvalue_fields": ["mail"], "aggs": {"mail": {"terms": {"field": "mail"}}}}""");
+        String hash = response.at("/hits/hits/0/_source/mail").asString();
+        assertThat(hash).matches("[0-9a-f]{64}");
+        assertThat(response.at("/hits/hits/0/fields/mail/0").asString()).isEqualTo(hash);
+        assertThat(response.at("/aggregations/mail/buckets/0/key").asString()).isEqualTo(hash);
+        assertThat(reader.ok("GET", "/staff/_source/1", "").get("mail").asString())
+                .isEqualTo(hash);
+    }
+
+    @Test
+    void hiddenFieldsAreNotInTheMapping() {
+        for (String path : List.of("/staff/_mapping", "/staff/_field_caps?fields=*", "/staff/_mapping/field/*")) {
+            assertThat(reader.ok("GET", path, "").toString()).contains("team").doesNotContain("salary", "pay", "note");
+        }
+    }
+
+    @Test
+    void aCopyHasOnlyWhatTheUserSees() {
+        reader.ok(
+                "POST",
+                "/_reindex?refresh=true",
+                "{\"source\": {\"index\": \"staff\"}, \"dest\": {\"index\": \"copy\"}}");
+        assertThat(reader.ok("GET", "/copy/_search", "").toString())
+                .contains("ann")
+                .doesNotContain("secret");
+    }
+
+    @Test
+    void aGetWithARefreshFindsANewDocument() {
+        ADMIN.ok("PUT", "/staff/_settings", "{\"refresh_interval\": -1}");
+        reader.ok("PUT", "/staff/_doc/3", "{\"team\": \"reader\"}");
+        assertThat(reader.status("GET", "/staff/_doc/3?refresh=true", "")).isEqualTo(200);
+        reader.ok("DELETE", "/staff/_doc/3?refresh=true", "");
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+        POST | /staff/_update/2?_source=true | {"doc": {}}
+        POST | /staff/_update_by_query       | {}
+        PUT  | /staff/_mapping               | {"properties": {"wage": {"type": "alias", "path": "salary"}}}
+        PUT  | /staff/_settings              | {"default_pipeline": "leak"}
+        PUT  | /staff/_alias/copy            | {}
+        POST | /staff/_search                | {"profile": true}
+        GET  | /_cat/count/staff             | {}
+        """)
+    void actionsThatCouldRevealHiddenDataAreRefused(String method, String path, String body) {
+        assertThat(reader.status(method, path, body)).isEqualTo(403);
+    }
+
+    @Test
+    void anAttributeOfAUserCannotChangeTheQuery() {
+        ADMIN.ok("PUT", API + "roles/by-attribute", """
+            {"index_permissions": [{"index_patterns": ["staff"], "allowed_actions": ["read"],
+              "dls": "{\\"terms\\": {\\"team\\": [\\"${attr.internal.team}\\"]}}"}]}""");
+        ADMIN.ok("PUT", API + "internalusers/sly", """
+            {"password": "%s", "opendistro_security_roles": ["by-attribute"], "attributes": {"team": "x\\", \\"other"}}""".formatted(PASSWORD));
+        Client sly = Client.basic("sly", PASSWORD);
+        assertThat(sly.ok("GET", "/staff/_count", "").get("count").asInt()).isZero();
+        ADMIN.ok("PATCH", API + "internalusers/sly", "[{\"op\": \"remove\", \"path\": \"/attributes/team\"}]");
+        assertThat(sly.ok("GET", "/staff/_count", "").get("count").asInt()).isZero();
+        ADMIN.ok(
+                "PATCH",
+                API + "internalusers/sly",
+                "[{\"op\": \"add\", \"path\": \"/attributes/team\", \"value\": \"other\"}]");
+        assertThat(sly.ok("GET", "/staff/_count", "").get("count").asInt()).isOne();
+    }
+}

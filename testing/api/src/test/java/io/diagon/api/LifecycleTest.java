@@ -1,0 +1,147 @@
+package io.diagon.api;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import tools.jackson.databind.JsonNode;
+
+/** Data streams, resizes and index policies. */
+class LifecycleTest extends SharedClusterTest {
+    private static final String ISM = "/_plugins/_ism/";
+
+    @BeforeAll
+    static void runPoliciesOften() throws Exception {
+        send(
+                "PUT",
+                "/_cluster/settings",
+                "{\"persistent\": {\"plugins.index_state_management.job_interval\": \"1s\"}}");
+    }
+
+    private static void createStreamTemplate(String name) throws Exception {
+        send(
+                "PUT",
+                "/_index_template/" + name,
+                "{\"index_patterns\": \"" + name
+                        + "\", \"data_stream\": {}, \"template\": {\"settings\": {\"number_of_replicas\": 0}}}");
+    }
+
+    @Test
+    void aDataStreamAppendsToItsNewestIndex() throws Exception {
+        createStreamTemplate("logs");
+        JsonNode items = json("POST", "/logs/_bulk?refresh=true", """
+                {"create": {}}
+                {"@timestamp": 1700000000000}
+                {"index": {"_id": "1"}}
+                {"@timestamp": 1700000000000}
+                {"create": {}}
+                {"message": "no time"}
+                """).get("items");
+        assertThat(items.findValuesAsString("status")).containsExactly("201", "400", "400");
+        assertThat(json("POST", "/logs/_rollover", "{\"conditions\": {\"max_docs\": 2}}")
+                        .get("rolled_over")
+                        .asBoolean())
+                .isFalse();
+        assertThat(json("POST", "/logs/_rollover", "{\"conditions\": {\"max_docs\": 1}}")
+                        .get("rolled_over")
+                        .asBoolean())
+                .isTrue();
+        assertThat(json("POST", "/logs/_doc?refresh=true", "{\"@timestamp\": 1800000000000}")
+                        .get("_index")
+                        .asString())
+                .isEqualTo(".ds-logs-000002");
+
+        assertThat(json("GET", "/logs/_count", "").get("count").asInt()).isEqualTo(2);
+        assertThat(send("GET", "/_data_stream/logs/_stats", ""))
+                .contains("\"backing_indices\":2", "\"maximum_timestamp\":1800000000000");
+        assertThatThrownBy(() -> send("DELETE", "/.ds-logs-000002", "")).hasMessageContaining("write index");
+        send("DELETE", "/.ds-logs-000001", "");
+        send("DELETE", "/_data_stream/logs", "");
+        assertThatThrownBy(() -> send("GET", "/.ds-logs-000002", "")).hasMessageContaining("404");
+    }
+
+    @Test
+    void aResizedIndexFindsEveryDocumentByItsIdAndRouting() throws Exception {
+        send("PUT", "/source", """
+                {"settings": {"number_of_shards": 2, "number_of_replicas": 0}, "mappings": {"properties": {"parts": {"type": "nested"}}}}""");
+        fill("source", 0, 1000);
+        List<String> paths = new ArrayList<>();
+        for (int i = 0; i < 20; i++) {
+            paths.add("/_doc/%C3%A4%F0%9F%98%80" + i);
+            paths.add("/_doc/routed" + i + "?routing=%E2%82%AC" + i);
+        }
+        for (String path : paths) {
+            send("PUT", "/source" + path, "{\"parts\": [{\"a\": 1}, {\"a\": 2}]}");
+        }
+        send("DELETE", "/source/_doc/993?refresh=true", "");
+        send("PUT", "/source/_block/write", "");
+
+        send("POST", "/source/_split/split", "{\"settings\": {\"number_of_shards\": 8}}");
+        send("POST", "/source/_shrink/shrunk", "{}");
+        send("POST", "/source/_clone/cloned", "{}");
+        send("POST", "/cloned/_split", "{\"settings\": {\"number_of_shards\": 4}}");
+
+        for (String index : List.of("split", "shrunk", "cloned")) {
+            send("GET", "/_cluster/health/" + index + "?wait_for_status=green", "");
+            assertThat(contents(index)).isEqualTo(contents("source"));
+            assertThat(json(
+                                    "POST",
+                                    "/" + index + "/_count",
+                                    "{\"query\": {\"nested\": {\"path\": \"parts\", \"query\": {\"term\": {\"parts.a\": 2}}}}}")
+                            .get("count")
+                            .asInt())
+                    .isEqualTo(paths.size());
+            for (String path : paths) {
+                send("GET", "/" + index + path, "");
+            }
+        }
+    }
+
+    @Test
+    void aPolicyRollsOverMergesSavesAndDeletes() throws Exception {
+        send("PUT", "/_snapshot/archive", "{\"type\": \"fs\", \"settings\": {\"location\": \"archive\"}}");
+        send("PUT", ISM + "policies/events", """
+                {"policy": {"default_state": "hot", "ism_template": {"index_patterns": ["events"]}, "states": [
+                  {"name": "hot", "actions": [{"rollover": {"min_doc_count": 1}}], "transitions": [{"state_name": "cold"}]},
+                  {"name": "cold", "actions": [{"force_merge": {"max_num_segments": 1}}, {"snapshot": {"repository": "archive", "snapshot": "old"}}],
+                   "transitions": [{"state_name": "gone", "conditions": {"min_rollover_age": "1s"}}]},
+                  {"name": "gone", "actions": [{"delete": {}}]}]}}""");
+        createStreamTemplate("events");
+        send("POST", "/events/_doc?refresh=true", "{\"@timestamp\": 1700000000000}");
+
+        await("/_data_stream/events", "/data_streams/0/indices/0/index_name", ".ds-events-000002");
+
+        await(ISM + "explain/events", "/.ds-events-000002/state/name", "hot");
+        assertThat(json("GET", "/_snapshot/archive/old*", "").at("/snapshots/0/indices"))
+                .hasToString("[\".ds-events-000001\"]");
+    }
+
+    @Test
+    void aFailedActionIsExplainedAndRetriedAndThePolicyIsChanged() throws Exception {
+        send("PUT", ISM + "policies/first", """
+                {"policy": {"default_state": "a", "states": [{"name": "a", "actions": [{"retry": {"count": 0}, "rollover": {}}, {"read_only": {}}]}]}}""");
+        send("PUT", ISM + "policies/second", """
+                {"policy": {"default_state": "b", "states": [{"name": "b", "actions": [{"read_write": {}}, {"replica_count": {"number_of_replicas": 0}},
+                  {"allocation": {"exclude": {"zone": "far"}}}, {"alias": {"actions": [{"add": {"alias": "done"}}]}}]}]}}""");
+        send("PUT", "/managed-1", "{\"aliases\": {\"managed\": {}}}");
+        String explain = ISM + "explain/managed-1";
+        send("POST", ISM + "add/managed-1", "{\"policy_id\": \"first\"}");
+        await(explain, "/managed-1/action/failed", "true");
+        assertThat(send("GET", explain, "")).contains("Missing rollover_alias");
+
+        send("PUT", "/managed-1/_settings", "{\"plugins.index_state_management.rollover_alias\": \"managed\"}");
+        send("POST", ISM + "retry/managed-1", "");
+        await(explain, "/managed-1/policy_completed", "true");
+        assertThat(json("GET", "/_alias/managed", "").propertyNames()).containsExactly("managed-000002");
+        assertThatThrownBy(() -> send("POST", "/managed-1/_doc", "{}")).hasMessageContaining("403");
+
+        send("POST", ISM + "change_policy/managed-1", "{\"policy_id\": \"second\"}");
+        await(explain, "/managed-1/policy_completed", "true");
+        send("POST", "/done/_doc", "{}");
+        assertThat(send("GET", "/managed-1/_settings?flat_settings", ""))
+                .contains("\"index.number_of_replicas\":\"0\"", "\"index.routing.allocation.exclude.zone\":\"far\"");
+    }
+}

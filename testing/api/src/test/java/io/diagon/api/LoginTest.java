@@ -1,0 +1,275 @@
+package io.diagon.api;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.nimbusds.jose.JWSAlgorithm;
+import com.nimbusds.jose.JWSHeader;
+import com.nimbusds.jose.JWSSigner;
+import com.nimbusds.jose.crypto.MACSigner;
+import com.nimbusds.jose.crypto.RSASSASigner;
+import com.nimbusds.jose.jwk.JWKSet;
+import com.nimbusds.jose.jwk.RSAKey;
+import com.nimbusds.jose.jwk.gen.RSAKeyGenerator;
+import com.nimbusds.jwt.JWTClaimsSet;
+import com.nimbusds.jwt.PlainJWT;
+import com.nimbusds.jwt.SignedJWT;
+import com.sun.net.httpserver.HttpServer;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.InetSocketAddress;
+import java.net.http.HttpResponse;
+import java.nio.file.Files;
+import java.time.Instant;
+import java.util.Base64;
+import java.util.Date;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import tools.jackson.databind.JsonNode;
+
+/** Passwords, API tokens and JSON Web Tokens; the API that manages them; and the audit log. */
+class LoginTest extends SecureClusterTest {
+    private static final String WHO = "/_plugins/_security/authinfo";
+
+    /** Refusals are delayed, so the requests run side by side. */
+    private static List<Integer> statuses(Stream<Client> clients) {
+        return clients
+                .map(client ->
+                        CompletableFuture.supplyAsync(() -> client.status("GET", WHO, ""), Thread::startVirtualThread))
+                .toList()
+                .stream()
+                .map(CompletableFuture::join)
+                .toList();
+    }
+
+    private static Client from(String address, Client client) {
+        return client.with("X-Forwarded-For", address);
+    }
+
+    @Test
+    void wrongCredentialsGetAChallenge() {
+        HttpResponse<String> response = STRANGER.send("GET", "/", "");
+        assertThat(response.headers().firstValue("WWW-Authenticate")).hasValue("Basic realm=\"Diagon Search\"");
+        assertThat(statuses(Stream.concat(
+                                Stream.of(Client.basic("admin", "wrong password"), Client.basic("absent", PASSWORD)),
+                                Stream.of(
+                                                "Basic",
+                                                "Basic !",
+                                                "Basic YQ==",
+                                                "Bearer a.b.c",
+                                                "ApiKey os_x",
+                                                "Node 99999999999999.00",
+                                                "Digest x")
+                                        .map(Client::authorized))
+                        .map(client -> from("10.0.0.1", client))))
+                .containsOnly(401);
+    }
+
+    @Test
+    void plainTextPortsHaveOnlyProbesAndMetrics() throws Exception {
+        String metrics = "http://127.0.0.1:" + addresses.ports().get(6);
+        assertThat(StandaloneCluster.get(metrics + "/actuator/prometheus"))
+                .contains("diagon_certificate_expiry_timestamp_seconds");
+        for (String uri :
+                List.of(metrics + "/_search", metrics + "/actuator/env", addresses.master() + "/cluster/state")) {
+            assertThatThrownBy(() -> StandaloneCluster.get(uri)).hasMessageContaining("404");
+        }
+        assertThatThrownBy(() -> StandaloneCluster.get(addresses.coordinator())).isInstanceOf(IOException.class);
+    }
+
+    @Test
+    void changesOfAUserApplyToTheNextRequest() {
+        Client old = from("10.0.0.2", user("changing", "{}"));
+        assertThat(old.status("GET", "/", "")).isEqualTo(403);
+        ADMIN.ok(
+                "PATCH",
+                API + "internalusers/changing",
+                "[{\"op\": \"add\", \"path\": \"/backend_roles/-\", \"value\": \"ops\"}]");
+        ADMIN.ok("PUT", API + "rolesmapping/readall_and_monitor", "{\"backend_roles\": [\"ops\"]}");
+        old.ok("GET", "/", "");
+        String change = "{\"current_password\": \"%s\", \"password\": \"battery staple\"}";
+        assertThat(old.status("PUT", API + "account", change.formatted("wrong password")))
+                .isEqualTo(400);
+        old.ok("PUT", API + "account", change.formatted(PASSWORD));
+        assertThat(old.status("GET", "/", "")).isEqualTo(401);
+        Client renewed = from("10.0.0.2", Client.basic("changing", "battery staple"));
+        renewed.ok("GET", "/", "");
+        assertThat(ADMIN.ok("GET", API + "internalusers", "").findValuesAsString("hash"))
+                .containsOnly("");
+        ADMIN.ok("DELETE", API + "internalusers/changing", "");
+        assertThat(renewed.status("GET", "/", "")).isEqualTo(401);
+    }
+
+    @Test
+    void guessingBlocksOneNameAtOneAddress() {
+        Client victim = user("victim", "{}");
+        victim.ok("GET", WHO, "");
+        from("10.0.0.3", ADMIN).ok("GET", WHO, "");
+        assertThat(statuses(IntStream.range(0, 10)
+                        .mapToObj(i -> from("10.0.0.3", Client.basic("victim", "guess " + i)))))
+                .containsOnly(401);
+        assertThat(statuses(Stream.of(
+                        from("10.0.0.3", victim),
+                        from("1.2.3.4, 10.0.0.3", victim),
+                        from("10.0.0.4", victim),
+                        from("10.0.0.3", ADMIN))))
+                .containsExactly(429, 429, 200, 200);
+    }
+
+    @Test
+    void anApiTokenHasItsOwnPermissionsUntilItIsRevoked() {
+        JsonNode created = ADMIN.ok(
+                "POST", API + "apitokens", "{\"name\": \"probe\", \"cluster_permissions\": [\"cluster_monitor\"]}");
+        Client token = Client.authorized("ApiKey " + created.get("token").asString());
+        token.ok("GET", "/_cluster/health", "");
+        assertThat(token.status("GET", "/_search", "")).isEqualTo(403);
+        assertThat(ADMIN.ok("GET", API + "apitokens", "").toString())
+                .contains("probe")
+                .doesNotContain(created.get("token").asString());
+        ADMIN.ok("DELETE", API + "apitokens/" + created.get("id").asString(), "");
+        assertThat(token.status("GET", "/_cluster/health", "")).isEqualTo(401);
+    }
+
+    @Test
+    void aJwtNeedsTheSignatureAndTheClaimsOfItsIssuer() throws Exception {
+        RSAKey key = new RSAKeyGenerator(2048).keyID("k").generate();
+        HttpServer provider = HttpServer.create(new InetSocketAddress("127.0.0.1", 0), 0);
+        String url = "http://127.0.0.1:" + provider.getAddress().getPort();
+        provider.createContext("/", exchange -> {
+            byte[] body = (exchange.getRequestURI().getPath().equals("/keys")
+                            ? new JWKSet(key).toString()
+                            : "{\"jwks_uri\": \"" + url + "/keys\"}")
+                    .getBytes(UTF_8);
+            exchange.sendResponseHeaders(200, body.length);
+            exchange.getResponseBody().write(body);
+            exchange.close();
+        });
+        provider.start();
+        try {
+            ADMIN.ok("PUT", API + "rolesmapping/readall", "{\"backend_roles\": [\"analyst\"]}");
+            byte[] publicKey = key.toPublicKey().getEncoded();
+            for (String source : List.of(
+                    "\"openid_connect_url\": \"" + url + "/.well-known/openid-configuration\"",
+                    "\"signing_key\": \"" + Base64.getEncoder().encodeToString(publicKey) + '"')) {
+                ADMIN.ok("PATCH", API + "securityconfig", """
+                    [{"op": "add", "path": "/config/dynamic/authc/sso", "value": {"authentication_backend": {"type": "noop"},
+                      "http_authenticator": {"type": "jwt", "config": {%s, "roles_key": "groups", "required_audience": "search"}}}}]""".formatted(source));
+                JWSSigner signer = new RSASSASigner(key);
+                JsonNode user = bearer(JWSAlgorithm.RS256, signer, claims()).ok("GET", WHO, "");
+                assertThat(user.get("user_name") + " " + user.get("roles")).isEqualTo("\"admin\" [\"readall\"]");
+                assertThat(statuses(Stream.of(
+                                bearer(JWSAlgorithm.RS256, signer, claims().audience("other")),
+                                bearer(
+                                        JWSAlgorithm.RS256,
+                                        signer,
+                                        claims().expirationTime(
+                                                        Date.from(Instant.now().minusSeconds(3600)))),
+                                bearer(
+                                        JWSAlgorithm.RS256,
+                                        new RSASSASigner(new RSAKeyGenerator(2048).generate()),
+                                        claims()),
+                                bearer(JWSAlgorithm.HS256, new MACSigner(publicKey), claims()),
+                                Client.authorized("Bearer " + new PlainJWT(claims().build()).serialize()))))
+                        .containsOnly(401);
+            }
+        } finally {
+            provider.stop(0);
+        }
+    }
+
+    /** The name is that of an internal user, whose roles the token must not get. */
+    private static JWTClaimsSet.Builder claims() {
+        return new JWTClaimsSet.Builder()
+                .subject("admin")
+                .audience("search")
+                .claim("groups", List.of("analyst"))
+                .expirationTime(Date.from(Instant.now().plusSeconds(3600)));
+    }
+
+    private static Client bearer(JWSAlgorithm algorithm, JWSSigner signer, JWTClaimsSet.Builder claims)
+            throws Exception {
+        SignedJWT token =
+                new SignedJWT(new JWSHeader.Builder(algorithm).keyID("k").build(), claims.build());
+        token.sign(signer);
+        return Client.authorized("Bearer " + token.serialize());
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+        roles/all_access | 403 | reserved           | {}
+        roles/r          | 400 | dsl                | {"index_permissions": [{"dsl": "{}"}]}
+        roles/r          | 400 | nonsense           | {"index_permissions": [{"dls": "{\\"nonsense\\": {}}"}]}
+        roles/r          | 400 | tenant_permissions | {"tenant_permissions": [{}]}
+        tenants/t        | 400 | tenants            | {}
+        rolesmapping/r   | 404 | not found          | {}
+        internalusers/u  | 400 | password           | {"password": "short"}
+        internalusers/u  | 400 | password           | {}
+        securityconfig/config | 400 | ldap          | {"dynamic": {"authc": {"a": {"http_authenticator": {"type": "basic"}, "authentication_backend": {"type": "ldap"}}}}}
+        """)
+    void aRuleThatWouldNotBeEnforcedIsRefused(String path, int status, String reason, String body) {
+        HttpResponse<String> response = ADMIN.send("PUT", API + path, body);
+        assertThat(response.body()).contains(reason);
+        assertThat(response.statusCode()).isEqualTo(status);
+    }
+
+    @Test
+    void allClusterPermissionsDoNotManageUsers() {
+        assertThat(user("operator", "{\"cluster_permissions\": [\"*\"]}").status("PUT", API + "roles/operator", "{}"))
+                .isEqualTo(403);
+    }
+
+    @Test
+    void aFormOfAnotherWebSiteIsRefused() {
+        assertThat(ADMIN.with("Sec-Fetch-Site", "cross-site").status("POST", "/_refresh", ""))
+                .isEqualTo(403);
+    }
+
+    @Test
+    void theAuditLogTellsWhoDidWhatFromWhere() {
+        Client audited = from(
+                "10.0.0.5",
+                user(
+                        "audited",
+                        "{\"index_permissions\": [{\"index_patterns\": [\"own\"], \"allowed_actions\": [\"*\"]}]}"));
+        audited.ok("PUT", "/own", "");
+        audited.ok("GET", "/own/_search", "");
+        audited.send("DELETE", "/other?pretty", "");
+        from("10.0.0.5", Client.basic("audited", "wrong password")).send("GET", "/", "");
+        await("the log has the events", () -> events().size() >= 3);
+        assertThat(events())
+                .containsExactly(
+                        "GRANTED_PRIVILEGES audited PUT /own 200",
+                        "MISSING_PRIVILEGES audited DELETE /other 403",
+                        "FAILED_LOGIN audited GET / 401");
+    }
+
+    private static List<String> events() {
+        try {
+            String log = Files.readString(directory.resolve("audit.json"));
+            assertThat(log).doesNotContain(PASSWORD, "wrong password");
+            return log.lines()
+                    .map(JSON::readTree)
+                    .filter(event ->
+                            event.get("audit_request_remote_address").asString().equals("10.0.0.5"))
+                    .map(event -> String.join(
+                            " ",
+                            Stream.of(
+                                            "category",
+                                            "request_effective_user",
+                                            "rest_request_method",
+                                            "rest_request_path",
+                                            "rest_response_status")
+                                    .map(name -> event.get("audit_" + name).asString())
+                                    .toList()))
+                    .toList();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+}

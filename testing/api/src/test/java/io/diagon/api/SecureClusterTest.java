@@ -1,0 +1,136 @@
+package io.diagon.api;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.diagon.standalone.StandaloneApplication;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Base64;
+import java.util.List;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.io.TempDir;
+import org.springframework.boot.ssl.SslBundle;
+import org.springframework.boot.ssl.pem.PemSslStoreBundle;
+import org.springframework.boot.ssl.pem.PemSslStoreDetails;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
+
+/** Base of tests that send requests to one cluster with security, which starts before the first test of the class. */
+abstract class SecureClusterTest {
+    static final String API = "/_plugins/_security/api/";
+    static final String PASSWORD = "correct horse";
+    static final Client ADMIN = Client.basic("admin", PASSWORD);
+    static final Client STRANGER = new Client(List.of());
+
+    static final JsonMapper JSON = JsonMapper.builder().build();
+
+    @TempDir
+    static Path directory;
+
+    static StandaloneApplication cluster;
+    static StandaloneCluster addresses;
+    private static HttpClient http;
+
+    @BeforeAll
+    static void startCluster() throws Exception {
+        Process certificates = new ProcessBuilder("../../bin/certificates", directory.toString()).start();
+        assertThat(certificates.waitFor()).as("bin/certificates").isZero();
+        addresses = StandaloneCluster.in(directory.resolve("data"));
+        Stream<String> security = Stream.of(
+                "--diagon.security.enabled=true",
+                "--diagon.security.transport.directory=" + directory.resolve("standalone"),
+                "--diagon.security.admin.password-file=" + Files.writeString(directory.resolve("password"), PASSWORD),
+                "--diagon.security.audit.file=" + directory.resolve("audit.json"),
+                "--diagon.security.trusted-proxies=127.0.0.1/32",
+                "--coordinator.diagon.security.metrics-port="
+                        + addresses.ports().get(6));
+        cluster = StandaloneApplication.start(
+                Stream.concat(Stream.of(addresses.arguments()), security).toArray(String[]::new));
+        var authority = PemSslStoreDetails.forCertificate(Files.readString(directory.resolve("ca/ca.crt")));
+        http = HttpClient.newBuilder()
+                .version(HttpClient.Version.HTTP_1_1)
+                .sslContext(SslBundle.of(new PemSslStoreBundle(null, authority)).createSslContext())
+                .build();
+        await("the user admin exists", () -> ADMIN.status("GET", "/", "") == 200);
+        ADMIN.ok("GET", "/_cluster/health?wait_for_nodes=3", "");
+    }
+
+    @AfterAll
+    static void stopCluster() {
+        cluster.close();
+    }
+
+    static void await(String what, BooleanSupplier condition) {
+        long end = System.nanoTime() + Duration.ofMinutes(1).toNanos();
+        while (!condition.getAsBoolean()) {
+            assertThat(System.nanoTime() - end).as(what).isNegative();
+            LockSupport.parkNanos(Duration.ofMillis(50).toNanos());
+        }
+    }
+
+    /** Creates a user with a role of the same name. */
+    static Client user(String name, String role) {
+        ADMIN.ok("PUT", API + "roles/" + name, role);
+        ADMIN.ok("PUT", API + "internalusers/" + name, """
+            {"password": "%s", "opendistro_security_roles": ["%s"]}""".formatted(PASSWORD, name));
+        return Client.basic(name, PASSWORD);
+    }
+
+    /** @param headers alternating names and values */
+    record Client(List<String> headers) {
+        static Client basic(String name, String password) {
+            return authorized("Basic " + Base64.getEncoder().encodeToString((name + ':' + password).getBytes(UTF_8)));
+        }
+
+        static Client authorized(String credentials) {
+            return new Client(List.of("Authorization", credentials));
+        }
+
+        Client with(String header, String value) {
+            return new Client(
+                    Stream.concat(headers.stream(), Stream.of(header, value)).toList());
+        }
+
+        HttpResponse<String> send(String method, String path, String body) {
+            HttpRequest.Builder request = HttpRequest.newBuilder(
+                            URI.create("https://127.0.0.1:" + addresses.ports().getFirst() + path))
+                    .header("Content-Type", "application/json")
+                    .method(method, HttpRequest.BodyPublishers.ofString(body));
+            if (!headers.isEmpty()) {
+                request.headers(headers.toArray(String[]::new));
+            }
+            try {
+                return http.send(request.build(), HttpResponse.BodyHandlers.ofString());
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
+            } catch (InterruptedException e) {
+                throw new IllegalStateException(e);
+            }
+        }
+
+        int status(String method, String path, String body) {
+            return send(method, path, body).statusCode();
+        }
+
+        /** Sends a request and requires a success status. */
+        JsonNode ok(String method, String path, String body) {
+            HttpResponse<String> response = send(method, path, body);
+            assertThat(response.statusCode())
+                    .as("%s %s: %s", method, path, response.body())
+                    .isBetween(200, 299);
+            return JSON.readTree(response.body());
+        }
+    }
+}

@@ -1,0 +1,5 @@
+/** Runs the REST tests that OpenSearch publishes. */
+@NullMarked
+package io.diagon.api.conformance;
+
+import org.jspecify.annotations.NullMarked;
