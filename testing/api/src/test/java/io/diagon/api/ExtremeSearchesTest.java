@@ -2,10 +2,8 @@ package io.diagon.api;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.diagon.testing.LocalCluster;
 import io.diagon.testing.RestClient;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -14,16 +12,12 @@ import org.junit.jupiter.params.provider.MethodSource;
 import tools.jackson.databind.JsonNode;
 
 /** Short requests that cause a lot of work or use extreme numbers do not harm the cluster. */
-class ExtremeSearchesTest {
+class ExtremeSearchesTest extends SharedClusterTest {
     private static final String FOUR = "\"ranges\": [{\"to\": 1}, {\"from\": 1}, {\"to\": 2}, {\"from\": 2}]";
 
-    private static LocalCluster cluster;
-    private static RestClient rest;
 
     @BeforeAll
     static void start() {
-        cluster = LocalCluster.start(1, 1);
-        rest = cluster.rest();
         rest.put("/empty", """
                 {"settings": {"number_of_replicas": 0}, "mappings": {"properties": {"n": {"type": "long"}}}}""");
         rest.put("/here", """
@@ -39,11 +33,6 @@ class ExtremeSearchesTest {
                 {"index": {"_index": "there", "_id": "3"}}
                 {"where": "hello"}
                 """);
-    }
-
-    @AfterAll
-    static void stop() {
-        cluster.close();
     }
 
     static Stream<Arguments> searches() {

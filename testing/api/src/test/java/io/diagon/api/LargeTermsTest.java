@@ -2,7 +2,6 @@ package io.diagon.api;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.diagon.testing.LocalCluster;
 import io.diagon.testing.RestClient;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -12,18 +11,15 @@ import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import tools.jackson.databind.JsonNode;
 
 /** Terms aggregations with many buckets on four data nodes, compared with expected counts. */
-class LargeTermsTest {
+class LargeTermsTest extends SharedClusterTest {
     private static final int DOCUMENTS = 120_000;
     private static final int USERS = 110_000;
 
-    private static LocalCluster cluster;
-    private static RestClient rest;
     private static final Map<String, Group> USER_GROUPS = new HashMap<>();
     private static final Map<String, Group> CITY_GROUPS = new HashMap<>();
 
@@ -42,8 +38,7 @@ class LargeTermsTest {
 
     @BeforeAll
     static void start() {
-        cluster = LocalCluster.start(1, 4);
-        rest = cluster.rest();
+        useDataNodes(4);
         rest.put("/sales", """
                 {"settings": {"number_of_shards": 8, "number_of_replicas": 0, "refresh_interval": "-1"},
                  "mappings": {"properties": {"user": {"type": "keyword"}, "city": {"type": "keyword"}, "amount": {"type": "integer"}}}}""");
@@ -67,11 +62,6 @@ class LargeTermsTest {
             }
         }
         rest.post("/sales/_refresh", "");
-    }
-
-    @AfterAll
-    static void stop() {
-        cluster.close();
     }
 
     @Test

@@ -16,6 +16,7 @@ import com.nimbusds.jwt.JWTClaimsSet;
 import com.nimbusds.jwt.PlainJWT;
 import com.nimbusds.jwt.SignedJWT;
 import com.sun.net.httpserver.HttpServer;
+import io.diagon.testing.Poll;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
@@ -241,7 +242,7 @@ class LoginTest extends SecureClusterTest {
         audited.ok("GET", "/own/_search", "");
         audited.send("DELETE", "/other?pretty", "");
         from("10.0.0.5", Client.basic("audited", "wrong password")).send("GET", "/", "");
-        await("the log has the events", () -> events().size() >= 3);
+        Poll.until("the log has the events", () -> events().size() >= 3);
         assertThat(events())
                 .containsExactly(
                         "GRANTED_PRIVILEGES audited PUT /own 200",

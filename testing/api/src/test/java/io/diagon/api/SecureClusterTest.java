@@ -4,6 +4,10 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.diagon.standalone.StandaloneApplication;
+import io.diagon.testing.Certificates;
+import io.diagon.testing.ClusterContents;
+import io.diagon.testing.Poll;
+import io.diagon.testing.RestClient;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.URI;
@@ -12,22 +16,16 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.Base64;
 import java.util.List;
-import java.util.concurrent.locks.LockSupport;
-import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
+import javax.net.ssl.SSLContext;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.io.TempDir;
-import org.springframework.boot.ssl.SslBundle;
-import org.springframework.boot.ssl.pem.PemSslStoreBundle;
-import org.springframework.boot.ssl.pem.PemSslStoreDetails;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
-/** Base of tests that send requests to one cluster with security, which starts before the first test of the class. */
+/** Base of tests that share a cluster with security. A class finds it without indices, and with the built-in users and roles. */
 abstract class SecureClusterTest {
     static final String API = "/_plugins/_security/api/";
     static final String PASSWORD = "correct horse";
@@ -36,47 +34,47 @@ abstract class SecureClusterTest {
 
     static final JsonMapper JSON = JsonMapper.builder().build();
 
-    @TempDir
-    static Path directory;
+    static final StandaloneCluster addresses = StandaloneCluster.untilExit();
+    static final Path directory = addresses.directory().resolve("security");
+    static final StandaloneApplication cluster = start();
 
-    static StandaloneApplication cluster;
-    static StandaloneCluster addresses;
-    private static HttpClient http;
+    private static final SSLContext TLS = Certificates.trusting(directory);
+    private static final HttpClient http = HttpClient.newBuilder()
+            .version(HttpClient.Version.HTTP_1_1)
+            .sslContext(TLS)
+            .build();
+
+    private static StandaloneApplication start() {
+        Certificates.issue(directory);
+        try {
+            return StandaloneApplication.start(addresses.arguments(
+                    "--diagon.security.enabled=true",
+                    "--diagon.security.transport.directory=" + directory.resolve("standalone"),
+                    "--diagon.security.admin.password-file=" + Files.writeString(directory.resolve("password"), PASSWORD),
+                    "--diagon.security.audit.file=" + directory.resolve("audit.json"),
+                    "--diagon.security.trusted-proxies=127.0.0.1/32",
+                    "--coordinator.diagon.security.metrics-port=" + addresses.ports().get(6)));
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
 
     @BeforeAll
-    static void startCluster() throws Exception {
-        Process certificates = new ProcessBuilder("../../bin/certificates", directory.toString()).start();
-        assertThat(certificates.waitFor()).as("bin/certificates").isZero();
-        addresses = StandaloneCluster.in(directory.resolve("data"));
-        Stream<String> security = Stream.of(
-                "--diagon.security.enabled=true",
-                "--diagon.security.transport.directory=" + directory.resolve("standalone"),
-                "--diagon.security.admin.password-file=" + Files.writeString(directory.resolve("password"), PASSWORD),
-                "--diagon.security.audit.file=" + directory.resolve("audit.json"),
-                "--diagon.security.trusted-proxies=127.0.0.1/32",
-                "--coordinator.diagon.security.metrics-port="
-                        + addresses.ports().get(6));
-        cluster = StandaloneApplication.start(
-                Stream.concat(Stream.of(addresses.arguments()), security).toArray(String[]::new));
-        var authority = PemSslStoreDetails.forCertificate(Files.readString(directory.resolve("ca/ca.crt")));
-        http = HttpClient.newBuilder()
-                .version(HttpClient.Version.HTTP_1_1)
-                .sslContext(SslBundle.of(new PemSslStoreBundle(null, authority)).createSslContext())
-                .build();
-        await("the user admin exists", () -> ADMIN.status("GET", "/", "") == 200);
+    static void borrowCluster() {
+        Poll.until("the user admin exists", () -> ADMIN.status("GET", "/", "") == 200);
         ADMIN.ok("GET", "/_cluster/health?wait_for_nodes=3", "");
     }
 
     @AfterAll
-    static void stopCluster() {
-        cluster.close();
-    }
-
-    static void await(String what, BooleanSupplier condition) {
-        long end = System.nanoTime() + Duration.ofMinutes(1).toNanos();
-        while (!condition.getAsBoolean()) {
-            assertThat(System.nanoTime() - end).as(what).isNegative();
-            LockSupport.parkNanos(Duration.ofMillis(50).toNanos());
+    static void returnCluster() {
+        ClusterContents.delete(new RestClient(
+                "https://127.0.0.1:" + addresses.ports().getFirst(), new RestClient.Login(TLS, "admin", PASSWORD)));
+        for (String kind : List.of("internalusers", "rolesmapping", "roles", "actiongroups")) {
+            ADMIN.ok("GET", API + kind, "").forEachEntry((name, resource) -> {
+                if (!name.equals("admin") && !resource.path("reserved").asBoolean(false)) {
+                    ADMIN.ok("DELETE", API + kind + "/" + name, "");
+                }
+            });
         }
     }
 

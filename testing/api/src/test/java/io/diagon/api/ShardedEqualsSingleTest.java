@@ -4,15 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.within;
 
 import io.diagon.testing.Corpus;
-import io.diagon.testing.LocalCluster;
-import io.diagon.testing.RestClient;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -20,17 +17,14 @@ import org.junit.jupiter.params.provider.ValueSource;
 import tools.jackson.databind.JsonNode;
 
 /** Searches on six shards return the same results as on one shard with the same documents. */
-class ShardedEqualsSingleTest {
+class ShardedEqualsSingleTest extends SharedClusterTest {
     private static final int DOCUMENTS = 30_000;
     private static final int BATCH = 5_000;
 
-    private static LocalCluster cluster;
-    private static RestClient rest;
 
     @BeforeAll
     static void index() {
-        cluster = LocalCluster.start(1, 3);
-        rest = cluster.rest();
+        useDataNodes(3);
         for (String index : List.of("one", "six")) {
             rest.put(
                     "/" + index,
@@ -42,11 +36,6 @@ class ShardedEqualsSingleTest {
             }
             rest.post("/" + index + "/_refresh", "");
         }
-    }
-
-    @AfterAll
-    static void stop() {
-        cluster.close();
     }
 
     @ParameterizedTest

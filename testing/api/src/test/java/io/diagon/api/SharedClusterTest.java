@@ -3,43 +3,40 @@ package io.diagon.api;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.diagon.standalone.StandaloneApplication;
+import io.diagon.testing.ClusterContents;
+import io.diagon.testing.Poll;
+import io.diagon.testing.RestClient;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.UUID;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
-/** Base of tests that send requests to one cluster, which starts before the first test of the class. */
-abstract class SharedClusterTest {
-    @TempDir
-    static Path directory;
-
-    private static StandaloneApplication cluster;
-    private static String url;
+/** Base of tests that use the {@link SharedCluster}. A class finds it empty, with one data node. */
+public abstract class SharedClusterTest {
+    protected static final RestClient rest = SharedCluster.REST;
 
     @BeforeAll
-    static void startCluster() throws Exception {
-        StandaloneCluster addresses = StandaloneCluster.in(directory);
-        cluster = StandaloneApplication.start(addresses.arguments());
-        url = addresses.coordinator();
-        // Until the data node has registered, the master rejects indices that only a data node can check.
-        send("GET", "/_cluster/health?wait_for_nodes=3", "");
+    static void borrowCluster() {
+        SharedCluster.resize(1);
     }
 
     @AfterAll
-    static void stopCluster() {
-        cluster.close();
+    static void returnCluster() {
+        ClusterContents.delete(rest);
+    }
+
+    /** Adds data nodes. A class calls it before it creates indices. */
+    protected static void useDataNodes(int count) {
+        SharedCluster.resize(count);
     }
 
     /** Sends a request and requires a success status. */
     static String send(String method, String path, String body) throws Exception {
-        return StandaloneCluster.send(method, url + path, body);
+        return StandaloneCluster.send(method, rest.base() + path, body);
     }
 
     static JsonNode json(String method, String path, String body) throws Exception {
@@ -64,7 +61,7 @@ abstract class SharedClusterTest {
 
     /** Polls until the response to a GET has the value at the JSON pointer. */
     static void await(String path, String pointer, String value) {
-        SecureClusterTest.await(path + " has " + value + " at " + pointer, () -> {
+        Poll.until(path + " has " + value + " at " + pointer, () -> {
             try {
                 return json("GET", path, "").at(pointer).asString("").equals(value);
             } catch (Exception | AssertionError notYet) {

@@ -2,6 +2,8 @@ package io.diagon.api;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.diagon.testing.Directories;
+import io.diagon.testing.Repository;
 import java.io.IOException;
 import java.net.ServerSocket;
 import java.net.URI;
@@ -10,31 +12,46 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Stream;
 
 /** The ports and the data directory of a standalone cluster, and requests to it. */
 record StandaloneCluster(List<Integer> ports, Path directory) {
     private static final HttpClient CLIENT = HttpClient.newHttpClient();
+    private static final AtomicInteger NEXT_PORT =
+            new AtomicInteger(10_000 + (int) (ProcessHandle.current().pid() % 40) * 200);
 
     /** Chooses free ports. */
-    static StandaloneCluster in(Path directory) throws IOException {
+    static StandaloneCluster in(Path directory) {
         return new StandaloneCluster(freePorts(7), directory);
     }
 
-    String[] arguments() {
-        return new String[] {
+    /** Chooses free ports, and a directory that is deleted when the JVM ends. */
+    static StandaloneCluster untilExit() {
+        Path directory = Directories.create();
+        Runtime.getRuntime().addShutdownHook(new Thread(() -> Directories.remove(directory)));
+        return in(directory);
+    }
+
+    String[] arguments(String... more) {
+        Stream<String> own = Stream.of(
             "--coordinator.server.port=" + ports.getFirst(),
             "--master.server.port=" + ports.get(1),
             "--master.diagon.grpc.port=" + ports.get(2),
             "--diagon.raft.port=" + ports.get(3),
             "--data-node.server.port=" + ports.get(4),
             "--data-node.diagon.grpc.port=" + ports.get(5),
-            "--diagon.masters=127.0.0.1:" + ports.get(2),
+            "--diagon.masters=" + masters(),
             "--diagon.master-http=http://127.0.0.1:" + ports.get(1),
             "--diagon.path.data=" + directory,
-            "--diagon.embeddings.module=../../libraries/embeddings/target/module",
-        };
+            "--diagon.embeddings.module=" + Repository.ROOT.resolve("libraries/embeddings/target/module"));
+        return Stream.concat(own, Stream.of(more)).toArray(String[]::new);
+    }
+
+    /** The gRPC address of the master. */
+    String masters() {
+        return "127.0.0.1:" + ports.get(2);
     }
 
     String coordinator() {
@@ -49,19 +66,19 @@ record StandaloneCluster(List<Integer> ports, Path directory) {
         return "http://127.0.0.1:" + ports.get(4);
     }
 
-    private static List<Integer> freePorts(int count) throws IOException {
-        List<ServerSocket> open = new ArrayList<>();
-        List<Integer> ports = new ArrayList<>();
-        try {
-            for (int i = 0; i < count; i++) {
-                open.add(new ServerSocket(0));
-                ports.add(open.getLast().getLocalPort());
-            }
-            return ports;
-        } finally {
-            for (ServerSocket socket : open) {
-                socket.close();
-            }
+    /** Ports below those of outgoing connections and of {@code bin/local-cluster}, so that other tests cannot take them before they are bound. */
+    static List<Integer> freePorts(int count) {
+        return Stream.generate(NEXT_PORT::getAndIncrement)
+                .filter(StandaloneCluster::isFree)
+                .limit(count)
+                .toList();
+    }
+
+    private static boolean isFree(int port) {
+        try (ServerSocket _ = new ServerSocket(port)) {
+            return true;
+        } catch (IOException inUse) {
+            return false;
         }
     }
 

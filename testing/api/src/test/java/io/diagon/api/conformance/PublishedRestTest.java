@@ -2,9 +2,9 @@ package io.diagon.api.conformance;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.diagon.api.SharedClusterTest;
 import io.diagon.api.conformance.PublishedTest.Step;
 import io.diagon.testing.ClusterContents;
-import io.diagon.testing.LocalCluster;
 import java.io.IOException;
 import java.net.http.HttpClient;
 import java.nio.file.Files;
@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
  * that fails and is not named there breaks the build, and so does one that is named there and passes. Reasons that begin with "unstable" allow both.
  * {@code -Ddiagon.rest-tests=regex} runs some tests and prints why they fail; {@code -Ddiagon.rest-tests.write=true} writes the file anew.
  */
-class PublishedRestTest {
+class PublishedRestTest extends SharedClusterTest {
     private static final int VERSION = 30_800; // of OpenSearch, 3.8.0
     private static final Path FAILING = Path.of("src/test/resources/io/diagon/api/conformance/failing.tsv");
 
@@ -34,13 +34,13 @@ class PublishedRestTest {
         List<String> passed = new ArrayList<>();
         List<String> serverErrors = new ArrayList<>();
         ApiSpecs specs = ApiSpecs.read(VERSION);
-        try (LocalCluster cluster = LocalCluster.start(1, 3, "--diagon.node.attributes.testattr=test");
-                HttpClient http = HttpClient.newHttpClient()) {
+        useDataNodes(3);
+        try (HttpClient http = HttpClient.newHttpClient()) {
             for (PublishedTest test : specs.tests()) {
                 if (!selected.isEmpty() && !test.id().matches(selected)) {
                     continue;
                 }
-                TestRun run = new TestRun(http, cluster.rest().base(), specs);
+                TestRun run = new TestRun(http, rest.base(), specs);
                 String failure = run(test, run);
                 run.serverErrors().forEach(error -> serverErrors.add(test.id() + ": " + error));
                 if (failure == null) {
@@ -48,9 +48,9 @@ class PublishedRestTest {
                 } else {
                     failures.put(test.id(), failure);
                 }
-                ClusterContents.delete(cluster.rest());
+                ClusterContents.delete(rest);
             }
-            assertThat(cluster.crashedNodes()).isEmpty();
+            assertThat(rest.get("/_cluster/health").get("number_of_data_nodes").asInt()).isEqualTo(3);
         }
         System.out.println(passed.size() + " published tests pass, " + failures.size() + " fail");
         if (!selected.isEmpty()) {

@@ -3,6 +3,7 @@ package io.diagon.cluster.tests;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.diagon.testing.RestClient;
+import io.diagon.testing.Suite;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -13,6 +14,7 @@ import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
@@ -25,6 +27,8 @@ import tools.jackson.databind.json.JsonMapper;
 final class AcknowledgedWrites implements AutoCloseable {
     private static final JsonMapper JSON = JsonMapper.builder().build();
     private static final int BATCH = 20;
+    /** Without a pause, the writes take the CPU from the nodes that the test restarts meanwhile. */
+    private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(Suite.volume(15, 0));
 
     private final RestClient rest;
     private final String index;
@@ -121,6 +125,7 @@ final class AcknowledgedWrites implements AutoCloseable {
         try {
             while (!stopped) {
                 batch();
+                LockSupport.parkNanos(PAUSE_NANOS);
             }
         } catch (RuntimeException | AssertionError e) {
             failure.set(e);

@@ -5,25 +5,21 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.diagon.testing.LocalCluster;
 import io.diagon.testing.Poll;
 import io.diagon.testing.RestClient;
-import org.junit.jupiter.api.AfterAll;
+import io.diagon.testing.UsesCluster;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import tools.jackson.databind.JsonNode;
 
 /** Writes that wait for active copies, and the recovery API. */
+@UsesCluster(dataNodes = 2)
 class ActiveCopiesTest {
     private static LocalCluster cluster;
     private static RestClient rest;
 
     @BeforeAll
-    static void start() {
-        cluster = LocalCluster.start(1, 2);
+    static void start(LocalCluster lent) {
+        cluster = lent;
         rest = cluster.rest();
-    }
-
-    @AfterAll
-    static void stop() {
-        cluster.close();
     }
 
     @Test

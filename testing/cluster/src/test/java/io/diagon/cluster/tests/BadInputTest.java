@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.diagon.testing.LocalCluster;
 import io.diagon.testing.RestClient;
+import io.diagon.testing.UsesCluster;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -15,7 +16,6 @@ import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -24,13 +24,14 @@ import org.junit.jupiter.params.provider.MethodSource;
 import tools.jackson.databind.JsonNode;
 
 /** Invalid requests return a clear 4xx error and do not harm the cluster. */
+@UsesCluster(dataNodes = 2)
 class BadInputTest {
     private static LocalCluster cluster;
     private static RestClient rest;
 
     @BeforeAll
-    static void start() {
-        cluster = LocalCluster.start(1, 2);
+    static void start(LocalCluster lent) {
+        cluster = lent;
         rest = cluster.rest();
         rest.put("/good", """
                 {"settings": {"number_of_shards": 2, "number_of_replicas": 0}, "mappings": {"properties": {
@@ -42,11 +43,6 @@ class BadInputTest {
                 {"index": {"_id": "2"}}
                 {"text": "another good document", "tag": "b", "number": 2, "day": "2026-01-02"}
                 """);
-    }
-
-    @AfterAll
-    static void stop() {
-        cluster.close();
     }
 
     static Stream<Arguments> requests() {

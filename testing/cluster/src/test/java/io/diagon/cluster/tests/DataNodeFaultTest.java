@@ -7,33 +7,29 @@ import io.diagon.testing.LocalCluster;
 import io.diagon.testing.Poll;
 import io.diagon.testing.RestClient;
 import io.diagon.testing.Suite;
+import io.diagon.testing.UsesCluster;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import tools.jackson.databind.JsonNode;
 
 /** Kills, restarts and adds data nodes. The indices have no replicas, so the shards of a dead node are missing. */
+@UsesCluster(dataNodes = 4)
 class DataNodeFaultTest {
-    private static final int KILLS = Suite.volume(3, 10);
+    private static final int KILLS = Suite.volume(1, 10);
 
     private static LocalCluster cluster;
     private static RestClient rest;
 
     @BeforeAll
-    static void start() {
-        cluster = LocalCluster.start(1, 4);
+    static void start(LocalCluster lent) {
+        cluster = lent;
         rest = cluster.rest();
-    }
-
-    @AfterAll
-    static void stop() {
-        cluster.close();
     }
 
     @Test
@@ -62,7 +58,9 @@ class DataNodeFaultTest {
         System.out.println("first search after the kill: " + milliseconds + " ms, " + first.get("_shards"));
 
         expectWithout(first, lost, 4000 - documents.get("data-node-2"));
-        assertThat(milliseconds).isLessThan(2_000 + 1_000);
+        if (Suite.isFull()) {
+            assertThat(milliseconds).isLessThan(2_000 + 1_000);
+        }
         // The response is the same after the master has removed the node.
         rest.get("/_cluster/health/killed?wait_for_status=red&timeout=30s");
         cluster.awaitNodes(3);

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.diagon.testing.LocalCluster;
 import io.diagon.testing.Poll;
 import io.diagon.testing.RestClient;
+import io.diagon.testing.UsesCluster;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -17,6 +18,7 @@ import org.junit.jupiter.api.Test;
 import tools.jackson.databind.JsonNode;
 
 /** Kills a data node and then the coordinator while documents are embedded. */
+@UsesCluster(dataNodes = 2)
 class EmbeddingFaultTest {
     private static final int BULK = 40;
 
@@ -24,32 +26,30 @@ class EmbeddingFaultTest {
     private final AtomicBoolean isDone = new AtomicBoolean();
 
     @Test
-    void everyAcknowledgedDocumentHasItsEmbeddingOnEveryCopy() throws Exception {
-        try (LocalCluster cluster = LocalCluster.start(1, 2)) {
-            RestClient rest = cluster.rest();
-            rest.put("/notes", """
-                {"settings": {"number_of_shards": 2}, "mappings": {"properties": {"text": {"type": "semantic"}}}}""");
-            rest.get("/_cluster/health/notes?wait_for_status=green&timeout=60s");
-            Thread writer = Thread.ofVirtual().start(() -> write(rest));
-            try {
-                for (String node : List.of("data-node-0", "coordinator-0")) {
-                    awaitWrites(rest);
-                    cluster.killNode(node);
-                    cluster.startNodes(node);
-                }
+    void everyAcknowledgedDocumentHasItsEmbeddingOnEveryCopy(LocalCluster cluster) throws Exception {
+        RestClient rest = cluster.rest();
+        rest.put("/notes", """
+            {"settings": {"number_of_shards": 2}, "mappings": {"properties": {"text": {"type": "semantic"}}}}""");
+        rest.get("/_cluster/health/notes?wait_for_status=green&timeout=60s");
+        Thread writer = Thread.ofVirtual().start(() -> write(rest));
+        try {
+            for (String node : List.of("data-node-0", "coordinator-0")) {
                 awaitWrites(rest);
-            } finally {
-                isDone.set(true);
-                writer.join();
+                cluster.killNode(node);
+                cluster.startNodes(node);
             }
-            rest.get("/_cluster/health/notes?wait_for_status=green&timeout=60s");
-            rest.post("/notes/_refresh", "");
-            List<Map<String, String>> copies = Stream.of("data-node-0", "data-node-1")
-                    .map(node -> scores(rest, node))
-                    .toList();
-            assertThat(copies.getFirst().keySet()).containsAll(acknowledged);
-            assertThat(copies.getLast()).isEqualTo(copies.getFirst());
+            awaitWrites(rest);
+        } finally {
+            isDone.set(true);
+            writer.join();
         }
+        rest.get("/_cluster/health/notes?wait_for_status=green&timeout=60s");
+        rest.post("/notes/_refresh", "");
+        List<Map<String, String>> copies = Stream.of("data-node-0", "data-node-1")
+                .map(node -> scores(rest, node))
+                .toList();
+        assertThat(copies.getFirst().keySet()).containsAll(acknowledged);
+        assertThat(copies.getLast()).isEqualTo(copies.getFirst());
     }
 
     /** Returns when more documents are acknowledged, and the next ones are being embedded. */

@@ -4,25 +4,21 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.diagon.testing.LocalCluster;
 import io.diagon.testing.RestClient;
-import org.junit.jupiter.api.AfterAll;
+import io.diagon.testing.UsesCluster;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import tools.jackson.databind.JsonNode;
 
 /** Writes and reads documents through the REST API of a small cluster. */
+@UsesCluster(dataNodes = 2)
 class EndToEndTest {
     private static LocalCluster cluster;
     private static RestClient rest;
 
     @BeforeAll
-    static void start() {
-        cluster = LocalCluster.start(1, 2);
+    static void start(LocalCluster lent) {
+        cluster = lent;
         rest = cluster.rest();
-    }
-
-    @AfterAll
-    static void stop() {
-        cluster.close();
     }
 
     @Test

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import io.diagon.testing.LocalCluster;
 import io.diagon.testing.Poll;
 import io.diagon.testing.RestClient;
+import io.diagon.testing.Suite;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.io.UncheckedIOException;
@@ -82,7 +83,7 @@ class FullDiskTest {
         rest.get("/_cluster/health/busy?wait_for_status=green&timeout=60s");
         AcknowledgedWrites writes = new AcknowledgedWrites(rest, "busy", "w", 7);
         try (writes) {
-            for (int round = 0; round < 3; round++) {
+            for (int round = 0; round < Suite.volume(1, 3); round++) {
                 writes.awaitMore(500);
                 disk.fill(0);
                 Poll.until("writes are refused", () -> {

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.diagon.testing.LocalCluster;
 import io.diagon.testing.RestClient;
+import io.diagon.testing.UsesCluster;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -13,6 +13,7 @@ import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Index definitions that no data node could open are rejected. Accepted ones open after a restart. */
+@UsesCluster(dataNodes = 1)
 class IndexDefinitionTest {
     private static final String NODE = "data-node-0";
 
@@ -20,15 +21,10 @@ class IndexDefinitionTest {
     private static RestClient rest;
 
     @BeforeAll
-    static void start() {
-        cluster = LocalCluster.start(1, 1);
+    static void start(LocalCluster lent) {
+        cluster = lent;
         rest = cluster.rest();
         rest.put("/good", "{\"settings\": {\"number_of_replicas\": 0}}");
-    }
-
-    @AfterAll
-    static void stop() {
-        cluster.close();
     }
 
     static Stream<Arguments> definitions() {

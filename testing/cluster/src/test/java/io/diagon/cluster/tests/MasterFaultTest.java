@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.diagon.testing.Corpus;
 import io.diagon.testing.LocalCluster;
 import io.diagon.testing.RestClient;
+import io.diagon.testing.UsesCluster;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer.OrderAnnotation;
 import org.junit.jupiter.api.Order;
@@ -17,22 +17,18 @@ import tools.jackson.databind.JsonNode;
 
 /** Kills the elected master under load, and then all masters. */
 @TestMethodOrder(OrderAnnotation.class)
+@UsesCluster(masters = 3, dataNodes = 2)
 class MasterFaultTest {
     private static LocalCluster cluster;
     private static RestClient rest;
 
     @BeforeAll
-    static void start() {
-        cluster = LocalCluster.start(3, 2);
+    static void start(LocalCluster lent) {
+        cluster = lent;
         rest = cluster.rest();
         rest.put("/steady", """
                 {"settings": {"number_of_shards": 4, "number_of_replicas": 0}}""");
         rest.bulk("/steady/_bulk?refresh=true", new Corpus(13).bulk(0, 1000));
-    }
-
-    @AfterAll
-    static void stop() {
-        cluster.close();
     }
 
     @Test

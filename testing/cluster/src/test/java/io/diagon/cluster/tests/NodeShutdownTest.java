@@ -9,6 +9,7 @@ import io.diagon.datanode.shutdown.ShutdownReason;
 import io.diagon.datanode.shutdown.ShutdownResult;
 import io.diagon.testing.LocalCluster;
 import io.diagon.testing.RestClient;
+import io.diagon.testing.UsesCluster;
 import io.grpc.netty.NettyChannelBuilder;
 import io.grpc.netty.NettyServerBuilder;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
@@ -17,12 +18,12 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Data nodes that hand over or move their shards before they shut down. */
+@UsesCluster(dataNodes = 2)
 class NodeShutdownTest {
     private static LocalCluster cluster;
     private static RestClient rest;
@@ -31,14 +32,9 @@ class NodeShutdownTest {
     Path data;
 
     @BeforeAll
-    static void start() {
-        cluster = LocalCluster.start(1, 2);
+    static void start(LocalCluster lent) {
+        cluster = lent;
         rest = cluster.rest();
-    }
-
-    @AfterAll
-    static void stop() {
-        cluster.close();
     }
 
     @Test

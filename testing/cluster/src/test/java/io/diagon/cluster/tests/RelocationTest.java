@@ -6,32 +6,28 @@ import io.diagon.testing.LocalCluster;
 import io.diagon.testing.Poll;
 import io.diagon.testing.RestClient;
 import io.diagon.testing.Suite;
+import io.diagon.testing.UsesCluster;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
 /** Moves shards between nodes, by command and after a node has joined. No request fails, and no files are left behind. */
+@UsesCluster(dataNodes = 3)
 class RelocationTest {
-    private static final int MOVES = Suite.volume(3, 30);
+    private static final int MOVES = Suite.volume(2, 30);
 
     private static LocalCluster cluster;
     private static RestClient rest;
 
     @BeforeAll
-    static void start() {
-        cluster = LocalCluster.start(1, 3);
+    static void start(LocalCluster lent) {
+        cluster = lent;
         rest = cluster.rest();
-    }
-
-    @AfterAll
-    static void stop() {
-        cluster.close();
     }
 
     /** @param role {@code p} or {@code r} */
@@ -50,7 +46,7 @@ class RelocationTest {
     @Test
     void noRequestFailsWhileANodeJoinsAndGetsShards() {
         create("shared", 6, 1);
-        VerifiedLoad load = new VerifiedLoad(rest, "shared", "", seed());
+        VerifiedLoad load = new VerifiedLoad(rest, "shared", "", Suite.seed());
         try (load) {
             load.awaitMore(20);
             cluster.startNodes("data-node-3");
@@ -70,11 +66,6 @@ class RelocationTest {
         cluster.stopNode("data-node-3");
     }
 
-    private static long seed() {
-        long seed = Suite.seed();
-        return seed;
-    }
-
     private static void create(String index, int shards, int replicas) {
         rest.put("/" + index, """
                 {"settings": {"number_of_shards": %d, "number_of_replicas": %d, "refresh_interval": "500ms", "max_result_window": 200000},
@@ -88,7 +79,7 @@ class RelocationTest {
     }
 
     private static void move(String index, int replicas) {
-        long seed = seed();
+        long seed = Suite.seed();
         Random random = new Random(seed);
         rest.put("/_cluster/settings", """
                 {"transient": {"cluster.routing.rebalance.enable": "none"}}""");

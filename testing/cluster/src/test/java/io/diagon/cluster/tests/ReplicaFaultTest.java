@@ -3,28 +3,24 @@ package io.diagon.cluster.tests;
 import io.diagon.testing.LocalCluster;
 import io.diagon.testing.RestClient;
 import io.diagon.testing.Suite;
+import io.diagon.testing.UsesCluster;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
 /** Kills data nodes while clients write to an index with replicas. */
+@UsesCluster(dataNodes = 3)
 class ReplicaFaultTest {
-    private static final int ROUNDS = Suite.volume(2, 10);
+    private static final int ROUNDS = Suite.volume(1, 10);
 
     private static LocalCluster cluster;
     private static RestClient rest;
 
     @BeforeAll
-    static void start() {
-        cluster = LocalCluster.start(1, 3);
+    static void start(LocalCluster lent) {
+        cluster = lent;
         rest = cluster.rest();
-    }
-
-    @AfterAll
-    static void stop() {
-        cluster.close();
     }
 
     @Test

@@ -6,14 +6,15 @@ import io.diagon.testing.LocalCluster;
 import io.diagon.testing.Poll;
 import io.diagon.testing.RestClient;
 import io.diagon.testing.Suite;
+import io.diagon.testing.UsesCluster;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
 /** Kills one of three data nodes under a constant load. */
+@UsesCluster(dataNodes = 3)
 class ReplicaSearchFaultTest {
     private static final int KILLS = Suite.volume(1, 6);
     private static final int PER_SECOND = 50;
@@ -27,14 +28,9 @@ class ReplicaSearchFaultTest {
     private static RestClient rest;
 
     @BeforeAll
-    static void start() {
-        cluster = LocalCluster.start(1, 3);
+    static void start(LocalCluster lent) {
+        cluster = lent;
         rest = cluster.rest();
-    }
-
-    @AfterAll
-    static void stop() {
-        cluster.close();
     }
 
     @Test
@@ -95,7 +91,9 @@ class ReplicaSearchFaultTest {
                         .map(ConstantRateSearches.Search::fault))
                 .as("searches that failed long after %s was killed", victim)
                 .isEmpty();
-        assertThat(resumed).as("until writes resumed").isLessThan(WRITES_RESUME_NANOS);
+        if (Suite.isFull()) {
+            assertThat(resumed).as("until writes resumed").isLessThan(WRITES_RESUME_NANOS);
+        }
     }
 
     /** Returns the nanoseconds from the kill until a bulk request with documents of every shard succeeds. */

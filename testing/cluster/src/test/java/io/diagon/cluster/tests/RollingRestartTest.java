@@ -3,13 +3,14 @@ package io.diagon.cluster.tests;
 import io.diagon.testing.LocalCluster;
 import io.diagon.testing.RestClient;
 import io.diagon.testing.Suite;
+import io.diagon.testing.UsesCluster;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
 /** Restarts all data nodes and all masters one by one. No request fails. */
+@UsesCluster(masters = 3, dataNodes = 3)
 class RollingRestartTest {
     private static final int ROUNDS = Suite.volume(1, 5);
 
@@ -17,14 +18,9 @@ class RollingRestartTest {
     private static RestClient rest;
 
     @BeforeAll
-    static void start() {
-        cluster = LocalCluster.start(3, 3);
+    static void start(LocalCluster lent) {
+        cluster = lent;
         rest = cluster.rest();
-    }
-
-    @AfterAll
-    static void stop() {
-        cluster.close();
     }
 
     @Test

@@ -7,36 +7,32 @@ import io.diagon.testing.LocalCluster;
 import io.diagon.testing.Poll;
 import io.diagon.testing.RestClient;
 import io.diagon.testing.Suite;
+import io.diagon.testing.UsesCluster;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Map;
 import java.util.Random;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;
 
 /** A node dies during a snapshot of an index that is written to. {@code make test-full} runs 20 rounds. */
+@UsesCluster(masters = 3, dataNodes = 2)
 class SnapshotFaultTest {
     private static final int ROUNDS = Suite.volume(3, 20);
     private static final String SNAPSHOT = "/_snapshot/backup/s";
 
-    @TempDir
-    private Path repository;
-
     @Test
-    void anEmptyClusterRestoresWhatWasAcknowledged() throws Exception {
-
-        try (LocalCluster cluster = LocalCluster.start(3, 2, arguments());
-                LocalCluster empty = LocalCluster.start(1, 1, arguments())) {
+    void anEmptyClusterRestoresWhatWasAcknowledged(LocalCluster cluster) throws Exception {
+        Path repository = cluster.repositories().resolve("backup");
+        try (LocalCluster empty = LocalCluster.start(1, 1, "--diagon.path.repo=" + cluster.repositories())) {
             RestClient rest = cluster.rest();
             rest.put("/writes", "{\"settings\": {\"number_of_shards\": 4, \"number_of_replicas\": 1}}");
             rest.bulk("/writes/_bulk", new Corpus(1).bulk(0, 10_000));
             empty.rest()
                     .put(
                             "/_snapshot/backup",
-                            "{\"type\": \"fs\", \"settings\": {\"location\": \".\", \"readonly\": true}}");
+                            "{\"type\": \"fs\", \"settings\": {\"location\": \"backup\", \"readonly\": true}}");
             for (int round = 0; round < ROUNDS; round++) {
                 Consumer<RestClient> verifier = snapshotWhileANodeDies(cluster, round);
 
@@ -57,10 +53,6 @@ class SnapshotFaultTest {
         }
     }
 
-    private String arguments() {
-        return "--diagon.failure-detector.timeout=3s --diagon.path.repo=" + repository;
-    }
-
     private Consumer<RestClient> snapshotWhileANodeDies(LocalCluster cluster, int round) throws InterruptedException {
         RestClient rest = cluster.rest();
         rest.get("/_cluster/health?wait_for_status=green&timeout=100s");
@@ -72,7 +64,7 @@ class SnapshotFaultTest {
                 / 8;
         rest.put(
                 "/_snapshot/backup",
-                "{\"type\": \"fs\", \"settings\": {\"location\": \".\", \"max_snapshot_bytes_per_sec\": \"" + rate
+                "{\"type\": \"fs\", \"settings\": {\"location\": \"backup\", \"max_snapshot_bytes_per_sec\": \"" + rate
                         + "b\"}}");
         String victim =
                 switch (round % 3) {
@@ -93,7 +85,7 @@ class SnapshotFaultTest {
             System.out.printf("round %d kills %s, the snapshot is %s%n", round, victim, state(rest));
             cluster.killNode(victim);
         }
-        cluster.startNodes(Map.of("DIAGON_NODE_ARGS", arguments()), victim);
+        cluster.startNodes(victim);
         Poll.until("the snapshot has ended", () -> !state(rest).equals("IN_PROGRESS"));
         assertThat(state(rest)).as("%s", rest.get(SNAPSHOT)).isEqualTo("SUCCESS");
         return verifier;

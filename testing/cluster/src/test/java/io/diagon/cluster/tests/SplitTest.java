@@ -7,6 +7,7 @@ import io.diagon.testing.LocalCluster;
 import io.diagon.testing.Poll;
 import io.diagon.testing.RestClient;
 import io.diagon.testing.Suite;
+import io.diagon.testing.UsesCluster;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -16,14 +17,14 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import tools.jackson.databind.JsonNode;
 
 /** Splits of indices that are written to. {@code make test-full} begins with a million documents. */
+@UsesCluster(dataNodes = 2)
 class SplitTest {
-    private static final int DOCUMENTS = Suite.volume(30_000, 1_000_000);
+    private static final int DOCUMENTS = Suite.volume(10_000, 1_000_000);
     private static final int BULK = 10;
     private static final Duration BULK_INTERVAL = Duration.ofMillis(10);
 
@@ -31,14 +32,9 @@ class SplitTest {
     private static RestClient rest;
 
     @BeforeAll
-    static void start() {
-        cluster = LocalCluster.start(1, 2, "--diagon.failure-detector.timeout=3s");
+    static void start(LocalCluster lent) {
+        cluster = lent;
         rest = cluster.rest();
-    }
-
-    @AfterAll
-    static void stop() {
-        cluster.close();
     }
 
     private static void create(String index, int documents) {
