@@ -10,15 +10,17 @@ import io.diagon.coordinator.core.cluster.NodeConnections;
 import io.diagon.coordinator.core.cluster.NodeLoad;
 import io.diagon.coordinator.core.cluster.ReplicaSelector;
 import io.diagon.coordinator.core.cluster.ReplicaSelector.LocalHost;
+import io.diagon.coordinator.core.embedding.Embeddings;
 import io.diagon.coordinator.core.search.DocumentReader;
 import io.diagon.coordinator.core.search.Hedging;
 import io.diagon.coordinator.core.search.PointsInTime;
-import io.diagon.coordinator.core.search.Scrolls;
 import io.diagon.coordinator.core.search.SearchContexts;
 import io.diagon.coordinator.core.search.SearchMetrics;
+import io.diagon.coordinator.core.search.SearchPhases;
 import io.diagon.coordinator.core.search.SearchPlanner;
-import io.diagon.coordinator.core.search.SearchService;
+import io.diagon.coordinator.core.search.Searches;
 import io.diagon.coordinator.core.search.pipeline.SearchPipelines;
+import io.diagon.coordinator.core.tasks.SearchTasks;
 import io.diagon.kubernetes.DynamicSettings;
 import io.diagon.script.ScriptThreads;
 import io.diagon.script.Scripts;
@@ -101,7 +103,7 @@ class SearchConfiguration {
     }
 
     @Bean
-    SearchService searchService(
+    SearchPhases searchPhases(
             ScriptThreads scripts,
             ClusterStateWatcher watcher,
             SearchPlanner planner,
@@ -110,7 +112,7 @@ class SearchConfiguration {
             Hedging hedging,
             CrashingRequests crashes,
             SearchProperties properties) {
-        return new SearchService(
+        return new SearchPhases(
                 watcher::current, planner, client, hedging, metrics, crashes, scripts, properties.timeout());
     }
 
@@ -122,13 +124,13 @@ class SearchConfiguration {
 
     @Bean
     DynamicSettings<SearchProperties> dynamicSearch(
-            SearchService service,
+            SearchPhases phases,
             PointsInTime pointsInTime,
             BucketLimit maxBuckets,
             Hedging hedging,
             NodeClient client) {
         return new DynamicSettings<>("diagon.search", SearchProperties.class, SearchProperties.KEYS, next -> {
-            service.setDefaultTimeout(next.timeout());
+            phases.setDefaultTimeout(next.timeout());
             pointsInTime.setLimits(next.timeout(), next.maxKeepAlive());
             maxBuckets.setDefault(next.maxBuckets());
             hedging.setShare(next.hedgedShare());
@@ -145,8 +147,16 @@ class SearchConfiguration {
     }
 
     @Bean
-    Scrolls scrolls(PointsInTime pointsInTime, SearchService service, SearchContexts contexts) {
-        return new Scrolls(pointsInTime, service, contexts);
+    Searches searches(
+            ClusterStateWatcher watcher,
+            DocumentReader reader,
+            SearchPipelines pipelines,
+            Embeddings embeddings,
+            SearchPhases phases,
+            PointsInTime pointsInTime,
+            SearchContexts contexts,
+            SearchTasks tasks) {
+        return new Searches(watcher::current, reader, pipelines, embeddings, phases, pointsInTime, contexts, tasks);
     }
 
     @Bean

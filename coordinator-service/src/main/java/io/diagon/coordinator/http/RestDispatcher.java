@@ -171,14 +171,14 @@ final class RestDispatcher {
         private void respondOrWait(RestResponse response) {
             if (!(response instanceof RestResponse.PendingResponse waiting)) {
                 respond(response);
-            } else if (loop.inEventLoop()) {
-                await(waiting.pending());
+            } else if (Thread.currentThread().isVirtual()) {
+                advance(waiting.pending());
             } else {
-                finish(waiting.pending());
+                await(waiting.pending());
             }
         }
 
-        /** Finishes the request on the thread that receives the last response of a data node. If finishing may block, a virtual thread does it. */
+        /** Takes the next step on the thread that receives the last response of a data node. If the step may block, a virtual thread takes it. */
         private void await(PendingResult<RestResponse> pending) {
             AtomicBoolean woken = new AtomicBoolean();
             long wakeAt = pending.responses().wakeAt();
@@ -187,7 +187,7 @@ final class RestDispatcher {
                     : loop.schedule(
                             () -> {
                                 if (woken.compareAndSet(false, true)) {
-                                    Thread.startVirtualThread(() -> finish(pending));
+                                    Thread.startVirtualThread(() -> advance(pending));
                                 }
                             },
                             wakeAt - System.nanoTime(),
@@ -201,9 +201,9 @@ final class RestDispatcher {
                 }
                 try {
                     if (pending.isReady()) {
-                        finish(pending);
+                        advance(pending);
                     } else {
-                        Thread.startVirtualThread(() -> finish(pending));
+                        Thread.startVirtualThread(() -> advance(pending));
                     }
                 } catch (RuntimeException failure) {
                     respond(onFailure(failure));
@@ -211,11 +211,12 @@ final class RestDispatcher {
             });
         }
 
-        private void finish(PendingResult<RestResponse> pending) {
+        private void advance(PendingResult<RestResponse> pending) {
             withOpaqueId(() -> {
                 RestResponse response;
                 try {
-                    response = pending.finish();
+                    PendingResult<RestResponse> rest = pending.advance();
+                    response = rest.isDone() ? rest.finish() : new RestResponse.PendingResponse(rest);
                 } catch (RuntimeException | Error failure) {
                     response = onFailure(failure);
                 }

@@ -111,11 +111,10 @@ class HttpConnectionTest {
                 return isComplete;
             }
         };
-        return new RestResponse.PendingResponse(new PendingResult<>(
+        return new RestResponse.PendingResponse(PendingResult.after(
                 responses,
                 () -> RestResponse.text(
-                        Thread.currentThread().isVirtual() ? "by another thread" : "by the same thread"),
-                true));
+                        Thread.currentThread().isVirtual() ? "by another thread" : "by the same thread")));
     }
 
     @BeforeEach

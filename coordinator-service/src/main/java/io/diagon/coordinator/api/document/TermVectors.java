@@ -5,14 +5,13 @@ import io.diagon.cluster.ClusterState;
 import io.diagon.coordinator.core.admin.AnalyzeClient;
 import io.diagon.coordinator.core.cluster.ClusterStateWatcher;
 import io.diagon.coordinator.core.index.IndexResolver;
-import io.diagon.coordinator.core.search.SearchRequest;
-import io.diagon.coordinator.core.search.SearchService;
+import io.diagon.coordinator.core.search.Caller;
+import io.diagon.coordinator.core.search.Searches;
 import io.diagon.coordinator.http.IndexParameters;
 import io.diagon.coordinator.http.RestRequest;
 import io.diagon.dsl.FieldCatalog;
 import io.diagon.dsl.Queries;
 import io.diagon.dsl.json.Json;
-import io.diagon.dsl.search.SearchBodyParser;
 import io.diagon.error.SearchException;
 import io.diagon.index.Wildcards;
 import io.diagon.protocol.cluster.IndexMetadata;
@@ -22,7 +21,6 @@ import io.diagon.protocol.mapping.FieldType;
 import io.diagon.protocol.query.BoolQuery;
 import io.diagon.protocol.query.Query;
 import io.diagon.protocol.query.TermQuery;
-import io.diagon.protocol.search.SearchBody;
 import io.diagon.protocol.search.TermStatistics;
 import io.diagon.protocol.shard.AnalyzeRequest;
 import io.diagon.protocol.shard.AnalyzeResponse;
@@ -44,12 +42,12 @@ import tools.jackson.core.JsonGenerator;
 final class TermVectors {
     private final ClusterStateWatcher watcher;
     private final AnalyzeClient analyzer;
-    private final SearchService search;
+    private final Searches searches;
 
-    TermVectors(ClusterStateWatcher watcher, AnalyzeClient analyzer, SearchService search) {
+    TermVectors(ClusterStateWatcher watcher, AnalyzeClient analyzer, Searches searches) {
         this.watcher = watcher;
         this.analyzer = analyzer;
-        this.search = search;
+        this.searches = searches;
     }
 
     /** The terms of one field, in ascending order. */
@@ -244,19 +242,12 @@ final class TermVectors {
             BoolQuery.Builder clauses,
             Map<String, FieldTerms> terms,
             RestRequest rest) {
-        SearchBody.Builder body = SearchBodyParser.defaults(System.currentTimeMillis());
-        body.getShardBuilder().setQuery(Query.newBuilder().setBool(clauses));
-        SearchRequest request = new SearchRequest(
-                rest.access(),
-                List.of(new SearchRequest.Target(index, List.of(), routing.isEmpty() ? Set.of() : Set.of(routing))),
-                body.build(),
-                "",
-                true,
-                true,
-                null,
-                System.nanoTime(),
-                rest.memory());
-        for (TermStatistics.Field field : search.statistics(request).getFieldsList()) {
+        TermStatistics statistics = searches.statistics(
+                Caller.of(rest.access(), rest.memory(), rest.body()),
+                index,
+                routing,
+                Query.newBuilder().setBool(clauses).build());
+        for (TermStatistics.Field field : statistics.getFieldsList()) {
             FieldTerms own = terms.get(field.getName());
             if (own != null) {
                 own.add(field);

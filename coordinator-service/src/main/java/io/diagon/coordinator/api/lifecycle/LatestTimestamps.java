@@ -1,43 +1,45 @@
 package io.diagon.coordinator.api.lifecycle;
 
-import io.diagon.coordinator.api.search.SearchParameters;
-import io.diagon.coordinator.api.search.SearchRequestBuilder;
-import io.diagon.coordinator.core.search.SearchService;
+import io.diagon.coordinator.core.index.IndexOptions;
+import io.diagon.coordinator.core.search.Caller;
+import io.diagon.coordinator.core.search.PipelineChoice;
+import io.diagon.coordinator.core.search.SearchOptions;
+import io.diagon.coordinator.core.search.SearchResponse;
+import io.diagon.coordinator.core.search.Searches;
 import io.diagon.coordinator.http.RestRequest;
-import io.diagon.dsl.json.Json;
-import io.diagon.dsl.json.RawJson;
+import io.diagon.protocol.aggregation.Aggregation;
 import io.diagon.protocol.aggregation.PartialAggregation;
-import java.util.Map;
+import io.diagon.protocol.aggregation.ValueSource;
 import org.springframework.stereotype.Component;
 
 /** Finds the latest timestamp of a data stream by a search, so that it counts only documents that the user may see. */
 @Component
-public final class LatestTimestamps {
-    private final SearchRequestBuilder requests;
-    private final SearchService service;
+final class LatestTimestamps {
+    private static final SearchOptions OPTIONS = SearchOptions.DEFAULT
+            .withIndices(new IndexOptions(true, true, true, false, false))
+            .withPipeline(PipelineChoice.DEFAULT_FOR_REQUEST);
 
-    LatestTimestamps(SearchRequestBuilder requests, SearchService service) {
-        this.requests = requests;
-        this.service = service;
+    private final Searches searches;
+
+    LatestTimestamps(Searches searches) {
+        this.searches = searches;
     }
 
     /** In milliseconds since the epoch; 0 if there is no document. */
-    public long of(String dataStream, String field, RestRequest request) {
-        Json body = Json.parse(RawJson.bytes(json -> json.writeStartObject()
-                .writeNumberProperty("size", 0)
-                .writeObjectPropertyStart("aggs")
-                .writeObjectPropertyStart("latest")
-                .writeObjectPropertyStart("max")
-                .writeStringProperty("field", field)
-                .writeEndObject()
-                .writeEndObject()
-                .writeEndObject()
-                .writeEndObject()));
-        SearchParameters parameters = new SearchParameters(dataStream, Map.of("ignore_unavailable", "true"));
-        return service
-                .search(requests.build(request.access(), parameters, body, System.nanoTime(), request.memory()))
-                .aggregations()
-                .stream()
+    long of(String dataStream, String field, RestRequest request) {
+        Aggregation latest = Aggregation.newBuilder()
+                .setName("latest")
+                .setMax(ValueSource.newBuilder().setField(field))
+                .build();
+        SearchResponse response = searches.search(
+                Caller.of(request.access(), request.memory(), request.body()),
+                dataStream,
+                (body, _) -> body.addAggregations(latest)
+                        .getShardBuilder()
+                        .addAggregations(latest)
+                        .setSize(0),
+                OPTIONS);
+        return response.aggregations().stream()
                 .map(PartialAggregation::getStats)
                 .filter(stats -> stats.getCount() > 0)
                 .mapToLong(stats -> (long) stats.getMax())

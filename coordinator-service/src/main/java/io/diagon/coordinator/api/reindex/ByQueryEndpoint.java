@@ -1,21 +1,19 @@
 package io.diagon.coordinator.api.reindex;
 
-import io.diagon.coordinator.api.search.SearchParameters;
-import io.diagon.coordinator.api.search.SearchRequestBuilder;
 import io.diagon.coordinator.api.tasks.TaskRunner;
 import io.diagon.coordinator.core.access.Action;
 import io.diagon.coordinator.core.admin.ShardBroadcast;
 import io.diagon.coordinator.core.cluster.ClusterStateWatcher;
-import io.diagon.coordinator.core.search.PointsInTime;
-import io.diagon.coordinator.core.search.Scrolls;
-import io.diagon.coordinator.core.search.SearchContexts;
+import io.diagon.coordinator.core.search.Caller;
 import io.diagon.coordinator.core.search.SearchHits.SearchHit;
 import io.diagon.coordinator.core.search.SearchRequest;
+import io.diagon.coordinator.core.search.Searches;
 import io.diagon.coordinator.core.tasks.Task;
 import io.diagon.coordinator.core.tasks.TaskRegistry;
 import io.diagon.coordinator.core.write.BulkExecutor;
 import io.diagon.coordinator.core.write.BulkExecutor.BulkItem;
 import io.diagon.coordinator.core.write.BulkExecutor.BulkOptions;
+import io.diagon.coordinator.http.IndexParameters;
 import io.diagon.coordinator.http.RestEndpoint;
 import io.diagon.coordinator.http.RestMethod;
 import io.diagon.coordinator.http.RestRequest;
@@ -37,7 +35,6 @@ import io.diagon.script.ScriptThreads;
 import io.diagon.script.Scripts;
 import java.time.Duration;
 import java.util.HashMap;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -48,30 +45,15 @@ import org.springframework.stereotype.Component;
 /** {@code _delete_by_query}, {@code _update_by_query} and {@code _reindex}. They run until all documents are written, or as tasks in the background. */
 @Component
 final class ByQueryEndpoint implements RestEndpoint {
-    private static final Set<String> SEARCH_PARAMETERS = Set.of(
-            "q",
-            "df",
-            "default_operator",
-            "analyzer",
-            "analyze_wildcard",
-            "lenient",
-            "routing",
-            "preference",
-            "ignore_unavailable",
-            "allow_no_indices",
-            "expand_wildcards",
-            "ignore_throttled");
     private static final String COMMON = "refresh,timeout,wait_for_active_shards,requests_per_second,scroll,slices"
             + ",max_docs,wait_for_completion";
-    private static final String PARAMETERS =
-            COMMON + ",conflicts,scroll_size,search_timeout," + String.join(",", SEARCH_PARAMETERS);
-    private static final int PAGE = 1000;
+    private static final String PARAMETERS = COMMON + ",conflicts,scroll_size,search_timeout,routing,preference"
+            + ",q,df,default_operator,analyzer,analyze_wildcard,lenient," + IndexParameters.NAMES;
     private static final int MAX_AUTOMATIC_SLICES = 20;
     private static final int MAX_SLICES = 100;
 
     private final ClusterStateWatcher watcher;
     private final ShardBroadcast broadcast;
-    private final SearchRequestBuilder requests;
     private final ByQueryRun.Services services;
     private final TaskRunner tasks;
     private final ScriptThreads scripts;
@@ -79,21 +61,17 @@ final class ByQueryEndpoint implements RestEndpoint {
     ByQueryEndpoint(
             ClusterStateWatcher watcher,
             ShardBroadcast broadcast,
-            Scrolls scrolls,
-            SearchContexts contexts,
-            PointsInTime pointsInTime,
+            Searches searches,
             BulkExecutor writes,
             RequestBreaker breaker,
             TaskRunner tasks,
             TaskRegistry registry,
-            SearchRequestBuilder requests,
             ScriptThreads scripts) {
         this.scripts = scripts;
         this.tasks = tasks;
         this.watcher = watcher;
         this.broadcast = broadcast;
-        this.requests = requests;
-        this.services = new ByQueryRun.Services(scrolls, contexts, pointsInTime, writes, breaker, registry);
+        this.services = new ByQueryRun.Services(searches, writes, breaker, registry);
     }
 
     @Override
@@ -171,30 +149,9 @@ final class ByQueryEndpoint implements RestEndpoint {
 
     /** @param members of the body: the query and its order */
     private SearchRequest search(RestRequest request, String index, Map<String, Json> members, boolean withSource) {
-        Map<String, Json> body = new LinkedHashMap<>();
-        members.forEach((name, value) -> {
-            switch (name) {
-                case "query", "sort", "size" -> body.put(name, value);
-                case "conflicts", "max_docs", "_source", "version", "seq_no_primary_term", "track_total_hits" -> {}
-                default -> throw value.error(ErrorCode.PARSING, "[" + name + "] is not supported here");
-            }
-        });
-        body.putIfAbsent("sort", Json.scalar(Json.Kind.STRING, "_doc"));
-        if (request.has("scroll_size") || !body.containsKey("size")) {
-            body.put("size", Json.scalar(Json.Kind.INTEGER, Long.toString(request.number("scroll_size", PAGE))));
-        }
-        body.put("_source", Json.scalar(Json.Kind.BOOLEAN, Boolean.toString(withSource)));
-        body.put("seq_no_primary_term", Json.scalar(Json.Kind.BOOLEAN, "true"));
-        body.put("version", Json.scalar(Json.Kind.BOOLEAN, "true"));
-        Map<String, String> parameters = new HashMap<>(request.parameters());
-        parameters.keySet().retainAll(SEARCH_PARAMETERS);
-        parameters.put("allow_partial_search_results", "false");
-        SearchRequest search = requests.build(
-                request.access(),
-                new SearchParameters(index, parameters),
-                new Json(Json.Kind.OBJECT, body, List.of(), "", 1, 1),
-                System.nanoTime(),
-                request.memory());
+        ByQuerySearch source = new ByQuerySearch(request, members, withSource);
+        SearchRequest search = services.searches()
+                .prepare(Caller.ofTask(request.access(), request.memory()), index, source, source.options());
         search.targets()
                 .forEach(target -> request.access()
                         .to(Action.SEARCH)

@@ -1,13 +1,13 @@
 package io.diagon.coordinator.api.reindex;
 
-import io.diagon.coordinator.core.access.Access;
-import io.diagon.coordinator.core.search.PointsInTime;
-import io.diagon.coordinator.core.search.Scrolls;
-import io.diagon.coordinator.core.search.SearchContexts;
+import io.diagon.coordinator.core.search.Caller;
+import io.diagon.coordinator.core.search.ScrollPage;
 import io.diagon.coordinator.core.search.SearchHits.SearchHit;
+import io.diagon.coordinator.core.search.SearchOptions;
 import io.diagon.coordinator.core.search.SearchPhaseException;
 import io.diagon.coordinator.core.search.SearchRequest;
 import io.diagon.coordinator.core.search.SearchResponse;
+import io.diagon.coordinator.core.search.Searches;
 import io.diagon.coordinator.core.search.ShardFailure;
 import io.diagon.coordinator.core.tasks.Task;
 import io.diagon.coordinator.core.tasks.TaskRegistry;
@@ -22,7 +22,6 @@ import io.diagon.memory.RequestBreaker;
 import io.diagon.memory.RequestMemory;
 import io.diagon.protocol.common.ShardId;
 import io.diagon.protocol.search.SearchBody;
-import io.diagon.protocol.search.SearchContext;
 import io.diagon.protocol.write.WriteResult.Outcome;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -77,13 +76,7 @@ final class ByQueryRun {
     private final AtomicInteger batches = new AtomicInteger();
     private volatile boolean cancelled;
 
-    record Services(
-            Scrolls scrolls,
-            SearchContexts contexts,
-            PointsInTime pointsInTime,
-            BulkExecutor writes,
-            RequestBreaker breaker,
-            TaskRegistry tasks) {}
+    record Services(Searches searches, BulkExecutor writes, RequestBreaker breaker, TaskRegistry tasks) {}
 
     /**
      * @param maxDocs how many documents are written at most
@@ -167,8 +160,7 @@ final class ByQueryRun {
         }
 
         private void scroll(SearchRequest search, Task task) {
-            Scrolls.Page first = services.scrolls().start(search, KEEP_ALIVE_MILLIS);
-            SearchContext context = services.contexts().decode(first.scrollId(), SearchContexts.Kind.SCROLL);
+            ScrollPage first = services.searches().scroll(search, KEEP_ALIVE_MILLIS);
             SearchResponse page = first.response();
             try {
                 long left = page.hits().total();
@@ -186,12 +178,16 @@ final class ByQueryRun {
                     }
                     // Each page has its own memory, so that a long run does not exceed the limit of one request.
                     try (RequestMemory memory = task.track(services.breaker().open())) {
-                        page = services.scrolls()
-                                .next(next(search.access(), context, memory), context, KEEP_ALIVE_MILLIS);
+                        page = services.searches()
+                                .nextPage(
+                                        Caller.ofTask(search.access(), memory),
+                                        first.scrollId(),
+                                        KEEP_ALIVE_MILLIS,
+                                        SearchOptions.ALL_SHARDS);
                     }
                 }
             } finally {
-                services.pointsInTime().close(List.of(context));
+                services.searches().closeScroll(first);
             }
         }
 
@@ -269,11 +265,6 @@ final class ByQueryRun {
         private static int place(long seqNo) {
             return (int) (seqNo & ((1 << CHUNK_BITS) - 1));
         }
-    }
-
-    private static SearchRequest next(Access access, SearchContext context, RequestMemory memory) {
-        return new SearchRequest(
-                access, List.of(), context.getBody(), "", false, false, null, System.nanoTime(), memory);
     }
 
     /** @param response null: a script has skipped the document */

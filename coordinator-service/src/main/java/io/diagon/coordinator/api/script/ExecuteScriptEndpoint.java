@@ -1,12 +1,14 @@
 package io.diagon.coordinator.api.script;
 
-import io.diagon.coordinator.api.search.SearchParameters;
-import io.diagon.coordinator.api.search.SearchRequestBuilder;
 import io.diagon.coordinator.core.access.Action;
+import io.diagon.coordinator.core.search.Caller;
+import io.diagon.coordinator.core.search.PipelineChoice;
+import io.diagon.coordinator.core.search.SearchOptions;
 import io.diagon.coordinator.core.search.SearchPhaseException;
 import io.diagon.coordinator.core.search.SearchRequest;
 import io.diagon.coordinator.core.search.SearchResponse;
-import io.diagon.coordinator.core.search.SearchService;
+import io.diagon.coordinator.core.search.SearchSource;
+import io.diagon.coordinator.core.search.Searches;
 import io.diagon.coordinator.http.RestEndpoint;
 import io.diagon.coordinator.http.RestMethod;
 import io.diagon.coordinator.http.RestRequest;
@@ -15,6 +17,7 @@ import io.diagon.coordinator.http.RestRoutes;
 import io.diagon.dsl.Queries;
 import io.diagon.dsl.ScriptParser;
 import io.diagon.dsl.json.Json;
+import io.diagon.dsl.search.SearchBodyParser;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.protocol.aggregation.Aggregation;
@@ -26,8 +29,8 @@ import io.diagon.protocol.script.ScriptField;
 import io.diagon.protocol.search.SearchBody;
 import io.diagon.script.ScriptThreads;
 import io.diagon.script.runtime.JsonMaps;
-import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import org.springframework.stereotype.Component;
 
 /** {@code _scripts/painless/_execute}. A script that needs a document runs on a shard, which indexes the document in memory. */
@@ -36,13 +39,11 @@ final class ExecuteScriptEndpoint implements RestEndpoint {
     private static final String RESULT = "..result";
 
     private final ScriptThreads threads;
-    private final SearchRequestBuilder requests;
-    private final SearchService service;
+    private final Searches searches;
 
-    ExecuteScriptEndpoint(ScriptThreads threads, SearchRequestBuilder requests, SearchService service) {
+    ExecuteScriptEndpoint(ScriptThreads threads, Searches searches) {
         this.threads = threads;
-        this.requests = requests;
-        this.service = service;
+        this.searches = searches;
     }
 
     @Override
@@ -74,12 +75,14 @@ final class ExecuteScriptEndpoint implements RestEndpoint {
     private double onDocument(Json body, Script.Context context, RestRequest request) {
         Json setup = body.required("context_setup");
         setup.allowOnly("context_setup", "index", "document", "query");
-        SearchRequest parsed = requests.build(
-                request.access(),
-                SearchParameters.withoutPipeline(setup.required("index").asText(), Map.of("routing", RESULT)),
-                setup.with("index", null).with("document", null),
-                System.nanoTime(),
-                request.memory());
+        Json matching = setup.members().get("query");
+        SearchRequest parsed = searches.prepare(
+                Caller.of(request.access(), request.memory(), request.body()),
+                setup.required("index").asText(),
+                matching == null
+                        ? SearchSource.DEFAULTS
+                        : (search, parsing) -> SearchBodyParser.parseQuery(matching, search, parsing),
+                SearchOptions.DEFAULT.withRouting(Set.of(RESULT)).withPipeline(PipelineChoice.NONE));
         if (parsed.targets().size() != 1) {
             throw setup.error(ErrorCode.ILLEGAL_ARGUMENT, "[index] must name one index");
         }
@@ -91,7 +94,7 @@ final class ExecuteScriptEndpoint implements RestEndpoint {
                 .build();
         SearchBody.Builder search = parsed.body().toBuilder().addAggregations(sum);
         BoolQuery.Builder query = BoolQuery.newBuilder().addFilter(Queries.matchAll());
-        if (setup.members().containsKey("query")) {
+        if (matching != null) {
             query.addShould(search.getShard().getQuery());
         }
         search.getShardBuilder()
@@ -100,7 +103,8 @@ final class ExecuteScriptEndpoint implements RestEndpoint {
                 .addAggregations(sum)
                 .addDocuments(setup.required("document").toBytes());
         try {
-            SearchResponse response = service.search(parsed.withBody(search.build()));
+            SearchResponse response =
+                    searches.start(parsed.withBody(search.build())).finish();
             if (response.timedOut()) {
                 throw new SearchException(ErrorCode.SCRIPT, "the scripts of the request have run out of time");
             }

@@ -3,10 +3,11 @@ package io.diagon.coordinator.api.search;
 import io.diagon.coordinator.core.access.Action;
 import io.diagon.coordinator.core.cluster.ClusterStateWatcher;
 import io.diagon.coordinator.core.index.WriteTarget;
+import io.diagon.coordinator.core.search.Caller;
 import io.diagon.coordinator.core.search.SearchHits.SearchHit;
 import io.diagon.coordinator.core.search.SearchPhaseException;
 import io.diagon.coordinator.core.search.SearchRequest;
-import io.diagon.coordinator.core.search.SearchService;
+import io.diagon.coordinator.core.search.Searches;
 import io.diagon.coordinator.core.search.SourceFiltering;
 import io.diagon.coordinator.http.RestEndpoint;
 import io.diagon.coordinator.http.RestMethod;
@@ -14,16 +15,13 @@ import io.diagon.coordinator.http.RestRequest;
 import io.diagon.coordinator.http.RestResponse;
 import io.diagon.coordinator.http.RestRoutes;
 import io.diagon.dsl.Queries;
-import io.diagon.dsl.json.Json;
 import io.diagon.dsl.json.RawJson;
-import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.protocol.query.IdsQuery;
 import io.diagon.protocol.query.Query;
 import io.diagon.protocol.search.FetchedDocument;
 import io.diagon.protocol.search.SearchBody;
 import java.util.List;
-import java.util.Set;
 import org.springframework.stereotype.Component;
 import tools.jackson.core.JsonGenerator;
 
@@ -35,13 +33,11 @@ final class ExplainEndpoint implements RestEndpoint {
                     + ",_source,_source_includes,_source_excludes";
 
     private final ClusterStateWatcher watcher;
-    private final SearchRequestBuilder requests;
-    private final SearchService service;
+    private final Searches searches;
 
-    ExplainEndpoint(ClusterStateWatcher watcher, SearchService service, SearchRequestBuilder requests) {
+    ExplainEndpoint(ClusterStateWatcher watcher, Searches searches) {
         this.watcher = watcher;
-        this.requests = requests;
-        this.service = service;
+        this.searches = searches;
     }
 
     @Override
@@ -52,25 +48,18 @@ final class ExplainEndpoint implements RestEndpoint {
     }
 
     private RestResponse explain(RestRequest request) {
-        Json body = request.hasBody() ? request.json() : null;
-        if (body != null) {
-            body.members().forEach((name, value) -> {
-                if (!name.equals("query")) {
-                    throw value.error(ErrorCode.PARSING, "request does not support [" + name + "]");
-                }
-            });
-        }
-        if (!request.has("q") && (body == null || !body.members().containsKey("query"))) {
-            throw SearchException.validation(List.of("query is missing"));
-        }
         String index = request.variable("index");
         String id = request.variable("id");
-        SearchRequest parsed = requests.build(
-                request.access(),
-                SearchParameters.withoutPipeline(index, request.parameters()),
-                body,
-                System.nanoTime(),
-                request.memory());
+        SearchParameters parameters = new SearchParameters(index, request.parameters());
+        JsonSearch source = JsonSearch.ofQuery(request, parameters);
+        if (!request.has("q") && !source.has("query")) {
+            throw SearchException.validation(List.of("query is missing"));
+        }
+        SearchRequest parsed = searches.prepare(
+                Caller.of(request.access(), request.memory(), request.body()),
+                index,
+                source,
+                parameters.optionsWithoutPipeline().withPartialResults(false));
         WriteTarget target = WriteTarget.ofSingleIndex(request.view(watcher.current()), index);
         String routing = request.parameter("routing", target.routing());
         target.shard(id, routing); // fails if the index requires a routing
@@ -83,17 +72,8 @@ final class ExplainEndpoint implements RestEndpoint {
         search.getShardBuilder()
                 .setQuery(Query.newBuilder().setIds(IdsQuery.newBuilder().addIds(id)))
                 .setSize(1);
-        SearchRequest found = new SearchRequest(
-                request.access(),
-                List.of(new SearchRequest.Target(target.index(), List.of(), Set.of(routing.isEmpty() ? id : routing))),
-                search.build(),
-                parsed.preference(),
-                false,
-                false,
-                null,
-                parsed.nanoTime(),
-                request.memory());
-        List<SearchHit> hits = search(found);
+        List<SearchHit> hits =
+                search(parsed.withBody(search.build()).inShard(target.index(), routing.isEmpty() ? id : routing));
         boolean returnsDocument =
                 request.has("_source") || request.has("_source_includes") || request.has("_source_excludes");
         return RestResponse.object(hits.isEmpty() ? 404 : 200, json -> {
@@ -115,7 +95,7 @@ final class ExplainEndpoint implements RestEndpoint {
 
     private List<SearchHit> search(SearchRequest request) {
         try {
-            return service.search(request).hits().hits();
+            return searches.start(request).finish().hits().hits();
         } catch (SearchPhaseException failed) {
             throw failed.ofOnlyShard();
         }

@@ -2,8 +2,11 @@ package io.diagon.coordinator.api.search;
 
 import io.diagon.coordinator.core.access.Action;
 import io.diagon.coordinator.core.cluster.ClusterStateWatcher;
-import io.diagon.coordinator.core.search.SearchRequest;
-import io.diagon.coordinator.core.search.SearchService;
+import io.diagon.coordinator.core.search.Caller;
+import io.diagon.coordinator.core.search.PipelineChoice;
+import io.diagon.coordinator.core.search.SearchOptions;
+import io.diagon.coordinator.core.search.SearchResponse;
+import io.diagon.coordinator.core.search.Searches;
 import io.diagon.coordinator.http.IndexParameters;
 import io.diagon.coordinator.http.RestEndpoint;
 import io.diagon.coordinator.http.RestMethod;
@@ -13,6 +16,7 @@ import io.diagon.coordinator.http.RestRoutes;
 import io.diagon.dsl.FieldCatalog;
 import io.diagon.dsl.json.Json;
 import io.diagon.dsl.mapping.FieldParameters;
+import io.diagon.dsl.search.SearchBodyParser;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.index.FieldTypes;
@@ -20,7 +24,6 @@ import io.diagon.index.Wildcards;
 import io.diagon.protocol.cluster.IndexMetadata;
 import io.diagon.protocol.mapping.FieldMapping;
 import io.diagon.protocol.mapping.FieldType;
-import io.diagon.protocol.search.SearchBody;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -39,13 +42,11 @@ final class FieldCapsEndpoint implements RestEndpoint {
     private static final String UNMAPPED = "unmapped";
 
     private final ClusterStateWatcher watcher;
-    private final SearchService search;
-    private final SearchRequestBuilder requests;
+    private final Searches searches;
 
-    FieldCapsEndpoint(ClusterStateWatcher watcher, SearchService search, SearchRequestBuilder requests) {
+    FieldCapsEndpoint(ClusterStateWatcher watcher, Searches searches) {
         this.watcher = watcher;
-        this.search = search;
-        this.requests = requests;
+        this.searches = searches;
     }
 
     /** A field in one index. */
@@ -123,16 +124,15 @@ final class FieldCapsEndpoint implements RestEndpoint {
 
     /** Whether the index has a document that the filter matches. */
     private boolean hasMatch(IndexMetadata index, Json filter, RestRequest request) {
-        Json body = new Json(Json.Kind.OBJECT, Map.of("query", filter), List.of(), "", filter.line(), filter.column());
-        SearchRequest one = requests.build(
-                request.access(),
-                SearchParameters.withoutPipeline(index.getName(), Map.of()),
-                body,
-                System.nanoTime(),
-                request.memory());
-        SearchBody.Builder counted = one.body().toBuilder();
-        counted.getShardBuilder().setSize(0).setTrackTotalHitsUpTo(1);
-        return search.search(one.withBody(counted.build())).hits().total() > 0;
+        SearchResponse response = searches.search(
+                Caller.of(request.access(), request.memory(), request.body()),
+                index.getName(),
+                (body, context) -> {
+                    SearchBodyParser.parseQuery(filter, body, context);
+                    body.getShardBuilder().setSize(0).setTrackTotalHitsUpTo(1);
+                },
+                SearchOptions.DEFAULT.withPipeline(PipelineChoice.NONE));
+        return response.hits().total() > 0;
     }
 
     private static SortedMap<String, SortedMap<String, List<Field>>> select(

@@ -2,9 +2,11 @@ package io.diagon.coordinator.api.search;
 
 import io.diagon.coordinator.core.access.Access;
 import io.diagon.coordinator.core.access.Action;
+import io.diagon.coordinator.core.search.Caller;
 import io.diagon.coordinator.core.search.SearchPhaseException;
 import io.diagon.coordinator.core.search.SearchRequest;
 import io.diagon.coordinator.core.search.SearchResponse;
+import io.diagon.coordinator.core.search.Searches;
 import io.diagon.coordinator.core.tasks.Task;
 import io.diagon.coordinator.core.tasks.TaskRegistry;
 import io.diagon.coordinator.http.RestEndpoint;
@@ -34,12 +36,12 @@ class MultiSearchEndpoint implements RestEndpoint {
     private static final int MAX_SEARCHES = 10_000;
     private static final int CONCURRENT_SEARCHES = 8;
 
-    private final SearchEndpoint searches;
+    private final Searches searches;
     private final TaskRegistry tasks;
     private final SearchTemplates templates;
     private final ExecutorService executor = Executors.newVirtualThreadPerTaskExecutor();
 
-    MultiSearchEndpoint(SearchEndpoint searches, TaskRegistry tasks, SearchTemplates templates) {
+    MultiSearchEndpoint(Searches searches, TaskRegistry tasks, SearchTemplates templates) {
         this.templates = templates;
         this.tasks = tasks;
         this.searches = searches;
@@ -145,7 +147,7 @@ class MultiSearchEndpoint implements RestEndpoint {
         try {
             SearchResponseWriter.Style style = new SearchResponseWriter.Style(
                     line.parameters().totalAsInteger(), line.parameters().typedKeys(), "");
-            return new Item.Success(searches.start(search).finish().finish(), style);
+            return new Item.Success(searches.start(search).finish(), style);
         } catch (SearchPhaseException failure) {
             return new Item.ShardsFailed(failure);
         } catch (SearchException failure) {
@@ -157,16 +159,13 @@ class MultiSearchEndpoint implements RestEndpoint {
     private SearchRequest build(MultiSearchParser.Search line, Access access, Task task, RequestMemory memory) {
         try (RequestMemory tree = memory.part()) {
             Json body = Json.parse(line.body(), tree);
-            return searches.asTask(
-                    searches.requests()
-                            .build(
-                                    access,
-                                    line.parameters(),
-                                    line.isTemplate() ? templates.render(body, tree) : body,
-                                    System.nanoTime(),
-                                    memory),
-                    () -> line.body().toStringUtf8(),
-                    task);
+            Json rendered = line.isTemplate() ? templates.render(body, tree) : body;
+            SearchParameters parameters = line.parameters();
+            return searches.prepare(
+                    Caller.of(access, memory, line.body()).withParent(task),
+                    parameters.indices(),
+                    new JsonSearch(rendered, parameters),
+                    parameters.options(rendered));
         }
     }
 

@@ -1,11 +1,12 @@
 package io.diagon.coordinator.api.search;
 
 import io.diagon.coordinator.core.access.Action;
+import io.diagon.coordinator.core.search.Caller;
 import io.diagon.coordinator.core.search.PointsInTime;
 import io.diagon.coordinator.core.search.SearchContexts;
 import io.diagon.coordinator.core.search.SearchContexts.Kind;
 import io.diagon.coordinator.core.search.SearchPhaseException;
-import io.diagon.coordinator.core.search.SearchRequest;
+import io.diagon.coordinator.core.search.Searches;
 import io.diagon.coordinator.http.IndexParameters;
 import io.diagon.coordinator.http.RestEndpoint;
 import io.diagon.coordinator.http.RestMethod;
@@ -18,7 +19,6 @@ import io.diagon.error.SearchException;
 import io.diagon.protocol.search.SearchContext;
 import io.diagon.settings.TimeValues;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -27,13 +27,13 @@ import org.springframework.stereotype.Component;
 /** {@code _search/point_in_time}. */
 @Component
 class PointInTimeEndpoint implements RestEndpoint {
-    private final SearchRequestBuilder requests;
+    private final Searches searches;
     private final PointsInTime pointsInTime;
     private final SearchContexts contexts;
 
-    PointInTimeEndpoint(PointsInTime pointsInTime, SearchContexts contexts, SearchRequestBuilder requests) {
+    PointInTimeEndpoint(PointsInTime pointsInTime, SearchContexts contexts, Searches searches) {
         this.contexts = contexts;
-        this.requests = requests;
+        this.searches = searches;
         this.pointsInTime = pointsInTime;
     }
 
@@ -51,23 +51,18 @@ class PointInTimeEndpoint implements RestEndpoint {
     }
 
     private RestResponse open(RestRequest request) {
-        long start = System.nanoTime();
         String keepAlive = request.parameter("keep_alive", "");
         if (keepAlive.isEmpty()) {
             throw new SearchException(
                     ErrorCode.ACTION_REQUEST_VALIDATION, "Validation Failed: 1: keep alive not specified;");
         }
-        Map<String, String> values = new HashMap<>(request.parameters());
-        values.put("allow_partial_search_results", request.parameter("allow_partial_pit_creation", "true"));
-        SearchRequest search = requests.build(
-                request.access(),
-                SearchParameters.withoutPipeline(request.variable("index"), values),
-                null,
-                start,
-                request.memory());
+        SearchParameters parameters = new SearchParameters(request.variable("index"), request.parameters());
         try {
-            PointsInTime.Opened opened =
-                    pointsInTime.open(search, TimeValues.millis(keepAlive, "keep_alive"), contexts.newSalt());
+            PointsInTime.Opened opened = searches.openPointInTime(
+                    Caller.of(request.access(), request.memory(), request.body()),
+                    parameters.indices(),
+                    parameters.options(null).withPartialResults(request.flag("allow_partial_pit_creation", true)),
+                    TimeValues.millis(keepAlive, "keep_alive"));
             return RestResponse.object(json -> {
                 json.writeStringProperty("pit_id", contexts.encode(opened.context(), Kind.POINT_IN_TIME));
                 SearchResponseWriter.writeShards(

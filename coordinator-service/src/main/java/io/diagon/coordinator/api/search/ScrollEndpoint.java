@@ -1,15 +1,14 @@
 package io.diagon.coordinator.api.search;
 
 import io.diagon.coordinator.core.access.Action;
+import io.diagon.coordinator.core.search.Caller;
 import io.diagon.coordinator.core.search.PointsInTime;
-import io.diagon.coordinator.core.search.Scrolls;
 import io.diagon.coordinator.core.search.SearchContexts;
 import io.diagon.coordinator.core.search.SearchContexts.Kind;
+import io.diagon.coordinator.core.search.SearchOptions;
 import io.diagon.coordinator.core.search.SearchPhaseException;
-import io.diagon.coordinator.core.search.SearchRequest;
 import io.diagon.coordinator.core.search.SearchResponse;
-import io.diagon.coordinator.core.tasks.Task;
-import io.diagon.coordinator.core.tasks.TaskRegistry;
+import io.diagon.coordinator.core.search.Searches;
 import io.diagon.coordinator.http.RestEndpoint;
 import io.diagon.coordinator.http.RestMethod;
 import io.diagon.coordinator.http.RestRequest;
@@ -28,15 +27,13 @@ import org.springframework.stereotype.Component;
 /** {@code _search/scroll}: returns the pages after the first one, and clears scrolls. */
 @Component
 class ScrollEndpoint implements RestEndpoint {
-    private final Scrolls scrolls;
+    private final Searches searches;
     private final PointsInTime pointsInTime;
     private final SearchContexts contexts;
-    private final TaskRegistry tasks;
 
-    ScrollEndpoint(Scrolls scrolls, PointsInTime pointsInTime, SearchContexts contexts, TaskRegistry tasks) {
-        this.tasks = tasks;
+    ScrollEndpoint(Searches searches, PointsInTime pointsInTime, SearchContexts contexts) {
         this.contexts = contexts;
-        this.scrolls = scrolls;
+        this.searches = searches;
         this.pointsInTime = pointsInTime;
     }
 
@@ -52,7 +49,7 @@ class ScrollEndpoint implements RestEndpoint {
     }
 
     private RestResponse next(RestRequest request) {
-        long start = System.nanoTime();
+        Caller caller = Caller.of(request.access(), request.memory(), request.body());
         String id = request.parameter("scroll_id", "");
         String keepAlive = request.parameter("scroll", "");
         if (request.hasBody()) {
@@ -73,19 +70,11 @@ class ScrollEndpoint implements RestEndpoint {
             throw new SearchException(
                     ErrorCode.ACTION_REQUEST_VALIDATION, "Validation Failed: 1: scrollId is missing;");
         }
-        String scrollId = id;
-        Task task =
-                tasks.register("indices:data/read/scroll", () -> "scrollId[" + scrollId + "]", request.memory(), null);
-        SearchContext context = contexts.decode(id, Kind.SCROLL);
-        long millis =
-                keepAlive.isEmpty() ? pointsInTime.defaultKeepAliveMillis() : TimeValues.millis(keepAlive, "scroll");
-        SearchRequest search = new SearchRequest(
-                        request.access(), List.of(), context.getBody(), "", false, true, null, start, request.memory())
-                .withCancellation(task.cancellation());
+        Long millis = keepAlive.isEmpty() ? null : TimeValues.millis(keepAlive, "scroll");
         boolean totalAsInteger = request.flag("rest_total_hits_as_int", false);
         boolean typedKeys = request.flag("typed_keys", false);
         try {
-            SearchResponse page = scrolls.next(search, context, millis);
+            SearchResponse page = searches.nextPage(caller, id, millis, SearchOptions.DEFAULT);
             SearchResponseWriter.Style style = new SearchResponseWriter.Style(totalAsInteger, typedKeys, id);
             return RestResponse.json(json -> SearchResponseWriter.write(page, style, json));
         } catch (SearchPhaseException failure) {

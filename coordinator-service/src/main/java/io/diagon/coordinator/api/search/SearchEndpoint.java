@@ -2,19 +2,13 @@ package io.diagon.coordinator.api.search;
 
 import io.diagon.coordinator.core.access.Action;
 import io.diagon.coordinator.core.cluster.PendingResult;
-import io.diagon.coordinator.core.search.GroupSearches;
-import io.diagon.coordinator.core.search.PointsInTime;
-import io.diagon.coordinator.core.search.Scrolls;
-import io.diagon.coordinator.core.search.SearchContexts;
-import io.diagon.coordinator.core.search.SearchContexts.Kind;
+import io.diagon.coordinator.core.search.Caller;
+import io.diagon.coordinator.core.search.PipelineChoice;
 import io.diagon.coordinator.core.search.SearchLimits;
 import io.diagon.coordinator.core.search.SearchPhaseException;
 import io.diagon.coordinator.core.search.SearchRequest;
 import io.diagon.coordinator.core.search.SearchResponse;
-import io.diagon.coordinator.core.search.SearchService;
-import io.diagon.coordinator.core.search.SearchSteps;
-import io.diagon.coordinator.core.tasks.SearchTasks;
-import io.diagon.coordinator.core.tasks.Task;
+import io.diagon.coordinator.core.search.Searches;
 import io.diagon.coordinator.http.RestEndpoint;
 import io.diagon.coordinator.http.RestMethod;
 import io.diagon.coordinator.http.RestRequest;
@@ -25,8 +19,6 @@ import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.protocol.search.SearchBody;
 import io.diagon.settings.TimeValues;
-import java.util.function.Supplier;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.springframework.stereotype.Component;
 
@@ -36,29 +28,12 @@ class SearchEndpoint implements RestEndpoint {
     private static final String COUNT_PARAMETERS = "q,df,default_operator,analyzer,analyze_wildcard,lenient,routing"
             + ",preference,ignore_unavailable,ignore_throttled,allow_no_indices,expand_wildcards,terminate_after";
 
-    private final SearchRequestBuilder requests;
-    private final SearchService service;
-    private final PointsInTime pointsInTime;
-    private final Scrolls scrolls;
-    private final SearchContexts contexts;
-    private final SearchTasks tasks;
+    private final Searches searches;
     private final SearchTemplates templates;
 
-    SearchEndpoint(
-            SearchRequestBuilder requests,
-            SearchService service,
-            PointsInTime pointsInTime,
-            Scrolls scrolls,
-            SearchContexts contexts,
-            SearchTasks tasks,
-            SearchTemplates templates) {
-        this.contexts = contexts;
-        this.tasks = tasks;
-        this.requests = requests;
+    SearchEndpoint(Searches searches, SearchTemplates templates) {
+        this.searches = searches;
         this.templates = templates;
-        this.service = service;
-        this.pointsInTime = pointsInTime;
-        this.scrolls = scrolls;
     }
 
     @Override
@@ -80,7 +55,7 @@ class SearchEndpoint implements RestEndpoint {
     }
 
     private RestResponse search(RestRequest request) {
-        return search(request, body(request));
+        return search(request, request.hasBody() ? request.json() : null);
     }
 
     private RestResponse searchTemplate(RestRequest request) {
@@ -88,82 +63,24 @@ class SearchEndpoint implements RestEndpoint {
     }
 
     private RestResponse search(RestRequest request, @Nullable Json body) {
-        long start = System.nanoTime();
+        Caller caller = Caller.of(request.access(), request.memory(), request.body());
         SearchParameters parameters = new SearchParameters(request.parameter("index", ""), request.parameters());
-        SearchRequest search = asTask(
-                requests.build(request.access(), parameters, body, start, request.memory()),
-                () -> request.body().toStringUtf8(),
-                null);
+        SearchRequest search = searches.prepare(
+                caller, parameters.indices(), new JsonSearch(body, parameters), parameters.options(body));
         parameters.requireExactTotal(search.body());
         String scroll = parameters.scroll();
-        if (scroll != null) {
-            long keepAlive = TimeValues.millis(scroll, "scroll");
-            SearchRequest scrolled = requireScrollable(search);
-            return pendingResponse(PendingResult.of(() -> {
-                Scrolls.Page page = scrolls.start(scrolled, keepAlive);
-                return render(scrolled.steps().afterFetch(page.response()), parameters, page.scrollId());
-            }));
+        if (scroll == null) {
+            return pendingResponse(searches.start(search).then(response -> render(response, parameters, "")));
         }
-        return pendingResponse(start(search)
-                .then(fetch -> pendingResponse(fetch.then(response -> render(response, parameters, "")))));
-    }
-
-    /**
-     * Lists the search as a task, by which users can see and cancel it.
-     *
-     * @param source the body of the request
-     * @param parent the task that the search is a part of; null: none
-     */
-    SearchRequest asTask(SearchRequest search, Supplier<String> source, @Nullable Task parent) {
-        Task task = tasks.register(
-                () -> search.targets().stream()
-                        .map(target -> target.index().getName())
-                        .collect(Collectors.joining(
-                                ",",
-                                "indices[",
-                                "], search_type["
-                                        + (search.statistics() ? "DFS_QUERY_THEN_FETCH" : "QUERY_THEN_FETCH")
-                                        + "], source[" + source.get() + "]")),
-                search.memory(),
-                parent);
-        return search.withCancellation(task.cancellation());
-    }
-
-    private static @Nullable Json body(RestRequest request) {
-        return request.hasBody() ? request.json() : null;
+        long keepAlive = TimeValues.millis(scroll, "scroll");
+        requireScrollable(search);
+        return pendingResponse(PendingResult.blocking(() -> searches.scroll(search, keepAlive))
+                .then(page -> render(page.response(), parameters, page.scrollId())));
     }
 
     private static RestResponse pendingResponse(PendingResult<RestResponse> pending) {
-        return new RestResponse.PendingResponse(new PendingResult<>(
-                pending.responses(),
-                () -> {
-                    try {
-                        return pending.finish();
-                    } catch (SearchPhaseException failure) {
-                        return ShardFailureWriter.response(failure);
-                    }
-                },
-                pending.waitsOnlyForResponses()));
-    }
-
-    /** Starts a search, on a point in time if the request names one. Also used by {@code _msearch}. */
-    PendingResult<PendingResult<SearchResponse>> start(SearchRequest search) {
-        return search.body().getGroupSearchesCount() == 0 && search.steps().equals(SearchSteps.NONE)
-                ? startOne(search)
-                : PendingResult.of(() -> PendingResult.done(search.steps()
-                        .afterFetch(
-                                GroupSearches.addTo(startOne(search).finish().finish(), this::startOne))));
-    }
-
-    private PendingResult<PendingResult<SearchResponse>> startOne(SearchRequest search) {
-        String pit = search.body().getPitId();
-        return pit.isEmpty()
-                ? service.start(search)
-                : service.start(pointsInTime.plan(search, contexts.decode(pit, Kind.POINT_IN_TIME)));
-    }
-
-    SearchRequestBuilder requests() {
-        return requests;
+        return new RestResponse.PendingResponse(pending.recover(
+                SearchPhaseException.class, failure -> PendingResult.done(ShardFailureWriter.response(failure))));
     }
 
     private static RestResponse render(SearchResponse response, SearchParameters parameters, String scrollId) {
@@ -172,7 +89,7 @@ class SearchEndpoint implements RestEndpoint {
         return RestResponse.json(json -> SearchResponseWriter.write(response, style, json));
     }
 
-    private static SearchRequest requireScrollable(SearchRequest search) {
+    private static void requireScrollable(SearchRequest search) {
         SearchBody body = search.body();
         if (body.getFrom() > 0) {
             throw invalid("using [from] is not allowed in a scroll context");
@@ -192,7 +109,7 @@ class SearchEndpoint implements RestEndpoint {
         if (body.getShard().getRescoresCount() > 0) {
             throw invalid("using [rescore] is not allowed in a scroll context");
         }
-        if (search.requestCache() != null) {
+        if (search.options().requestCache() != null) {
             throw invalid("[request_cache] cannot be used in a scroll context");
         }
         if (!body.getPitId().isEmpty()) {
@@ -200,7 +117,6 @@ class SearchEndpoint implements RestEndpoint {
         }
         search.targets()
                 .forEach(target -> SearchLimits.checkScroll(body.getShard().getSize(), target.index()));
-        return search;
     }
 
     private static SearchException invalid(String reason) {
@@ -208,23 +124,14 @@ class SearchEndpoint implements RestEndpoint {
     }
 
     private RestResponse count(RestRequest request) {
-        long start = System.nanoTime();
+        Caller caller = Caller.of(request.access(), request.memory(), request.body());
         SearchParameters parameters = new SearchParameters(request.parameter("index", ""), request.parameters());
-        Json body = body(request);
-        if (body != null) {
-            body.members().forEach((key, value) -> {
-                if (!key.equals("query")) {
-                    throw value.error(ErrorCode.PARSING, "request does not support [" + key + "]");
-                }
-            });
-        }
-        // No documents are fetched, so the inner result is ready.
-        SearchRequest counting = asTask(
-                countOnly(requests.build(request.access(), parameters, body, start, request.memory())),
-                () -> request.body().toStringUtf8(),
-                null);
-        return pendingResponse(service.start(counting)
-                .then(PendingResult::finish)
+        SearchRequest search = searches.prepare(
+                caller,
+                parameters.indices(),
+                JsonSearch.ofQuery(request, parameters),
+                parameters.options(null).withPipeline(PipelineChoice.DEFAULT_FOR_REQUEST));
+        return pendingResponse(searches.start(countOnly(search))
                 .then(response -> RestResponse.object(json -> {
                     json.writeNumberProperty("count", response.hits().total());
                     SearchResponseWriter.writeShards(response, json);

@@ -2,19 +2,21 @@ package io.diagon.coordinator.api.search;
 
 import io.diagon.coordinator.core.index.IndexOptions;
 import io.diagon.coordinator.core.search.FanOutOptions;
+import io.diagon.coordinator.core.search.PipelineChoice;
+import io.diagon.coordinator.core.search.SearchOptions;
 import io.diagon.dsl.QueryContext;
+import io.diagon.dsl.json.Json;
 import io.diagon.dsl.search.SearchUrl;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.protocol.search.SearchBody;
-import io.diagon.settings.IndexSettings;
-import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** The parameters of a search from its URL, or from its header in {@code _msearch}. */
-public final class SearchParameters {
+final class SearchParameters {
     static final String NAMES = SearchUrl.NAMES
             + ",search_type,scroll,routing,preference,allow_partial_search_results,request_cache,rest_total_hits_as_int"
             + ",typed_keys,ignore_unavailable,ignore_throttled,allow_no_indices,expand_wildcards,batched_reduce_size"
@@ -26,7 +28,7 @@ public final class SearchParameters {
     private final FanOutOptions fanOut;
 
     /** @param indices the index expression in the path; empty: all indices */
-    public SearchParameters(String indices, Map<String, String> values) {
+    SearchParameters(String indices, Map<String, String> values) {
         this.indices = indices;
         this.values = values;
         this.fanOut = new FanOutOptions(
@@ -50,28 +52,29 @@ public final class SearchParameters {
         throw new SearchException(ErrorCode.ILLEGAL_ARGUMENT, name + " must be >= " + minimum);
     }
 
-    @Nullable
-    String pipeline() {
-        return values.get("search_pipeline");
-    }
-
-    /** For APIs that are no searches, and therefore ignore the default pipeline of an index. */
-    public static SearchParameters withoutPipeline(String indices, Map<String, String> values) {
-        Map<String, String> all = new HashMap<>(values);
-        all.put("search_pipeline", IndexSettings.NO_PIPELINE);
-        return new SearchParameters(indices, all);
-    }
-
-    FanOutOptions fanOut() {
-        return fanOut;
-    }
-
-    public String indices() {
+    String indices() {
         return indices;
     }
 
-    boolean namesIndices() {
-        return !indices.isEmpty();
+    /** @param body may name a pipeline */
+    SearchOptions options(@Nullable Json body) {
+        return new SearchOptions(
+                indexOptions(),
+                routing(),
+                values.getOrDefault("preference", ""),
+                statistics(),
+                flag("allow_partial_search_results", true),
+                values.containsKey("request_cache") ? (Boolean) flag("request_cache", true) : null,
+                fanOut,
+                new PipelineChoice(
+                        values.get("search_pipeline"),
+                        body == null ? null : body.members().get("search_pipeline"),
+                        true));
+    }
+
+    /** For APIs that are no searches, and therefore ignore the default pipeline of an index. */
+    SearchOptions optionsWithoutPipeline() {
+        return options(null).withPipeline(PipelineChoice.NONE);
     }
 
     IndexOptions indexOptions() {
@@ -102,31 +105,18 @@ public final class SearchParameters {
                 flag("ignore_unavailable", false), flag("allow_no_indices", true), open, closed, hidden);
     }
 
-    Set<String> routing() {
+    private Set<String> routing() {
         String routing = values.get("routing");
-        return routing == null || routing.isEmpty() ? Set.of() : Set.of(routing.split(",", -1));
+        return routing == null || routing.isEmpty() ? Set.of() : Set.copyOf(List.of(routing.split(",", -1)));
     }
 
-    String preference() {
-        return values.getOrDefault("preference", "");
-    }
-
-    boolean statistics() {
+    private boolean statistics() {
         String type = values.getOrDefault("search_type", "query_then_fetch");
         return switch (type) {
             case "query_then_fetch" -> false;
             case "dfs_query_then_fetch" -> true;
             default -> throw new SearchException(ErrorCode.ILLEGAL_ARGUMENT, "No search type for [" + type + "]");
         };
-    }
-
-    boolean allowPartialResults() {
-        return flag("allow_partial_search_results", true);
-    }
-
-    @Nullable
-    Boolean requestCache() {
-        return values.containsKey("request_cache") ? (Boolean) flag("request_cache", true) : null;
     }
 
     boolean totalAsInteger() {

@@ -2,10 +2,11 @@ package io.diagon.coordinator.api.search;
 
 import com.google.protobuf.TextFormat;
 import io.diagon.coordinator.core.access.Action;
+import io.diagon.coordinator.core.search.Caller;
 import io.diagon.coordinator.core.search.SearchPhaseException;
 import io.diagon.coordinator.core.search.SearchRequest;
 import io.diagon.coordinator.core.search.SearchResponse;
-import io.diagon.coordinator.core.search.SearchService;
+import io.diagon.coordinator.core.search.Searches;
 import io.diagon.coordinator.core.search.ShardFailure;
 import io.diagon.coordinator.http.IndexParameters;
 import io.diagon.coordinator.http.RestEndpoint;
@@ -13,7 +14,6 @@ import io.diagon.coordinator.http.RestMethod;
 import io.diagon.coordinator.http.RestRequest;
 import io.diagon.coordinator.http.RestResponse;
 import io.diagon.coordinator.http.RestRoutes;
-import io.diagon.dsl.json.Json;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.protocol.common.Failure;
@@ -30,12 +30,10 @@ final class ValidateQueryEndpoint implements RestEndpoint {
     private static final String PARAMETERS = IndexParameters.NAMES
             + ",explain,rewrite,all_shards,q,df,default_operator,analyzer,analyze_wildcard,lenient";
 
-    private final SearchRequestBuilder requests;
-    private final SearchService service;
+    private final Searches searches;
 
-    ValidateQueryEndpoint(SearchService service, SearchRequestBuilder requests) {
-        this.requests = requests;
-        this.service = service;
+    ValidateQueryEndpoint(Searches searches) {
+        this.searches = searches;
     }
 
     @Override
@@ -58,7 +56,7 @@ final class ValidateQueryEndpoint implements RestEndpoint {
             return invalid(explains, failure.toFailure());
         }
         try {
-            SearchResponse response = service.search(search);
+            SearchResponse response = searches.start(search).finish();
             return response.failures().isEmpty()
                     ? valid(explains, search, response)
                     : invalid(explains, reason(response.failures()));
@@ -68,22 +66,14 @@ final class ValidateQueryEndpoint implements RestEndpoint {
     }
 
     private SearchRequest search(RestRequest request) {
-        Json body = request.hasBody() ? request.json() : null;
-        if (body != null) {
-            body.members().forEach((name, value) -> {
-                if (!name.equals("query")) {
-                    throw value.error(ErrorCode.PARSING, "request does not support [" + name + "]");
-                }
-            });
-        }
-        Map<String, String> parameters = new HashMap<>(request.parameters());
-        parameters.remove("explain");
-        SearchRequest search = requests.build(
-                request.access(),
-                SearchParameters.withoutPipeline(request.parameter("index", ""), parameters),
-                body,
-                System.nanoTime(),
-                request.memory());
+        Map<String, String> values = new HashMap<>(request.parameters());
+        values.remove("explain");
+        SearchParameters parameters = new SearchParameters(request.parameter("index", ""), values);
+        SearchRequest search = searches.prepare(
+                Caller.of(request.access(), request.memory(), request.body()),
+                parameters.indices(),
+                JsonSearch.ofQuery(request, parameters),
+                parameters.optionsWithoutPipeline());
         SearchBody.Builder checked = search.body().toBuilder();
         checked.getShardBuilder().setSize(0).setTerminateAfter(1);
         return search.withBody(checked.build());

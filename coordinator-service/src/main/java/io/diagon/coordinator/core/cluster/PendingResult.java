@@ -2,15 +2,15 @@ package io.diagon.coordinator.core.cluster;
 
 import java.util.function.Function;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
- * A result that waits for responses of other nodes. Usually all nodes respond without failures. Then the event loop that receives the last response
- * computes the result itself, which saves waking another thread. Retries, hedging and long work need a thread that may block.
+ * A result that waits for responses of other nodes, in one step or several. Usually all nodes respond without failures. Then the event loop that
+ * receives the last response takes the next step itself, which saves waking another thread. Retries, hedging and long work need a thread that may block.
  *
- * @param continuation computes the result; blocks until the responses are there
- * @param waitsOnlyForResponses whether {@code continuation} does not block once the responses are there
+ * <p>Each step is taken once, by one thread. A function that is chained to a finished result runs at once.
  */
-public record PendingResult<T>(Responses responses, Supplier<T> continuation, boolean waitsOnlyForResponses) {
+public final class PendingResult<T> {
     /** The responses that a result waits for. */
     public interface Responses {
         /** Returned by {@link #wakeAt} if there is nothing to do before a response arrives. */
@@ -43,27 +43,92 @@ public record PendingResult<T>(Responses responses, Supplier<T> continuation, bo
         }
     };
 
+    private final Responses responses;
+    private final Supplier<PendingResult<T>> step;
+    private final boolean waitsOnlyForResponses;
+    /** Null until the last step is taken. */
+    private final @Nullable T value;
+
+    private PendingResult(
+            Responses responses, Supplier<PendingResult<T>> step, boolean waitsOnlyForResponses, @Nullable T value) {
+        this.responses = responses;
+        this.step = step;
+        this.waitsOnlyForResponses = waitsOnlyForResponses;
+        this.value = value;
+    }
+
+    /** @param work blocks until the responses are there, and not longer if {@link Responses#tryComplete} has returned true */
+    public static <T> PendingResult<T> after(Responses responses, Supplier<T> work) {
+        return new PendingResult<>(responses, () -> done(work.get()), true, null);
+    }
+
     /** A result that has to be computed by a thread that may block. */
-    public static <T> PendingResult<T> of(Supplier<T> work) {
-        return new PendingResult<>(NONE, work, false);
+    public static <T> PendingResult<T> blocking(Supplier<T> work) {
+        return new PendingResult<>(NONE, () -> done(work.get()), false, null);
     }
 
     /** A result that is known already. */
     public static <T> PendingResult<T> done(T value) {
-        return new PendingResult<>(NONE, () -> value, true);
+        return new PendingResult<>(NONE, () -> done(value), true, value);
     }
 
-    /** Whether {@link #finish} does not block. */
+    /** The responses that the next step waits for. */
+    public Responses responses() {
+        return responses;
+    }
+
+    /** Whether no step is left. */
+    public boolean isDone() {
+        return value != null;
+    }
+
+    /** Whether {@link #advance} does not block. */
     public boolean isReady() {
         return waitsOnlyForResponses && responses.tryComplete();
     }
 
-    /** Computes the result. Must be called once only. */
+    /** Takes the next step and returns the remaining ones. */
+    public PendingResult<T> advance() {
+        return step.get();
+    }
+
+    /** Takes all remaining steps. Blocks. */
     public T finish() {
-        return continuation.get();
+        PendingResult<T> rest = this;
+        while (rest.value == null) {
+            rest = rest.advance();
+        }
+        return rest.value;
     }
 
     public <R> PendingResult<R> then(Function<T, R> next) {
-        return new PendingResult<>(responses, () -> next.apply(continuation.get()), waitsOnlyForResponses);
+        return value != null ? done(next.apply(value)) : with(() -> advance().then(next));
+    }
+
+    /** Adds work that may wait for responses of its own. */
+    public <R> PendingResult<R> thenStart(Function<T, PendingResult<R>> next) {
+        return value != null ? next.apply(value) : with(() -> advance().thenStart(next));
+    }
+
+    /** Continues with the fallback if one of the remaining steps throws an exception of the type. */
+    public <E extends RuntimeException> PendingResult<T> recover(
+            Class<E> type, Function<E, PendingResult<T>> fallback) {
+        if (value != null) {
+            return this;
+        }
+        return with(() -> {
+            try {
+                return advance().recover(type, fallback);
+            } catch (RuntimeException failure) {
+                if (!type.isInstance(failure)) {
+                    throw failure;
+                }
+                return fallback.apply(type.cast(failure));
+            }
+        });
+    }
+
+    private <R> PendingResult<R> with(Supplier<PendingResult<R>> other) {
+        return new PendingResult<>(responses, other, waitsOnlyForResponses, null);
     }
 }

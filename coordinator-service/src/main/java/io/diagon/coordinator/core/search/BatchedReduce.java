@@ -22,7 +22,7 @@ final class BatchedReduce {
 
     BatchedReduce(SearchPlan plan) {
         List<Aggregation> aggregations = plan.body().getShard().getAggregationsList();
-        batchSize = plan.request().fanOut().batchedReduceSize();
+        batchSize = plan.request().options().fanOut().batchedReduceSize();
         reduce = plan.shards().size() > batchSize && aggregations.stream().allMatch(PartialReduce::isPossible)
                 ? new PartialReduce(aggregations)
                 : null;

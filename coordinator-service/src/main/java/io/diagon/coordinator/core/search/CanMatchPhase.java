@@ -1,7 +1,9 @@
 package io.diagon.coordinator.core.search;
 
+import io.diagon.coordinator.core.cluster.PendingResult;
 import io.diagon.coordinator.core.cluster.TrackedRequest;
 import io.diagon.coordinator.core.search.QueryPhase.ShardQueryResult;
+import io.diagon.dsl.reduce.pipeline.PipelineReducer;
 import io.diagon.protocol.aggregation.Aggregation;
 import io.diagon.protocol.query.BoolQuery;
 import io.diagon.protocol.query.Query;
@@ -22,10 +24,17 @@ final class CanMatchPhase {
         this.queryPhase = queryPhase;
     }
 
-    static boolean isUseful(SearchPlan plan) {
+    PendingResult<SearchRun> start(SearchRun run) {
+        return isUseful(run.plan())
+                ? PendingResult.blocking(() -> run.with(skipShards(run.plan(), run.deadline(), run.tracked())))
+                : PendingResult.done(run);
+    }
+
+    private static boolean isUseful(SearchPlan plan) {
         ShardSearchRequest search = plan.body().getShard();
-        return plan.shards().size() > plan.request().fanOut().preFilterShardSize()
-                && !plan.request().statistics()
+        return plan.shards().size() > plan.request().options().fanOut().preFilterShardSize()
+                && !plan.request().options().statistics()
+                && !PipelineReducer.hasScripts(plan.body().getAggregationsList())
                 && search.getSuggestersCount() == 0
                 && search.getTermSuggestersCount() == 0
                 && search.getPhraseSuggestersCount() == 0
@@ -34,7 +43,7 @@ final class CanMatchPhase {
     }
 
     /** Returns the plan without the shards that have no match. One shard always stays, to return an empty result. */
-    SearchPlan run(SearchPlan plan, Deadline deadline, TrackedRequest tracked) {
+    private SearchPlan skipShards(SearchPlan plan, Deadline deadline, TrackedRequest tracked) {
         ShardSearchRequest search = plan.body().getShard();
         ShardSearchRequest ranges = ShardSearchRequest.newBuilder()
                 .setQuery(Query.newBuilder()

@@ -15,14 +15,21 @@ import java.util.List;
 import java.util.function.Function;
 
 /** Runs the searches for the {@code inner_hits} of {@code collapse}: each of them once for each hit on the page, with the group's documents. */
-public final class GroupSearches {
+final class GroupSearches {
     private static final int CONCURRENT_SEARCHES = 16;
 
     private GroupSearches() {}
 
     /** @param start starts a search without waiting */
-    public static SearchResponse addTo(
-            SearchResponse response, Function<SearchRequest, PendingResult<PendingResult<SearchResponse>>> start) {
+    static PendingResult<SearchResponse> start(
+            SearchResponse response, Function<SearchRequest, PendingResult<SearchResponse>> start) {
+        return response.plan().body().getGroupSearchesCount() == 0
+                ? PendingResult.done(response)
+                : PendingResult.blocking(() -> addTo(response, start));
+    }
+
+    private static SearchResponse addTo(
+            SearchResponse response, Function<SearchRequest, PendingResult<SearchResponse>> start) {
         SearchRequest request = response.plan().request();
         List<SearchBody> searches = request.body().getGroupSearchesList();
         List<SearchHit> hits = response.hits().hits();
@@ -33,9 +40,9 @@ public final class GroupSearches {
         List<SearchResponse> found = new ArrayList<>(all.size());
         for (int from = 0; from < all.size(); from += CONCURRENT_SEARCHES) {
             all.subList(from, Math.min(all.size(), from + CONCURRENT_SEARCHES)).stream()
-                    .map(body -> start.apply(request.withBody(body)))
+                    .map(body -> start.apply(request.part(body)))
                     .toList()
-                    .forEach(pending -> found.add(pending.finish().finish()));
+                    .forEach(pending -> found.add(pending.finish()));
         }
         List<SearchHit> complete = new ArrayList<>(hits.size());
         for (int i = 0; i < hits.size(); i++) {

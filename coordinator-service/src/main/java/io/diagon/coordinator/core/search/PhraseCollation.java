@@ -1,6 +1,7 @@
 package io.diagon.coordinator.core.search;
 
 import io.diagon.cluster.ClusterState;
+import io.diagon.coordinator.core.cluster.PendingResult;
 import io.diagon.coordinator.core.cluster.TrackedRequest;
 import io.diagon.coordinator.core.search.QueryPhase.ShardQueryResult;
 import io.diagon.dsl.FieldCatalog;
@@ -24,6 +25,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Supplier;
 
 /**
  * Runs {@code collate} of phrase suggesters after the query phase: asks each shard whether it has a match for the phrases, and removes the phrases of a
@@ -39,12 +41,23 @@ final class PhraseCollation {
     /** @param suggester its index among the phrase suggesters */
     private record Phrase(int suggester, String text) {}
 
-    static boolean isNeeded(SearchPlan plan) {
+    PendingResult<SearchRun.Queried> start(SearchRun.Queried queried, Supplier<ClusterState> state) {
+        SearchRun run = queried.run();
+        if (!isNeeded(run.plan())) {
+            return PendingResult.done(queried);
+        }
+        return PendingResult.blocking(() -> new SearchRun.Queried(
+                run,
+                collate(run.plan(), queried.results(), state.get(), run.deadline(), run.tracked()),
+                queried.startNanos()));
+    }
+
+    private static boolean isNeeded(SearchPlan plan) {
         return plan.body().getShard().getPhraseSuggestersList().stream().anyMatch(PhraseSuggester::hasCollate);
     }
 
     /** Returns the results of the query phase with the phrases that are left. A shard whose queries fail has failed, as in OpenSearch. */
-    QueryPhase.Results run(
+    private QueryPhase.Results collate(
             SearchPlan plan, QueryPhase.Results found, ClusterState state, Deadline deadline, TrackedRequest tracked) {
         ShardSearchRequest search = plan.body().getShard();
         List<Phrase> phrases = phrases(search, found.shardResults());

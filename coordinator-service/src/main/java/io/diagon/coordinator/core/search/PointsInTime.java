@@ -64,7 +64,7 @@ public final class PointsInTime {
     public record Opened(SearchContext context, int shards, List<ShardFailure> failures) {}
 
     /** @param salt of the id of a point in time; empty for a scroll, which is not listed */
-    public Opened open(SearchRequest request, long keepAliveMillis, ByteString salt) {
+    Opened open(SearchRequest request, long keepAliveMillis, ByteString salt) {
         checkKeepAlive(keepAliveMillis, salt.isEmpty());
         ClusterState now = state.get();
         SearchPlan plan = planner.plan(request, now);
@@ -100,7 +100,7 @@ public final class PointsInTime {
         fanOut.run(plan.shards(), Deadline.of(request.nanoTime(), 0, timeout));
         List<SearchContext.Reader> readers = fanOut.results();
         List<ShardFailure> failures = fanOut.failures();
-        if (!failures.isEmpty() && (readers.isEmpty() || !request.allowPartialResults())) {
+        if (!failures.isEmpty() && (readers.isEmpty() || !request.options().allowPartialResults())) {
             close(List.of(SearchContext.newBuilder().addAllReaders(readers).build()));
             throw new SearchPhaseException("create_pit", "all shards failed", failures);
         }
@@ -108,7 +108,7 @@ public final class PointsInTime {
     }
 
     /** Plans a search on the readers of the context. */
-    public SearchPlan plan(SearchRequest request, SearchContext context) {
+    SearchPlan plan(SearchRequest request, SearchContext context) {
         request.access().checkOwner(context);
         checkKeepAlive(request.body().getPitKeepAliveMillis(), context.getSalt().isEmpty());
         ClusterState now = state.get();
@@ -156,7 +156,7 @@ public final class PointsInTime {
     }
 
     /** The keep-alive of scroll requests that have none. */
-    public long defaultKeepAliveMillis() {
+    long defaultKeepAliveMillis() {
         return ClusterSettings.DEFAULT_KEEP_ALIVE.in(state.get().settings()).toMillis();
     }
 

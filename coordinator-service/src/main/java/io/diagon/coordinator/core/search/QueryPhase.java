@@ -83,7 +83,7 @@ public final class QueryPhase {
                     return aggregations.take(decode(shard, node, result));
                 },
                 shard -> planner.refreshCopies(shard, plan.request()),
-                Preference.parse(plan.request().preference()).isCustom() ? null : hedging,
+                Preference.parse(plan.request().options().preference()).isCustom() ? null : hedging,
                 tracked);
         return fanOut.start(plan.shards(), deadline, result -> true).then(done -> {
             boolean stoppedEarly =
@@ -99,7 +99,7 @@ public final class QueryPhase {
                 .setTimeoutMillis(deadline.shardMillis())
                 .setKeepAliveMillis(plan.body().getPitKeepAliveMillis())
                 .addAllStatsGroups(plan.body().getStatsGroupsList());
-        Boolean cache = plan.request().requestCache();
+        Boolean cache = plan.request().options().requestCache();
         if (plan.requests().get(group.variant()).getNowMillis() != 0
                 || plan.body().getShard().getProfile()) {
             request.setRequestCache(false); // the result depends on the time, so no later request can use it

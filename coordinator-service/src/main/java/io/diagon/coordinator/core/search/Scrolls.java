@@ -16,21 +16,18 @@ import java.util.List;
  * Runs scrolls. A scroll is a point in time that is searched page by page with {@code search_after}, in an order without ties. Its id is the same for
  * all pages, so the data node of its first reader keeps the position of the next page.
  */
-public final class Scrolls {
+final class Scrolls {
     private final PointsInTime pointsInTime;
-    private final SearchService service;
+    private final SearchPhases phases;
     private final SearchContexts contexts;
 
-    public Scrolls(PointsInTime pointsInTime, SearchService service, SearchContexts contexts) {
+    Scrolls(PointsInTime pointsInTime, SearchPhases phases, SearchContexts contexts) {
         this.contexts = contexts;
         this.pointsInTime = pointsInTime;
-        this.service = service;
+        this.phases = phases;
     }
 
-    /** @param scrollId returns the other pages */
-    public record Page(SearchResponse response, String scrollId) {}
-
-    public Page start(SearchRequest request, long keepAliveMillis) {
+    ScrollPage start(SearchRequest request, long keepAliveMillis) {
         if (request.body().hasFusion()) {
             throw new SearchException(ErrorCode.ILLEGAL_ARGUMENT, "Scroll operation is not supported in hybrid query");
         }
@@ -46,20 +43,20 @@ public final class Scrolls {
         SearchContext.Builder next = context.toBuilder();
         // Only the first page contains aggregations.
         next.getBodyBuilder().clearAggregations().getShardBuilder().clearAggregations();
-        return new Page(first, contexts.encode(next.build(), SearchContexts.Kind.SCROLL));
+        return new ScrollPage(
+                request.steps().afterFetch(first), contexts.encode(next.build(), SearchContexts.Kind.SCROLL));
     }
 
     /** @param request carries the timeout and the memory; its body and targets are replaced by those of the scroll */
-    public SearchResponse next(SearchRequest request, SearchContext context, long keepAliveMillis) {
+    SearchResponse next(SearchRequest request, SearchContext context, long keepAliveMillis) {
         return page(request, context, keepAliveMillis, pointsInTime.scrollPosition(context));
     }
 
     private SearchResponse page(SearchRequest request, SearchContext context, long keepAliveMillis, SortKey after) {
         SearchBody.Builder body = context.getBody().toBuilder().setPitKeepAliveMillis(keepAliveMillis);
         body.getShardBuilder().clearSearchAfter().addAllSearchAfter(after.getValuesList());
-        SearchRequest paged = request.withBody(body.build());
-        SearchResponse response =
-                service.start(pointsInTime.plan(paged, context)).finish().finish();
+        SearchResponse response = phases.start(request.part(body.build()), paged -> pointsInTime.plan(paged, context))
+                .finish();
         List<SearchHit> hits = response.hits().hits();
         SortKey last = hits.isEmpty() ? null : hits.getLast().sortKey();
         if (last != null) {

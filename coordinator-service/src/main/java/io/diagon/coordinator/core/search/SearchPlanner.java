@@ -57,7 +57,7 @@ public final class SearchPlanner {
     }
 
     public SearchPlan plan(SearchRequest request, ClusterState state) {
-        Preference preference = Preference.parse(request.preference());
+        Preference preference = Preference.parse(request.options().preference());
         ReplicaSelector.Selection selection = selector.selection(state, preference);
         List<PlannedShard> shards = new ArrayList<>();
         Map<Variant, Integer> variants = new LinkedHashMap<>();
@@ -127,7 +127,7 @@ public final class SearchPlanner {
 
     /** Looks up the copies of the shard in the newest cluster state. */
     PlannedShard refreshCopies(PlannedShard shard, SearchRequest request) {
-        Preference preference = Preference.parse(request.preference());
+        Preference preference = Preference.parse(request.options().preference());
         return shard.withCopies(selector.selection(refresh.get(), preference)
                 .copies(shard.id().getIndexUuid(), shard.id().getNumber()));
     }

@@ -11,58 +11,23 @@ import io.diagon.protocol.search.ShardSearchRequestOrBuilder;
 import io.diagon.settings.IndexSettings;
 import java.util.List;
 import java.util.Set;
-import org.jspecify.annotations.Nullable;
 
 /**
- * A parsed search request.
+ * A search whose indices are checked and resolved. {@link Searches#prepare} creates it.
  *
- * @param preference in OpenSearch's syntax; empty: none
- * @param statistics whether scores use the term statistics of all shards ({@code dfs_query_then_fetch})
- * @param allowPartialResults whether the response may leave out failed shards
- * @param requestCache null: the index setting decides
- * @param nanoTime when the request arrived, as {@link System#nanoTime}
- * @param memory accounts for the memory of the request until the response is written
  * @param cancellation ends the search early
- * @param fanOut how the search treats many shards
  * @param steps of its search pipeline
  */
 public record SearchRequest(
-        Access access,
+        Caller caller,
         List<Target> targets,
         SearchBody body,
-        String preference,
-        boolean statistics,
-        boolean allowPartialResults,
-        @Nullable Boolean requestCache,
-        long nanoTime,
-        RequestMemory memory,
+        SearchOptions options,
         Cancellation cancellation,
-        FanOutOptions fanOut,
         SearchSteps steps) {
-    /** A request with default options that can not be cancelled. */
-    public SearchRequest(
-            Access access,
-            List<Target> targets,
-            SearchBody body,
-            String preference,
-            boolean statistics,
-            boolean allowPartialResults,
-            @Nullable Boolean requestCache,
-            long nanoTime,
-            RequestMemory memory) {
-        this(
-                access,
-                targets,
-                body,
-                preference,
-                statistics,
-                allowPartialResults,
-                requestCache,
-                nanoTime,
-                memory,
-                new Cancellation(),
-                FanOutOptions.DEFAULT,
-                SearchSteps.NONE);
+    /** A request without a pipeline. */
+    SearchRequest(Caller caller, List<Target> targets, SearchBody body, SearchOptions options) {
+        this(caller, targets, body, options, new Cancellation(), SearchSteps.NONE);
     }
 
     /**
@@ -73,52 +38,39 @@ public record SearchRequest(
      */
     public record Target(IndexMetadata index, List<Query> filters, Set<String> routing) {}
 
+    public Access access() {
+        return caller.access();
+    }
+
+    public RequestMemory memory() {
+        return caller.memory();
+    }
+
+    long nanoTime() {
+        return caller.nanoTime();
+    }
+
     public SearchRequest withBody(SearchBody other) {
-        return new SearchRequest(
-                access,
-                targets,
-                other,
-                preference,
-                statistics,
-                allowPartialResults,
-                requestCache,
-                nanoTime,
-                memory,
-                cancellation,
-                fanOut,
-                steps);
+        return new SearchRequest(caller, targets, other, options, cancellation, steps);
     }
 
     public SearchRequest withMemory(RequestMemory other) {
-        return new SearchRequest(
-                access,
-                targets,
-                body,
-                preference,
-                statistics,
-                allowPartialResults,
-                requestCache,
-                nanoTime,
-                other,
-                cancellation,
-                fanOut,
-                steps);
+        return new SearchRequest(caller.withMemory(other), targets, body, options, cancellation, steps);
     }
 
-    public SearchRequest withCancellation(Cancellation other) {
-        return new SearchRequest(
-                access,
-                targets,
-                body,
-                preference,
-                statistics,
-                allowPartialResults,
-                requestCache,
-                nanoTime,
-                memory,
-                other,
-                fanOut,
-                steps);
+    /** Searches only the shard of one routing value, without the filters of aliases. */
+    public SearchRequest inShard(IndexMetadata index, String routing) {
+        List<Target> shard = List.of(new Target(index, List.of(), Set.of(routing)));
+        return new SearchRequest(caller, shard, body, options, cancellation, steps);
+    }
+
+    SearchRequest withCancellation(Cancellation other) {
+        return new SearchRequest(caller, targets, body, options, other, steps);
+    }
+
+    /** A search within this one, whose response does not go through the pipeline. */
+    SearchRequest part(SearchBody other) {
+        return new SearchRequest(caller, targets, other, options, cancellation, SearchSteps.NONE);
     }
 
     /** @param shard the request of the shard whose hits are fetched */

@@ -163,13 +163,10 @@ final class ShardFanOut<R> {
                 return receiveAll() && results.values().stream().allMatch(isFinal);
             }
         };
-        return new PendingResult<>(
-                pending,
-                () -> {
-                    finish(deadline);
-                    return this;
-                },
-                true);
+        return PendingResult.after(pending, () -> {
+            finish(deadline);
+            return this;
+        });
     }
 
     /** Processes the responses if all calls have succeeded. Returns whether every shard has a result. */

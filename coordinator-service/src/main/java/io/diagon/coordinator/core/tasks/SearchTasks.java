@@ -59,6 +59,11 @@ public final class SearchTasks implements AutoCloseable {
         return task;
     }
 
+    /** Lists the request for a further page of a scroll as a task until it is answered. */
+    public Task registerScroll(String scrollId, RequestMemory memory, @Nullable Task parent) {
+        return tasks.register("indices:data/read/scroll", () -> "scrollId[" + scrollId + "]", memory, parent);
+    }
+
     public SearchStats stats() {
         return backpressure.stats();
     }

@@ -3,6 +3,7 @@ package io.diagon.coordinator.core.search;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
+import com.google.protobuf.ByteString;
 import io.diagon.cluster.ClusterState;
 import io.diagon.coordinator.core.access.Access;
 import io.diagon.coordinator.core.cluster.CrashingRequests;
@@ -34,6 +35,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
@@ -87,17 +89,12 @@ class QueryPhaseTest {
 
     private static SearchRequest request(String preference) {
         return new SearchRequest(
-                Access.UNRESTRICTED,
+                Caller.of(Access.UNRESTRICTED, RequestBreaker.unlimited().open(), ByteString.EMPTY),
                 List.of(new SearchRequest.Target(INDEX, List.of(), Set.of())),
                 SearchBody.newBuilder()
                         .setShard(ShardSearchRequest.newBuilder().setSize(10))
                         .build(),
-                preference,
-                false,
-                true,
-                null,
-                System.nanoTime(),
-                RequestBreaker.unlimited().open());
+                SearchOptions.DEFAULT.withPreference(preference));
     }
 
     private NodeClient client() {
@@ -291,13 +288,13 @@ class QueryPhaseTest {
 
     @Test
     void repeatsSearchWhenANodeIsLostBeforeTheFetch() {
-        SearchService service = service(() -> {
+        SearchPhases service = service(() -> {
             ClusterState now = current;
             current = state("b");
             return now;
         });
         node("a").losesFetches = true;
-        SearchResponse response = service.search(request("_primary"));
+        SearchResponse response = service.start(request("_primary")).finish();
         assertThat(response.failures()).isEmpty();
         assertThat(response.hits().hits())
                 .hasSize(2)
@@ -308,10 +305,10 @@ class QueryPhaseTest {
     void blocksSearchAfterItHasCrashedTwoNodes() {
         current = state("a", "b", "c");
         nodes.values().forEach(node -> node.behaviour = Behaviour.CRASH);
-        SearchService service = service(() -> current);
+        SearchPhases service = service(() -> current);
         for (int attempt = 0; attempt < 3; attempt++) {
             assertThatExceptionOfType(SearchException.class)
-                    .isThrownBy(() -> service.search(request("_primary_first")))
+                    .isThrownBy(() -> service.start(request("_primary_first")).finish())
                     .withMessageContaining("crashed while they processed this request")
                     .matches(refusal -> refusal.code() == ErrorCode.REQUEST_BLOCKED);
         }
@@ -322,25 +319,38 @@ class QueryPhaseTest {
 
     @Test
     void retriesSearchAfterANodeCrashWithoutBlockingIt() {
-        SearchService service = service(() -> current);
+        SearchPhases service = service(() -> current);
         for (String victim : List.of("a", "b", "a", "b")) {
             current = state("a", "b");
             nodes.values().forEach(node -> node.behaviour = Behaviour.ANSWER);
             node(victim).behaviour = Behaviour.CRASH;
-            assertThat(service.search(request("")).failures()).isEmpty();
+            assertThat(service.start(request("")).finish().failures()).isEmpty();
         }
     }
 
     @Test
     void appliesChangedDefaultTimeout() {
-        SearchService service = service(() -> current);
+        SearchPhases service = service(() -> current);
         nodes.values().forEach(node -> node.behaviour = Behaviour.HANG);
         service.setDefaultTimeout(Duration.ofMillis(200));
-        assertThat(service.search(request("")).timedOut()).isTrue();
+        assertThat(service.start(request("")).finish().timedOut()).isTrue();
     }
 
-    private SearchService service(Supplier<ClusterState> state) {
-        return new SearchService(
+    @Test
+    void aShortSearchHasNoStepThatBlocks() throws InterruptedException {
+        PendingResult<SearchResponse> search = service(() -> current).start(request("_primary"));
+        while (!search.isDone()) {
+            CountDownLatch responded = new CountDownLatch(1);
+            search.responses().whenReady(responded::countDown);
+            responded.await();
+            assertThat(search.isReady()).isTrue();
+            search = search.advance();
+        }
+        assertThat(search.finish().hits().hits()).isNotEmpty();
+    }
+
+    private SearchPhases service(Supplier<ClusterState> state) {
+        return new SearchPhases(
                 state,
                 planner,
                 client(),

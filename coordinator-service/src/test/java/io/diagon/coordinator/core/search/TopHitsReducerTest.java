@@ -2,6 +2,7 @@ package io.diagon.coordinator.core.search;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.protobuf.ByteString;
 import io.diagon.coordinator.core.access.Access;
 import io.diagon.memory.RequestBreaker;
 import io.diagon.protocol.cluster.Node;
@@ -63,16 +64,8 @@ class TopHitsReducerTest {
                 .setFrom(from)
                 .setShard(ShardSearchRequest.newBuilder().setSize(size))
                 .build();
-        SearchRequest request = new SearchRequest(
-                Access.UNRESTRICTED,
-                List.of(),
-                body,
-                "",
-                false,
-                true,
-                null,
-                0,
-                RequestBreaker.unlimited().open());
+        Caller caller = Caller.of(Access.UNRESTRICTED, RequestBreaker.unlimited().open(), ByteString.EMPTY);
+        SearchRequest request = new SearchRequest(caller, List.of(), body, SearchOptions.DEFAULT);
         return new SearchPlan(request, List.of(), List.of(), 0);
     }
 }

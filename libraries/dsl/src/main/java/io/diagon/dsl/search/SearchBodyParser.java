@@ -92,6 +92,15 @@ public final class SearchBodyParser {
         }
     }
 
+    /** Parses the query of a request that has no other members of a search. JSON's null leaves the default query. */
+    public static void parseQuery(Json query, SearchBody.Builder body, QueryContext context) {
+        if (!query.isNull()) {
+            context.innerHits().enable(options -> InnerHitsParser.parse(options, context));
+            readMember("query", query, body, context);
+            body.getFetchBuilder().addAllInnerHits(context.innerHits().endQuery());
+        }
+    }
+
     /** A sorted search of a point in time gets {@code _shard_doc} as tie-breaker, unless its {@code search_after} has no value for it. */
     private static boolean needsTieBreaker(ShardSearchRequest.Builder shard, @Nullable Json after) {
         int fields = shard.getSortCount();

@@ -2,7 +2,10 @@ package io.diagon.coordinator.core.search.pipeline;
 
 import com.google.protobuf.ByteString;
 import io.diagon.cluster.ClusterState;
+import io.diagon.coordinator.core.cluster.BlockingRequiredException;
 import io.diagon.coordinator.core.index.ResolvedIndex;
+import io.diagon.coordinator.core.search.PipelineChoice;
+import io.diagon.coordinator.core.search.PipelineRunner;
 import io.diagon.coordinator.core.search.SearchResponse;
 import io.diagon.coordinator.core.search.SearchSteps;
 import io.diagon.dsl.QueryContext;
@@ -25,7 +28,7 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** Finds, parses and runs the pipelines of searches. Their processors run on the {@link ScriptThreads}. Thread-safe. */
-public final class SearchPipelines {
+public final class SearchPipelines implements PipelineRunner {
     private static final int MAX_PROCESSORS = 100;
 
     private record Configured<T>(T step, boolean ignoresFailure) {}
@@ -41,13 +44,20 @@ public final class SearchPipelines {
         this.threads = threads;
     }
 
-    /**
-     * Returns the definition of the pipeline of a search; null: it has none. Indices with different default pipelines have none.
-     *
-     * @param parameter {@code search_pipeline} of the URL
-     * @param member that of the body: a name or a definition
-     */
-    public static @Nullable ByteString find(
+    @Override
+    public SearchSteps start(
+            PipelineChoice choice, List<ResolvedIndex> indices, SearchBody.Builder body, QueryContext context) {
+        ByteString definition = find(context.state(), choice.name(), choice.inBody(), indices);
+        if (definition == null) {
+            return SearchSteps.NONE;
+        }
+        BlockingRequiredException.checkThread();
+        SearchSteps steps = start(definition, body, context);
+        return choice.changesHits() ? steps : SearchSteps.NONE;
+    }
+
+    /** Returns the definition of the pipeline of a search; null: it has none. Indices with different default pipelines have none. */
+    private static @Nullable ByteString find(
             ClusterState state, @Nullable String parameter, @Nullable Json member, List<ResolvedIndex> indices) {
         if (member != null && member.isObject()) {
             if (parameter != null) {
@@ -85,8 +95,7 @@ public final class SearchPipelines {
         var _ = threads.call(_ -> parse(pipeline.getDefinition()));
     }
 
-    /** Runs the request and phase results processors, which change the body, and returns the response processors. Blocks. */
-    public SearchSteps start(ByteString definition, SearchBody.Builder body, QueryContext context) {
+    private SearchSteps start(ByteString definition, SearchBody.Builder body, QueryContext context) {
         PipelineSearch search = new PipelineSearch(body, context, new HashMap<>());
         Pipeline pipeline = threads.call(_ -> {
             Pipeline parsed = parse(definition);

@@ -1,4 +1,4 @@
-package io.diagon.coordinator.api.search;
+package io.diagon.coordinator.core.search;
 
 import com.google.protobuf.ByteString;
 import io.diagon.cluster.ClusterState;
@@ -6,7 +6,6 @@ import io.diagon.coordinator.core.access.Access;
 import io.diagon.coordinator.core.access.Action;
 import io.diagon.coordinator.core.cluster.BlockingRequiredException;
 import io.diagon.coordinator.core.cluster.Cancellation;
-import io.diagon.coordinator.core.cluster.ClusterStateWatcher;
 import io.diagon.coordinator.core.embedding.Embeddings;
 import io.diagon.coordinator.core.index.IndexResolver;
 import io.diagon.coordinator.core.index.ResolvedIndex;
@@ -14,7 +13,6 @@ import io.diagon.coordinator.core.search.DocumentReader;
 import io.diagon.coordinator.core.search.ExpensiveQueries;
 import io.diagon.coordinator.core.search.SearchRequest;
 import io.diagon.coordinator.core.search.SearchSteps;
-import io.diagon.coordinator.core.search.pipeline.SearchPipelines;
 import io.diagon.dsl.FieldCatalog;
 import io.diagon.dsl.IndexedDocuments;
 import io.diagon.dsl.QueryContext;
@@ -39,44 +37,37 @@ import java.util.List;
 import java.util.Set;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
-import org.springframework.stereotype.Component;
 
-/** Builds search requests from parameters and bodies. */
-@Component
-public final class SearchRequestBuilder {
+/** Checks and resolves the indices of a search, and lets its source and its pipeline write the body. */
+final class SearchRequestBuilder {
     private final Supplier<ClusterState> state;
     private final DocumentReader reader;
-    private final SearchPipelines pipelines;
+    private final PipelineRunner pipelines;
     private final Embeddings embeddings;
 
     /** @param reader reads the documents that queries name */
     SearchRequestBuilder(
-            ClusterStateWatcher watcher, DocumentReader reader, SearchPipelines pipelines, Embeddings embeddings) {
+            Supplier<ClusterState> state, DocumentReader reader, PipelineRunner pipelines, Embeddings embeddings) {
         this.embeddings = embeddings;
-        this.state = watcher::current;
+        this.state = state;
         this.pipelines = pipelines;
         this.reader = reader;
     }
 
-    public SearchRequest build(
-            Access access, SearchParameters parameters, @Nullable Json body, long nanoTime, RequestMemory memory) {
+    SearchRequest build(Caller caller, String expression, SearchSource source, SearchOptions options) {
+        Access access = caller.access();
         ClusterState whole = state.get();
-        access.checkExpression(whole, parameters.indices());
+        access.checkExpression(whole, expression);
         ClusterState now = access.view(whole);
         long nowMillis = System.currentTimeMillis();
-        boolean pit = body != null && body.members().containsKey("pit");
-        if (pit && parameters.namesIndices()) {
+        boolean pit = source.hasPointInTime();
+        if (pit && !expression.isEmpty()) {
             throw new SearchException(
                     ErrorCode.ACTION_REQUEST_VALIDATION,
                     "Validation Failed: 1: [indices] cannot be used with point in time. Do not specify any index with point in time.;");
         }
-        if (body != null && body.members().containsKey("slice") && !pit && parameters.scroll() == null) {
-            throw SearchException.validation(
-                    List.of("[slice] can only be used with [scroll] or [point-in-time] requests"));
-        }
         requireKnown(now);
-        List<ResolvedIndex> indices =
-                pit ? List.of() : IndexResolver.resolveOpen(now, parameters.indices(), parameters.indexOptions());
+        List<ResolvedIndex> indices = pit ? List.of() : IndexResolver.resolveOpen(now, expression, options.indices());
         Supplier<Collection<IndexMapping>> mappings =
                 () -> (pit ? now.indices().values().stream() : indices.stream().map(ResolvedIndex::index))
                         .map(index -> index.getMapping())
@@ -88,7 +79,7 @@ public final class SearchRequestBuilder {
         IndexedDocuments documents = new IndexedDocuments() {
             @Override
             public @Nullable ByteString read(Reference document) {
-                return readDocument(access.to(Action.GET), document, memory);
+                return readDocument(access.to(Action.GET), document, caller.memory());
             }
 
             @Override
@@ -99,48 +90,17 @@ public final class SearchRequestBuilder {
         QueryContext context =
                 new QueryContext(fields, nowMillis, lenientQueryStrings, now, vectors(indices), documents);
         SearchBody.Builder search = SearchBodyParser.defaults(nowMillis);
-        if (parameters.requiresExactTotal()) {
-            SearchBodyParser.trackTotalHits(-1, search);
-        }
-        if (body != null) {
-
-            SearchBodyParser.parse(body, search, context);
-            Json boosts = body.members().get("indices_boost");
-            if (boosts != null) {
-                search.putAllIndexBoosts(IndexBoosts.parse(boosts, now, parameters.indexOptions()));
-            }
-        }
-        parameters.apply(search, context);
-        SearchSteps steps = SearchSteps.NONE;
-        ByteString pipeline = SearchPipelines.find(
-                now,
-                parameters.pipeline(),
-                body == null ? null : body.members().get("search_pipeline"),
-                parameters.namesIndices() ? indices : List.of());
-        if (pipeline != null) {
-            BlockingRequiredException.checkThread();
-            steps = pipelines.start(pipeline, search, context);
-        }
+        source.writeTo(search, context);
+        SearchSteps steps =
+                pipelines.start(options.pipeline(), expression.isEmpty() ? List.of() : indices, search, context);
         SearchBodyParser.validate(search);
-        List<SearchRequest.Target> targets = targets(indices, parameters.routing(), context);
+        List<SearchRequest.Target> targets = targets(indices, options.routing(), context);
         if (!ClusterSettings.ALLOW_EXPENSIVE_QUERIES.in(now.settings())) {
             ExpensiveQueries expensive = new ExpensiveQueries(mappings.get());
             expensive.reject(search.build());
             targets.forEach(target -> target.filters().forEach(expensive::reject));
         }
-        return new SearchRequest(
-                access,
-                targets,
-                search.build(),
-                parameters.preference(),
-                parameters.statistics(),
-                parameters.allowPartialResults(),
-                parameters.requestCache(),
-                nanoTime,
-                memory,
-                new Cancellation(),
-                parameters.fanOut(),
-                steps);
+        return new SearchRequest(caller, targets, search.build(), options, new Cancellation(), steps);
     }
 
     private VectorContext vectors(List<ResolvedIndex> indices) {

@@ -1,0 +1,77 @@
+package io.diagon.coordinator.api.reindex;
+
+import io.diagon.coordinator.core.index.IndexOptions;
+import io.diagon.coordinator.core.search.PipelineChoice;
+import io.diagon.coordinator.core.search.SearchOptions;
+import io.diagon.coordinator.core.search.SearchSource;
+import io.diagon.coordinator.http.IndexParameters;
+import io.diagon.coordinator.http.RestRequest;
+import io.diagon.dsl.QueryContext;
+import io.diagon.dsl.json.Json;
+import io.diagon.dsl.querystring.QueryStringQueries;
+import io.diagon.dsl.search.SearchBodyParser;
+import io.diagon.error.ErrorCode;
+import io.diagon.error.SearchException;
+import io.diagon.protocol.search.SearchBody;
+import io.diagon.protocol.search.SortField;
+import java.util.Map;
+import java.util.Set;
+
+/**
+ * The search that finds the documents of a run, with their versions, in the order of the index unless the request sorts them.
+ *
+ * @param members of the body: the query, its order and the size of a page
+ * @param withSource whether the documents are written again
+ */
+record ByQuerySearch(RestRequest request, Map<String, Json> members, boolean withSource) implements SearchSource {
+    private static final int PAGE = 1000;
+
+    ByQuerySearch {
+        members.forEach((name, value) -> {
+            switch (name) {
+                case "query", "sort", "size" -> {}
+                case "conflicts", "max_docs", "_source", "version", "seq_no_primary_term", "track_total_hits" -> {}
+                default -> throw value.error(ErrorCode.PARSING, "[" + name + "] is not supported here");
+            }
+        });
+    }
+
+    SearchOptions options() {
+        return SearchOptions.ALL_SHARDS
+                .withIndices(IndexParameters.read(request, IndexOptions.SEARCH))
+                .withRouting(Set.copyOf(request.list("routing")))
+                .withPreference(request.parameter("preference", ""))
+                .withPipeline(PipelineChoice.DEFAULT_FOR_REQUEST);
+    }
+
+    @Override
+    public void writeTo(SearchBody.Builder body, QueryContext context) {
+        Json query = members.get("query");
+        if (query != null) {
+            SearchBodyParser.parseQuery(query, body, context);
+        }
+        if (request.has("q")) {
+            body.getShardBuilder().setQuery(QueryStringQueries.parseUrl(request.parameters(), context));
+        }
+        Json sort = members.get("sort");
+        if (sort == null || sort.isNull()) {
+            body.getShardBuilder().addSort(SortField.newBuilder().setDoc(true));
+        } else {
+            SearchBodyParser.readMember("sort", sort, body, context);
+        }
+        body.getShardBuilder().setSize(pageSize());
+        body.getFetchBuilder().setSource(withSource).setVersion(true).setSeqNoAndPrimaryTerm(true);
+    }
+
+    private int pageSize() {
+        Json own = members.get("size");
+        long size = request.has("scroll_size") || own == null || own.isNull()
+                ? request.number("scroll_size", PAGE)
+                : own.asInt();
+        if (size < 0) {
+            throw new SearchException(
+                    ErrorCode.ILLEGAL_ARGUMENT, "[size] parameter cannot be negative, found [" + size + "]");
+        }
+        return (int) Math.min(size, Integer.MAX_VALUE);
+    }
+}

@@ -1,0 +1,73 @@
+package io.diagon.coordinator.core.search;
+
+import io.diagon.coordinator.core.cluster.PendingResult;
+import io.diagon.coordinator.core.search.QueryPhase.ShardQueryResult;
+import io.diagon.coordinator.core.search.SearchMetrics.Phase;
+import io.diagon.dsl.reduce.AggregationReducer;
+import io.diagon.dsl.reduce.pipeline.PipelineReducer;
+import io.diagon.protocol.aggregation.PartialAggregation;
+import io.diagon.protocol.search.SearchBody;
+import io.diagon.script.ScriptThreads;
+import io.diagon.script.Scripts;
+import java.util.List;
+import java.util.function.Function;
+
+/** Merges the hits and the aggregations of the shards. */
+final class ReducePhase {
+    /** Decoded sort values and buckets take about this many times the memory of their encoding. */
+    private static final int HEAP_FACTOR = 8;
+
+    private final SearchPlanner planner;
+    private final SearchMetrics metrics;
+    private final ScriptThreads scriptThreads;
+
+    ReducePhase(SearchPlanner planner, SearchMetrics metrics, ScriptThreads scriptThreads) {
+        this.planner = planner;
+        this.metrics = metrics;
+        this.scriptThreads = scriptThreads;
+    }
+
+    /** Blocks only for aggregations with scripts, which run on the script threads. */
+    PendingResult<SearchRun.Reduced> start(SearchRun.Queried queried) {
+        return PipelineReducer.hasScripts(queried.run().plan().body().getAggregationsList())
+                ? PendingResult.blocking(() -> reduce(queried, true))
+                : PendingResult.done(reduce(queried, false));
+    }
+
+    private SearchRun.Reduced reduce(SearchRun.Queried queried, boolean hasScripts) {
+        SearchRun run = queried.run();
+        QueryPhase.Results results = queried.results();
+        SearchBody body = run.plan().body();
+        run.tracked().requireAllowed();
+        long start = metrics.phase(Phase.QUERY, queried.startNanos());
+        if (results.shardResults().isEmpty() && !results.failures().isEmpty() && !results.timedOut()) {
+            throw new SearchPhaseException("query", "all shards failed", results.failures());
+        }
+        run.requireAllShards("query", results.failures());
+        run.request().memory().add(heapBytes(results), "<reduce_aggs>");
+        SearchHits hits = TopHitsReducer.reduce(run.plan(), HybridReducer.reduce(body, results.shardResults()));
+        List<PartialAggregation> aggregations = reduceAggregations(body, results, hasScripts);
+        return new SearchRun.Reduced(run, results, hits, aggregations, metrics.phase(Phase.REDUCE, start));
+    }
+
+    private List<PartialAggregation> reduceAggregations(
+            SearchBody body, QueryPhase.Results results, boolean hasScripts) {
+        AggregationReducer reducer = new AggregationReducer(planner.maxBuckets());
+        List<PartialAggregation> merged = reducer.reduce(
+                body.getShard().getAggregationsList(), results.aggregations().partials(), metrics::merged);
+        Function<Scripts, List<PartialAggregation>> pipelines =
+                scripts -> new PipelineReducer(reducer, scripts).reduce(body.getAggregationsList(), merged);
+        return hasScripts ? scriptThreads.call(pipelines) : pipelines.apply(scriptThreads.scripts());
+    }
+
+    private static long heapBytes(QueryPhase.Results results) {
+        long documents = 0;
+        long others = 0;
+        for (ShardQueryResult result : results.shardResults()) {
+            int fetched = result.response().getFetched().getSerializedSize();
+            documents += fetched;
+            others += result.encodedBytes() - fetched;
+        }
+        return documents + HEAP_FACTOR * (others + results.aggregations().heldBytes());
+    }
+}

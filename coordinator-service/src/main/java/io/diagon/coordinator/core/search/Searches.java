@@ -1,0 +1,140 @@
+package io.diagon.coordinator.core.search;
+
+import io.diagon.cluster.ClusterState;
+import io.diagon.coordinator.core.cluster.PendingResult;
+import io.diagon.coordinator.core.embedding.Embeddings;
+import io.diagon.coordinator.core.search.SearchContexts.Kind;
+import io.diagon.coordinator.core.tasks.SearchTasks;
+import io.diagon.dsl.search.SearchBodyParser;
+import io.diagon.protocol.cluster.IndexMetadata;
+import io.diagon.protocol.query.Query;
+import io.diagon.protocol.search.SearchBody;
+import io.diagon.protocol.search.SearchContext;
+import io.diagon.protocol.search.TermStatistics;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The one way into a search. It checks access, resolves index names, runs the search pipeline and lists the search as a task, so no feature can forget
+ * one of them. Thread-safe.
+ *
+ * <p>{@link #prepare} and {@link #start} may run on an event loop. All other methods block.
+ */
+public final class Searches {
+    private final SearchRequestBuilder requests;
+    private final SearchPhases phases;
+    private final PointsInTime pointsInTime;
+    private final SearchContexts contexts;
+    private final Scrolls scrolls;
+    private final SearchTasks tasks;
+
+    /** @param reader reads the documents that queries name */
+    public Searches(
+            Supplier<ClusterState> state,
+            DocumentReader reader,
+            PipelineRunner pipelines,
+            Embeddings embeddings,
+            SearchPhases phases,
+            PointsInTime pointsInTime,
+            SearchContexts contexts,
+            SearchTasks tasks) {
+        this.requests = new SearchRequestBuilder(state, reader, pipelines, embeddings);
+        this.phases = phases;
+        this.pointsInTime = pointsInTime;
+        this.contexts = contexts;
+        this.scrolls = new Scrolls(pointsInTime, phases, contexts);
+        this.tasks = tasks;
+    }
+
+    /** Runs a search and waits for the response. */
+    public SearchResponse search(Caller caller, String indices, SearchSource source, SearchOptions options) {
+        return start(prepare(caller, indices, source, options)).finish();
+    }
+
+    /**
+     * Returns a search that has not started, for callers that check its indices or adjust its body first.
+     *
+     * @param indices an index expression; empty: all indices
+     * @throws BlockingRequiredException on an event loop, if the search has a pipeline or its query needs a document or an embedding
+     */
+    public SearchRequest prepare(Caller caller, String indices, SearchSource source, SearchOptions options) {
+        return requests.build(caller, indices, source, options);
+    }
+
+    /** Starts a search, on a point in time if its body names one, and returns without waiting. */
+    public PendingResult<SearchResponse> start(SearchRequest search) {
+        String pit = search.body().getPitId();
+        if (pit.isEmpty()) {
+            return phases.start(asTask(search));
+        }
+        SearchContext context = contexts.decode(pit, Kind.POINT_IN_TIME);
+        return phases.start(asTask(search), each -> pointsInTime.plan(each, context));
+    }
+
+    /** Opens a scroll and returns its first page. */
+    public ScrollPage scroll(SearchRequest search, long keepAliveMillis) {
+        return scrolls.start(asTask(search), keepAliveMillis);
+    }
+
+    /** @param keepAliveMillis null: the default of the cluster */
+    public SearchResponse nextPage(
+            Caller caller, String scrollId, @Nullable Long keepAliveMillis, SearchOptions options) {
+        SearchContext context = contexts.decode(scrollId, Kind.SCROLL);
+        SearchRequest page = new SearchRequest(caller, List.of(), context.getBody(), options);
+        return scrolls.next(
+                caller.isTask()
+                        ? page
+                        : page.withCancellation(tasks.registerScroll(scrollId, caller.memory(), caller.parent())
+                                .cancellation()),
+                context,
+                keepAliveMillis == null ? pointsInTime.defaultKeepAliveMillis() : keepAliveMillis);
+    }
+
+    /** Closes a scroll that the caller has opened. */
+    public void closeScroll(ScrollPage first) {
+        pointsInTime.close(List.of(contexts.decode(first.scrollId(), Kind.SCROLL)));
+    }
+
+    /** Opens readers on the shards of the indices. */
+    public PointsInTime.Opened openPointInTime(
+            Caller caller, String indices, SearchOptions options, long keepAliveMillis) {
+        SearchRequest search =
+                prepare(caller, indices, SearchSource.DEFAULTS, options.withPipeline(PipelineChoice.NONE));
+        return pointsInTime.open(search, keepAliveMillis, contexts.newSalt());
+    }
+
+    /**
+     * Returns the statistics of the query's terms, without searching.
+     *
+     * @param routing selects one shard; empty: all shards of the index
+     */
+    public TermStatistics statistics(Caller caller, IndexMetadata index, String routing, Query query) {
+        SearchBody.Builder body = SearchBodyParser.defaults(System.currentTimeMillis());
+        body.getShardBuilder().setQuery(query);
+        var target = new SearchRequest.Target(index, List.of(), routing.isEmpty() ? Set.of() : Set.of(routing));
+        return phases.statistics(new SearchRequest(caller, List.of(target), body.build(), SearchOptions.DEFAULT));
+    }
+
+    /** Lists the search as a task, by which users can see and cancel it. */
+    private SearchRequest asTask(SearchRequest search) {
+        Caller caller = search.caller();
+        return caller.isTask()
+                ? search
+                : search.withCancellation(tasks.register(() -> describe(search), caller.memory(), caller.parent())
+                        .cancellation());
+    }
+
+    private static String describe(SearchRequest search) {
+        String type = search.options().statistics() ? "DFS_QUERY_THEN_FETCH" : "QUERY_THEN_FETCH";
+        return search.targets().stream()
+                .map(target -> target.index().getName())
+                .collect(Collectors.joining(
+                        ",",
+                        "indices[",
+                        "], search_type[" + type + "], source["
+                                + search.caller().source().toStringUtf8() + "]"));
+    }
+}
