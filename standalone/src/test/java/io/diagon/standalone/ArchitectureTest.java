@@ -3,27 +3,122 @@ package io.diagon.standalone;
 import static com.tngtech.archunit.base.DescribedPredicate.not;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.type;
+import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
+import static org.assertj.core.api.Assertions.assertThat;
 
+import com.tngtech.archunit.base.DescribedPredicate;
+import com.tngtech.archunit.core.domain.Dependency;
+import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
+import io.diagon.coordinator.CoordinatorApplication;
+import io.diagon.coordinator.core.search.SearchRequest;
+import io.diagon.coordinator.http.RestEndpoint;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.context.properties.bind.DefaultValue;
 
-/** What the classes of the three services may depend on. */
+/** What the classes of the services and their libraries may depend on. */
 class ArchitectureTest {
-    private static final JavaClasses SERVICES = new ClassFileImporter()
-            .withImportOption(new ImportOption.DoNotIncludeTests())
-            .importPackages("io.diagon.master", "io.diagon.coordinator", "io.diagon.datanode");
+    private static final String CONFIG = "io.diagon.coordinator.config..";
+    private static final String API = "io.diagon.coordinator.api..";
+    private static final String HTTP = "io.diagon.coordinator.http..";
+    private static final String CORE = "io.diagon.coordinator.core..";
+    private static final String[] SERVICES = {"io.diagon.master..", "io.diagon.coordinator..", "io.diagon.datanode.."};
 
-    @ParameterizedTest
-    @ValueSource(strings = {"io.diagon.master.(*)..", "io.diagon.coordinator.(**)", "io.diagon.datanode.(*).."})
-    void packagesHaveNoCycles(String packages) {
-        slices().matching(packages).should().beFreeOfCycles().check(SERVICES);
+    /** The features of the coordinator's {@code api} that use other features. */
+    private static final Map<String, Set<String>> USED_FEATURES = Map.of(
+            "cat", Set.of("cluster", "snapshot", "tasks"),
+            "cluster", Set.of("ingest"),
+            "index", Set.of("tasks"),
+            "lifecycle", Set.of("snapshot", "tasks"),
+            "reindex", Set.of("tasks"),
+            "tasks", Set.of("cluster"));
+
+    /** Without the generated messages. */
+    private static final JavaClasses ALL = new ClassFileImporter()
+            .withImportOption(new ImportOption.DoNotIncludeTests())
+            .withImportOption(file -> !file.contains("/io/diagon/protocol/") && !file.contains("/io/diagon/testing/"))
+            .importPackages("io.diagon");
+
+    @Test
+    void packagesHaveNoCycles() {
+        slices().matching("io.diagon.(**)").should().beFreeOfCycles().check(ALL);
+    }
+
+    @Test
+    void noLibraryKnowsAService() {
+        noClasses()
+                .that()
+                .resideOutsideOfPackages(SERVICES)
+                .and()
+                .resideOutsideOfPackage("io.diagon.standalone..")
+                .should()
+                .dependOnClassesThat()
+                .resideInAnyPackage(SERVICES)
+                .check(ALL);
+    }
+
+    @Test
+    void theCoordinatorHasFourLevelsThatKnowOnlyThoseBelow() {
+        classes()
+                .that(resideInAPackage("io.diagon.coordinator..").and(not(type(CoordinatorApplication.class))))
+                .and()
+                .doNotHaveSimpleName("package-info")
+                .should()
+                .resideInAnyPackage(CONFIG, API, HTTP, CORE)
+                .check(ALL);
+        assertIndependent(API, CONFIG);
+        assertIndependent(HTTP, CONFIG, API);
+        assertIndependent(CORE, CONFIG, API, HTTP);
+    }
+
+    @Test
+    void featuresUseOnlyTheListedFeatures() {
+        Map<String, Set<String>> used = new TreeMap<>();
+        for (JavaClass origin : ALL.that(resideInAPackage(API))) {
+            for (Dependency dependency : origin.getDirectDependenciesFromSelf()) {
+                JavaClass target = dependency.getTargetClass().getBaseComponentType();
+                if (resideInAPackage(API).test(target) && !feature(target).equals(feature(origin))) {
+                    used.computeIfAbsent(feature(origin), _ -> new TreeSet<>()).add(feature(target));
+                }
+            }
+        }
+        assertThat(used).isEqualTo(USED_FEATURES);
+    }
+
+    /** Spring finds an endpoint and the endpoint registers its routes, so a new one changes no other package. */
+    @Test
+    void onlyItsOwnPackageKnowsAnEndpoint() {
+        JavaClasses endpoints = ALL.that(JavaClass.Predicates.implement(RestEndpoint.class));
+        classes().should().resideInAPackage(API).check(endpoints);
+        for (JavaClass endpoint : endpoints) {
+            assertThat(endpoint.getDirectDependenciesToSelf())
+                    .allMatch(use -> use.getOriginClass().getPackageName().equals(endpoint.getPackageName()));
+        }
+    }
+
+    /** Everything else that starts a search is private to the package. */
+    @Test
+    void featuresGetTheirSearchRequestsFromSearches() {
+        noClasses()
+                .that()
+                .resideOutsideOfPackage("io.diagon.coordinator.core.search")
+                .should()
+                .callConstructorWhere(DescribedPredicate.describe(
+                        "of SearchRequest", call -> call.getTargetOwner().isEquivalentTo(SearchRequest.class)))
+                .check(ALL);
+    }
+
+    @Test
+    void theDslKnowsNeitherSpringNorNetty() {
+        assertIndependent("io.diagon.dsl..", "org.springframework..", "io.netty..", "reactor..");
     }
 
     /** Records of limits say their defaults themselves, with an annotation. */
@@ -31,14 +126,14 @@ class ArchitectureTest {
     void onlyTheEdgesKnowSpring() {
         noClasses()
                 .that()
-                .resideOutsideOfPackages("..rest..", "..grpc..", "..rpc..", "..config..", "..metrics..")
+                .resideOutsideOfPackages(API, HTTP, "..rest..", "..grpc..", "..rpc..", "..config..", "..metrics..")
+                .and()
+                .resideOutsideOfPackages("io.diagon.kubernetes", "io.diagon.tls", "io.diagon.standalone")
                 .and()
                 .haveSimpleNameNotEndingWith("Application")
                 .should()
-                .dependOnClassesThat(resideInAPackage("org.springframework..")
-                        .and(not(type(DefaultValue.class)))
-                        .and(not(resideInAPackage("org.springframework.security.crypto.."))))
-                .check(SERVICES);
+                .dependOnClassesThat(resideInAPackage("org.springframework..").and(not(type(DefaultValue.class))))
+                .check(ALL);
     }
 
     @Test
@@ -49,7 +144,7 @@ class ArchitectureTest {
                 .should()
                 .dependOnClassesThat()
                 .resideInAPackage("io.kubernetes..")
-                .check(SERVICES);
+                .check(ALL);
     }
 
     @Test
@@ -57,6 +152,20 @@ class ArchitectureTest {
         noClasses()
                 .should()
                 .haveNameMatching(".*(Util|Utils|Helper|Helpers|Common|Manager|Impl|Info|Data|Processor)")
-                .check(SERVICES);
+                .check(ALL);
+    }
+
+    private static void assertIndependent(String origin, String... targets) {
+        noClasses()
+                .that()
+                .resideInAPackage(origin)
+                .should()
+                .dependOnClassesThat()
+                .resideInAnyPackage(targets)
+                .check(ALL);
+    }
+
+    private static String feature(JavaClass type) {
+        return type.getPackageName().split("\\.")[4];
     }
 }

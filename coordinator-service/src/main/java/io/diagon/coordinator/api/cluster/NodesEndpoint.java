@@ -37,7 +37,7 @@ import tools.jackson.core.JsonGenerator;
 
 /** {@code _nodes}, {@code _nodes/stats} and {@code _cluster/stats}. */
 @Component
-public final class NodesEndpoint implements RestEndpoint {
+final class NodesEndpoint implements RestEndpoint {
     private static final String PARAMETERS =
             "timeout,flat_settings,level,groups,types,fields,completion_fields,fielddata_fields,"
                     + "include_segment_file_sizes";
@@ -131,7 +131,7 @@ public final class NodesEndpoint implements RestEndpoint {
             json.writeObjectPropertyStart("nodes");
             for (Node node : nodes) {
                 json.writeObjectPropertyStart(node.getId());
-                writeNode(node, json);
+                NodeWriter.write(node, json);
                 if (node.getWriteBufferBytes() > 0 && sections.contains("indices")) {
                     json.writeNumberProperty("total_indexing_buffer_in_bytes", node.getWriteBufferBytes());
                 }
@@ -189,28 +189,6 @@ public final class NodesEndpoint implements RestEndpoint {
         return settings;
     }
 
-    public static void writeNode(Node node, JsonGenerator json) {
-        json.writeStringProperty("name", node.getName());
-        json.writeStringProperty("transport_address", node.getHost() + ":" + node.getGrpcPort());
-        json.writeStringProperty("host", node.getHost());
-        json.writeStringProperty("ip", node.getHost());
-        json.writeStringProperty("version", MainEndpoint.API_VERSION);
-        json.writeStringProperty("build_type", "diagon");
-        json.writeStringProperty("build_hash", node.getVersion());
-        json.writeArrayPropertyStart("roles");
-        for (NodeRole role : node.getRolesList()) {
-            switch (role) {
-                case DATA -> json.writeString("data");
-                case MASTER -> json.writeString("cluster_manager");
-                case COORDINATOR, NODE_ROLE_UNSPECIFIED, UNRECOGNIZED -> {}
-            }
-        }
-        json.writeEndArray();
-        json.writeObjectPropertyStart("attributes");
-        node.getAttributesMap().forEach(json::writeStringProperty);
-        json.writeEndObject();
-    }
-
     private RestResponse nodeStats(RestRequest request) {
         Set<String> metrics = ShardStatsWriter.Selection.metrics(request, "metric", NodeStatsWriter.METRICS);
         ShardStatsWriter.Selection selection = ShardStatsWriter.Selection.parse(request, "index_metric");
@@ -230,7 +208,7 @@ public final class NodesEndpoint implements RestEndpoint {
             for (Node node : nodes) {
                 json.writeObjectPropertyStart(node.getId());
                 json.writeNumberProperty("timestamp", System.currentTimeMillis());
-                writeNode(node, json);
+                NodeWriter.write(node, json);
                 NodeStats nodeStats = collected.nodes().get(node);
                 if (node.getId().equals(registration.id()) && (metrics.isEmpty() || metrics.contains("ingest"))) {
                     IngestStatsWriter.writeStats(pipelines, json);

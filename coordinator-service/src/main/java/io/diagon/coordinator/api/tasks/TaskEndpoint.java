@@ -1,7 +1,7 @@
 package io.diagon.coordinator.api.tasks;
 
 import com.google.protobuf.ByteString;
-import io.diagon.coordinator.api.cluster.NodesEndpoint;
+import io.diagon.coordinator.api.cluster.NodeWriter;
 import io.diagon.coordinator.core.access.Action;
 import io.diagon.coordinator.core.cluster.ClusterStateWatcher;
 import io.diagon.coordinator.core.tasks.TaskRegistry;
@@ -78,7 +78,7 @@ final class TaskEndpoint implements RestEndpoint {
                 json.writeObjectPropertyStart("nodes");
                 byNode.forEach((node, own) -> {
                     json.writeObjectPropertyStart(node.getId());
-                    NodesEndpoint.writeNode(node, json);
+                    NodeWriter.write(node, json);
                     json.writeObjectPropertyStart("tasks");
                     own.forEach((id, task) -> write(id, task, json));
                     json.writeEndObject();
