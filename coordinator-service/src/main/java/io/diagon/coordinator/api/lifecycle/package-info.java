@@ -1,4 +1,7 @@
-/** The endpoints of rollovers, data streams, resizes and policies. */
+/**
+ * Rollovers, data streams, resizes, and the policies that manage indices (ISM) and snapshots (SM). {@link
+ * io.diagon.coordinator.api.lifecycle.PolicyScheduler} runs the policies.
+ */
 @NullMarked
 package io.diagon.coordinator.api.lifecycle;
 

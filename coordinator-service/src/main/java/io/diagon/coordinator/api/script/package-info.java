@@ -1,4 +1,4 @@
-/** The APIs that store and try the code of users: pipelines, scripts and WASM functions. */
+/** The APIs that store and try the code of users: scripts and WASM functions. */
 @NullMarked
 package io.diagon.coordinator.api.script;
 

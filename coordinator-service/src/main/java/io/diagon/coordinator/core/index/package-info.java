@@ -1,6 +1,6 @@
 /**
- * Parses and writes the definition of indices: mappings, settings, analysis and aliases. Sends the commands to the master that change
- * them.
+ * Resolves index expressions. Parses and writes the settings, analysis and aliases of indices, and sends the commands that change them to the
+ * master.
  */
 @NullMarked
 package io.diagon.coordinator.core.index;

@@ -1,4 +1,4 @@
-/** Long operations that users can list, cancel and leave running without waiting for them. */
+/** The running operations of this coordinator, which users can list and cancel. */
 @NullMarked
 package io.diagon.coordinator.core.tasks;
 
