@@ -76,12 +76,9 @@ public final class ClusterBenchmark {
         Load.Outcome outcome = measurement.run();
         PhaseTimes phases = PhaseTimes.read(endpoint).since(before);
         System.out.printf(
-                "| %s | %.1f | %.1f | %.1f | %.1f | %d | %.1f | %.1f |%n",
+                "| %s | %s | %d | %.1f | %.1f |%n",
                 name.equals("peak") ? "peak: %.0f".formatted(outcome.perSecond()) : name,
-                outcome.milliseconds(50),
-                outcome.milliseconds(95),
-                outcome.milliseconds(99),
-                outcome.milliseconds(100),
+                outcome.cells(),
                 outcome.failures(),
                 100 * phases.coordinatorShare(),
                 100 * phases.mergeShare());

@@ -1,7 +1,9 @@
 package io.diagon.benchmarks.cluster;
 
+import io.diagon.benchmarks.Percentiles;
 import java.time.Duration;
 import java.util.List;
+import java.util.Locale;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
@@ -22,8 +24,15 @@ final class Load {
      * @param seconds from the first request to the last response
      */
     record Outcome(Histogram latencies, long failures, double seconds) {
-        double milliseconds(double percentile) {
-            return latencies.getValueAtPercentile(percentile) / 1e3;
+        /** Four cells of a table, in milliseconds: the 50th, 95th and 99th percentile, and the maximum. */
+        String cells() {
+            return String.format(
+                    Locale.ROOT,
+                    "%s | %s | %s | %.2f",
+                    Percentiles.text(latencies, 50),
+                    Percentiles.text(latencies, 95),
+                    Percentiles.text(latencies, 99),
+                    latencies.getMaxValue() / 1e3);
         }
 
         double perSecond() {

@@ -54,8 +54,6 @@ final class ReplicaBenchmark {
                 try {
                     Load.Outcome paused = load.open(rate, options.time());
                     print(rate, "one stands still " + PAUSE_MILLIS + " ms a second", paused);
-                    System.out.printf(
-                            "| | p99, ratio | | | %.2f | | |%n", paused.milliseconds(99) / healthy.milliseconds(99));
                 } finally {
                     pauses.stop();
                 }
@@ -65,13 +63,10 @@ final class ReplicaBenchmark {
 
     private static void print(int rate, String nodes, Load.Outcome outcome) {
         System.out.printf(
-                "| %d | %s | %.1f | %.1f | %.1f | %.1f | %d |%n",
+                "| %d | %s | %s | %d |%n",
                 rate,
                 nodes,
-                outcome.milliseconds(50),
-                outcome.milliseconds(95),
-                outcome.milliseconds(99),
-                outcome.milliseconds(100),
+                outcome.cells(),
                 outcome.failures());
     }
 

@@ -35,8 +35,8 @@ final class Report {
         line("");
         line("Microseconds a search, %s:".formatted(threads == 1 ? "one thread" : threads + " threads at once"));
         line("");
-        line("| class | Lucene p50 | p90 | p99 | CPU | Diagon p50 | p90 | p99 | CPU | Lucene ÷ Diagon |");
-        line("|---|---:|---:|---:|---:|---:|---:|---:|---:|---:|");
+        line("| class | Lucene, middle search | slowest | CPU | Diagon, middle search | slowest | CPU | Lucene ÷ Diagon |");
+        line("|---|---:|---:|---:|---:|---:|---:|---:|");
     }
 
     void times(String type, ClassTimes.Pair pair) {
@@ -63,13 +63,7 @@ final class Report {
     }
 
     private static String figures(ClassTimes times) {
-        return String.format(
-                Locale.ROOT,
-                "%.1f | %.1f | %.1f | %.1f",
-                times.wall(50),
-                times.wall(90),
-                times.wall(99),
-                times.cpu(50));
+        return String.format(Locale.ROOT, "%.1f | %.1f | %.1f", times.wall(50), times.wall(100), times.cpu(50));
     }
 
     void write(Path file) throws IOException {

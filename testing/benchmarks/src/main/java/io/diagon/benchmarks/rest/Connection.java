@@ -1,6 +1,7 @@
 package io.diagon.benchmarks.rest;
 
 import io.diagon.benchmarks.cluster.Endpoint;
+import java.io.ByteArrayOutputStream;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
@@ -12,6 +13,7 @@ import java.util.Locale;
 
 /** An HTTP connection that sends prepared requests. It uses little CPU, because the servers run on the same machine. */
 final class Connection implements AutoCloseable {
+    private static final byte[] END_OF_LINE = "\r\n".getBytes(StandardCharsets.US_ASCII);
     private static final byte[] END_OF_HEAD = "\r\n\r\n".getBytes(StandardCharsets.US_ASCII);
     private static final byte[] END_OF_CHUNKS = "\r\n0\r\n\r\n".getBytes(StandardCharsets.US_ASCII);
     private static final String LENGTH = "content-length: ";
@@ -21,6 +23,8 @@ final class Connection implements AutoCloseable {
     private final OutputStream out;
     private byte[] buffer = new byte[64 << 10];
     private int size;
+    private int body;
+    private boolean isChunked;
 
     Connection(Endpoint server) throws IOException {
         socket = server.connect();
@@ -51,10 +55,11 @@ final class Connection implements AutoCloseable {
             read();
             head = find(END_OF_HEAD, 0);
         }
-        int body = head + END_OF_HEAD.length;
+        body = head + END_OF_HEAD.length;
         String lines = new String(buffer, 0, head, StandardCharsets.US_ASCII).toLowerCase(Locale.ROOT);
         int length = lines.indexOf(LENGTH);
-        if (length >= 0) {
+        isChunked = length < 0;
+        if (!isChunked) {
             int from = length + LENGTH.length();
             int end = lines.indexOf('\r', from);
             int whole = body + Integer.parseInt(end < 0 ? lines.substring(from) : lines.substring(from, end));
@@ -69,6 +74,23 @@ final class Connection implements AutoCloseable {
         if (!lines.startsWith("http/1.1 200")) {
             throw new IOException("answered " + new String(buffer, 0, size, StandardCharsets.UTF_8));
         }
+    }
+
+    /** Like {@link #exchange}, and returns the body of the response. */
+    byte[] fetch(byte[] request) throws IOException {
+        exchange(request);
+        if (!isChunked) {
+            return Arrays.copyOfRange(buffer, body, size);
+        }
+        ByteArrayOutputStream content = new ByteArrayOutputStream(size);
+        int at = body;
+        while (at < size) {
+            int end = find(END_OF_LINE, at);
+            int length = Integer.parseInt(new String(buffer, at, end - at, StandardCharsets.US_ASCII), 16);
+            content.write(buffer, end + END_OF_LINE.length, length);
+            at = end + length + 2 * END_OF_LINE.length;
+        }
+        return content.toByteArray();
     }
 
     private int find(byte[] text, int from) {

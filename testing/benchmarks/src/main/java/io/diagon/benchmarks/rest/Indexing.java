@@ -104,6 +104,12 @@ final class Indexing {
         return (System.nanoTime() - start) / 1e9;
     }
 
+    /** The size of the index now. */
+    Figure size() {
+        return Figure.lessIsBetter(
+                "MB on disk, index `" + index + "`", megabytes(servers.baseline()), megabytes(servers.diagon()));
+    }
+
     private double megabytes(SearchServer server) {
         String stats = server.endpoint().send("GET", "/" + index + "/_stats/store", "");
         return JSON.readTree(stats).at("/_all/primaries/store/size_in_bytes").asLong() / 1e6;

@@ -29,7 +29,6 @@ public final class KnnBenchmark {
 
     private final Sides<SearchServer> servers;
     private final VectorCorpus corpus;
-    private final RestReport report = new RestReport("OpenSearch");
 
     private KnnBenchmark(Sides<SearchServer> servers, VectorCorpus corpus) {
         this.servers = servers;
@@ -47,7 +46,7 @@ public final class KnnBenchmark {
     }
 
     private void run(int count) throws IOException, InterruptedException {
-        report.line(Machine.description());
+        System.out.println(Machine.description());
         for (SearchServer server : servers) {
             server.endpoint()
                     .send(
@@ -55,8 +54,8 @@ public final class KnnBenchmark {
                             "/_template/knn",
                             "{\"index_patterns\": [\"vectors\"], \"settings\": {\"index.knn\": true}}");
         }
-        Sides<Indexing.Cost> costs = new Indexing(servers, "vectors")
-                .index(
+        Indexing vectors = new Indexing(servers, "vectors");
+        Sides<Indexing.Cost> costs = vectors.index(
                         1,
                         """
             {"filters": {"type": "keyword"},
@@ -89,16 +88,15 @@ public final class KnnBenchmark {
                                     Connection.request("", "POST", SEARCH, knn(query, recall.efSearch(), percent)))
                             .toList()));
         }
-        Throughput throughput = new Throughput(servers);
-        throughput.warmUp(classes.values().stream().map(Sides::diagon).toList(), Duration.ofSeconds(30));
+        Tables tables = new Tables("OpenSearch");
         for (int connections : List.of(1, 8)) {
-            report.classes(connections);
-            for (Map.Entry<String, Sides<List<byte[]>>> each : classes.entrySet()) {
-                report.throughput(each.getKey(), throughput.measure(each.getValue(), connections, 3));
-            }
-            report.mean();
+            List<ClassResult> results =
+                    new Throughput(servers, connections).measure(classes, 4, 4, Duration.ofMillis(1_500));
+            System.out.printf("%nConnections: %d%n%n%s", connections, tables.classes(results));
         }
-        report.indexing(count, costs, servers.map(SearchServer::usage));
+        List<Figure> resources = new ArrayList<>(Figure.ofIndexing(count, costs));
+        resources.add(vectors.size());
+        System.out.printf("%n%s", tables.figures(resources));
     }
 
     private static String filter(int percent) {
@@ -130,7 +128,7 @@ public final class KnnBenchmark {
                 throw new IllegalStateException(difference + " differs: " + answers + " for " + body);
             }
         }
-        report.line("\nAll " + bodies.size() + " answers of exact searches are equal.");
+        System.out.println("\nAll " + bodies.size() + " answers of exact searches are equal.");
     }
 
     private static JsonNode search(SearchServer server, String body) {

@@ -79,6 +79,14 @@ final class Orders {
             {"nested": {"path": "items", "query": {"bool": {"must": [{"terms": {"items.product": [%s]}}, {"range": {"items.price": {"gte": 500}}}]}}}}""".formatted(products);
     }
 
+    /** A query for a box with a quarter of the places. */
+    static String quarter(Random random) {
+        int south = random.nextInt(60) - 60;
+        int west = random.nextInt(180) - 180;
+        return """
+            {"geo_bounding_box": {"place": {"top": %d, "left": %d, "bottom": %d, "right": %d}}}""".formatted(south + 60, west, south, west + 180);
+    }
+
     static String place(Random random) {
         return """
             {"lat": %.4f, "lon": %.4f}""".formatted(random.nextDouble() * 120 - 60, random.nextDouble() * 360 - 180);

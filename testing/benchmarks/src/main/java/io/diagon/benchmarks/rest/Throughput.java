@@ -2,96 +2,75 @@ package io.diagon.benchmarks.rest;
 
 import java.io.IOException;
 import java.time.Duration;
-import java.util.Collection;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.concurrent.Callable;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
-import java.util.concurrent.Future;
-import java.util.concurrent.TimeUnit;
-import java.util.stream.IntStream;
+import java.util.Map;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.HdrHistogram.Histogram;
 
-/** Measures how many requests per second a side answers in a closed loop. */
+/**
+ * Measures how many requests per second both sides answer in a closed loop. In a round, each side has one turn with each class. The speed of a
+ * virtual machine drifts, so the two turns of a class are short and follow each other, and the side that begins alternates.
+ */
 final class Throughput {
-    private static final long SLICE_NANOS = TimeUnit.MILLISECONDS.toNanos(1_500);
-
-    private static final int WARMING_CONNECTIONS = 4;
-    private static final int WARMING_ROUNDS = 3;
-
     private final Sides<SearchServer> servers;
+    private final int connections;
 
-    Throughput(Sides<SearchServer> servers) {
+    Throughput(Sides<SearchServer> servers, int connections) {
         this.servers = servers;
+        this.connections = connections;
     }
 
-    /** Sends requests of all classes, several times. */
-    void warmUp(Collection<List<byte[]>> classes, Duration time) throws InterruptedException {
-        try (ExecutorService threads = Executors.newFixedThreadPool(WARMING_CONNECTIONS)) {
-            for (int round = 0; round < WARMING_ROUNDS; round++) {
-                for (List<byte[]> requests : classes) {
-                    for (SearchServer server : servers) {
-                        long slice = time.toNanos() / WARMING_ROUNDS / classes.size();
-                        run(threads, WARMING_CONNECTIONS, server, requests, slice);
-                    }
-                }
-            }
-        }
-    }
-
-    /** @param cpuMicros CPU time of all processes per request */
-    record Figures(double perSecond, double cpuMicros) {}
-
-    /** @param rounds measured rounds, after one round of warm-up */
-    Sides<Figures> measure(Sides<List<byte[]>> requests, int connections, int rounds)
+    /**
+     * @param classes the requests of each side, by the name of their class
+     * @param warmUp number of rounds that do not count, before the others
+     */
+    List<ClassResult> measure(Map<String, Sides<List<byte[]>>> classes, int warmUp, int rounds, Duration turn)
             throws IOException, InterruptedException {
-        long[] answered = new long[2];
-        double[] cpuSeconds = new double[2];
-        double[] seconds = new double[2];
-        try (ExecutorService threads = Executors.newFixedThreadPool(connections)) {
-            for (int round = 0; round <= rounds; round++) {
-                for (int turn = 0; turn < 2; turn++) {
-                    int side = (round + turn) % 2;
-                    SearchServer server = servers.get(side);
-                    double before = server.usage().cpuSeconds();
-                    long start = System.nanoTime();
-                    long count = run(threads, connections, server, requests.get(side), SLICE_NANOS);
-                    if (round > 0) {
-                        seconds[side] += (System.nanoTime() - start) / 1e9;
-                        cpuSeconds[side] += server.usage().cpuSeconds() - before;
-                        answered[side] += count;
+        Map<String, List<Sides<Turn>>> turns = new LinkedHashMap<>();
+        try (Clients clients = new Clients(servers, connections)) {
+            for (int round = 0; round < warmUp + rounds; round++) {
+                System.err.printf("Round %d of %d%s%n", round + 1, warmUp + rounds, round < warmUp ? ": warm-up" : "");
+                for (Map.Entry<String, Sides<List<byte[]>>> each : classes.entrySet()) {
+                    Turn[] both = new Turn[2];
+                    for (int side : List.of(round % 2, 1 - round % 2)) {
+                        List<byte[]> requests = each.getValue().get(side);
+                        // Each round starts at another request, the same on both sides.
+                        both[side] = run(clients, side, requests, round * requests.size() / rounds, turn);
                     }
+                    turns.computeIfAbsent(each.getKey(), _ -> new ArrayList<>()).add(Sides.of(side -> both[side]));
                 }
             }
         }
-        return Sides.of(side -> new Figures(answered[side] / seconds[side], cpuSeconds[side] * 1e6 / answered[side]));
+        return classes.entrySet().stream()
+                .map(each -> new ClassResult(
+                        each.getKey(),
+                        each.getValue().diagon().size(),
+                        turns.getOrDefault(each.getKey(), List.of()).subList(warmUp, warmUp + rounds)))
+                .toList();
     }
 
-    private static long run(
-            ExecutorService threads, int connections, SearchServer server, List<byte[]> requests, long nanos)
-            throws InterruptedException {
-        long end = System.nanoTime() + nanos;
-        List<Callable<Long>> work = IntStream.range(0, connections)
-                .mapToObj(number -> (Callable<Long>) () -> {
-                    long count = 0;
-                    try (Connection connection = new Connection(server.endpoint())) {
-                        // Each connection starts with another request, the same on both sides.
-                        for (int i = number * requests.size() / connections; System.nanoTime() - end < 0; i++) {
-                            connection.exchange(requests.get(i % requests.size()));
-                            count++;
-                        }
-                    }
-                    return count;
-                })
-                .toList();
-        long count = 0;
-        for (Future<Long> client : threads.invokeAll(work)) {
-            try {
-                count += client.get();
-            } catch (ExecutionException failed) {
-                throw new IllegalStateException("a request failed", failed.getCause());
-            }
-        }
-        return count;
+    private Turn run(Clients clients, int side, List<byte[]> requests, int first, Duration turn)
+            throws IOException, InterruptedException {
+        AtomicInteger next = new AtomicInteger(first);
+        double cpuBefore = servers.get(side).usage().cpuSeconds();
+        long start = System.nanoTime();
+        List<Histogram> latencies = clients.run(own -> {
+            Histogram micros = Turn.noLatencies();
+            long sent = System.nanoTime();
+            do {
+                own.get(side).exchange(requests.get(next.getAndIncrement() % requests.size()));
+                long answered = System.nanoTime();
+                micros.recordValue((answered - sent) / 1_000);
+                sent = answered;
+            } while (sent - start < turn.toNanos());
+            return micros;
+        });
+        double seconds = (System.nanoTime() - start) / 1e9;
+        double cpuSeconds = servers.get(side).usage().cpuSeconds() - cpuBefore;
+        Histogram all = Turn.noLatencies();
+        latencies.forEach(all::add);
+        return new Turn(all, seconds, cpuSeconds);
     }
 }
