@@ -24,6 +24,7 @@ public final class LocalCluster implements AutoCloseable {
             "DIAGON_DATA_NODE_OPTS", "-Xmx256m -XX:TieredStopAtLevel=1",
             "DIAGON_COORDINATOR_OPTS", "-Xmx512m -XX:TieredStopAtLevel=1");
 
+    private final Path checkout;
     private final Path directory;
     private final Map<String, String> environment;
     private final RestClient client;
@@ -31,6 +32,11 @@ public final class LocalCluster implements AutoCloseable {
     private final Map<String, Integer> logStarts = new ConcurrentHashMap<>();
 
     private LocalCluster(Path directory, Map<String, String> environment, List<String> options) {
+        this(Repository.ROOT, directory, environment, options);
+    }
+
+    private LocalCluster(Path checkout, Path directory, Map<String, String> environment, List<String> options) {
+        this.checkout = checkout;
         this.directory = directory;
         this.environment = environment;
         Runtime.getRuntime().addShutdownHook(new Thread(this::close));
@@ -62,9 +68,14 @@ public final class LocalCluster implements AutoCloseable {
      * @param options of {@code bin/local-cluster start}
      */
     public static LocalCluster startForMeasurement(int dataNodes, String... options) {
+        return startForMeasurement(Repository.ROOT, dataNodes, options);
+    }
+
+    /** @param checkout a built copy of this repository, whose services run */
+    public static LocalCluster startForMeasurement(Path checkout, int dataNodes, String... options) {
         List<String> all = new ArrayList<>(List.of("--data-nodes", "" + dataNodes));
         all.addAll(List.of(options));
-        return new LocalCluster(Directories.create(), Map.of(), all);
+        return new LocalCluster(checkout, Directories.create(), Map.of(), all);
     }
 
     /** Kills all nodes, and starts them again with security and with a second coordinator. */
@@ -257,7 +268,7 @@ public final class LocalCluster implements AutoCloseable {
     private String run(Map<String, String> variables, String command, List<String> arguments) {
         Map<String, String> all = new HashMap<>(environment);
         all.putAll(variables);
-        List<String> words = new ArrayList<>(List.of(Repository.ROOT.resolve("bin/local-cluster").toString()));
+        List<String> words = new ArrayList<>(List.of(checkout.resolve("bin/local-cluster").toString()));
         Stream.of(command.split(" ")).forEach(words::add);
         words.addAll(arguments);
         words.addAll(List.of("--dir", directory.toString()));

@@ -3,6 +3,7 @@ package io.diagon.benchmarks.rest;
 import io.diagon.benchmarks.cluster.Endpoint;
 import io.diagon.testing.LocalCluster;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.Collection;
 
 /** Diagon with its master, coordinator and data nodes as separate processes. */
@@ -19,6 +20,11 @@ final class DiagonServer implements SearchServer {
 
     static DiagonServer start(int dataNodes, String... options) throws IOException {
         return new DiagonServer(LocalCluster.startForMeasurement(dataNodes, options));
+    }
+
+    /** Starts the services of another checkout. */
+    static DiagonServer start(Path checkout, int dataNodes) throws IOException {
+        return new DiagonServer(LocalCluster.startForMeasurement(checkout.toAbsolutePath(), dataNodes));
     }
 
     @Override
