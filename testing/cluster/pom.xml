@@ -75,6 +75,15 @@
       <artifactId>test-kit</artifactId>
       <scope>test</scope>
     </dependency>
+    <!-- Only for the order of the build: NoticeTest reads the jars of this module. -->
+    <dependency>
+      <groupId>io.diagon</groupId>
+      <artifactId>diagon-embeddings</artifactId>
+      <version>${project.version}</version>
+      <type>pom</type>
+      <scope>test</scope>
+      <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
+    </dependency>
   </dependencies>
 
   <build>
