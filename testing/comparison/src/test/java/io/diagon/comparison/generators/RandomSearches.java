@@ -1,0 +1,161 @@
+package io.diagon.comparison.generators;
+
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.stream.Stream;
+import tools.jackson.databind.json.JsonMapper;
+
+/** Random search bodies over {@link RandomDocuments}. */
+final class RandomSearches extends RandomParts {
+    private static final JsonMapper JSON = JsonMapper.builder().build();
+
+    private final RandomQueries queries;
+    private final RandomAggregations aggregations;
+
+    RandomSearches(Random random) {
+        super(random);
+        this.queries = new RandomQueries(random);
+        this.aggregations = new RandomAggregations(random, queries);
+    }
+
+    String next() {
+        Map<String, Object> search = some(
+                3,
+                Map.of("query", queries.query(2)),
+                p("size", () -> random.nextInt(30)),
+                p("from", () -> random.nextInt(20)),
+                p("sort", this::sort),
+                p("track_total_hits", () -> one(List.of(true, false, 1000))),
+                p("_source", () -> one(List.of(false, List.of("t*"), Map.of("excludes", List.of("body", "name"))))),
+                p("fields", () -> List.of(one(List.of("t*", "number", "place", "review.*", "name*")), "at")),
+                p("aggs", () -> aggregations.some(2)));
+        search.putAll(some(
+                6,
+                Map.of(),
+                p("post_filter", () -> queries.query(1)),
+                p("min_score", () -> random.nextInt(20) / 10.0),
+                p("docvalue_fields", this::docValues),
+                p("stored_fields", () -> one(List.of("_none_", "_source", "title", List.of("_routing", "number")))),
+                p("indices_boost", () -> List.of(Map.of(one(List.of("random1", "random*")), 1.5), Map.of("*", 0.5))),
+                p("version", () -> true),
+                p("seq_no_primary_term", () -> true),
+                p("track_scores", () -> true),
+                p("explain", () -> true),
+                p("profile", () -> true),
+                p("highlight", () -> Map.of("fields", Map.of("title", Map.of(), "name", Map.of())))));
+        if ("_none_".equals(search.get("stored_fields"))) {
+            // They would need the documents, which is an error only if there are hits.
+            search.keySet().removeAll(List.of("fields", "_source"));
+        }
+        String query = search.get("query").toString();
+        if (Stream.of(
+                        "function_score",
+                        "cross_fields",
+                        "combined_fields",
+                        "more_like_this",
+                        "intervals",
+                        "field_masking_span",
+                        "top_terms",
+                        "max_expansions",
+                        "range={at=")
+                .anyMatch(query::contains)) {
+            search.remove("highlight"); // OpenSearch may mark other words (docs/compatibility.md)
+        }
+        if (query.startsWith("{range={at=")) {
+            search.remove("min_score"); // a date_histogram of OpenSearch may ignore it (docs/compatibility.md)
+        }
+        if (!search.containsKey("sort")) {
+            search.putAll(some(6, Map.of(), p("rescore", this::rescore)));
+        }
+        if (search.get("sort") instanceof List<?> sort && random.nextInt(3) == 0) {
+            search.remove("from"); // not allowed
+            search.remove("track_total_hits", false); // OpenSearch would skip segments in aggregations
+            search.put("search_after", List.of(after(sort.getFirst()), random.nextInt(100), "10.0.1.7"));
+        }
+        if (Boolean.FALSE.equals(search.get("track_total_hits"))) {
+            // Without hits, ranges in adjacency_matrix match nothing in OpenSearch (docs/compatibility.md).
+            search.merge("size", 10, (size, one) -> size.equals(0) ? one : size);
+        }
+        return JSON.writeValueAsString(search);
+    }
+
+    private Object docValues() {
+        return List.of(
+                one(List.of("tag", "number", "price", "flag", "address", "place")),
+                Map.of("field", "at", "format", one(List.of("yyyy-MM-dd", "epoch_millis"))));
+    }
+
+    private Object rescore() {
+        Map<String, Object> query = some(
+                2,
+                Map.of("rescore_query", queries.query(1)),
+                p("query_weight", () -> 0.5),
+                p("rescore_query_weight", () -> 3),
+                p("score_mode", () -> one(List.of("total", "multiply", "avg", "max", "min"))));
+        return Map.of("window_size", 1 + random.nextInt(60), "query", query);
+    }
+
+    private Object sort() {
+        Object first =
+                switch (random.nextInt(9)) {
+                    case 8 ->
+                        Map.of(
+                                "missing",
+                                Map.of("order", order(), "unmapped_type", one(List.of("long", "keyword", "double"))));
+                    case 7 -> Map.of("_index", Map.of("order", order()));
+                    // OpenSearch never answers if a shard sorts missing nanoseconds in descending order.
+                    case 5 -> Map.of("precise", Map.of("order", "asc"));
+                    case 6 ->
+                        Map.of(
+                                "_geo_distance",
+                                some(
+                                        2,
+                                        // Around a pole, equal distances differ in the last digit. No document is at
+                                        // the point itself.
+                                        Map.of(
+                                                "place",
+                                                List.of(random.nextInt(-180, 180) + 0.2, random.nextInt(-80, 80))),
+                                        p("order", this::order),
+                                        // The last digit of a mean may differ, and with it the order of equal means.
+                                        p("mode", () -> one(List.of("min", "max"))),
+                                        p("unit", () -> "km")));
+                    case 0 ->
+                        Map.of(
+                                "number",
+                                some(
+                                        3,
+                                        Map.of("order", order(), "mode", one(List.of("min", "max"))),
+                                        p("numeric_type", () -> one(List.of("long", "double")))));
+                    case 1 -> Map.of("tag", Map.of("order", order(), "missing", one(List.of("_first", "_last"))));
+                    case 2 -> Map.of("price", Map.of("order", order(), "missing", one(List.of("_first", "_last", 50))));
+                    case 3 ->
+                        Map.of(
+                                "at",
+                                some(
+                                        3,
+                                        Map.of("order", order()),
+                                        p("missing", () -> one(List.of(2021, 1_590_000_000_000L)))));
+                    default -> "_score";
+                };
+        return List.of(first, Map.of("number", order()), Map.of("address", order()));
+    }
+
+    private Object after(Object sort) {
+        String field = sort instanceof Map<?, ?> fields
+                ? fields.keySet().iterator().next().toString()
+                : "_score";
+        return switch (field) {
+            case "_index" -> one(List.of("other", "p", "random1", "random3"));
+            case "tag" -> one(RandomDocuments.TAGS);
+            case "at" -> one(List.of("2020-06-01", 1_590_000_000_000L));
+            case "precise" -> "2020-06-01T12:00:00.000000001Z";
+            case "_geo_distance" -> random.nextInt(10_000);
+            default -> random.nextInt(50);
+        };
+    }
+
+    private String order() {
+        return random.nextBoolean() ? "asc" : "desc";
+    }
+}
