@@ -22,6 +22,26 @@
       <version>${project.version}</version>
       <scope>test</scope>
     </dependency>
+    <dependency>
+      <groupId>io.diagon</groupId>
+      <artifactId>master-service</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.diagon</groupId>
+      <artifactId>coordinator-service</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.diagon</groupId>
+      <artifactId>datanode-service</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.yaml</groupId>
+      <artifactId>snakeyaml</artifactId>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
 
   <build>

@@ -1,17 +1,15 @@
 package io.diagon.comparison;
 
-import java.net.http.HttpResponse;
+import io.diagon.comparison.differences.KnownDifferences;
+import io.diagon.testing.RestClient.Response;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ObjectNode;
 import tools.jackson.databind.node.StringNode;
 
 /** Compares two responses to {@code _ingest/pipeline/_simulate}. */
 final class IngestAnswers {
-    private static final JsonMapper JSON = JsonMapper.builder().build();
-
     /** The types of errors that processors throw themselves. */
     private static final Set<String> OWN_ERRORS =
             Set.of("illegal_argument_exception", "illegal_state_exception", "fail_processor_exception");
@@ -22,17 +20,17 @@ final class IngestAnswers {
     private IngestAnswers() {}
 
     /** Returns the first difference, or null. */
-    static @Nullable String difference(HttpResponse<String> theirs, HttpResponse<String> ours) {
-        // OpenSearch rejects the whole request if a foreach processor can not read its field.
-        if (theirs.statusCode() == 400 && theirs.body().contains("\"reason\":\"field [") && ours.statusCode() == 200) {
+    static @Nullable String difference(Response theirs, Response ours) {
+        if (theirs.status() == 400 && theirs.text().contains("\"reason\":\"field [") && ours.status() == 200 && KnownDifferences.isAvoided("foreach-without-list")) {
             return null;
         }
-        if (theirs.statusCode() != 200 || ours.statusCode() != 200) {
-            boolean bothFail = theirs.statusCode() >= 400 && ours.statusCode() >= 400;
-            return bothFail ? null : "status " + theirs.statusCode() + " and " + ours.statusCode();
+        if (theirs.status() != 200 || ours.status() != 200) {
+            boolean bothFail = theirs.status() >= 400 && ours.status() >= 400;
+            boolean isTolerated = theirs.status() == ours.status() || KnownDifferences.isAvoided("java-errors-in-ingest");
+            return bothFail && isTolerated ? null : "status " + theirs.status() + " and " + ours.status();
         }
-        JsonNode expected = JSON.readTree(theirs.body()).path("docs");
-        JsonNode actual = JSON.readTree(ours.body()).path("docs");
+        JsonNode expected = theirs.json().path("docs");
+        JsonNode actual = ours.json().path("docs");
         for (int i = 0; i < expected.size(); i++) {
             JsonNode theirDocument = comparable(expected.get(i));
             JsonNode ourDocument = comparable(actual.path(i));
@@ -56,6 +54,6 @@ final class IngestAnswers {
         boolean isOfJava = !OWN_ERRORS.contains(error.path("type").asString(""))
                 || reason.startsWith("org.opensearch.")
                 || reason.startsWith("java.");
-        return isOfJava ? ANY_ERROR : StringNode.valueOf(reason);
+        return isOfJava && KnownDifferences.isAvoided("java-errors-in-ingest") ? ANY_ERROR : StringNode.valueOf(reason);
     }
 }

@@ -2,9 +2,13 @@ package io.diagon.comparison;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.diagon.comparison.generators.HostileRequests;
 import io.diagon.testing.LocalCluster;
 import io.diagon.testing.Poll;
 import io.diagon.testing.RestClient;
+import io.diagon.testing.RestClient.Response;
+import io.diagon.testing.Suite;
+import io.diagon.testing.UsesCluster;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -17,57 +21,64 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import tools.jackson.core.JacksonException;
 
 /**
- * Sends random requests to a cluster. Every response must have a 2xx or 4xx status, no process may crash, and every index must open again after
- * {@code kill -9}. {@code -Ddiagon.tests=full} sends more requests and checks for memory leaks. {@code -Ddiagon.requests=n} sets the number of
- * requests, {@code -Ddiagon.seed=n} repeats a run.
+ * Sends hostile requests to a cluster. Every response must have a 2xx or 4xx status, no process may crash, and every index must open again after
+ * {@code kill -9}. {@code make test-full} also checks for memory leaks. {@code -Ddiagon.requests=n} sets the number of requests.
  */
+@UsesCluster(dataNodes = 1)
 class RandomRequestsTest {
-    private static final boolean FULL = "full".equals(System.getProperty("diagon.tests"));
-    private static final int REQUESTS = Integer.getInteger("diagon.requests", FULL ? 100_000 : 2_000);
-    private static final int ROUNDS = FULL ? 10 : 2;
+    private static final int REQUESTS = Integer.getInteger("diagon.requests", Suite.volume(800, 100_000));
+    private static final int ROUNDS = Suite.volume(1, 10);
     /** The last rounds, without restarts. The first of them is a warm-up. */
-    private static final int ROUNDS_FOR_MEMORY = FULL ? 3 : 0;
+    private static final int ROUNDS_FOR_MEMORY = Suite.volume(0, 3);
 
     private static final int CLIENTS = 4;
     /** Makes the whole heap resident at the start, so that heap growth does not look like a leak. */
     private static final Map<String, String> ENVIRONMENT =
-            FULL ? Map.of("JDK_JAVA_OPTIONS", "-XX:+AlwaysPreTouch") : Map.of();
+            Suite.isFull() ? Map.of("JDK_JAVA_OPTIONS", "-XX:+AlwaysPreTouch") : Map.of();
 
     /** Errors for which OpenSearch also returns a 5xx status: too many buckets, and timeouts of searches that do not allow partial results. */
     private static final Pattern ASKED_FOR = Pattern.compile("too_many_buckets_exception|shard did not answer in time");
 
+    @BeforeAll
+    static void applyEnvironment(LocalCluster cluster) {
+        if (!ENVIRONMENT.isEmpty()) {
+            cluster.nodes().forEach(cluster::killNode);
+            cluster.startNodes(ENVIRONMENT, cluster.nodes().toArray(String[]::new));
+        }
+    }
+
+    /** The second run adds two nodes to the cluster of the first. */
     @ParameterizedTest(name = "{0} data nodes")
     @ValueSource(ints = {1, 3})
-    void randomRequestsCauseNeitherServerErrorsNorCrashes(int dataNodes) throws Exception {
-        long seed = Long.getLong("diagon.seed", ThreadLocalRandom.current().nextLong(1_000_000));
-        System.out.println("-Ddiagon.seed=" + seed + ", " + dataNodes + " data nodes, " + REQUESTS + " requests");
+    void randomRequestsCauseNeitherServerErrorsNorCrashes(int dataNodes, LocalCluster cluster) throws Exception {
+        cluster.startNodes(ENVIRONMENT, names(dataNodes));
+        cluster.awaitNodes(dataNodes);
+        long seed = Suite.seed() + (long) dataNodes * CLIENTS;
         Map<String, String> failures = new ConcurrentHashMap<>();
-        try (LocalCluster cluster = LocalCluster.start(ENVIRONMENT, 1, dataNodes);
-                ExecutorService clients = Executors.newFixedThreadPool(CLIENTS)) {
-            Map<String, Long> processes = cluster.processes();
-            List<RandomRequests> drawn = IntStream.range(0, CLIENTS)
-                    .mapToObj(client -> new RandomRequests(seed + client, String.valueOf((char) ('a' + client))))
-                    .toList();
+        List<HostileRequests> drawn = IntStream.range(0, CLIENTS)
+                .mapToObj(client -> new HostileRequests(seed + client, String.valueOf((char) ('a' + client))))
+                .toList();
+        drawn.forEach(requests -> requests.first().forEach(request -> send(cluster.rest(), request, failures)));
+        try (ExecutorService clients = Executors.newFixedThreadPool(CLIENTS)) {
             Map<String, Long> resident = Map.of();
             for (int round = 1; round <= ROUNDS; round++) {
                 sendAll(cluster, clients, drawn, failures);
-                assertThat(cluster.processes())
+                assertThat(cluster.crashedNodes())
                         .as("failures before: %s", failures)
-                        .isEqualTo(processes);
+                        .isEmpty();
                 if (round <= ROUNDS - ROUNDS_FOR_MEMORY) {
                     restart(cluster, dataNodes);
-                    processes = cluster.processes();
                 } else if (round == ROUNDS - ROUNDS_FOR_MEMORY + 1) {
                     resident = residentOnceEmpty(cluster);
                 } else if (round == ROUNDS) {
@@ -78,15 +89,22 @@ class RandomRequestsTest {
         assertThat(failures).isEmpty();
     }
 
+    private static String[] names(int dataNodes) {
+        return IntStream.range(0, dataNodes).mapToObj(node -> "data-node-" + node).toArray(String[]::new);
+    }
+
     /** Sends the requests of one round with all clients. */
     private static void sendAll(
-            LocalCluster cluster, ExecutorService clients, List<RandomRequests> drawn, Map<String, String> failures)
+            LocalCluster cluster, ExecutorService clients, List<HostileRequests> drawn, Map<String, String> failures)
             throws Exception {
         List<Future<?>> sent = new ArrayList<>();
-        for (RandomRequests requests : drawn) {
+        for (HostileRequests requests : drawn) {
             sent.add(clients.submit(() -> {
                 for (int i = 0; i < REQUESTS / ROUNDS / CLIENTS; i++) {
                     send(cluster.rest(), requests.next(), failures);
+                    if (!failures.isEmpty() && !cluster.crashedNodes().isEmpty()) {
+                        return; // each further write would wait a minute for its shard
+                    }
                 }
             }));
         }
@@ -101,7 +119,7 @@ class RandomRequestsTest {
         cluster.rest().send("DELETE", "/_search/point_in_time/_all", "");
         cluster.rest().ok("DELETE", "/*?expand_wildcards=all", "");
         return cluster.processes().entrySet().stream()
-                .collect(Collectors.toMap(Map.Entry::getKey, node -> resident(node.getValue().toString())));
+                .collect(Collectors.toMap(Map.Entry::getKey, node -> resident(node.getValue())));
     }
 
     /** Waits until the memory is free again. Nodes free it when they have closed the shards of deleted indices. */
@@ -112,8 +130,8 @@ class RandomRequestsTest {
         });
     }
 
-    private static long resident(String pid) {
-        try (Stream<String> lines = Files.lines(Path.of("/proc", pid, "status"))) {
+    private static long resident(long pid) {
+        try (Stream<String> lines = Files.lines(Path.of("/proc", Long.toString(pid), "status"))) {
             return lines.filter(line -> line.startsWith("VmRSS:"))
                     .mapToLong(line -> Long.parseLong(line.replaceAll("\\D", "")))
                     .findFirst()
@@ -123,7 +141,7 @@ class RandomRequestsTest {
         }
     }
 
-    private static void send(RestClient rest, RandomRequests.RandomRequest request, Map<String, String> failures) {
+    private static void send(RestClient rest, HostileRequests.Request request, Map<String, String> failures) {
         long start = System.nanoTime();
         RestClient.Response response;
         try {
@@ -157,9 +175,7 @@ class RandomRequestsTest {
 
     /** Restarts all data nodes with kill -9 and waits for green. Sets the number of replicas to 0, because there may be too few nodes for them. */
     private static void restart(LocalCluster cluster, int dataNodes) {
-        String[] nodes = IntStream.range(0, dataNodes)
-                .mapToObj(node -> "data-node-" + node)
-                .toArray(String[]::new);
+        String[] nodes = names(dataNodes);
         Stream.of(nodes).forEach(cluster::killNode);
         cluster.startNodes(ENVIRONMENT, nodes);
         RestClient rest = cluster.rest();

@@ -2,17 +2,26 @@ package io.diagon.comparison;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.diagon.benchmarks.cluster.Endpoint;
-import java.io.IOException;
-import java.net.http.HttpResponse;
-import java.nio.file.Files;
-import java.nio.file.Path;
+import io.diagon.comparison.generators.RandomCompletions;
+import io.diagon.comparison.generators.RandomDocuments;
+import io.diagon.comparison.generators.RandomInnerHits;
+import io.diagon.comparison.generators.RandomJoinSearches;
+import io.diagon.comparison.generators.RandomQueries;
+import io.diagon.comparison.generators.RandomScriptSearches;
+import io.diagon.comparison.generators.RandomSearches;
+import io.diagon.comparison.generators.RandomSource;
+import io.diagon.comparison.generators.RandomTermsSearches;
+import io.diagon.comparison.generators.RandomTexts;
+import io.diagon.testing.LocalCluster;
+import io.diagon.testing.RestClient;
+import io.diagon.testing.RestClient.Response;
+import io.diagon.testing.Suite;
+import io.diagon.testing.UsesCluster;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Random;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -29,12 +38,12 @@ import tools.jackson.databind.node.ObjectNode;
  * A user with random document-level and field-level rules gets the responses of an index that has only the visible documents and fields. That index is in
  * a second cluster, so that it can have the same name.
  */
+@UsesCluster(dataNodes = 1)
 class RandomRolesTest {
     private static final int DOCUMENTS = 300;
-    private static final int ROLES =
-            Integer.getInteger("diagon.roles", "full".equals(System.getProperty("diagon.tests")) ? 60 : 8);
-    private static final int SEARCHES_PER_ROLE = 200;
-    private static final long SEED = Long.getLong("diagon.seed", 42);
+    private static final int ROLES = Integer.getInteger("diagon.roles", Suite.volume(4, 60));
+    private static final int SEARCHES_PER_ROLE = Suite.volume(60, 200);
+    private static final long SEED = Suite.seed();
     private static final String API = "/_plugins/_security/api/";
     private static final String INDEX = "/random1";
     private static final JsonMapper JSON = JsonMapper.builder().build();
@@ -42,37 +51,36 @@ class RandomRolesTest {
     /** These members name a node, an index by its id, or a time. */
     private static final List<String> NOT_COMPARED = List.of("took", "_node", "node", "index_uuid");
 
-    private static SearchServer secure;
-    private static SearchServer reference;
-    private static Endpoint user;
+    private static LocalCluster secure;
+    private static RestClient reference;
+    private static RestClient user;
 
-    private final Random random = new Random(SEED);
-    private final List<String> differences = new ArrayList<>();
+    private final RandomSource random = RandomSource.avoidingDifferences(SEED);
+    private final DifferenceReport report = new DifferenceReport();
     private int answered;
 
     /** @param queries one for each role of the user */
     private record Rules(List<Object> queries, List<String> hiddenFields) {}
 
     @BeforeAll
-    static void start() throws Exception {
-        secure = DiagonServer.start(1, "--secure");
-        reference = StandaloneServer.start();
-        secure.endpoint()
-                .send(
+    static void start(LocalCluster cluster) {
+        secure = LocalCluster.startSecure(1);
+        reference = cluster.rest();
+        secure.rest()
+                .ok(
                         "PUT",
                         API + "internalusers/user",
                         "{\"password\": \"correct horse\", \"backend_roles\": [\"readers\"]}");
-        user = secure.endpoint().as("user", "correct horse");
+        user = new RestClient(secure.rest().base(), new RestClient.Login(secure.admin().tls(), "user", "correct horse"));
     }
 
     @AfterAll
-    static void stop() throws IOException {
+    static void stop() {
         secure.close();
-        reference.close();
     }
 
     @Test
-    void ofQueriesAggregationsAndScripts() throws IOException {
+    void ofQueriesAggregationsAndScripts() {
         RandomQueries queries = new RandomQueries(random);
         List<Supplier<String>> kinds = new ArrayList<>(List.of(
                 new RandomScriptSearches(random)::next,
@@ -115,20 +123,19 @@ class RandomRolesTest {
     }
 
     @Test
-    void ofHighlightsAndCorrections() throws IOException {
+    void ofHighlightsAndCorrections() {
         RandomTexts texts = new RandomTexts(random);
         compareSuggestions("roles-texts", RandomTexts.INDEX, texts::bulk, texts::next);
     }
 
     @Test
-    void ofCompletions() throws IOException {
+    void ofCompletions() {
         RandomCompletions completions = new RandomCompletions(random);
         compareSuggestions("roles-completions", RandomCompletions.INDEX, completions::bulk, completions::next);
     }
 
     private void compareSuggestions(
-            String name, String definition, Function<Integer, String> documents, Supplier<String> searches)
-            throws IOException {
+            String name, String definition, Function<Integer, String> documents, Supplier<String> searches) {
         for (int role = 0; role < ROLES / 4; role++) {
             Supplier<Object> ids = () -> Map.of(
                     "ids",
@@ -145,7 +152,7 @@ class RandomRolesTest {
 
     /** Creates both indices and the roles of the user. The reference gets the hidden documents too and deletes them, so that sequence numbers are equal. */
     private Rules prepare(String definition, String bulk, Supplier<Object> queries, List<String> hiddenFields) {
-        create(secure.endpoint(), definition, bulk);
+        create(secure.rest(), definition, bulk);
         Rules rules = new Rules(new ArrayList<>(), hiddenFields);
         Set<String> visible = new HashSet<>();
         for (String role : List.of("first", "second")) {
@@ -173,24 +180,24 @@ class RandomRolesTest {
             documents.append(line).append('\n');
         });
         create(
-                reference.endpoint(),
+                reference,
                 index.toString(),
                 documents.append(deletions).toString());
         return rules;
     }
 
-    private static void create(Endpoint cluster, String definition, String bulk) {
-        cluster.exchange("DELETE", INDEX, "");
-        cluster.send("PUT", INDEX, definition);
-        assertThat(cluster.send("POST", INDEX + "/_bulk?refresh=true", bulk)).contains("\"errors\":false");
-        cluster.send("POST", INDEX + "/_forcemerge?max_num_segments=1", "");
-        cluster.send("POST", INDEX + "/_refresh", "");
+    private static void create(RestClient cluster, String definition, String bulk) {
+        cluster.send("DELETE", INDEX, "");
+        cluster.ok("PUT", INDEX, definition);
+        cluster.bulk(INDEX + "/_bulk?refresh=true", bulk);
+        cluster.ok("POST", INDEX + "/_forcemerge?max_num_segments=1", "");
+        cluster.ok("POST", INDEX + "/_refresh", "");
     }
 
     /** Returns the ids that the role shows; null if the query is not valid for a role, or if it shows very few or most documents. */
     private static @Nullable List<String> grant(String role, Object query, List<String> hiddenFields) {
-        Endpoint admin = secure.endpoint();
-        JsonNode found = JSON.readTree(admin.exchange(
+        RestClient admin = secure.rest();
+        JsonNode found = JSON.readTree(admin.send(
                         "POST",
                         INDEX + "/_search?allow_partial_search_results=false",
                         JSON.writeValueAsString(Map.of(
@@ -200,7 +207,7 @@ class RandomRolesTest {
                                 false,
                                 "query",
                                 Map.of("constant_score", Map.of("filter", query)))))
-                .body());
+                .text());
         List<String> ids = found.at("/hits/hits")
                 .valueStream()
                 .map(hit -> hit.get("_id").asString())
@@ -216,15 +223,15 @@ class RandomRolesTest {
                 hiddenFields.stream().map(field -> "~" + field).toList());
         if (ids.size() < DOCUMENTS / 50
                 || ids.size() > DOCUMENTS / 2
-                || admin.exchange(
+                || admin.send(
                                         "PUT",
                                         API + "roles/" + role,
                                         JSON.writeValueAsString(Map.of("index_permissions", List.of(permission))))
-                                .statusCode()
+                                .status()
                         >= 300) {
             return null;
         }
-        admin.send("PUT", API + "rolesmapping/" + role, "{\"backend_roles\": [\"readers\"]}");
+        admin.ok("PUT", API + "rolesmapping/" + role, "{\"backend_roles\": [\"readers\"]}");
         return ids;
     }
 
@@ -240,19 +247,19 @@ class RandomRolesTest {
 
     private void compare(Rules rules, String path, String request) {
         String body = request.replace("\"profile\":true", "\"profile\":false"); // refused with document-level rules
-        HttpResponse<String> expected = reference.endpoint().exchange("GET", INDEX + path, body);
-        HttpResponse<String> actual = user.exchange("GET", INDEX + path, body);
-        answered += expected.statusCode() == 200 ? 1 : 0;
-        String difference = actual.statusCode() >= 500 ? "status" : difference("", json(expected), json(actual));
+        Response expected = reference.send("GET", INDEX + path, body);
+        Response actual = user.send("GET", INDEX + path, body);
+        answered += expected.status() == 200 ? 1 : 0;
+        String difference = actual.status() >= 500 ? "status" : difference("", json(expected), json(actual));
         if (difference != null) {
-            differences.add("%s: %s %s%n  Rules    %s%n  Expected %s%n  Actual   %s"
-                    .formatted(difference, path, body, JSON.writeValueAsString(rules), expected.body(), actual.body()));
+            report.add("%s: %s %s%n  Rules    %s%n  Expected %s%n  Actual   %s"
+                    .formatted(difference, path, body, JSON.writeValueAsString(rules), expected.text(), actual.text()));
         }
     }
 
     /** Explanations name the number of a document in its segment, which counts hidden documents. */
-    private static JsonNode json(HttpResponse<String> response) {
-        return JSON.readTree(response.body().replaceAll(" in \\d+\\), result of", "), result of"));
+    private static JsonNode json(Response response) {
+        return JSON.readTree(response.text().replaceAll(" in \\d+\\), result of", "), result of"));
     }
 
     /** Returns the path of the first difference, or null. Sums may differ in their last digits. */
@@ -289,11 +296,8 @@ class RandomRolesTest {
         return container.isArray() ? container.path(Integer.parseInt(name)) : container.path(name);
     }
 
-    private void verify(String name, int count) throws IOException {
-        Files.write(Path.of("testing/comparison/target/" + name + ".differences"), differences);
-        assertThat(differences.size())
-                .as("differences of %d answers with the seed %d, in %s.differences", count, SEED, name)
-                .isZero();
+    private void verify(String name, int count) {
+        report.verify(name);
         assertThat(answered).as("requests that had an answer").isGreaterThan(count * 2 / 3);
     }
 }

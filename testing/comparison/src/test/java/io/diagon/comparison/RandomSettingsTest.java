@@ -26,6 +26,7 @@ import io.diagon.protocol.record.RecordBatch;
 import io.diagon.settings.ClusterSettings;
 import io.diagon.settings.IndexSettings;
 import io.diagon.settings.Setting;
+import io.diagon.testing.Suite;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
@@ -100,7 +101,7 @@ class RandomSettingsTest {
             "", "", "", "nanos", "micros", "ms", "s", " s", "m", "M", "h", "d", "w", "b", "kb", "K", "mb", "gb", "tb",
             "pb", "%");
 
-    private final long seed = System.nanoTime();
+    private final long seed = Suite.seed();
     private final Random random = new Random(seed);
 
     @TempDir

@@ -4,35 +4,54 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 
 /**
- * Compares two responses to a search. Hits that rank equally may have any order, so hits at both ends of the page may differ if they rank equally.
+ * Compares two responses to a search. Each tolerance has the name of an entry in the list of known differences of {@code testing/comparison}. Hits that
+ * rank equally may have any order, so hits at both ends of the page may differ if they rank equally.
  */
-final class AnswerComparison {
-    private static final double SCORE_TOLERANCE = 1e-5;
+public final class AnswerComparison {
     /** For exact values: floating-point sums depend on the order of their parts. */
-    static final double EXACT = 1e-9;
+    public static final double EXACT = 1e-9;
     /** For percentiles and cardinality, which are approximate. */
-    static final double APPROXIMATE = 0.05;
-
-    /** Diagon's error bounds may be smaller. OpenSearch adds {@code meta} to filters without documents. */
-    private static final Set<String> NOT_COMPARED = Set.of("doc_count_error_upper_bound", "meta");
-
-    /** Members of a hit that {@link #ranksLike} compares or that name a node, and the explanation, whose texts differ. */
-    private static final Set<String> NOT_COMPARED_IN_HITS = Set.of("_score", "sort", "_explanation", "_node");
+    public static final double APPROXIMATE = 0.05;
 
     private final double tolerance;
+    private final double scoreTolerance;
+    private final Predicate<String> tolerates;
+    private final Set<String> notCompared = new HashSet<>();
 
-    /** @param tolerance relative difference that aggregation values may have */
+    /** Members of a hit that {@link #ranksLike} compares or that name a node. */
+    private final Set<String> notComparedInHits = new HashSet<>(Set.of("_score", "sort", "_node"));
+
+    /** Tolerates all known differences. */
     AnswerComparison(double tolerance) {
-        this.tolerance = tolerance;
+        this(tolerance, _ -> true);
+    }
+
+    /**
+     * @param tolerance relative difference that aggregation values may have
+     * @param tolerates whether the known difference with this name is tolerated
+     */
+    public AnswerComparison(double tolerance, Predicate<String> tolerates) {
+        this.tolerance = tolerates.test(tolerance > EXACT ? "approximate-aggregations" : "last-digits-of-sums") ? tolerance : 0;
+        this.scoreTolerance = tolerates.test("last-digits-of-scores") ? 1e-5 : 0;
+        this.tolerates = tolerates;
+        if (tolerates.test("doc-count-error")) {
+            notCompared.add("doc_count_error_upper_bound");
+        }
+        if (tolerates.test("meta-of-empty-filters")) {
+            notCompared.add("meta");
+        }
+        if (tolerates.test("texts-of-explanations")) {
+            notComparedInHits.add("_explanation");
+        }
     }
 
     /** Returns the first difference, or null. */
-    @Nullable
-    String difference(JsonNode theirs, JsonNode ours) {
+    public @Nullable String difference(JsonNode theirs, JsonNode ours) {
         if (!sameFailures(theirs.path("_shards"), ours.path("_shards"))) {
             return "_shards.failed";
         }
@@ -50,24 +69,16 @@ final class AnswerComparison {
      * OpenSearch does not run the rest of a search on a shard whose query matches nothing, if it knows that another shard answers. So a sort or a
      * rescore that is wrong for this shard fails in Diagon only.
      */
-    private static boolean sameFailures(JsonNode theirs, JsonNode ours) {
+    private boolean sameFailures(JsonNode theirs, JsonNode ours) {
         int more = ours.path("failed").asInt(0) - theirs.path("failed").asInt(0);
         boolean areWrongQueries = ours.path("failures").values().stream()
                 .noneMatch(failure -> failure.at("/reason/type").asString().startsWith("shard_"));
-        return more == 0 || (more > 0 && areWrongQueries && theirs.path("total").asInt(0) > 1);
-    }
-
-    /** A total with the relation {@code gte} is a lower bound. */
-    private static boolean sameTotal(JsonNode theirs, JsonNode ours) {
-        boolean theirsAll = theirs.path("relation").asString("").equals("eq");
-        boolean oursAll = ours.path("relation").asString("").equals("eq");
-        long difference = theirs.path("value").asLong() - ours.path("value").asLong();
-        return theirsAll == oursAll ? !theirsAll || difference == 0 : theirsAll ? difference >= 0 : difference <= 0;
+        return more == 0 || (more > 0 && areWrongQueries && theirs.path("total").asInt(0) > 1 && tolerates.test("failure-of-shard-without-matches"));
     }
 
     /** Compares the hits of a search, of {@code inner_hits} or of {@code top_hits}. */
     private @Nullable String hits(String path, JsonNode theirs, JsonNode ours) {
-        if (!sameTotal(theirs.path("total"), ours.path("total"))) {
+        if (!theirs.path("total").equals(ours.path("total"))) {
             return path + ".total " + theirs.path("total") + " and " + ours.path("total");
         }
         JsonNode theirHits = theirs.path("hits");
@@ -80,7 +91,8 @@ final class AnswerComparison {
         }
         for (int i = 0; i < theirHits.size(); i++) {
             JsonNode hit = ours.path("hits").get(i);
-            if (!ranksLike(theirHits.get(i), hit)) {
+            boolean mayDiffer = identity(hit).equals(identity(theirHits.get(i))) || tolerates.test("order-of-equal-hits");
+            if (!mayDiffer || !ranksLike(theirHits.get(i), hit)) {
                 return "the rank of " + path + "." + i;
             }
             if (!hit.has("_id")) {
@@ -94,7 +106,7 @@ final class AnswerComparison {
                 continue;
             }
             String within = sortedLike(same.path("sort"), hit.path("sort")) && scoredLike(same, hit, "_score")
-                    ? members(path + "." + i, same, hit, NOT_COMPARED_IN_HITS)
+                    ? members(path + "." + i, same, hit, notComparedInHits)
                     : "the rank of " + path + "." + i;
             if (within != null) {
                 return within;
@@ -108,13 +120,13 @@ final class AnswerComparison {
     }
 
     /** Scores do not matter for the rank if there is a sort. */
-    private static boolean ranksLike(JsonNode one, JsonNode other) {
+    private boolean ranksLike(JsonNode one, JsonNode other) {
         return one.has("sort")
                 ? sortedLike(one.path("sort"), other.path("sort"))
                 : !other.has("sort") && scoredLike(one, other, "_score");
     }
 
-    private static boolean sortedLike(JsonNode one, JsonNode other) {
+    private boolean sortedLike(JsonNode one, JsonNode other) {
         if (one.size() != other.size()) {
             return false;
         }
@@ -122,7 +134,7 @@ final class AnswerComparison {
             JsonNode a = one.get(i);
             JsonNode b = other.get(i);
             boolean scores = a.isFloatingPointNumber() && b.isFloatingPointNumber();
-            if (scores ? !close(a.asDouble(), b.asDouble(), SCORE_TOLERANCE) : !a.equals(b)) {
+            if (scores ? !close(a.asDouble(), b.asDouble(), scoreTolerance) : !a.equals(b)) {
                 return false;
             }
         }
@@ -144,23 +156,23 @@ final class AnswerComparison {
         return null;
     }
 
-    private static boolean scoredLike(JsonNode one, JsonNode other, String member) {
-        return close(one.path(member).asDouble(-1), other.path(member).asDouble(-1), SCORE_TOLERANCE);
+    private boolean scoredLike(JsonNode one, JsonNode other, String member) {
+        return close(one.path(member).asDouble(-1), other.path(member).asDouble(-1), scoreTolerance);
     }
 
     private @Nullable String values(String path, JsonNode theirs, JsonNode ours) {
         if (theirs.isNumber() && ours.isNumber()) {
-            double allowed = path.endsWith("score") ? SCORE_TOLERANCE : tolerance;
+            double allowed = path.endsWith("score") ? scoreTolerance : tolerance;
             return close(theirs.asDouble(), ours.asDouble(), allowed) ? null : path + " " + theirs + " and " + ours;
         }
-        if (path.endsWith(".options")) {
+        if (path.endsWith(".options") && tolerates.test("order-of-equal-suggestions")) {
             return options(path, theirs, ours);
         }
         boolean array = theirs.isArray() && theirs.size() != ours.size();
         if (theirs.getNodeType() != ours.getNodeType() || array) {
             return path + " " + theirs + " and " + ours;
         }
-        if (path.endsWith("matched_queries")) {
+        if (path.endsWith("matched_queries") && tolerates.test("order-of-matched-queries")) {
             return new HashSet<>(theirs.values()).equals(new HashSet<>(ours.values())) ? null : path;
         }
         if (theirs.isArray()) {
@@ -172,21 +184,21 @@ final class AnswerComparison {
             }
             return null;
         }
-        if (theirs.has("bg_count") && theirs.path("score").equals(ours.path("score"))) {
-            return null; // significant terms that rank equally may have any order
+        if (theirs.has("bg_count") && theirs.path("score").equals(ours.path("score")) && tolerates.test("order-of-equal-significant-terms")) {
+            return null;
         }
         if (theirs.path("hits").isArray()) {
             return hits(path, theirs, ours);
         }
         return theirs.isObject()
-                ? members(path, theirs, ours, NOT_COMPARED)
+                ? members(path, theirs, ours, notCompared)
                 : theirs.equals(ours) ? null : path + " " + theirs + " and " + ours;
     }
 
-    private @Nullable String members(String path, JsonNode theirs, JsonNode ours, Set<String> notCompared) {
+    private @Nullable String members(String path, JsonNode theirs, JsonNode ours, Set<String> leftOut) {
         Set<String> names = new HashSet<>(theirs.propertyNames());
         names.addAll(ours.propertyNames());
-        names.removeAll(notCompared);
+        names.removeAll(leftOut);
         for (String name : names) {
             String within = values(path + "." + name, theirs.path(name), ours.path(name));
             if (within != null) {

@@ -9,9 +9,9 @@ import java.util.List;
 import java.util.Map;
 
 /** An OpenSearch cluster with the unchanged distribution. */
-final class OpenSearchServer extends ProcessServer {
+public final class OpenSearchServer extends ProcessServer {
     /** Where {@code testing/benchmarks/opensearch/pom.xml} unpacks the distribution. */
-    static final Path DISTRIBUTION = Path.of("testing/benchmarks/opensearch/target/opensearch");
+    public static final Path DISTRIBUTION = Path.of("testing/benchmarks/opensearch/target/opensearch");
 
     private static final String NOBODY = "nobody";
 
@@ -25,6 +25,18 @@ final class OpenSearchServer extends ProcessServer {
     }
 
     static OpenSearchServer start(Path distribution, int nodes, String heap) throws IOException, InterruptedException {
+        return launch(distribution, nodes, "-Xms" + heap + " -Xmx" + heap);
+    }
+
+    /**
+     * Starts one node that is cheap for a few thousand requests: without the optimizing compiler, and without threads that collect garbage. Lucene's
+     * hashes get a fixed seed, because some answers depend on them.
+     */
+    public static OpenSearchServer startForTests() throws IOException, InterruptedException {
+        return launch(DISTRIBUTION, 1, "-Xms512m -Xmx512m -XX:TieredStopAtLevel=1 -XX:-UseG1GC -XX:+UseSerialGC -XX:-AlwaysPreTouch -Dtests.seed=1");
+    }
+
+    private static OpenSearchServer launch(Path distribution, int nodes, String options) throws IOException, InterruptedException {
         int[] ports = freePorts(1 + nodes);
         OpenSearchServer server = new OpenSearchServer(Files.createTempDirectory("opensearch-benchmark"), ports[0]);
         List<String> addresses = Arrays.stream(ports)
@@ -33,14 +45,14 @@ final class OpenSearchServer extends ProcessServer {
                 .toList();
         for (int i = 0; i < nodes; i++) {
             // Clients use only the first node, as with Diagon's coordinator.
-            server.startNode(distribution, i, heap, i == 0 ? ports[0] : 0, ports[1 + i], addresses);
+            server.startNode(distribution, i, options, i == 0 ? ports[0] : 0, ports[1 + i], addresses);
         }
         server.awaitStart("/_cluster/health?wait_for_status=yellow&wait_for_nodes=" + nodes);
         return server;
     }
 
     private void startNode(
-            Path distribution, int number, String heap, int httpPort, int transportPort, List<String> addresses)
+            Path distribution, int number, String options, int httpPort, int transportPort, List<String> addresses)
             throws IOException, InterruptedException {
         Path home = directory().resolve("node-" + number);
         run("cp", "-r", distribution.toString(), home.toString());
@@ -66,7 +78,7 @@ final class OpenSearchServer extends ProcessServer {
                         "OPENSEARCH_JAVA_HOME",
                         System.getProperty("java.home"),
                         "OPENSEARCH_JAVA_OPTS",
-                        "-Xms" + heap + " -Xmx" + heap));
+                        options));
         start(builder);
     }
 

@@ -17,6 +17,7 @@ abstract class ProcessServer implements SearchServer {
     private static final long START_SECONDS = 120;
 
     private final Path directory;
+    private final String url;
     private final Endpoint endpoint;
     private final List<ProcessBuilder> commands = new ArrayList<>();
     private final List<Process> processes = new ArrayList<>();
@@ -24,7 +25,8 @@ abstract class ProcessServer implements SearchServer {
     /** @param port HTTP port */
     ProcessServer(Path directory, int port) {
         this.directory = directory;
-        this.endpoint = new Endpoint("http://127.0.0.1:" + port);
+        this.url = "http://127.0.0.1:" + port;
+        this.endpoint = new Endpoint(url);
     }
 
     static int[] freePorts(int count) throws IOException {
@@ -38,6 +40,10 @@ abstract class ProcessServer implements SearchServer {
             socket.close();
         }
         return ports;
+    }
+
+    public String url() {
+        return url;
     }
 
     Path directory() {

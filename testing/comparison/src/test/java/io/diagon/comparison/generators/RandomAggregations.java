@@ -3,7 +3,6 @@ package io.diagon.comparison.generators;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Random;
 import java.util.stream.Stream;
 
 /** Random aggregations with exact results over {@link RandomDocuments}. */
@@ -11,7 +10,7 @@ final class RandomAggregations extends RandomParts {
     private final RandomQueries queries;
     private final RandomPipelines pipelines;
 
-    RandomAggregations(Random random, RandomQueries queries) {
+    RandomAggregations(RandomSource random, RandomQueries queries) {
         super(random);
         this.queries = queries;
         this.pipelines = new RandomPipelines(random);
@@ -53,8 +52,8 @@ final class RandomAggregations extends RandomParts {
                 if (random.nextBoolean()) {
                     aggregation.put(one(List.of("min", "max", "stats")), Map.of("field", "at"));
                 } else {
-                    // geo_bounds in a bucket without documents fails in OpenSearch.
-                    aggregation.put(depth == 2 ? "geo_bounds" : "geo_centroid", Map.of("field", "place"));
+                    boolean hasBounds = (depth == 2 || !random.avoids("geo-bounds-without-documents")) && random.nextBoolean();
+                    aggregation.put(hasBounds ? "geo_bounds" : "geo_centroid", Map.of("field", "place"));
                 }
             }
             case 6, 7, 8 -> aggregation.put("terms", terms());
@@ -92,13 +91,11 @@ final class RandomAggregations extends RandomParts {
         }
         if (kind > 5 && random.nextInt(2) == 0) {
             Map<String, Object> some = some(depth - 1);
-            if (kind >= 9 && kind <= 11) {
-                // In a histogram without documents, date ranges have no bounds (docs/compatibility.md).
+            if (kind >= 9 && kind <= 11 && random.avoids("date-range-in-empty-histogram")) {
                 some.values().removeIf(sub -> ((Map<?, ?>) sub).containsKey("date_range"));
             }
-            // OpenSearch accepts bucket_sort in a single bucket, and then fails.
             boolean hasOneBucket = aggregation.containsKey("filter") || aggregation.containsKey("missing");
-            if (!hasOneBucket && random.nextInt(3) == 0) {
+            if (!(hasOneBucket && random.avoids("bucket-sort-in-single-bucket")) && random.nextInt(3) == 0) {
                 boolean emptyBuckets = kind >= 9
                         && kind <= 11
                         && !aggregation.toString().contains("min_doc_count=1")
@@ -121,13 +118,14 @@ final class RandomAggregations extends RandomParts {
     }
 
     private void distribution(Map<String, Object> aggregation) {
+        String field = oneAvoiding("hdr-with-negative-values", List.of("price"), List.of("number"));
         switch (random.nextInt(3)) {
             case 0 ->
                 aggregation.put(
-                        "percentiles", some(3, Map.of("field", "price", "hdr", Map.of()), p("keyed", () -> false)));
+                        "percentiles", some(3, Map.of("field", field, "hdr", Map.of()), p("keyed", () -> false)));
             case 1 ->
                 aggregation.put(
-                        "percentile_ranks", Map.of("field", "price", "values", List.of(5, 50), "hdr", Map.of()));
+                        "percentile_ranks", Map.of("field", field, "values", List.of(5, 50), "hdr", Map.of()));
             default ->
                 aggregation.put(
                         "weighted_avg",

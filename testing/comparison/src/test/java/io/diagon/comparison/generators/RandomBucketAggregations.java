@@ -3,27 +3,23 @@ package io.diagon.comparison.generators;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Random;
 
-/**
- * Random bucket aggregations whose keys are combinations of values or depend on the data. OpenSearch counts a document with several values in the
- * same bucket of {@code composite} several times, so the fields have one value.
- */
+/** Random bucket aggregations whose keys are combinations of values or depend on the data. */
 final class RandomBucketAggregations extends RandomParts {
     private static final int ALL = 10_000;
     private static final List<String> SINGLE = List.of("price", "flag", "address", "at", "name.raw");
 
     private final RandomQueries queries;
 
-    RandomBucketAggregations(Random random, RandomQueries queries) {
+    RandomBucketAggregations(RandomSource random, RandomQueries queries) {
         super(random);
         this.queries = queries;
     }
 
-    /** @param top whether the aggregation is not in another one */
+    /** @param top whether the aggregation is not in another one, as {@code global} and {@code composite} require */
     Map<String, Object> one(boolean top) {
         Map<String, Object> aggregation = new HashMap<>();
-        switch (top ? random.nextInt(7) : 0) {
+        switch (top ? random.nextInt(7) : innerKind()) {
             case 0 ->
                 aggregation.put(
                         "multi_terms",
@@ -66,6 +62,12 @@ final class RandomBucketAggregations extends RandomParts {
         return aggregation;
     }
 
+    private int innerKind() {
+        return random.nextBoolean()
+                ? oneAvoiding("metrics-in-buckets-that-share-documents", List.of(0), List.of(1, 2))
+                : oneAvoiding("ip-range-without-documents", List.of(0), List.of(3));
+    }
+
     private Map<String, Object> composite() {
         return Map.of(
                 "sources", List.of(Map.of("a", source()), Map.of("b", source())), "size", one(List.of(1, 5, 50, ALL)));
@@ -85,11 +87,11 @@ final class RandomBucketAggregations extends RandomParts {
             }
             case 1 -> {
                 type = "histogram";
-                values = some(3, Map.of("field", "price", "interval", one(List.of(5, 7.5))));
+                values = some(3, Map.of("field", oneAvoiding("composite-with-several-values", List.of("price"), List.of("number")), "interval", one(List.of(5, 7.5))));
             }
             default -> {
                 type = "terms";
-                values = some(3, Map.of("field", one(SINGLE)));
+                values = some(3, Map.of("field", oneAvoiding("composite-with-several-values", SINGLE, List.of("tag"))));
             }
         }
         values.putAll(some(

@@ -2,27 +2,24 @@ package io.diagon.comparison.generators;
 
 import java.util.List;
 import java.util.Map;
-import java.util.Random;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import tools.jackson.databind.json.JsonMapper;
 
 /** Random inputs of completion fields, and the beginnings that they complete. */
-final class RandomCompletions extends RandomParts {
+public final class RandomCompletions extends RandomParts {
     private static final List<String> KINDS = List.of("book", "film", "song");
     private static final List<String> CELLS = List.of("u33d", "u33db", "u09t", "r3gx");
-    private static final JsonMapper JSON = JsonMapper.builder().build();
 
-    static final String INDEX = """
+    public static final String INDEX = """
         {"settings": {"number_of_shards": 2, "number_of_replicas": 0}, "mappings": {"properties": {
           "whole": {"type": "completion"}, "exact": {"type": "completion", "analyzer": "keyword", "preserve_separators": false},
           "within": {"type": "completion", "contexts": [{"name": "kind", "type": "category"}, {"name": "place", "type": "geo", "precision": 4}]}}}}""";
 
-    RandomCompletions(Random random) {
+    public RandomCompletions(RandomSource random) {
         super(random);
     }
 
-    String bulk(int count) {
+    public String bulk(int count) {
         StringBuilder bulk = new StringBuilder();
         for (int id = 0; id < count; id++) {
             Map<String, Object> contexts =
@@ -35,7 +32,7 @@ final class RandomCompletions extends RandomParts {
                     "within",
                     input(Map.of("contexts", contexts)));
             bulk.append("{\"index\":{\"_id\":\"").append(id).append("\"}}\n");
-            bulk.append(JSON.writeValueAsString(document)).append('\n');
+            bulk.append(json(document)).append('\n');
         }
         return bulk.toString();
     }
@@ -46,7 +43,7 @@ final class RandomCompletions extends RandomParts {
         return input;
     }
 
-    String next() {
+    public String next() {
         String field = one(List.of("whole", "exact", "within"));
         Map<String, Object> completion = some(
                 2, Map.of("field", field), p("size", () -> random.nextInt(1, 20)), p("skip_duplicates", () -> true));
@@ -67,7 +64,7 @@ final class RandomCompletions extends RandomParts {
                             p("unicode_aware", random::nextBoolean)));
         }
         String text = isRegex ? one(List.of("[a-f].*", "(the|qu)i?", "b.+n")) : prefix();
-        return JSON.writeValueAsString(
+        return json(
                 Map.of("suggest", Map.of("s", Map.of(isRegex ? "regex" : "prefix", text, "completion", completion))));
     }
 

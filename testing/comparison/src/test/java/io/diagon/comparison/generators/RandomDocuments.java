@@ -4,13 +4,11 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Random;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import tools.jackson.databind.json.JsonMapper;
 
 /** Random documents with every field type, and with missing and multiple values. There are few distinct values, so that searches match. */
-final class RandomDocuments extends RandomParts {
+public final class RandomDocuments extends RandomParts {
     static final List<String> WORDS = List.of(
             "quick", "quack", "quickly", "brown", "browse", "fox", "foxes", "jump", "jumped", "lazy", "dog", "dogs",
             "the", "over", "river", "rivers", "bank", "go", "Dog's", "x-ray");
@@ -20,7 +18,7 @@ final class RandomDocuments extends RandomParts {
     /** How many documents have the same routing, so that they can be parents and children. */
     private static final int FAMILY = 6;
 
-    static final String MAPPING = """
+    public static final String MAPPING = """
         {"properties": {"title": {"type": "text"}, "body": {"type": "text", "analyzer": "english"}, "tag": {"type": "keyword"},
           "number": {"type": "integer"}, "price": {"type": "double"}, "at": {"type": "date"}, "flag": {"type": "boolean"},
           "join": {"type": "join", "relations": {"question": "answer", "answer": "vote"}},
@@ -30,33 +28,32 @@ final class RandomDocuments extends RandomParts {
             "by": {"type": "keyword"}, "stars": {"type": "integer"}, "words": {"type": "text"}}}, "name": {"type": "text", "fields": {"raw": {"type": "keyword", "ignore_above": 13}}}}}""";
 
     /** Some fields have another type, and others are not mapped, such as the nested ones. */
-    static final String OTHER_MAPPING = """
+    public static final String OTHER_MAPPING = """
         {"dynamic": false, "properties": {"title": {"type": "text"}, "body": {"type": "text", "analyzer": "english"}, "tag": {"type": "keyword"},
           "number": {"type": "long"}, "price": {"type": "double"}, "at": {"type": "date"}, "flag": {"type": "boolean"},
           "address": {"type": "ip"}, "place": {"type": "geo_point"}, "rank": {"type": "rank_feature"}}}""";
 
-    private static final JsonMapper JSON = JsonMapper.builder().build();
 
     private final RandomShapes shapes;
 
-    RandomDocuments(Random random) {
+    public RandomDocuments(RandomSource random) {
         super(random);
         this.shapes = new RandomShapes(random);
     }
 
-    static int routing(int id) {
+    public static int routing(int id) {
         return id / FAMILY;
     }
 
     /** The body of a bulk request with this number of documents. Their ids start at {@code first}. */
-    String bulk(int first, int count) {
+    public String bulk(int first, int count) {
         StringBuilder bulk = new StringBuilder();
         for (int id = first; id < first + count; id++) {
             String routing = "\",\"routing\":\"" + routing(id);
             bulk.append("{\"index\":{\"_id\":\"").append(id).append(routing).append("\"}}\n");
             Map<String, Object> document = document();
             join(document, id);
-            bulk.append(JSON.writeValueAsString(document)).append('\n');
+            bulk.append(json(document)).append('\n');
         }
         return bulk.toString();
     }
@@ -75,7 +72,8 @@ final class RandomDocuments extends RandomParts {
     Map<String, Object> document() {
         Map<String, Object> document = new LinkedHashMap<>();
         document.put("title", text(1 + random.nextInt(6)));
-        maybe(document, "body", () -> "fox " + text(random.nextInt(30)));
+        String token = random.avoids("exists-without-tokens") ? "fox " : "";
+        maybe(document, "body", () -> token + text(random.nextInt(30)));
         maybe(document, "name", () -> text(2));
         maybe(document, "tag", () -> severalOf(() -> one(TAGS)));
         maybe(document, "number", () -> severalOf(() -> random.nextInt(-20, 100)));

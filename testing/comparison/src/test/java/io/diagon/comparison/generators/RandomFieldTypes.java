@@ -3,16 +3,14 @@ package io.diagon.comparison.generators;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Random;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import tools.jackson.databind.json.JsonMapper;
 
 /** Random documents and searches with the field types that {@link RandomDocuments} does not have. */
-final class RandomFieldTypes extends RandomParts {
-    static final String MAPPING = """
+public final class RandomFieldTypes extends RandomParts {
+    public static final String MAPPING = """
         {"properties": {"id": {"type": "integer"},
           "long": {"type": "long"}, "short": {"type": "short"}, "byte": {"type": "byte"}, "unsigned": {"type": "unsigned_long"},
           "float": {"type": "float"}, "half": {"type": "half_float"}, "scaled": {"type": "scaled_float", "scaling_factor": 4},
@@ -25,26 +23,24 @@ final class RandomFieldTypes extends RandomParts {
           "phrases": {"type": "text", "index_phrases": true}, "bytes": {"type": "binary", "doc_values": true}}}""";
     private static final List<String> NUMBERS =
             List.of("long", "short", "byte", "unsigned", "float", "half", "scaled", "count");
-    /** OpenSearch fails to sort by the others when a query matches all documents. */
     private static final List<String> SORTED = List.of("long", "short", "byte", "float", "half", "count", "lower");
 
     private static final List<String> RANGES = List.of("longs", "floats", "doubles", "dates", "addresses");
     private static final List<String> KEYWORDS = List.of("wildcard", "lower");
     private static final List<String> TEXTS = List.of("only", "typed", "phrases");
-    private static final JsonMapper JSON = JsonMapper.builder().build();
 
-    RandomFieldTypes(Random random) {
+    public RandomFieldTypes(RandomSource random) {
         super(random);
     }
 
     /** The body of a bulk request with this number of documents. */
-    String bulk(int count) {
+    public String bulk(int count) {
         return IntStream.range(0, count)
-                .mapToObj(id -> "{\"index\":{\"_id\":\"" + id + "\"}}\n" + JSON.writeValueAsString(document(id)) + "\n")
+                .mapToObj(id -> "{\"index\":{\"_id\":\"" + id + "\"}}\n" + json(document(id)) + "\n")
                 .collect(Collectors.joining());
     }
 
-    private Map<String, Object> document(int id) {
+    Map<String, Object> document(int id) {
         Map<String, Object> document = new HashMap<>(Map.of("id", id));
         NUMBERS.forEach(field -> put(document, field, () -> field.equals("count") ? text(4) : number(field)));
         RANGES.forEach(field -> put(document, field, () -> range(field)));
@@ -98,22 +94,26 @@ final class RandomFieldTypes extends RandomParts {
         };
     }
 
-    String next() {
-        return JSON.writeValueAsString(some(
+    public String next() {
+        return json(some(
                 2,
                 Map.of("size", 50, "query", query(2)),
-                p("sort", () -> List.of(Map.of(one(SORTED), one(List.of("asc", "desc"))), "id")),
-                p("fields", () -> List.of(one(RANGES.subList(0, 3)), one(TEXTS), "short", "bytes")),
+                p("sort", () -> List.of(Map.of(sorted(), one(List.of("asc", "desc"))), "id")),
+                p("fields", () -> List.of(oneAvoiding("format-of-ranges-and-shapes", RANGES.subList(0, 3), RANGES.subList(3, 5)), one(TEXTS), "short", "bytes")),
                 p(
                         "aggs",
                         () -> Map.of("a", Map.of(one(List.of("terms", "value_count")), Map.of("field", counted()))))));
+    }
+
+    private String sorted() {
+        String field = oneAvoiding("sort-by-unsigned-long-and-scaled-float", SORTED, List.of("unsigned", "scaled"));
+        return field.equals("unsigned") && random.avoids("sort-by-several-unsigned-longs") ? "long" : field;
     }
 
     private String counted() {
         return one(List.of("long", "short", "byte", "alias", "count", "lower"));
     }
 
-    /** Keywords are filters, because OpenSearch gives them constant scores. */
     private Map<String, Object> query(int depth) {
         if (depth > 0 && random.nextBoolean()) {
             List<Object> clauses = List.of(query(depth - 1), query(depth - 1));
@@ -139,7 +139,7 @@ final class RandomFieldTypes extends RandomParts {
                 yield Map.of(
                         "bool",
                         Map.of(
-                                "filter",
+                                random.avoids("keyword-scores") ? "filter" : "must",
                                 one(List.of(
                                         Map.of("term", Map.of(field, word)),
                                         Map.of("prefix", Map.of(field, word.substring(0, 2))),
@@ -150,7 +150,7 @@ final class RandomFieldTypes extends RandomParts {
                 String field = one(TEXTS);
                 yield one(List.of(
                         Map.of("match", Map.of(field, text(3))),
-                        Map.of("match_phrase", Map.of("only", text(2))), // see docs/compatibility.md for the others
+                        Map.of("match_phrase", Map.of(random.avoids("scores-of-indexed-phrases") ? "only" : field, text(2))),
                         Map.of("match_bool_prefix", Map.of(field, text(2) + " f"))));
             }
             default ->

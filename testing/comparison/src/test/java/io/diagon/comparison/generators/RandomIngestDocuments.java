@@ -4,7 +4,6 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Random;
 
 /** Draws documents with a field for each kind of text that ingest processors read. */
 final class RandomIngestDocuments extends RandomParts {
@@ -14,7 +13,7 @@ final class RandomIngestDocuments extends RandomParts {
     private static final String SAFARI = "Mozilla/5.0 (iPhone; CPU iPhone OS 16_5 like Mac OS X) AppleWebKit/605.1.15"
             + " (KHTML, like Gecko) Version/16.5 Mobile/15E148 Safari/604.1";
 
-    RandomIngestDocuments(Random random) {
+    RandomIngestDocuments(RandomSource random) {
         super(random);
     }
 

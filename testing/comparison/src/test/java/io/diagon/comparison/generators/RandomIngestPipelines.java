@@ -4,12 +4,11 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Random;
 import tools.jackson.core.json.JsonReadFeature;
 import tools.jackson.databind.json.JsonMapper;
 
 /** Draws random pipelines, with documents, for {@code _ingest/pipeline/_simulate}. */
-final class RandomIngestPipelines extends RandomParts {
+public final class RandomIngestPipelines extends RandomParts {
     private static final JsonMapper JSON = JsonMapper.builder()
             .enable(JsonReadFeature.ALLOW_SINGLE_QUOTES)
             .enable(JsonReadFeature.ALLOW_BACKSLASH_ESCAPING_ANY_CHARACTER)
@@ -40,7 +39,7 @@ final class RandomIngestPipelines extends RandomParts {
             json field=json target_field?=target
             json field=json add_to_root=yes
             kv field=pairs field_split=pair_split value_split=equals target_field?=target prefix?=replacement include_keys?=keys exclude_keys?=keys trim_key?=trimmed trim_value?=trimmed strip_brackets?=flag ignore_missing?=flag
-            csv field=csv target_fields=columns trim=yes separator?=semicolon quote?=quote empty_value?=value ignore_missing?=flag
+            csv field=csv target_fields=columns trim?=flag separator?=semicolon quote?=quote empty_value?=value ignore_missing?=flag
             date field=date formats=formats target_field?=target timezone?=zone output_format?=output
             date_index_name field=date date_formats=formats date_rounding=rounding index_name_prefix?=value_text index_name_format?=month timezone?=zone
             grok field=line patterns=grok trace_match?=flag capture_all_matches?=flag ignore_missing?=flag
@@ -53,7 +52,6 @@ final class RandomIngestPipelines extends RandomParts {
             drop
             """;
 
-    /** Objects that become text are avoided, because their members have another order in OpenSearch. */
     private static final Map<?, ?> VALUES = JSON.readValue("""
             {"flag": [true, false], "yes": [true],
              "field": ["text", "words", "number", "decimal", "flag", "nothing", "numbers", "object.name", "object.list", "words.0", "words.9",
@@ -88,7 +86,7 @@ final class RandomIngestPipelines extends RandomParts {
 
     private final RandomIngestDocuments documents;
 
-    RandomIngestPipelines(Random random) {
+    public RandomIngestPipelines(RandomSource random) {
         super(random);
         documents = new RandomIngestDocuments(random);
     }
@@ -101,6 +99,12 @@ final class RandomIngestPipelines extends RandomParts {
             if (!option[0].endsWith("?") || random.nextInt(3) == 0) {
                 options.put(option[0].replace("?", ""), one((List<?>) VALUES.get(option[1])));
             }
+        }
+        if (parts[0].equals("csv") && random.avoids("csv-with-space-before-empty-column")) {
+            options.put("trim", true);
+        }
+        if (options.containsKey("value") && !random.avoids("object-as-text") && random.nextInt(10) == 0) {
+            options.put("value", "{{object}}");
         }
         if (random.nextInt(4) == 0) {
             options.put("tag", "tag" + random.nextInt(9));
@@ -117,13 +121,13 @@ final class RandomIngestPipelines extends RandomParts {
     }
 
     /** The body of a request. */
-    String next() {
+    public String next() {
         List<Object> processors = new ArrayList<>();
         for (int i = random.nextInt(4); i >= 0; i--) {
             processors.add(processor(true));
         }
         Map<String, ?> named = Map.of("_id", "7", "_routing", "r", "_source", documents.next());
-        return JSON.writeValueAsString(Map.of(
+        return json(Map.of(
                 "pipeline",
                 Map.of("processors", processors),
                 "docs",

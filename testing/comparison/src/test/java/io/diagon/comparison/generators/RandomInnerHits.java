@@ -3,18 +3,14 @@ package io.diagon.comparison.generators;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Random;
-import tools.jackson.databind.json.JsonMapper;
 
 /** Random searches with {@code inner_hits}, {@code top_hits}, {@code collapse} and sorts by nested documents over {@link RandomDocuments}. */
-final class RandomInnerHits extends RandomParts {
-    private static final JsonMapper JSON = JsonMapper.builder().build();
-
-    RandomInnerHits(Random random) {
+public final class RandomInnerHits extends RandomParts {
+    public RandomInnerHits(RandomSource random) {
         super(random);
     }
 
-    String next() {
+    public String next() {
         Map<String, Object> search = some(2, Map.of("size", 1 + random.nextInt(20)), p("_source", () -> false));
         switch (random.nextInt(5)) {
             case 0 -> search.put("query", nested());
@@ -24,7 +20,7 @@ final class RandomInnerHits extends RandomParts {
                 search.putAll(Map.of("query", query(), "collapse", collapse(), "sort", List.of(sort("price"), "_id")));
             default -> search.put("sort", List.of(nestedSort(), sort("price")));
         }
-        return JSON.writeValueAsString(search);
+        return json(search);
     }
 
     private Map<String, Object> query() {
@@ -88,9 +84,10 @@ final class RandomInnerHits extends RandomParts {
         return hits;
     }
 
-    /** OpenSearch merges the equal hits of several shards in any order. */
     private Map<String, Object> uniquelySorted(Map<String, Object> hits) {
-        hits.put("sort", List.of(sort("price"), "_id"));
+        if (random.avoids("order-of-equal-top-hits")) {
+            hits.put("sort", List.of(sort("price"), "_id"));
+        }
         return hits;
     }
 

@@ -3,23 +3,19 @@ package io.diagon.comparison.generators;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Random;
 import java.util.stream.Stream;
-import tools.jackson.databind.json.JsonMapper;
 
 /** Random searches with {@code has_child}, {@code has_parent}, {@code parent_id}, {@code children} and {@code parent} over {@link RandomDocuments}. */
-final class RandomJoinSearches extends RandomParts {
-    private static final JsonMapper JSON = JsonMapper.builder().build();
-
+public final class RandomJoinSearches extends RandomParts {
     private final RandomQueries queries;
 
-    RandomJoinSearches(Random random) {
+    public RandomJoinSearches(RandomSource random) {
         super(random);
         this.queries = new RandomQueries(random);
     }
 
-    String next() {
-        return JSON.writeValueAsString(some(
+    public String next() {
+        return json(some(
                 2,
                 Map.of(
                         "size",
@@ -54,10 +50,9 @@ final class RandomJoinSearches extends RandomParts {
         };
     }
 
-    /** Without fuzzy words, which may expand to other words of the query (docs/compatibility.md). */
     private Map<String, Object> query() {
         return Stream.generate(() -> queries.query(1))
-                .filter(query -> !query.toString().contains("~"))
+                .filter(query -> !(query.toString().contains("~") && random.avoids("fuzzy-words-with-one-term")))
                 .findFirst()
                 .orElseThrow();
     }

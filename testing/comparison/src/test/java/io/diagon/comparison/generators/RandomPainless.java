@@ -2,7 +2,6 @@ package io.diagon.comparison.generators;
 
 import java.util.List;
 import java.util.Map;
-import java.util.Random;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -27,14 +26,14 @@ final class RandomPainless extends RandomParts {
     private final List<String> numbers;
     private final List<String> texts;
 
-    RandomPainless(Random random, List<String> numbers, List<String> texts) {
+    RandomPainless(RandomSource random, List<String> numbers, List<String> texts) {
         super(random);
         this.numbers = numbers;
         this.texts = texts;
     }
 
     /** Expressions over the doc values and the source of {@link RandomDocuments}. */
-    static RandomPainless ofDocuments(Random random) {
+    static RandomPainless ofDocuments(RandomSource random) {
         return new RandomPainless(
                 random,
                 List.of(

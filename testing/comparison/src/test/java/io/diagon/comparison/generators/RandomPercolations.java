@@ -2,44 +2,43 @@ package io.diagon.comparison.generators;
 
 import java.util.List;
 import java.util.Map;
-import java.util.Random;
 import java.util.stream.Stream;
-import tools.jackson.databind.json.JsonMapper;
 
 /** Documents with random queries in a percolator field, and searches that run these queries on {@link RandomDocuments}. */
-final class RandomPercolations extends RandomParts {
-    static final String MAPPING = RandomDocuments.MAPPING.replaceFirst(
+public final class RandomPercolations extends RandomParts {
+    public static final String MAPPING = RandomDocuments.MAPPING.replaceFirst(
             "\\{\"properties\": \\{", "{\"properties\": {\"query\": {\"type\": \"percolator\"}, ");
-    private static final JsonMapper JSON = JsonMapper.builder().build();
+
+    /** The parts of a stored query that together show a difference. */
+    private static final Map<List<String>, String> DIFFERENCES = Map.of(
+            List.of("simple_query_string", "minimum_should_match"), "percolator-misses-matches",
+            List.of("phrase_prefix"), "percolator-misses-matches",
+            List.of("quote_field_suffix"), "percolator-with-quote-field-suffix",
+            List.of("rank_feature"), "percolator-with-rank-features",
+            List.of("_index", "\"missing\""), "error-beside-clause-without-matches",
+            List.of("random_score"), "percolator-with-random-score",
+            List.of("\"index\":"), "percolator-with-terms-lookup",
+            List.of("more_like_this", "\"routing\""), "percolator-with-more-like-this");
 
     private final RandomQueries queries;
     private final RandomDocuments documents;
 
-    RandomPercolations(Random random) {
+    public RandomPercolations(RandomSource random) {
         super(random);
         this.queries = new RandomQueries(random);
         this.documents = new RandomDocuments(random);
     }
 
-    String query() {
+    public String query() {
         Map<String, Object> query = queries.query(random.nextInt(3));
         String tag = one(RandomDocuments.TAGS);
-        String text = JSON.writeValueAsString(query);
-        // OpenSearch's percolator misses matches of some queries, and does not know the features of rank_features. Its
-        // random scores differ
-        // (docs/compatibility.md).
-        boolean differs = (text.contains("simple_query_string") && text.contains("minimum_should_match"))
-                || text.contains("phrase_prefix")
-                || text.contains("quote_field_suffix")
-                || text.contains("rank_feature")
-                || (text.contains("_index") && text.contains("\"missing\""))
-                || text.contains("random_score")
-                || text.contains("\"index\":")
-                || (text.contains("more_like_this") && text.contains("\"routing\""));
-        return JSON.writeValueAsString(Map.of("query", differs ? Map.of("match_all", Map.of()) : query, "tag", tag));
+        String text = json(query);
+        boolean differs = DIFFERENCES.entrySet().stream()
+                .anyMatch(parts -> parts.getKey().stream().allMatch(text::contains) && random.avoids(parts.getValue()));
+        return json(Map.of("query", differs ? Map.of("match_all", Map.of()) : query, "tag", tag));
     }
 
-    String next() {
+    public String next() {
         Map<String, Object> percolate = Map.of(
                 "percolate",
                 Map.of(
@@ -52,16 +51,14 @@ final class RandomPercolations extends RandomParts {
         Map<String, Object> query = random.nextBoolean()
                 ? percolate
                 : Map.of("bool", Map.of("filter", Map.of("term", Map.of("tag", "red")), "must", percolate));
-        return JSON.writeValueAsString(Map.of("size", 2000, "query", query));
+        return json(Map.of("size", 2000, "query", query));
     }
 
-    /** OpenSearch counts repeated keywords in the scores of single documents only. */
     private Map<String, Object> document() {
         Map<String, Object> document = documents.document();
-        document.computeIfPresent(
-                "tag",
-                (name, value) ->
-                        value instanceof List<?> tags ? tags.stream().distinct().toList() : value);
+        if (document.get("tag") instanceof List<?> tags && random.avoids("percolator-with-repeated-keywords")) {
+            document.put("tag", tags.stream().distinct().toList());
+        }
         return document;
     }
 }

@@ -2,11 +2,10 @@ package io.diagon.comparison.generators;
 
 import java.util.List;
 import java.util.Map;
-import java.util.Random;
 
 /** Random pipeline aggregations over the buckets of {@link RandomAggregations}. */
 final class RandomPipelines extends RandomParts {
-    RandomPipelines(Random random) {
+    RandomPipelines(RandomSource random) {
         super(random);
     }
 
@@ -42,7 +41,7 @@ final class RandomPipelines extends RandomParts {
                 shared.put("shift", random.nextInt(-2, 3));
                 shared.put("script", "MovingFunctions." + function() + ")");
             }
-            default -> shared.put("model", one(List.of("simple", "linear", "ewma", "holt")));
+            default -> shared.put("model", oneAvoiding("moving-avg-with-minimize", List.of("simple", "linear", "ewma", "holt"), List.of("holt_winters")));
         }
         return Map.of(type, shared);
     }

@@ -3,22 +3,18 @@ package io.diagon.comparison.generators;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Random;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Random {@code intervals} and span queries over {@link RandomDocuments}. */
 final class RandomPositionQueries extends RandomParts {
-    /** Their analyzer keeps all words. OpenSearch may fail if a rule has no token (docs/compatibility.md). */
-    private static final List<String> FIELDS = List.of("title", "name");
-
-    RandomPositionQueries(Random random) {
+    RandomPositionQueries(RandomSource random) {
         super(random);
     }
 
     Map<String, Object> query() {
-        String field = one(FIELDS);
+        String field = field();
         return random.nextBoolean()
                 ? Map.of("intervals", Map.of(field, rule(random.nextInt(3))))
                 : span(field, random.nextInt(3));
@@ -42,7 +38,7 @@ final class RandomPositionQueries extends RandomParts {
                                         Map.of("query", words(1 + random.nextInt(3))),
                                         p("max_gaps", () -> random.nextInt(4)),
                                         p("mode", this::mode),
-                                        p("use_field", () -> one(FIELDS)))));
+                                        p("use_field", () -> field()))));
             case 5 -> Map.of("any_of", withFilter(depth, Map.of("intervals", several(() -> rule(depth - 1)))));
             default ->
                 Map.of(
@@ -81,7 +77,7 @@ final class RandomPositionQueries extends RandomParts {
     private Map<String, Object> span(String field, int depth) {
         Supplier<Map<String, Object>> inner = () -> span(field, depth - 1);
         return switch (depth > 0 ? random.nextInt(-1, 10) : 8 + random.nextInt(4)) {
-            case -1 -> Map.of("field_masking_span", Map.of("query", span(one(FIELDS), depth - 1), "field", field));
+            case -1 -> Map.of("field_masking_span", Map.of("query", span(field(), depth - 1), "field", field));
             case 0, 1, 2, 3 ->
                 Map.of(
                         "span_near",
@@ -120,6 +116,11 @@ final class RandomPositionQueries extends RandomParts {
 
     private static <T> List<T> several(Supplier<T> each) {
         return Stream.of(each.get(), each.get()).toList();
+    }
+
+    /** The analyzer of {@code body} removes stop words. */
+    private String field() {
+        return oneAvoiding("intervals-without-tokens", List.of("title", "name"), List.of("body"));
     }
 
     private String word() {

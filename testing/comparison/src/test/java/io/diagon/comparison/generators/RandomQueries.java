@@ -1,15 +1,14 @@
 package io.diagon.comparison.generators;
 
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Random;
 import java.util.stream.Stream;
-import tools.jackson.databind.json.JsonMapper;
 
 /** Random queries over {@link RandomDocuments}, of every type and with every parameter. */
-final class RandomQueries extends RandomParts {
+public final class RandomQueries extends RandomParts {
     private static final List<String> TEXTS = List.of("title", "body", "name");
     private static final List<String> FIELDS = List.of(
             "title",
@@ -35,7 +34,7 @@ final class RandomQueries extends RandomParts {
     private final RandomScoreQueries scores;
     private final RandomPositionQueries positions;
 
-    RandomQueries(Random random) {
+    public RandomQueries(RandomSource random) {
         super(random);
         this.strings = new RandomQueryStrings(random);
         this.values = new RandomValueQueries(random);
@@ -43,7 +42,7 @@ final class RandomQueries extends RandomParts {
         this.positions = new RandomPositionQueries(random);
     }
 
-    Map<String, Object> query(int depth) {
+    public Map<String, Object> query(int depth) {
         if (random.nextInt(12) == 0) {
             return positions.query();
         }
@@ -168,7 +167,7 @@ final class RandomQueries extends RandomParts {
                         "wrapper",
                         Map.of(
                                 "query",
-                                JsonMapper.shared().writeValueAsBytes(random.nextBoolean() ? match() : values.term())));
+                                json(random.nextBoolean() ? match() : values.term()).getBytes(StandardCharsets.UTF_8)));
             default -> bool(depth);
         };
     }
@@ -189,9 +188,8 @@ final class RandomQueries extends RandomParts {
                                 one(List.of(one(liked), liked)),
                                 "min_term_freq",
                                 1,
-                                // Which of several terms with the same score are selected is undefined.
                                 "max_query_terms",
-                                1000),
+                                oneAvoiding("more-like-this-equal-terms", List.of(1000), List.of(3))),
                         p("min_doc_freq", () -> random.nextInt(20)),
                         p("max_doc_freq", () -> random.nextInt(400)),
                         p("min_word_length", () -> 4),
@@ -226,8 +224,7 @@ final class RandomQueries extends RandomParts {
 
     private Map<String, Object> match() {
         int words = 1 + random.nextInt(4);
-        // Two words that expand to the same term are scored in another way (docs/compatibility.md).
-        List<Object> fuzziness = words == 1 ? List.of("AUTO", 0, 1) : List.of(0);
+        List<Object> fuzziness = words > 1 && random.avoids("fuzzy-words-with-one-term") ? List.of(0) : List.of("AUTO", 0, 1);
         return field(
                 "match",
                 random.nextInt(6) == 0 ? one(List.of("tag", "name.raw", "missing")) : text(),
@@ -298,7 +295,6 @@ final class RandomQueries extends RandomParts {
         return "query " + random.nextInt(10_000);
     }
 
-    /** Queries on fields that every document has. */
     private Map<String, Object> rewritten() {
         String rewrite = one(List.of(
                 "constant_score",

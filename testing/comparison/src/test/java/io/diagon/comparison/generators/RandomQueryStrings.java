@@ -3,12 +3,10 @@ package io.diagon.comparison.generators;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Random;
 
 /** Random {@code query_string} and {@code simple_query_string} queries. */
 final class RandomQueryStrings extends RandomParts {
-
-    RandomQueryStrings(Random random) {
+    RandomQueryStrings(RandomSource random) {
         super(random);
     }
 
@@ -57,7 +55,7 @@ final class RandomQueryStrings extends RandomParts {
                         case 0 -> "\"" + word() + " " + word() + "\"";
                         case 1 -> "\"" + word() + " " + word() + "\"~2";
                         case 2 -> "(" + word() + " | " + word() + ")";
-                        case 3 -> clauses == 1 ? word() + "~1" : word();
+                        case 3 -> clauses > 1 && random.avoids("fuzzy-words-with-one-term") ? word() : word() + "~1";
                         case 4 -> word().substring(0, 2) + "*";
                         default -> word();
                     });
@@ -83,6 +81,6 @@ final class RandomQueryStrings extends RandomParts {
     }
 
     private String word() {
-        return one(RandomDocuments.WORDS.subList(0, RandomDocuments.WORDS.size() - 2));
+        return one(RandomDocuments.WORDS);
     }
 }

@@ -2,14 +2,13 @@ package io.diagon.comparison.generators;
 
 import java.util.List;
 import java.util.Map;
-import java.util.Random;
 import java.util.stream.Stream;
 
 /** Random queries over {@link RandomDocuments} that compute scores from the values of fields. */
 final class RandomScoreQueries extends RandomParts {
     private final RandomQueries queries;
 
-    RandomScoreQueries(Random random, RandomQueries queries) {
+    RandomScoreQueries(RandomSource random, RandomQueries queries) {
         super(random);
         this.queries = queries;
     }

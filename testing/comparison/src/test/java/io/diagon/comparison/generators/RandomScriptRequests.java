@@ -3,29 +3,28 @@ package io.diagon.comparison.generators;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Random;
 import tools.jackson.databind.json.JsonMapper;
 
 /** Random requests with scripts, templates and search pipelines, besides the searches of {@link RandomScriptSearches}. */
-final class RandomScriptRequests extends RandomParts {
+public final class RandomScriptRequests extends RandomParts {
     private static final JsonMapper JSON = JsonMapper.builder().build();
     private static final String COUNTS = "refresh=true&filter_path=total,updated,deleted,noops";
     private static final String HITS =
             "filter_path=hits.total,hits.hits._id,hits.hits._source,hits.hits.fields,hits.hits._version";
 
     /** Its path selects the members of the response that have to be equal. */
-    record Request(String path, String body) {
+    public record Request(String path, String body) {
         Request(String path, Map<String, ?> body) {
             this(path, JSON.writeValueAsString(body));
         }
     }
 
-    RandomScriptRequests(Random random) {
+    public RandomScriptRequests(RandomSource random) {
         super(random);
     }
 
     /** The indices {@code updated} and {@code copied} must exist, without mappings. */
-    List<Request> next() {
+    public List<Request> next() {
         return switch (random.nextInt(12)) {
             case 0, 1 -> List.of(execute());
             case 2, 3, 4 -> List.of(update());
@@ -195,19 +194,15 @@ final class RandomScriptRequests extends RandomParts {
                                 2,
                                 Map.of("field", one(List.of("title", "number")), "target_field", "renamed"),
                                 p("ignore_missing", () -> true)))));
-        return new Request(
-                "/random3/_search?" + HITS,
-                some(
-                        3,
-                        Map.of(
-                                "sort",
-                                "_id",
-                                "size",
-                                random.nextInt(10),
-                                "search_pipeline",
-                                Map.of("request_processors", request, "response_processors", response)),
-                        p("_source", () -> List.of("t*", "flag")),
-                        p("fields", () -> List.of("title", "number", "flag"))));
+        Map<String, Object> search = some(
+                3,
+                Map.of("sort", "_id", "search_pipeline", Map.of("request_processors", request, "response_processors", response)),
+                p("_source", () -> List.of("t*", "flag")),
+                p("fields", () -> List.of("title", "number", "flag")));
+        if (random.avoids("default-size-in-search-pipeline") || random.nextBoolean()) {
+            search.put("size", random.nextInt(10));
+        }
+        return new Request("/random3/_search?" + HITS, search);
     }
 
     private List<Object> several(List<Object> all) {

@@ -2,23 +2,20 @@ package io.diagon.comparison.generators;
 
 import java.util.List;
 import java.util.Map;
-import java.util.Random;
 import java.util.function.Supplier;
-import tools.jackson.databind.json.JsonMapper;
 
 /** Random searches over {@link RandomDocuments} with scripts in every place that takes one. */
-final class RandomScriptSearches extends RandomParts {
-    private static final JsonMapper JSON = JsonMapper.builder().build();
+public final class RandomScriptSearches extends RandomParts {
     private static final Map<String, Object> HAS_PRICE = Map.of("exists", Map.of("field", "price"));
 
     private final RandomPainless painless;
 
-    RandomScriptSearches(Random random) {
+    public RandomScriptSearches(RandomSource random) {
         super(random);
         this.painless = RandomPainless.ofDocuments(random);
     }
 
-    String next() {
+    public String next() {
         Map<String, Object> search = some(
                 3,
                 Map.of("query", query(2)),
@@ -29,11 +26,10 @@ final class RandomScriptSearches extends RandomParts {
         if (!search.containsKey("sort") && random.nextInt(8) == 0) {
             search.put("rescore", Map.of("window_size", 500, "query", Map.of("rescore_query", query(1))));
         }
-        // OpenSearch explains each clause alone, so a script fails there without the clause that guards it.
-        if (search.toString().contains(HAS_PRICE.toString())) {
+        if (search.toString().contains(HAS_PRICE.toString()) && random.avoids("script-for-excluded-documents")) {
             search.remove("explain");
         }
-        return JSON.writeValueAsString(search);
+        return json(search);
     }
 
     private Map<String, Object> script(String... templates) {

@@ -2,31 +2,39 @@ package io.diagon.comparison.generators;
 
 import java.util.List;
 import java.util.Map;
-import java.util.Random;
 import java.util.stream.Stream;
-import tools.jackson.databind.json.JsonMapper;
 
 /** Random search bodies over {@link RandomDocuments}. */
-final class RandomSearches extends RandomParts {
-    private static final JsonMapper JSON = JsonMapper.builder().build();
+public final class RandomSearches extends RandomParts {
+    /** Parts of queries, each with the difference of its highlights. */
+    private static final Map<String, String> HIGHLIGHT_DIFFERENCES = Map.of(
+            "function_score", "missing-highlights",
+            "cross_fields", "missing-highlights",
+            "combined_fields", "missing-highlights",
+            "more_like_this", "missing-highlights",
+            "intervals", "missing-highlights",
+            "field_masking_span", "highlights-of-masked-fields",
+            "top_terms", "highlights-of-top-terms",
+            "max_expansions", "highlights-beyond-max-expansions",
+            "range={at=", "highlights-beside-empty-date-range");
 
     private final RandomQueries queries;
     private final RandomAggregations aggregations;
 
-    RandomSearches(Random random) {
+    public RandomSearches(RandomSource random) {
         super(random);
         this.queries = new RandomQueries(random);
         this.aggregations = new RandomAggregations(random, queries);
     }
 
-    String next() {
+    public String next() {
         Map<String, Object> search = some(
                 3,
                 Map.of("query", queries.query(2)),
                 p("size", () -> random.nextInt(30)),
                 p("from", () -> random.nextInt(20)),
                 p("sort", this::sort),
-                p("track_total_hits", () -> one(List.of(true, false, 1000))),
+                p("track_total_hits", () -> one(List.of(true, false, 50, 1000))),
                 p("_source", () -> one(List.of(false, List.of("t*"), Map.of("excludes", List.of("body", "name"))))),
                 p("fields", () -> List.of(one(List.of("t*", "number", "place", "review.*", "name*")), "at")),
                 p("aggs", () -> aggregations.some(2)));
@@ -45,44 +53,35 @@ final class RandomSearches extends RandomParts {
                 p("profile", () -> true),
                 p("highlight", () -> Map.of("fields", Map.of("title", Map.of(), "name", Map.of())))));
         if ("_none_".equals(search.get("stored_fields"))) {
-            // They would need the documents, which is an error only if there are hits.
-            search.keySet().removeAll(List.of("fields", "_source"));
+            search.keySet().removeAll(List.of("fields", "_source")); // not allowed
         }
         String query = search.get("query").toString();
-        if (Stream.of(
-                        "function_score",
-                        "cross_fields",
-                        "combined_fields",
-                        "more_like_this",
-                        "intervals",
-                        "field_masking_span",
-                        "top_terms",
-                        "max_expansions",
-                        "range={at=")
-                .anyMatch(query::contains)) {
-            search.remove("highlight"); // OpenSearch may mark other words (docs/compatibility.md)
+        if (HIGHLIGHT_DIFFERENCES.entrySet().stream()
+                .anyMatch(part -> query.contains(part.getKey()) && random.avoids(part.getValue()))) {
+            search.remove("highlight");
         }
-        if (query.startsWith("{range={at=")) {
-            search.remove("min_score"); // a date_histogram of OpenSearch may ignore it (docs/compatibility.md)
+        if (query.startsWith("{range={at=") && random.avoids("date-histogram-with-min-score")) {
+            search.remove("min_score");
         }
         if (!search.containsKey("sort")) {
             search.putAll(some(6, Map.of(), p("rescore", this::rescore)));
         }
         if (search.get("sort") instanceof List<?> sort && random.nextInt(3) == 0) {
             search.remove("from"); // not allowed
-            search.remove("track_total_hits", false); // OpenSearch would skip segments in aggregations
+            if (random.avoids("aggregations-with-search-after")) {
+                search.remove("track_total_hits", false);
+            }
             search.put("search_after", List.of(after(sort.getFirst()), random.nextInt(100), "10.0.1.7"));
         }
-        if (Boolean.FALSE.equals(search.get("track_total_hits"))) {
-            // Without hits, ranges in adjacency_matrix match nothing in OpenSearch (docs/compatibility.md).
+        if (Boolean.FALSE.equals(search.get("track_total_hits")) && random.avoids("adjacency-matrix-without-hits")) {
             search.merge("size", 10, (size, one) -> size.equals(0) ? one : size);
         }
-        return JSON.writeValueAsString(search);
+        return json(search);
     }
 
     private Object docValues() {
         return List.of(
-                one(List.of("tag", "number", "price", "flag", "address", "place")),
+                oneAvoiding("date-nanos-without-format", List.of("tag", "number", "price", "flag", "address", "place"), List.of("precise")),
                 Map.of("field", "at", "format", one(List.of("yyyy-MM-dd", "epoch_millis"))));
     }
 
@@ -104,28 +103,22 @@ final class RandomSearches extends RandomParts {
                                 "missing",
                                 Map.of("order", order(), "unmapped_type", one(List.of("long", "keyword", "double"))));
                     case 7 -> Map.of("_index", Map.of("order", order()));
-                    // OpenSearch never answers if a shard sorts missing nanoseconds in descending order.
-                    case 5 -> Map.of("precise", Map.of("order", "asc"));
+                    case 5 -> Map.of("precise", Map.of("order", oneAvoiding("missing-date-nanos-in-sort", List.of("asc"), List.of("desc"))));
                     case 6 ->
                         Map.of(
                                 "_geo_distance",
                                 some(
                                         2,
-                                        // Around a pole, equal distances differ in the last digit. No document is at
-                                        // the point itself.
-                                        Map.of(
-                                                "place",
-                                                List.of(random.nextInt(-180, 180) + 0.2, random.nextInt(-80, 80))),
+                                        Map.of("place", origin()),
                                         p("order", this::order),
-                                        // The last digit of a mean may differ, and with it the order of equal means.
-                                        p("mode", () -> one(List.of("min", "max"))),
+                                        p("mode", () -> oneAvoiding("last-digits-of-distances", List.of("min", "max"), List.of("avg"))),
                                         p("unit", () -> "km")));
                     case 0 ->
                         Map.of(
                                 "number",
                                 some(
                                         3,
-                                        Map.of("order", order(), "mode", one(List.of("min", "max"))),
+                                        Map.of("order", order(), "mode", oneAvoiding("sort-mode-of-integers", List.of("min", "max"), List.of("avg", "sum", "median"))),
                                         p("numeric_type", () -> one(List.of("long", "double")))));
                     case 1 -> Map.of("tag", Map.of("order", order(), "missing", one(List.of("_first", "_last"))));
                     case 2 -> Map.of("price", Map.of("order", order(), "missing", one(List.of("_first", "_last", 50))));
@@ -139,6 +132,13 @@ final class RandomSearches extends RandomParts {
                     default -> "_score";
                 };
         return List.of(first, Map.of("number", order()), Map.of("address", order()));
+    }
+
+    /** Documents lie on a grid of half degrees. Around a pole, many of them have equal distances. */
+    private Object origin() {
+        double longitude = random.nextInt(-180, 180) + (random.avoids("distance-of-point-to-itself") ? 0.2 : 0);
+        int latitudes = random.avoids("last-digits-of-distances") ? 80 : 90;
+        return List.of(longitude, random.nextInt(-latitudes, latitudes));
     }
 
     private Object after(Object sort) {

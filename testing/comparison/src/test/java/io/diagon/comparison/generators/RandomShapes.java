@@ -3,12 +3,11 @@ package io.diagon.comparison.generators;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Random;
 import java.util.stream.IntStream;
 
 /** Draws shapes as GeoJSON, for documents and queries. Some cross the date line. */
 final class RandomShapes extends RandomParts {
-    RandomShapes(Random random) {
+    RandomShapes(RandomSource random) {
         super(random);
     }
 

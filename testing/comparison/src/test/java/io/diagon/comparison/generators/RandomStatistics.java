@@ -2,31 +2,27 @@ package io.diagon.comparison.generators;
 
 import java.util.List;
 import java.util.Map;
-import java.util.Random;
-import tools.jackson.databind.json.JsonMapper;
 
 /** Random aggregations over {@link RandomDocuments} whose results are approximate, or are exact for a single shard only. */
-final class RandomStatistics extends RandomParts {
-    private static final JsonMapper JSON = JsonMapper.builder().build();
-
+public final class RandomStatistics extends RandomParts {
     private final RandomQueries queries;
 
-    RandomStatistics(Random random) {
+    public RandomStatistics(RandomSource random) {
         super(random);
         this.queries = new RandomQueries(random);
     }
 
-    String next() {
+    public String next() {
         boolean isApproximate = random.nextInt(3) == 0;
         // Approximations of few values differ more.
-        Map<String, Object> query = isApproximate
+        Map<String, Object> query = isApproximate && random.avoids("approximate-aggregations")
                 ? Map.of("range", Map.of("number", Map.of("gte", random.nextInt(-20, 40))))
                 : queries.query(random.nextInt(2));
         Map<String, Object> aggregation = isApproximate ? approximate() : exact();
-        if (aggregation.containsKey("auto_date_histogram") && query.toString().contains("{at=")) {
-            return next(); // OpenSearch takes the interval from the range of the query (docs/compatibility.md)
+        if (aggregation.containsKey("auto_date_histogram") && query.toString().contains("{at=") && random.avoids("interval-of-auto-date-histogram")) {
+            return next();
         }
-        return JSON.writeValueAsString(Map.of("size", 0, "query", query, "aggs", Map.of("a", aggregation)));
+        return json(Map.of("size", 0, "query", query, "aggs", Map.of("a", aggregation)));
     }
 
     private Map<String, Object> approximate() {
@@ -51,16 +47,13 @@ final class RandomStatistics extends RandomParts {
             case 2 ->
                 Map.of(
                         "diversified_sampler",
-                        // With a smaller size, it would take any of the documents that score equally.
-                        Map.of("field", "price", "shard_size", 1000, "max_docs_per_value", 100),
+                        Map.of("field", "price", "shard_size", one(List.of(20, 1000)), "max_docs_per_value", oneAvoiding("diversified-sampler-on-decimals", List.of(100), List.of(1))),
                         "aggs",
                         Map.of("m", Map.of("max", Map.of("field", "number"))));
             case 3 ->
                 Map.of(
                         "variable_width_histogram",
-                        // With fewer buckets, OpenSearch puts documents into the buckets of others
-                        // (docs/compatibility.md).
-                        Map.of("field", "price", "buckets", random.nextInt(11, 30)));
+                        Map.of("field", "price", "buckets", random.nextInt(random.avoids("buckets-of-variable-width-histogram") ? 11 : 2, 30)));
             default ->
                 Map.of(
                         "auto_date_histogram",

@@ -2,20 +2,16 @@ package io.diagon.comparison.generators;
 
 import java.util.List;
 import java.util.Map;
-import java.util.Random;
 import java.util.stream.Stream;
-import tools.jackson.databind.json.JsonMapper;
 
 /** Random searches with {@code terms_set}, {@code sampler}, {@code significant_terms} and {@code significant_text} over {@link RandomDocuments}. */
-final class RandomTermsSearches extends RandomParts {
-    private static final JsonMapper JSON = JsonMapper.builder().build();
-
-    RandomTermsSearches(Random random) {
+public final class RandomTermsSearches extends RandomParts {
+    public RandomTermsSearches(RandomSource random) {
         super(random);
     }
 
-    String next() {
-        return JSON.writeValueAsString(
+    public String next() {
+        return json(
                 random.nextBoolean()
                         ? Map.of("size", 100, "query", termsSet())
                         : Map.of("size", 0, "aggs", Map.of("a", sampler())));
@@ -45,11 +41,8 @@ final class RandomTermsSearches extends RandomParts {
                         Map.of("terms", terms, "minimum_should_match_field", one(List.of("number", "price")))));
     }
 
-    /** Takes all documents, because OpenSearch chooses between equal ones by chance. */
     private Map<String, Object> sampler() {
         boolean isText = random.nextInt(3) == 0;
-        // With several terms, OpenSearch would order equal ones by chance. Without a filter, its background has deleted
-        // and nested documents.
         Map<String, Object> significant = some(
                 2,
                 Map.of(
@@ -62,6 +55,12 @@ final class RandomTermsSearches extends RandomParts {
                         "background_filter",
                         Map.of("range", Map.of("number", Map.of("gte", random.nextInt(-20, 50))))),
                 p("jlh", Map::of));
+        if (!random.avoids("order-of-equal-significant-terms") && random.nextBoolean()) {
+            significant.remove("include");
+        }
+        if (!random.avoids("background-of-significant-terms") && random.nextBoolean()) {
+            significant.remove("background_filter");
+        }
         if (!significant.containsKey("jlh")) {
             significant.putAll(heuristic());
         }
@@ -70,7 +69,7 @@ final class RandomTermsSearches extends RandomParts {
         }
         return Map.of(
                 "sampler",
-                Map.of("shard_size", 1000),
+                Map.of("shard_size", one(List.of(20, 1000))),
                 "aggs",
                 Map.of(
                         "a",

@@ -2,13 +2,11 @@ package io.diagon.comparison.generators;
 
 import java.util.List;
 import java.util.Map;
-import java.util.Random;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import tools.jackson.databind.json.JsonMapper;
 
 /** Random documents with sentences, and searches with highlights and corrections of them. */
-final class RandomTexts extends RandomParts {
+public final class RandomTexts extends RandomParts {
     private static final List<String> MORE_WORDS = List.of(
             "correction",
             "corrections",
@@ -25,9 +23,8 @@ final class RandomTexts extends RandomParts {
             "of");
     private static final List<String> ENDS =
             List.of(". ", "! ", "? ", ", ", "; ", ".\n", " (", ") ", " \"", "\" ", " ");
-    private static final JsonMapper JSON = JsonMapper.builder().build();
 
-    static final String INDEX = """
+    public static final String INDEX = """
         {"settings": {"number_of_shards": 1, "number_of_replicas": 0, "analysis": {
             "filter": {"grams": {"type": "shingle", "max_shingle_size": 3},
                 "synonyms": {"type": "synonym_graph", "synonyms": ["fox, lazy dog", "letter, better sentence, a correction of"]}},
@@ -38,34 +35,33 @@ final class RandomTexts extends RandomParts {
             "stems": {"type": "text", "analyzer": "english", "term_vector": "with_positions_offsets"},
             "grams": {"type": "text", "analyzer": "grams"}, "whole": {"type": "keyword"}}}}}}""";
 
-    RandomTexts(Random random) {
+    public RandomTexts(RandomSource random) {
         super(random);
     }
 
     /** The body of a bulk request with this number of documents. */
-    String bulk(int count) {
+    public String bulk(int count) {
         StringBuilder bulk = new StringBuilder();
         for (int id = 0; id < count; id++) {
             Object text = random.nextInt(4) > 0
                     ? text()
                     : Stream.generate(this::text).limit(random.nextInt(1, 4)).toList();
             bulk.append("{\"index\":{\"_id\":\"").append(id).append("\"}}\n");
-            bulk.append(JSON.writeValueAsString(Map.of("number", id, "text", text)))
+            bulk.append(json(Map.of("number", id, "text", text)))
                     .append('\n');
         }
         return bulk.toString();
     }
 
-    /**
-     * Avoids two bugs on the other side. The sentence iterator of the JDK finds a boundary in {@code U.S.;} only when it moves backwards. After a text
-     * that ends with a matching phrase, the plain highlighter of Lucene does not divide the next text into fragments.
-     */
     private String text() {
-        return Stream.generate(() -> words(random.nextInt(1, 12)) + one(ENDS))
-                        .limit(random.nextInt(1, 20))
-                        .collect(Collectors.joining())
-                        .replace("U.S.;", "U.S.")
-                + " end end";
+        String text = Stream.generate(() -> words(random.nextInt(1, 12)) + one(ENDS))
+                .limit(random.nextInt(1, 20))
+                .collect(Collectors.joining());
+        if (random.avoids("sentence-boundary-after-abbreviation")) {
+            text = text.replace("U.S.;", "U.S.");
+        }
+        // No query matches the last words.
+        return random.avoids("fragments-of-plain-highlighter") ? text + " end end" : text;
     }
 
     private String words(int count) {
@@ -74,8 +70,8 @@ final class RandomTexts extends RandomParts {
                 .collect(Collectors.joining(" "));
     }
 
-    String next() {
-        return JSON.writeValueAsString(
+    public String next() {
+        return json(
                 switch (random.nextInt(7)) {
                     case 0 -> synonyms();
                     case 1, 2 -> suggest();
@@ -117,27 +113,28 @@ final class RandomTexts extends RandomParts {
                     case "unified" -> p("boundary_scanner", () -> one(List.of("word", "sentence")));
                     default -> p("fragmenter", () -> one(List.of("simple", "span")));
                 }));
-        if (!field.equals("text.vectors")) {
+        if (!field.equals("text.vectors") || !random.avoids("max-analyzer-offset-with-term-vectors")) {
             options.putAll(some(6, Map.of(), p("max_analyzer_offset", () -> random.nextInt(1, 300))));
         }
         Object query = query(field);
         if (!type.equals("plain")
-                && field.equals(type.equals("fvh") ? "text.vectors" : "text")
+                && (field.equals(type.equals("fvh") ? "text.vectors" : "text")
+ || (field.equals("text.vectors") && !random.avoids("matched-fields-with-term-vectors")))
                 && random.nextInt(3) == 0) {
             String other = type.equals("fvh") ? "text.stems" : "text.english";
             options.put(
                     "matched_fields",
                     type.equals("fvh") && random.nextBoolean() ? List.of(field, other) : List.of(other));
             query = Map.of("bool", Map.of("should", List.of(query, query(other))));
-            // The choice of tags differs (docs/compatibility.md).
-            options.keySet().removeAll(List.of("pre_tags", "post_tags"));
+            if (random.avoids("tags-of-matched-fields")) {
+                options.keySet().removeAll(List.of("pre_tags", "post_tags"));
+            }
         }
-        if (type.equals("plain") && List.of(query, options).toString().contains("prefix")) {
-            // OpenSearch marks the first part of a word that it cuts (docs/compatibility.md).
+        if (type.equals("plain") && List.of(query, options).toString().contains("prefix") && random.avoids("word-at-max-analyzer-offset")) {
             options.remove("max_analyzer_offset");
         }
-        if (type.equals("plain") && List.of(query, options).toString().contains("match_phrase")) {
-            options.put("fragmenter", "simple"); // the other one depends on earlier hits (docs/compatibility.md)
+        if (type.equals("plain") && List.of(query, options).toString().contains("match_phrase") && random.avoids("fragments-of-plain-highlighter")) {
+            options.put("fragmenter", "simple");
         }
         return Map.of(
                 "size",

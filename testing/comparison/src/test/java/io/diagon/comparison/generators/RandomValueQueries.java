@@ -6,7 +6,6 @@ import java.util.Base64;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Random;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
@@ -14,7 +13,7 @@ import java.util.stream.Stream;
 final class RandomValueQueries extends RandomParts {
     private final RandomShapes shapes;
 
-    RandomValueQueries(Random random) {
+    RandomValueQueries(RandomSource random) {
         super(random);
         this.shapes = new RandomShapes(random);
     }
@@ -73,16 +72,15 @@ final class RandomValueQueries extends RandomParts {
                         "tag",
                         some(
                                 3,
-                                // An empty value matches nothing in OpenSearch (docs/compatibility.md).
-                                Map.of("value", one(List.of("red", "Red", "light blue", "GREEN"))),
+                                Map.of("value", oneAvoiding("empty-term-without-case", List.of("red", "Red", "light blue", "GREEN"), List.of(""))),
                                 p("case_insensitive", random::nextBoolean),
                                 p("boost", () -> 3)));
             case 1 -> field("term", one(List.of("title", "body", "name")), Map.of("value", one(RandomDocuments.WORDS)));
             case 2 -> Map.of("term", Map.of("number", random.nextInt(100)));
-            case 3 ->
-                Map.of(
-                        "constant_score",
-                        Map.of("filter", Map.of("term", Map.of("flag", one(List.of(true, false, "true"))))));
+            case 3 -> {
+                Map<String, Object> flag = Map.of("term", Map.of("flag", one(List.of(true, false, "true"))));
+                yield random.avoids("boolean-scores") ? Map.of("constant_score", Map.of("filter", flag)) : flag;
+            }
             case 4 -> Map.of("term", Map.of("address", one(List.of("10.0.1.7", "10.0.0.0/25", "10.0.2.0/24"))));
             case 5 -> Map.of("term", Map.of("at", "2020-03-0" + random.nextInt(1, 9)));
             default -> Map.of("terms", Map.of("number", List.of(random.nextInt(100), random.nextInt(100), 7)));
@@ -91,6 +89,8 @@ final class RandomValueQueries extends RandomParts {
 
     Map<String, Object> range() {
         int low = random.nextInt(-20, 100);
+        // A reversed range is an error.
+        int high = low + random.nextInt(random.avoids("error-beside-clause-without-matches") ? 2 : -5, 42);
         return switch (random.nextInt(8)) {
             case 6 ->
                 field(
@@ -98,9 +98,7 @@ final class RandomValueQueries extends RandomParts {
                         "span",
                         some(
                                 2,
-                                // A reversed range is an error, but not beside a clause that matches nothing.
-                                bounds(List.of(low, low + 2 + random.nextInt(40))
-                                        .iterator()::next),
+                                bounds(List.of(low, high).iterator()::next),
                                 p("relation", () -> one(List.of("within", "contains", "intersects")))));
             case 7 ->
                 field(

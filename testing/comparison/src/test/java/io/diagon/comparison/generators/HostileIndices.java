@@ -3,11 +3,10 @@ package io.diagon.comparison.generators;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Random;
 import java.util.function.Supplier;
 
 /** Random index settings, analysis settings, mappings, aliases and documents. */
-final class RandomIndices extends RandomValues {
+final class HostileIndices extends HostileValues {
     private static final List<String> TYPES = List.of(
             "text",
             "keyword",
@@ -29,12 +28,16 @@ final class RandomIndices extends RandomValues {
             "nested",
             "nonsense");
 
-    private final RandomQueries queries;
+    private final HostileSearches searches;
+    private final RandomDocuments documents;
+    private final RandomFieldTypes fieldTypes;
     private final String alias;
 
-    RandomIndices(Random random, RandomQueries queries, String alias) {
+    HostileIndices(RandomSource random, HostileSearches searches, String alias) {
         super(random);
-        this.queries = queries;
+        this.searches = searches;
+        this.documents = new RandomDocuments(random);
+        this.fieldTypes = new RandomFieldTypes(random);
         this.alias = alias;
     }
 
@@ -48,56 +51,12 @@ final class RandomIndices extends RandomValues {
         }
         index.put("settings", settings);
         if (!once(4)) {
-            index.put("mappings", once(3) ? Map.of("properties", properties(2)) : usual());
+            index.put("mappings", once(3) ? Map.of("properties", properties(2)) : AllFields.MAPPING);
         }
         if (once(5)) {
             index.put("aliases", Map.of(once(20) ? "" : alias, alias()));
         }
         return index;
-    }
-
-    /** A mapping with a field of every type. The random searches use its field names. */
-    private static Map<String, Object> usual() {
-        Map<String, Object> fields = new LinkedHashMap<>();
-        fields.put(
-                "text",
-                Map.of("type", "text", "fields", Map.of("raw", Map.of("type", "keyword", "ignore_above", 100))));
-        fields.put(
-                "tag",
-                Map.of("type", "keyword", "fields", Map.of("words", Map.of("type", "text", "analyzer", "english"))));
-        Map<String, String> numbers = Map.of(
-                "long",
-                "long",
-                "int",
-                "integer",
-                "short",
-                "short",
-                "byte",
-                "byte",
-                "double",
-                "double",
-                "float",
-                "float",
-                "half",
-                "half_float",
-                "unsigned",
-                "unsigned_long");
-        numbers.forEach((name, type) -> fields.put(name, Map.of("type", type)));
-        fields.put("scaled", Map.of("type", "scaled_float", "scaling_factor", 100));
-        fields.put("day", Map.of("type", "date"));
-        fields.put("flag", Map.of("type", "boolean"));
-        fields.put("address", Map.of("type", "ip"));
-        fields.put(
-                "object",
-                Map.of("properties", Map.of("tag", Map.of("type", "keyword"), "number", Map.of("type", "long"))));
-        fields.put("other", Map.of("type", "alias", "path", "tag"));
-        fields.put("other_text", Map.of("type", "alias", "path", "text"));
-        fields.put("unused", Map.of("type", "keyword"));
-        fields.put("unused_text", Map.of("type", "text"));
-        fields.put("many", Map.of("type", "keyword"));
-        fields.put("hidden", Map.of("type", "keyword", "index", false));
-        fields.put("plain", Map.of("type", "keyword", "doc_values", false));
-        return Map.of("properties", fields);
     }
 
     Map<String, Object> mapping() {
@@ -298,7 +257,7 @@ final class RandomIndices extends RandomValues {
                             "0-1",
                             "default",
                             "best_compression",
-                            "text",
+                            "title",
                             "",
                             odd()));
         }
@@ -309,29 +268,26 @@ final class RandomIndices extends RandomValues {
         return object(
                 0,
                 "filter",
-                (Supplier<?>) () -> queries.query(1),
+                (Supplier<?>) () -> searches.query(1),
                 "routing",
                 (Supplier<?>) this::value,
                 "is_write_index",
                 true);
     }
 
+    /** A valid document, or one with further fields whose values may not fit their types. */
     Map<String, Object> document() {
-        Map<String, Object> document = new LinkedHashMap<>();
-        for (int i = random.nextInt(8); i >= 0; i--) {
-            document.put(field(), once(3) ? some(4, this::value) : fitting());
+        Map<String, Object> document = once(4) ? new LinkedHashMap<>() : documents.document();
+        if (once(3)) {
+            document.putAll(fieldTypes.document(random.nextInt(300)));
         }
-        document.put("text", words());
-        document.put("tag", word());
-        document.put("long", random.nextInt(-100, 100));
+        for (int i = once(2) ? 0 : random.nextInt(1, 9); i > 0; i--) {
+            document.put(field(), once(3) ? some(4, this::value) : valueOrOdd());
+        }
         if (once(10)) {
             document.put(field(), object(2, field(), value(), field(), Map.of(field(), value())));
         }
         return document;
-    }
-
-    private Object fitting() {
-        return once(4) ? odd() : value();
     }
 
     Map<String, Object> analyze() {

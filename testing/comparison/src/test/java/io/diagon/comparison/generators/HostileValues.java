@@ -3,42 +3,11 @@ package io.diagon.comparison.generators;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Random;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /** Draws random names and values. Most are ordinary, some are extreme or invalid. */
-class RandomValues {
-    private static final List<String> FIELDS = List.of(
-            "text",
-            "text.raw",
-            "tag",
-            "tag.words",
-            "long",
-            "int",
-            "short",
-            "byte",
-            "double",
-            "float",
-            "half",
-            "scaled",
-            "unsigned",
-            "day",
-            "flag",
-            "address",
-            "object",
-            "object.tag",
-            "object.number",
-            "other",
-            "other_text",
-            "unused",
-            "unused_text",
-            "many",
-            "hidden",
-            "plain",
-            "missing",
-            "new",
-            "new.raw");
+abstract class HostileValues extends RandomParts {
     private static final List<String> ODD_FIELDS = List.of(
             "_id",
             "_source",
@@ -70,8 +39,6 @@ class RandomValues {
             "object.*",
             "text^2",
             "n".repeat(300));
-    private static final List<String> WORDS = List.of(
-            "red", "green", "blue", "quick", "brown", "fox", "the", "a", "dogs", "running", "x", "10", "2020-03-01");
     private static final List<Object> ODD_VALUES = List.of(
             "",
             " ",
@@ -131,10 +98,8 @@ class RandomValues {
             Map.of("a", 1),
             Map.of("type", "point"));
 
-    final Random random;
-
-    RandomValues(Random random) {
-        this.random = random;
+    HostileValues(RandomSource random) {
+        super(random);
     }
 
     /** Returns true with a probability of one in {@code times}. */
@@ -145,10 +110,6 @@ class RandomValues {
     @SafeVarargs
     final <T> T one(T... of) {
         return of[random.nextInt(of.length)];
-    }
-
-    <T> T one(List<T> of) {
-        return of.get(random.nextInt(of.size()));
     }
 
     <T> List<T> some(int most, Supplier<T> each) {
@@ -171,11 +132,11 @@ class RandomValues {
     }
 
     String field() {
-        return once(40) ? one(ODD_FIELDS) : one(FIELDS);
+        return once(40) ? one(ODD_FIELDS) : one(AllFields.NAMES);
     }
 
     String word() {
-        return one(WORDS);
+        return once(4) ? one("red", "blue", "a", "10", "2020-03-01") : one(RandomDocuments.WORDS);
     }
 
     String words() {
@@ -198,6 +159,10 @@ class RandomValues {
             case 7 -> 1_577_836_800_000L + random.nextInt();
             default -> word();
         };
+    }
+
+    Object valueOrOdd() {
+        return once(4) ? odd() : value();
     }
 
     Object odd() {

@@ -4,38 +4,44 @@ import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
-import java.util.Random;
 import java.util.stream.IntStream;
-import tools.jackson.databind.json.JsonMapper;
+import java.util.stream.Stream;
 
 /** Random requests that create indices, write, search and administrate. The same seed gives the same requests. */
-final class RandomRequests extends RandomValues {
-    private static final JsonMapper JSON = JsonMapper.builder().build();
-
+public final class HostileRequests extends HostileValues {
     /** Each client has its own indices, because a search fails while another client creates the index. */
     private final List<String> names;
 
     private final String alias;
 
-    private final RandomQueries queries;
-    private final RandomSearches searches;
-    private final RandomIndices indices;
+    private final HostileSearches searches;
+    private final HostileIndices indices;
 
-    RandomRequests(long seed, String client) {
-        super(new Random(seed));
+    public HostileRequests(long seed, String client) {
+        super(RandomSource.unrestricted(seed));
         names = IntStream.range(0, 4).mapToObj(index -> client + index).toList();
         alias = client + "_alias";
-        queries = new RandomQueries(random);
-        searches = new RandomSearches(random, queries);
-        indices = new RandomIndices(random, queries, alias);
+        searches = new HostileSearches(random, names.getFirst());
+        indices = new HostileIndices(random, searches, alias);
     }
 
-    RandomRequest next() {
-        RandomRequest drawn = draw();
-        return once(50) ? new RandomRequest(drawn.method(), drawn.path(), damaged(drawn.body())) : drawn;
+    /** Creates two indices with all fields and with documents, so that the first searches reach the data nodes. */
+    public List<Request> first() {
+        return names.stream()
+                .limit(2)
+                .flatMap(index -> Stream.of(
+                        request("DELETE", "/" + index),
+                        request("PUT", "/" + index, Map.of("settings", Map.of("number_of_shards", random.nextInt(1, 4)), "mappings", AllFields.MAPPING)),
+                        new Request("POST", "/" + index + "/_bulk?refresh=true", new RandomDocuments(random).bulk(0, 30))))
+                .toList();
     }
 
-    private RandomRequest draw() {
+    public Request next() {
+        Request drawn = draw();
+        return once(50) ? new Request(drawn.method(), drawn.path(), damaged(drawn.body())) : drawn;
+    }
+
+    private Request draw() {
         String index = one(names);
         return switch (random.nextInt(100)) {
             case 0, 1, 2 -> request("PUT", "/" + index, indices.index());
@@ -77,7 +83,7 @@ final class RandomRequests extends RandomValues {
             case 18 ->
                 request("POST", "/_mget", Map.of("docs", some(20, () -> Map.of("_index", one(names), "_id", value()))));
             case 19 ->
-                new RandomRequest(
+                new Request(
                         "POST",
                         "/_msearch",
                         lines(some(6, () -> List.of(Map.of("index", one(names)), searches.search()))));
@@ -92,13 +98,13 @@ final class RandomRequests extends RandomValues {
                                         "?version=3&version_type=external"),
                         indices.document());
             case 23, 24, 25, 26, 27 ->
-                new RandomRequest("POST", "/_bulk" + one("", "?refresh=true"), lines(some(30, this::bulkItem)));
+                new Request("POST", "/_bulk" + one("", "?refresh=true"), lines(some(30, this::bulkItem)));
             case 28 ->
                 request(
                         "GET",
                         "/" + index + "/_search?q=" + text(value()) + "&sort=" + text(field()) + "&size="
                                 + text(number(20)));
-            case 29 -> request("POST", "/" + index + "/_count", Map.of("query", queries.query(3)));
+            case 29 -> request("POST", "/" + index + "/_count", Map.of("query", searches.query(3)));
             case 30 ->
                 request(
                         "POST",
@@ -132,18 +138,18 @@ final class RandomRequests extends RandomValues {
         return once(10) ? text(value()) : "" + random.nextInt(300);
     }
 
-    private static RandomRequest request(String method, String path) {
-        return new RandomRequest(method, path, "");
+    private static Request request(String method, String path) {
+        return new Request(method, path, "");
     }
 
-    private static RandomRequest request(String method, String path, Object body) {
-        return new RandomRequest(method, path, JSON.writeValueAsString(body));
+    private Request request(String method, String path, Object body) {
+        return new Request(method, path, json(body));
     }
 
-    private static String lines(List<List<Object>> items) {
+    private String lines(List<List<Object>> items) {
         StringBuilder lines = new StringBuilder();
         items.forEach(item ->
-                item.forEach(line -> lines.append(JSON.writeValueAsString(line)).append('\n')));
+                item.forEach(line -> lines.append(json(line)).append('\n')));
         return lines.toString();
     }
 
@@ -172,7 +178,7 @@ final class RandomRequests extends RandomValues {
     }
 
     /** @param path encoded, with the query string */
-    record RandomRequest(String method, String path, String body) {
+    public record Request(String method, String path, String body) {
 
         @Override
         public String toString() {

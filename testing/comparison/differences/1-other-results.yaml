@@ -1,0 +1,335 @@
+title: Other results
+text: Both answer, and the hits, scores, counts or documents differ. No error tells you, so read this table before you migrate.
+differences:
+  keyword-scores:
+    case: Scores of `term` and `match` queries on a keyword field
+    opensearch: constant since 3.2, unless the field has `use_similarity`
+    diagon: BM25, as before 3.2
+    request: POST /small/_search
+    body: {"_source": false, "query": {"term": {"tag": "red"}}}
+    shows: {at: /hits/max_score, opensearch: 1.0, diagon: 0.34314215}
+
+  boolean-scores:
+    case: Scores of `term` and `match` queries on a boolean field
+    opensearch: BM25
+    diagon: constant
+    request: POST /small/_search
+    body: {"_source": false, "query": {"term": {"flag": true}}}
+    shows: {at: /hits/max_score, opensearch: 0.21363801, diagon: 1.0}
+
+  alias-in-index-field:
+    case: A query for an alias in the field `_index`
+    opensearch: matches the indices of the alias
+    diagon: matches nothing
+    before:
+      - request: PUT /small/_alias/little
+    request: POST /small/_search
+    body: {"_source": false, "query": {"term": {"_index": "little"}}}
+    shows: {at: /hits/total/value, opensearch: 4, diagon: 0}
+
+  ids-in-nested:
+    case: An `ids` query inside a `nested` query
+    opensearch: matches the nested documents of these documents
+    diagon: matches nothing
+    request: POST /small/_search
+    body: {"_source": false, "query": {"nested": {"path": "review", "query": {"ids": {"values": ["0"]}}}}}
+    shows: {at: /hits/total/value, opensearch: 1, diagon: 0}
+
+  exists-without-tokens:
+    case: '`exists` on a text field whose value produces no tokens, such as `""`'
+    opensearch: matches, though the total may not count it
+    diagon: does not match
+    request: POST /small/_search
+    body: {"_source": false, "query": {"bool": {"filter": [{"exists": {"field": "body"}}, {"term": {"number": 1}}]}}}
+    shows: {at: /hits/total/value, opensearch: 1, diagon: 0}
+
+  query-string-options:
+    case: '`analyze_wildcard` and `enable_position_increments` of `query_string`'
+    opensearch: apply
+    diagon: have no effect
+    request: POST /small/_search
+    body: {"_source": false, "query": {"query_string": {"query": "title.english:foxes*", "analyze_wildcard": true}}}
+    shows: {at: /hits/total/value, opensearch: 3, diagon: 0}
+
+  fuzzy-words-with-one-term:
+    case: A fuzzy `match` in which two words expand to the same term
+    opensearch: the term has the frequency of one of the two words
+    diagon: the term counts for each word with its own frequency
+    request: POST /small/_search
+    body: {"_source": false, "query": {"match": {"title": {"query": "foxs foxes", "fuzziness": 1}}}}
+    shows: {at: /hits/max_score, diagon: 0.7402965}
+
+  scores-of-indexed-phrases:
+    case: Scores of phrases on `search_as_you_type` fields, and on text with `index_phrases` or `index_prefixes`
+    opensearch: those of the field with shingles or prefixes
+    diagon: those of the text
+    request: POST /small/_search
+    body: {"_source": false, "query": {"match_phrase": {"title.phrases": "quick brown"}}}
+    shows: {at: /hits/max_score, opensearch: 0.59602606, diagon: 0.66924554}
+
+  max-expansions-in-segments:
+    case: '`max_expansions` of `match_phrase_prefix`'
+    opensearch: the first terms of the first segments
+    diagon: the first terms of the shard
+    index:
+      mapping: {"title": {"type": "text"}}
+      documents: [{"title": "quick"}]
+    before:
+      - request: PUT /max-expansions-in-segments/_doc/1?refresh=true
+        body: {"title": "quack"}
+    request: POST /max-expansions-in-segments/_search
+    body: {"_source": false, "query": {"match_phrase_prefix": {"title": {"query": "qu", "max_expansions": 1}}}}
+    shows: {at: /hits/hits/0/_id, opensearch: "0", diagon: "1"}
+
+  more-like-this-equal-terms:
+    case: '`more_like_this` with more than `max_query_terms` terms, some with the same score'
+    opensearch: selects some of these
+    diagon: may select others of these
+    index:
+      mapping: {"title": {"type": "text"}}
+      documents: [{"title": "ant"}, {"title": "bee"}, {"title": "cat"}, {"title": "dog"}, {"title": "eel"}]
+    request: POST /more-like-this-equal-terms/_search
+    body: {
+      "_source": false,
+      "query": {"more_like_this": {"fields": ["title"], "like": "ant bee cat dog eel", "min_term_freq": 1, "min_doc_freq": 1, "max_query_terms": 1}}}
+    shows: {at: /hits/hits/0/_id, opensearch: "1", diagon: "0"}
+
+  more-like-this-without-index:
+    case: '`more_like_this` with a document without `_index`, in a search of several indices'
+    opensearch: each index uses its own document
+    diagon: each index uses the documents of all
+    index:
+      mapping: {"title": {"type": "text"}}
+      documents: [{"title": "fox"}]
+    request: POST /small,more-like-this-without-index/_search
+    body: {"_source": false, "query": {"more_like_this": {"fields": ["title"], "like": {"_id": "3"}, "min_term_freq": 1, "min_doc_freq": 1}}}
+    shows: {at: /hits/total/value, opensearch: 1, diagon: 2}
+
+  more-like-this-with-nested-objects:
+    case: '`more_like_this` without `fields`, like a document with nested objects'
+    opensearch: '`minimum_should_match` counts their terms too, which no document can match'
+    diagon: their terms do not count
+    index:
+      mapping: {"title": {"type": "text"}, "review": {"type": "nested", "properties": {"by": {"type": "text"}}}}
+      documents: [{"title": "fox", "review": {"by": "ann"}}, {"title": "fox"}]
+    request: POST /more-like-this-with-nested-objects/_search
+    body: {"_source": false, "query": {"more_like_this": {"like": {"_id": "0"}, "min_term_freq": 1, "min_doc_freq": 0, "minimum_should_match": "100%"}}}
+    shows: {at: /hits/total/value, opensearch: 0, diagon: 1}
+
+  within-overlapping-shapes:
+    case: '`geo_shape` with `within` and several overlapping shapes in the query'
+    opensearch: matches some polygons that only two of the shapes cover together
+    diagon: a polygon is within one of the shapes
+    index:
+      mapping: {"area": {"type": "geo_shape"}}
+      documents: [{"area": "POLYGON ((1 1, 5 2, 9 1, 5 3, 1 1))"}]
+    request: POST /within-overlapping-shapes/_search
+    body: {
+      "_source": false,
+      "query": {"geo_shape": {"area": {
+        "relation": "within", "shape": "GEOMETRYCOLLECTION (POLYGON ((0 0, 6 0, 6 10, 0 10, 0 0)), POLYGON ((4 0, 10 0, 10 10, 4 10, 4 0)))"}}}}
+    shows: {at: /hits/total/value, opensearch: 1, diagon: 0}
+
+  prefix-trees:
+    case: The deprecated parameters of `geo_shape` for prefix trees, such as `precision`
+    opensearch: shapes are approximate
+    diagon: stored, but shapes are exact
+    index:
+      mapping: {"area": {"type": "geo_shape", "tree": "quadtree", "precision": "500km"}}
+      documents: [{"area": "POINT (1 1)"}]
+    request: POST /prefix-trees/_search
+    body: {"_source": false, "query": {"geo_shape": {"area": {"shape": "POINT (1.01 1.01)"}}}}
+    shows: {at: /hits/total/value, opensearch: 1, diagon: 0}
+
+  sort-by-float-and-double:
+    case: Sorting by a field that is `float` in one index and `double` in another
+    opensearch: ranks 86.94 of the `float` above that of the `double`
+    diagon: ranks both equally
+    index:
+      mapping: {"price": {"type": "float"}}
+      documents: [{"price": 86.94}]
+    before:
+      - request: PUT /sort-by-float-and-double-2
+        body: {"mappings": {"properties": {"price": {"type": "double"}}}}
+      - request: PUT /sort-by-float-and-double-2/_doc/1?refresh=true
+        body: {"price": 86.94}
+    request: POST /sort-by-float-and-double,sort-by-float-and-double-2/_search
+    body: {"_source": false, "query": {"range": {"price": {"gt": 80}}}, "sort": ["price"]}
+    shows: {at: /hits/hits/0/_id, opensearch: "1", diagon: "0"}
+
+  unsigned-long-with-numeric-type:
+    case: Sorting an `unsigned_long` field with `numeric_type`
+    opensearch: compares signed numbers
+    diagon: compares unsigned numbers
+    request: POST /small/_search
+    body: {"_source": false, "query": {"exists": {"field": "unsigned"}}, "sort": [{"unsigned": {"numeric_type": "long"}}]}
+    shows: {at: /hits/hits/0/_id, opensearch: "1", diagon: "0"}
+
+  slices:
+    case: The slices of a shard
+    opensearch: are made by `_id`, or by the `field`
+    diagon: are disjoint too, but made by sequence number
+    request: POST /small/_search?scroll=1s
+    body: {"_source": false, "slice": {"id": 0, "max": 2}, "sort": "_doc"}
+    shows: {at: /hits/total/value, opensearch: 1, diagon: 2}
+
+  order-of-equal-hits:
+    case: The order of hits that rank equally, in several indices or shards
+    opensearch: by the number of the shard, then by index
+    diagon: may be another one
+    request: POST /sharded,small/_search
+    body: {"_source": false}
+    shows: {at: /hits/hits/0/_index, opensearch: "small", diagon: "sharded"}
+
+  order-of-equal-top-hits:
+    case: The order of equal hits of several shards in `top_hits` within buckets
+    opensearch: any order
+    diagon: by shard
+    index:
+      settings: {"number_of_shards": 3}
+      mapping: {"tag": {"type": "keyword"}}
+      documents: [
+        {"tag": "a"}, {"tag": "a"}, {"tag": "a"}, {"tag": "a"}, {"tag": "a"}, {"tag": "a"}, {"tag": "a"}, {"tag": "a"}, {"tag": "a"}, {"tag": "a"},
+        {"tag": "a"}, {"tag": "a"}]
+    request: POST /order-of-equal-top-hits/_search
+    body: {"size": 0, "aggs": {"a": {"terms": {"field": "tag"}, "aggs": {"best": {"top_hits": {"size": 5, "_source": false}}}}}}
+    shows: {at: /aggregations/a/buckets/0/best/hits/hits/2/_id, opensearch: "1", diagon: "0"}
+
+  background-of-significant-terms:
+    case: Background of `significant_terms` without a `background_filter`
+    opensearch: also has deleted and nested documents
+    diagon: has the documents that can be found
+    request: POST /small/_search
+    body: {"size": 0, "query": {"term": {"flag": true}}, "aggs": {"a": {"significant_terms": {"field": "tag", "min_doc_count": 1}}}}
+    shows: {at: /aggregations/a/bg_count, opensearch: 5, diagon: 4}
+
+  order-of-equal-significant-terms:
+    case: The order of significant terms with equal scores
+    opensearch: any order
+    diagon: by key
+    request: POST /small/_search
+    body: {
+      "size": 0, "query": {"term": {"number": -5}},
+      "aggs": {"a": {"significant_text": {"field": "title", "min_doc_count": 1, "background_filter": {"exists": {"field": "tag"}}}}}}
+    shows: {at: /aggregations/a/buckets/0/key, opensearch: "quickly", diagon: "foxes"}
+
+  interval-of-auto-date-histogram:
+    case: '`auto_date_histogram` over several shards, or in a search for a range of its field'
+    opensearch: may choose a longer interval than necessary
+    diagon: chooses the shortest one
+    request: POST /small/_search
+    body: {
+      "size": 0, "query": {"range": {"at": {"gte": "2019-01-01", "lt": "2020-02-01"}}}, "aggs": {"a": {"auto_date_histogram": {"field": "at", "buckets": 5}}}}
+    shows: {at: /aggregations/a/interval, opensearch: "1d", diagon: "12h"}
+
+  buckets-of-variable-width-histogram:
+    case: '`variable_width_histogram` with many documents for its `shard_size`'
+    opensearch: the buckets depend on the order of the documents
+    diagon: they do not
+    index:
+      mapping: {"price": {"type": "double"}}
+      documents: [
+        {"price": 0.0}, {"price": 7.1}, {"price": 1.2}, {"price": 8.3}, {"price": 2.4}, {"price": 9.5}, {"price": 3.6}, {"price": 10.7}, {"price": 4.8},
+        {"price": 11.9}, {"price": 6.0}, {"price": 13.1}]
+    request: POST /buckets-of-variable-width-histogram/_search
+    body: {"size": 0, "aggs": {"a": {"variable_width_histogram": {"field": "price", "buckets": 2, "shard_size": 4, "initial_buffer": 3}}}}
+    shows: {at: /aggregations/a/buckets/0/max, opensearch: 6.0, diagon: 8.3}
+
+  approximate-aggregations:
+    case: '`percentiles` and `cardinality` of many values'
+    opensearch: approximate
+    diagon: approximate, by the same algorithms, with slightly different results
+    index:
+      settings: {"number_of_shards": 3}
+      mapping: {"price": {"type": "double"}}
+      documents: [
+        {"price": 0.0}, {"price": 7.1}, {"price": 1.2}, {"price": 8.3}, {"price": 2.4}, {"price": 9.5}, {"price": 3.6}, {"price": 10.7}, {"price": 4.8},
+        {"price": 11.9}, {"price": 6.0}, {"price": 13.1}]
+    request: POST /approximate-aggregations/_search
+    body: {"size": 0, "aggs": {"a": {"cardinality": {"field": "price", "precision_threshold": 1}}}}
+    shows: {at: /aggregations/a/value, opensearch: 9, diagon: 13}
+
+  copy-to-in-fields:
+    case: '`fields` with a target of `copy_to`'
+    opensearch: no values, unless the document has the target itself
+    diagon: the copied values
+    request: POST /small/_search
+    body: {"_source": false, "size": 1, "fields": ["all"]}
+    shows: {at: /hits/hits/0/fields, opensearch: null, diagon: {"all": ["a"]}}
+
+  object-as-text:
+    case: An object as a text, such as `{{user}}` for a whole object
+    opensearch: its members in any order
+    diagon: in the order of the document
+    request: POST /_ingest/pipeline/_simulate
+    body: {"pipeline": {"processors": [{"set": {"field": "text", "value": "{{user}}"}}]}, "docs": [{"_source": {"user": {"b": 1, "a": 2}}}]}
+    shows: {at: /docs/0/doc/_source/text, opensearch: "{a=2, b=1}", diagon: "{b=1, a=2}"}
+
+  default-size-in-search-pipeline:
+    case: '`ctx._source.size` and `from` in a search pipeline, if the search has none'
+    opensearch: '-1'
+    diagon: 10 and 0
+    request: POST /small/_search
+    body: {"_source": false, "search_pipeline": {"request_processors": [{"script": {"source": "ctx._source['size'] += 2"}}]}}
+    shows: {at: /hits/hits/1/_id, opensearch: null, diagon: "1"}
+
+  collate-on-nested-objects:
+    case: '`collate` with a query on a field of nested objects, without a `nested` query'
+    opensearch: finds the nested objects
+    diagon: matches nothing
+    request: POST /small/_search
+    body: {
+      "size": 0,
+      "suggest": {"s": {"text": "quick brwn", "phrase": {"field": "title", "collate": {"prune": true, "query": {"source": {"match": {"review.by": "ann"}}}}}}}}
+    shows: {at: /suggest/s/0/options/0/collate_match, opensearch: true, diagon: false}
+
+  percolator-with-more-like-this:
+    case: '`more_like_this` with a stored document inside a percolator field'
+    opensearch: uses the document of the time of the search
+    diagon: uses the document of the time of indexing
+    index:
+      mapping: {"query": {"type": "percolator"}, "title": {"type": "text"}, "tag": {"type": "keyword"}, "topics": {"type": "rank_features"}}
+    before:
+      - request: PUT /percolator-with-more-like-this/_doc/1
+        body: {"query": {"more_like_this": {
+          "fields": ["title"], "like": {"_index": "percolator-with-more-like-this", "_id": "0"}, "min_term_freq": 1, "min_doc_freq": 0, "include": true}}}
+      - request: PUT /percolator-with-more-like-this/_doc/0?refresh=true
+        body: {"title": "dog"}
+    request: POST /percolator-with-more-like-this/_search
+    body: {"_source": false, "query": {"percolate": {"field": "query", "document": {"title": "dog"}}}}
+    shows: {at: /hits/total/value, opensearch: 1, diagon: 0}
+
+  percolator-with-random-score:
+    case: '`random_score` inside a percolator field'
+    opensearch: depends on the index of the query
+    diagon: gives other numbers
+    index:
+      mapping: {"query": {"type": "percolator"}, "title": {"type": "text"}, "tag": {"type": "keyword"}, "topics": {"type": "rank_features"}}
+      documents: [{"query": {"function_score": {"random_score": {"seed": 1, "field": "tag"}}}}]
+    request: POST /percolator-with-random-score/_search
+    body: {"_source": false, "query": {"percolate": {"field": "query", "document": {"tag": "red"}}}}
+    shows: {at: /hits/max_score, opensearch: 0.691285, diagon: 0.8964776}
+
+  percolator-with-repeated-keywords:
+    case: Scores of `percolate` for a single document that has a keyword twice, with `use_similarity` in OpenSearch
+    opensearch: count the keyword twice
+    diagon: count it once
+    index:
+      mapping: {"query": {"type": "percolator"}, "tag": {"type": "keyword"}}
+      documents: [{"query": {"term": {"tag": "red"}}}]
+      keyword_scores: true
+    request: POST /percolator-with-repeated-keywords/_search
+    body: {"_source": false, "query": {"percolate": {"field": "query", "document": {"tag": ["red", "red", "blue"]}}}}
+    shows: {at: /hits/max_score, opensearch: 0.22129391, diagon: 0.16438977}
+
+  order-of-equal-suggestions:
+    case: The order of completions with equal scores, and the `contexts` that a completion reports if several match
+    opensearch: any order; one context with `skip_duplicates`
+    diagon: may be another order; all contexts
+    index:
+      mapping: {"name": {"type": "completion", "contexts": [{"name": "kind", "type": "category"}]}}
+      documents: [{"name": {"input": "fox", "contexts": {"kind": ["book", "song"]}}}]
+    request: POST /order-of-equal-suggestions/_search
+    body: {
+      "_source": false, "suggest": {"s": {"prefix": "f", "completion": {"field": "name", "skip_duplicates": true, "contexts": {"kind": ["book", "song"]}}}}}
+    shows: {at: /suggest/s/0/options/0/contexts/kind/1, opensearch: null, diagon: "song"}

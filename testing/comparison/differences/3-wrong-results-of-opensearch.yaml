@@ -1,0 +1,117 @@
+title: Results that are wrong in OpenSearch
+text: Both answer, and the result changes when you migrate, because Diagon does not have these bugs.
+differences:
+  composite-with-several-values:
+    case: '`composite` and a document with several values in the same bucket'
+    opensearch: may count the document several times
+    diagon: counts it once
+    request: POST /small/_search
+    body: {"size": 0, "aggs": {"a": {"composite": {"sources": [{"h": {"histogram": {"field": "number", "interval": 5}}}]}}}}
+    shows: {at: /aggregations/a/buckets/1/doc_count, opensearch: 2, diagon: 1}
+
+  metrics-in-buckets-that-share-documents:
+    case: Metrics within `rare_terms` and `adjacency_matrix`, in buckets that share documents
+    opensearch: may be those of other documents
+    diagon: are right
+    request: POST /small/_search
+    body: {"size": 0, "aggs": {"a": {"terms": {"field": "tag"}, "aggs": {"r": {"rare_terms": {"field": "at"}, "aggs": {"m": {"sum": {"field": "price"}}}}}}}}
+    shows: {at: /aggregations/a/buckets/0/r/buckets/1/m/value, opensearch: 12.5, diagon: 40.1}
+
+  adjacency-matrix-without-hits:
+    case: '`adjacency_matrix` with a range of numbers or dates, in a search with `track_total_hits: false` and no `size`, or 0'
+    opensearch: the range matches nothing
+    diagon: the range matches its documents
+    request: POST /small/_search
+    body: {"size": 0, "track_total_hits": false, "aggs": {"a": {"adjacency_matrix": {"filters": {"x": {"range": {"number": {"gte": 0}}}}}}}}
+    shows: {at: /aggregations/a/buckets/0, opensearch: null, diagon: {"key": "x", "doc_count": 3}}
+
+  aggregations-with-search-after:
+    case: 'Aggregations of a search with `search_after` and `track_total_hits: false`'
+    opensearch: may leave out segments that have no hit after this position
+    diagon: count all matches
+    request: POST /small/_search
+    body: {"_source": false, "track_total_hits": false, "sort": "number", "search_after": [100], "aggs": {"a": {"sum": {"field": "price"}}}}
+    shows: {at: /aggregations/a/value, opensearch: 0.0, diagon: 95.4}
+
+  date-histogram-with-min-score:
+    case: '`date_histogram` in a search with `min_score` whose query is a range of the same field'
+    opensearch: may count documents below `min_score`
+    diagon: counts only the hits
+    index:
+      mapping: {"at": {"type": "date"}}
+      documents: [{"at": "2020-01-01"}, {"at": "2020-03-01"}]
+    request: POST /date-histogram-with-min-score/_search
+    body: {
+      "size": 0, "min_score": 2, "query": {"range": {"at": {"gte": "2020-01-01"}}},
+      "aggs": {"a": {"date_histogram": {"field": "at", "calendar_interval": "year"}}}}
+    shows: {at: /aggregations/a/buckets/0/doc_count, opensearch: 2, diagon: null}
+
+  empty-term-without-case:
+    case: A `term` query for `""` with `case_insensitive`
+    opensearch: matches nothing
+    diagon: matches `""`
+    request: POST /small/_search
+    body: {"_source": false, "query": {"term": {"tag": {"value": "", "case_insensitive": true}}}}
+    shows: {at: /hits/total/value, opensearch: 0, diagon: 1}
+
+  percolator-misses-matches:
+    case: '`percolate` with a stored `phrase_prefix` query, or one with repeated clauses and `minimum_should_match`'
+    opensearch: may miss matches
+    diagon: finds them
+    index:
+      mapping: {"query": {"type": "percolator"}, "title": {"type": "text"}, "tag": {"type": "keyword"}, "topics": {"type": "rank_features"}}
+      documents: [{"query": {"match_phrase_prefix": {"title": "qu"}}}]
+    request: POST /percolator-misses-matches/_search
+    body: {"_source": false, "query": {"percolate": {"field": "query", "document": {"title": "quick fox"}}}}
+    shows: {at: /hits/total/value, opensearch: 0, diagon: 1}
+
+  shapes-at-date-line:
+    case: '`geo_shape` with polygons that cross the date line by a fraction of a degree'
+    opensearch: may match shapes that are apart
+    diagon: does not
+    no_request: no small polygon that shows it is known
+
+  csv-with-space-before-empty-column:
+    case: '`csv` with a space before an empty column, without `trim`'
+    opensearch: the next column begins with a separator
+    diagon: the column is empty
+    request: POST /_ingest/pipeline/_simulate
+    body: {"pipeline": {"processors": [{"csv": {"field": "line", "target_fields": ["a", "b", "c"]}}]}, "docs": [{"_source": {"line": "x, ,z"}}]}
+    shows: {at: /docs/0/doc/_source/c, opensearch: ",z", diagon: "z"}
+
+  order-of-bulk-items:
+    case: The items of a bulk response if pipelines drop or reject some
+    opensearch: in another order than the request
+    diagon: in the order of the request
+    before:
+      - request: PUT /_ingest/pipeline/drop
+        body: {"processors": [{"drop": {}}]}
+      - request: PUT /_ingest/pipeline/fail
+        body: {"processors": [{"fail": {"message": "failed"}}]}
+      - request: PUT /_ingest/pipeline/keep
+        body: {"processors": []}
+    request: POST /stored/_bulk?filter_path=items.*._id
+    body: "{\"index\": {\"_id\": \"first\"}}\n{}\n{\"index\": {\"_id\": \"dropped\", \"pipeline\": \"drop\"}}\n{}\n{\"index\": {\"_id\": \"failed\", \"pipeline\": \"fail\"}}\n{}\n{\"index\": {\"_id\": \"last\", \"pipeline\": \"keep\"}}\n{}\n"
+    shows: {at: /items/1/index/_id, opensearch: "failed", diagon: "dropped"}
+
+  diversified-sampler-on-decimals:
+    case: '`diversified_sampler` on a field with decimals'
+    opensearch: treats values with the same integer part as equal
+    diagon: compares whole values
+    index:
+      mapping: {"price": {"type": "double"}}
+      documents: [{"price": 0.1}, {"price": 0.2}]
+    request: POST /diversified-sampler-on-decimals/_search
+    body: {"size": 0, "aggs": {"a": {"diversified_sampler": {"field": "price"}, "aggs": {"m": {"max": {"field": "price"}}}}}}
+    shows: {at: /aggregations/a/doc_count, opensearch: 1, diagon: 2}
+
+  sort-by-several-unsigned-longs:
+    case: Sorting by an `unsigned_long` with several values
+    opensearch: may take another value than the least
+    diagon: takes the least, or the greatest in descending order
+    index:
+      mapping: {"unsigned": {"type": "unsigned_long"}}
+      documents: [{"unsigned": [42, 0]}, {"unsigned": 5}]
+    request: POST /sort-by-several-unsigned-longs/_search
+    body: {"_source": false, "sort": ["unsigned"], "query": {"exists": {"field": "unsigned"}}}
+    shows: {at: /hits/hits/0/_id, opensearch: "1", diagon: "0"}

@@ -1,0 +1,121 @@
+title: Requests that only Diagon answers
+text: They get an error from OpenSearch.
+differences:
+  sort-mode-of-integers:
+    case: Sorting by an integer field with the mode `avg`, `sum` or `median`
+    opensearch: may fail
+    diagon: works
+    index:
+      mapping: {"number": {"type": "integer"}}
+      documents: [{}, {"number": [3, 5]}, {"number": [1, 3]}, {"number": [4, 6]}, {"number": [2, 4]}, {"number": [5, 7]}]
+    request: POST /sort-mode-of-integers/_search
+    body: {"size": 1, "sort": [{"number": {"mode": "avg"}}]}
+    shows: {at: status, opensearch: 500, diagon: 200}
+
+  sort-by-unsigned-long-and-scaled-float:
+    case: Sorting by an `unsigned_long` or a `scaled_float` with several values
+    opensearch: may fail
+    diagon: works
+    index:
+      mapping: {"scaled": {"type": "scaled_float", "scaling_factor": 4}}
+      documents: [{}, {"scaled": [3, 5]}, {"scaled": [1, 3]}, {"scaled": [4, 6]}, {"scaled": [2, 4]}, {"scaled": [5, 7]}]
+    request: POST /sort-by-unsigned-long-and-scaled-float/_search
+    body: {"size": 1, "_source": false, "sort": ["scaled"]}
+    shows: {at: status, opensearch: 500, diagon: 200}
+
+  missing-date-nanos-in-sort:
+    case: Sorting several shards by a `date_nanos` in descending order, if documents have no value
+    opensearch: may never answer
+    diagon: works
+    no_request: OpenSearch never answers. Sort the index `sharded` by `precise` in descending order, with `size` 2 and a term query for the `number` 7
+
+  geo-bounds-without-documents:
+    case: '`geo_bounds` in a bucket without documents'
+    opensearch: may fail
+    diagon: has no bounds
+    request: POST /sharded/_search
+    body: {"size": 0, "aggs": {"a": {"range": {"field": "price", "ranges": [{"to": 0}, {"to": 20}]}, "aggs": {"b": {"geo_bounds": {"field": "place"}}}}}}
+    shows: {at: /_shards/failed, opensearch: 1, diagon: 0}
+
+  internal-errors:
+    case: Searches that end with an exception of Java in OpenSearch, such as `bucket_sort` by the `_key` of a `geotile_grid`
+    opensearch: fail
+    diagon: work, or get status 400
+    request: POST /small/_search
+    body: {"size": 0, "aggs": {"a": {"geotile_grid": {"field": "place"}, "aggs": {"s": {"bucket_sort": {"sort": ["_key"]}}}}}}
+    shows: {at: status, opensearch: 500, diagon: 200}
+
+  intervals-without-tokens:
+    case: An `intervals` query with a rule whose text has no tokens, such as stop words
+    opensearch: may fail
+    diagon: the rule matches nothing
+    request: POST /small/_search
+    body: {"_source": false, "query": {"intervals": {"title.english": {"all_of": {"intervals": [{"match": {"query": "the"}}, {"match": {"query": "fox"}}]}}}}}
+    shows: {at: status, opensearch: 400, diagon: 200}
+
+  script-for-excluded-documents:
+    case: A script in `must_not` or with `explain` that fails for documents that other clauses exclude
+    opensearch: may fail
+    diagon: works
+    request: POST /small/_search
+    body: {
+      "_source": false, "explain": true,
+      "query": {"bool": {"should": [
+        {"match_all": {}}, {"bool": {"filter": {"exists": {"field": "flag"}}, "must": {"script": {"script": "doc['flag'].value"}}}}]}}}
+    shows: {at: status, opensearch: 400, diagon: 200}
+
+  compilation-rate:
+    case: '`script.max_compilations_rate`'
+    opensearch: limits compilations
+    diagon: there is no such limit
+    no_request: the tests turn the limit off in OpenSearch, because they compile thousands of scripts
+
+  percolator-with-rank-features:
+    case: A `rank_feature` query on a feature of a `rank_features` field inside a percolator field
+    opensearch: rejected
+    diagon: accepted
+    request: POST /stored/_doc
+    body: {"query": {"rank_feature": {"field": "topics.a"}}}
+    shows: {at: status, opensearch: 400, diagon: 201}
+
+  percolator-with-quote-field-suffix:
+    case: '`quote_field_suffix` of a field that lacks it, inside a percolator field'
+    opensearch: rejected
+    diagon: searches the field itself
+    request: POST /stored/_doc
+    body: {"query": {"query_string": {"query": "\"quick fox\"", "fields": ["title"], "quote_field_suffix": ".raw"}}}
+    shows: {at: status, opensearch: 400, diagon: 201}
+
+  percolator-without-fields:
+    case: A `query_string` without fields inside a percolator field
+    opensearch: rejected
+    diagon: searches all fields
+    request: POST /stored/_doc
+    body: {"query": {"query_string": {"query": "fox"}}}
+    shows: {at: status, opensearch: 400, diagon: 201}
+
+  type-of-mixed-array:
+    case: An array for a new field whose values suggest two types, such as `["x", "2020-01-01"]`
+    opensearch: rejected
+    diagon: the first value decides the type
+    index:
+      mapping: {}
+    request: PUT /type-of-mixed-array/_doc/0
+    body: {"mixed": ["x", "2020-01-01"]}
+    shows: {at: status, opensearch: 400, diagon: 201}
+
+  remove-with-dotted-names:
+    case: '`remove` with `exclude_field`, and `remove_by_pattern`, if a name in the document contains a dot'
+    opensearch: fail
+    diagon: work
+    request: POST /_ingest/pipeline/_simulate
+    body: {"pipeline": {"processors": [{"remove": {"exclude_field": "a"}}]}, "docs": [{"_source": {"a": 1, "b.c": 2}}]}
+    shows: {at: /docs/0/error/type, opensearch: "illegal_argument_exception", diagon: null}
+
+  foreach-without-list:
+    case: '`foreach` in a simulation, if the field is missing or no list'
+    opensearch: the whole request fails
+    diagon: the document fails
+    request: POST /_ingest/pipeline/_simulate
+    body: {"pipeline": {"processors": [{"foreach": {"field": "missing", "processor": {"drop": {}}}}]}, "docs": [{"_source": {"a": 1}}]}
+    shows: {at: status, opensearch: 400, diagon: 200}

@@ -1,0 +1,217 @@
+title: Shapes of responses, and errors
+text: The results are the same. Formats, statistics, statuses or texts differ.
+differences:
+  date-nanos-without-format:
+    case: '`fields` and `docvalue_fields` with a `date_nanos` without a format'
+    opensearch: milliseconds
+    diagon: nanoseconds
+    request: POST /small/_search
+    body: {"_source": false, "size": 1, "docvalue_fields": ["precise"]}
+    shows: {at: /hits/hits/0/fields/precise/0, opensearch: "2020-01-01T00:00:00.000Z", diagon: "2020-01-01T00:00:00.000000001Z"}
+
+  format-of-ranges-and-shapes:
+    case: '`fields` with a `date_range` or a `geo_shape`'
+    opensearch: in the format of the field or of the request
+    diagon: as in the document
+    request: POST /small/_search
+    body: {"_source": false, "size": 1, "fields": ["dates"]}
+    shows: {at: /hits/hits/0/fields/dates/0/gte, opensearch: "2020-01-01T00:00:00.000Z", diagon: 1577836800000}
+
+  doc-count-error:
+    case: '`doc_count_error_upper_bound`'
+    opensearch: the count of the last bucket of each shard that returned `shard_size` buckets, or -1
+    diagon: 0 if a shard is known to have returned all of its buckets
+    request: POST /sharded/_search
+    body: {"size": 0, "aggs": {"a": {"terms": {"field": "number", "size": 1, "shard_size": 1}}}}
+    shows: {at: /aggregations/a/doc_count_error_upper_bound, opensearch: 3, diagon: 2}
+
+  doc-in-sort:
+    case: The sort values of `_doc` in an index with nested objects
+    opensearch: count the nested documents
+    diagon: count only documents
+    request: POST /small/_search
+    body: {"_source": false, "size": 1, "sort": ["_doc"]}
+    shows: {at: /hits/hits/0/sort/0, opensearch: 1, diagon: 0}
+
+  docs-count:
+    case: '`docs.count` in `_cat/indices` and `_stats`'
+    opensearch: counts nested documents too
+    diagon: counts documents only
+    request: GET /small/_stats/docs
+    shows: {at: /_all/primaries/docs/count, opensearch: 5, diagon: 4}
+
+  date-range-in-empty-histogram:
+    case: '`date_range` inside a histogram in which no bucket has a document'
+    opensearch: the ranges have bounds
+    diagon: the ranges have no bounds
+    request: POST /small/_search
+    body: {
+      "size": 0, "query": {"term": {"tag": "none"}},
+      "aggs": {"a": {
+        "histogram": {"field": "price", "interval": 10, "extended_bounds": {"min": 0, "max": 0}},
+        "aggs": {"r": {"date_range": {"field": "at", "ranges": [{"to": "2020-02-01"}]}}}}}}
+    shows: {at: /aggregations/a/buckets/0/r/buckets/0/key, opensearch: "*-2020-02-01T00:00:00.000Z", diagon: "*-*"}
+
+  ip-range-without-documents:
+    case: '`ip_range` in a bucket without documents'
+    opensearch: has no buckets
+    diagon: has all buckets
+    request: POST /small/_search
+    body: {
+      "size": 0,
+      "aggs": {"a": {"histogram": {"field": "price", "interval": 10}, "aggs": {"r": {"ip_range": {"field": "address", "ranges": [{"to": "10.0.0.9"}]}}}}}}
+    shows: {at: /aggregations/a/buckets/2/r/buckets/0, opensearch: null, diagon: {"key": "*-10.0.0.9", "to": "10.0.0.9", "doc_count": 0}}
+
+  meta-of-empty-filters:
+    case: '`filters` and `adjacency_matrix` with a query that is rewritten, such as a `terms` lookup'
+    opensearch: have an empty `meta`
+    diagon: have no `meta`
+    request: POST /small/_search
+    body: {"size": 0, "aggs": {"a": {"adjacency_matrix": {"filters": {"x": {"terms": {"tag": {"index": "small", "id": "0", "path": "tag"}}}}}}}}
+    shows: {at: /aggregations/a/meta, opensearch: {}, diagon: null}
+
+  aggregations-of-failed-search:
+    case: Aggregations of a search whose shards all fail or match nothing
+    opensearch: may be missing
+    diagon: are empty
+    request: POST /small,stored/_search?pre_filter_shard_size=1
+    body: {"query": {"bool": {"filter": [{"term": {"_index": "small"}}, {"term": {"number": "abc"}}]}}, "aggs": {"a": {"max": {"field": "price"}}}}
+    shows: {at: /aggregations, opensearch: null, diagon: {"a": {"value": null}}}
+
+  order-of-matched-queries:
+    case: The order of `matched_queries`
+    opensearch: any order
+    diagon: that of the query
+    request: POST /small/_search
+    body: {
+      "_source": false, "size": 1,
+      "query": {"bool": {"filter": [{"match_all": {"_name": "b"}}, {"match_all": {"_name": "a"}}, {"match_all": {"_name": "c"}}]}}}
+    shows: {at: /hits/hits/0/matched_queries/0, opensearch: "a", diagon: "b"}
+
+  texts-of-explanations:
+    case: The texts of an `_explanation`
+    opensearch: name Lucene's queries
+    diagon: similar, and the numbers are the same
+    request: POST /small/_search
+    body: {"_source": false, "size": 1, "explain": true, "query": {"range": {"number": {"gte": 1}}}}
+    shows: {at: /hits/hits/0/_explanation/description, opensearch: "Approximate(number:[1 TO 2147483647])", diagon: "ConstantScore(number:[1 TO *])"}
+
+  skipped-shards:
+    case: '`pre_filter_shard_size`'
+    opensearch: skips shards by ranges of dates
+    diagon: skips shards by all ranges
+    request: POST /sharded/_search?pre_filter_shard_size=1
+    body: {"size": 0, "query": {"range": {"number": {"gte": 100}}}}
+    shows: {at: /_shards/skipped, opensearch: 0, diagon: 2}
+
+  reduce-phases:
+    case: '`num_reduce_phases`'
+    opensearch: also counts merges of hits
+    diagon: counts merges of aggregations
+    request: POST /sharded/_search?batched_reduce_size=2
+    body: {"_source": false}
+    shows: {at: /num_reduce_phases, opensearch: 2, diagon: null}
+
+  version-of-browser:
+    case: The version of a browser without a minor version
+    opensearch: may end with a dot, such as `118.0.`
+    diagon: '`118.0`'
+    request: POST /_ingest/pipeline/_simulate
+    body: {
+      "pipeline": {"processors": [{"user_agent": {"field": "agent"}}]},
+      "docs": [{"_source": {"agent": "Mozilla/5.0 (X11; Linux x86_64; rv:109.0) Gecko/20100101 Firefox/118.0"}}]}
+    shows: {at: /docs/0/doc/_source/user_agent/version, opensearch: "118.0.", diagon: "118.0"}
+
+  ingest-statistics:
+    case: '`_nodes/stats/ingest`'
+    opensearch: has all nodes
+    diagon: has the coordinator that answers
+    no_request: needs several coordinators
+
+  cpu-time-of-backpressure:
+    case: '`search_backpressure.search_task.cpu_time_millis_threshold`'
+    opensearch: CPU time of the coordinator
+    diagon: time that the data nodes have worked for the search
+    no_request: depends on the load of the machine
+
+  invalid-alias-filter:
+    case: An alias filter with an invalid value, such as `abc` for a `long` field
+    opensearch: the alias is rejected
+    diagon: searches through the alias fail
+    request: PUT /small/_alias/invalid
+    body: {"filter": {"term": {"number": "abc"}}}
+    shows: {at: status, opensearch: 400, diagon: 200}
+
+  texts-of-errors:
+    case: The `reason` and the `caused_by` of an error
+    opensearch: name exceptions of Java
+    diagon: often other texts, and fewer causes
+    request: POST /small/_search
+    body: {"_source": false, "query": {"term": {"number": "abc"}}}
+    shows: {at: /error/caused_by/type, opensearch: "query_shard_exception", diagon: null}
+
+  java-errors-in-ingest:
+    case: Errors that are exceptions of Java, such as a regular expression without the group of a replacement
+    opensearch: their Java class is the type, often with status 500
+    diagon: '`illegal_argument_exception`'
+    request: POST /_ingest/pipeline/_simulate
+    body: {"pipeline": {"processors": [{"gsub": {"field": "a", "pattern": "x", "replacement": "$1"}}]}, "docs": [{"_source": {"a": "x"}}]}
+    shows: {at: /docs/0/error/type, opensearch: "index_out_of_bounds_exception", diagon: "illegal_argument_exception"}
+
+  buckets-path-to-no-number:
+    case: A `buckets_path` to something that is no number
+    opensearch: status 500
+    diagon: status 400
+    request: POST /small/_search
+    body: {
+      "size": 0, "aggs": {"a": {"histogram": {"field": "price", "interval": 10}, "aggs": {"t": {"top_hits": {}}, "d": {"derivative": {"buckets_path": "t"}}}}}}
+    shows: {at: status, opensearch: 500, diagon: 400}
+
+  bucket-sort-in-single-bucket:
+    case: '`bucket_sort` in an aggregation with a single bucket'
+    opensearch: status 500
+    diagon: status 400
+    request: POST /small/_search
+    body: {"size": 0, "aggs": {"a": {"filter": {"match_all": {}}, "aggs": {"s": {"bucket_sort": {"size": 1}}}}}}
+    shows: {at: status, opensearch: 500, diagon: 400}
+
+  hdr-with-negative-values:
+    case: '`percentiles` and `percentile_ranks` of negative values with `hdr`'
+    opensearch: status 500
+    diagon: status 400
+    request: POST /small/_search
+    body: {"size": 0, "aggs": {"a": {"percentiles": {"field": "number", "hdr": {}}}}}
+    shows: {at: status, opensearch: 500, diagon: 400}
+
+  too-many-tokens:
+    case: '`_analyze` with more tokens than `index.analyze.max_token_count`'
+    opensearch: status 500
+    diagon: status 400
+    index:
+      settings: {"analyze.max_token_count": 1}
+      mapping: {}
+    request: POST /too-many-tokens/_analyze
+    body: {"text": "a b"}
+    shows: {at: status, opensearch: 500, diagon: 400}
+
+  spans-without-positions:
+    case: '`intervals` and span queries on a field without positions, or with too many terms'
+    opensearch: status 500
+    diagon: status 400
+    request: POST /small/_search
+    body: {"_source": false, "query": {"span_near": {"clauses": [{"span_term": {"tag": "red"}}, {"span_term": {"tag": "blue"}}]}}}
+    shows: {at: status, opensearch: 500, diagon: 400}
+
+  expensive-queries:
+    case: 'The error for a query that `search.allow_expensive_queries: false` forbids'
+    opensearch: has the type `exception`
+    diagon: '`illegal_argument_exception`'
+    before:
+      - request: PUT /_cluster/settings
+        body: {"transient": {"search.allow_expensive_queries": false}}
+    request: POST /small/_search
+    body: {"_source": false, "query": {"fuzzy": {"title": "fox"}}}
+    shows: {at: /error/root_cause/0/type, opensearch: "exception", diagon: "illegal_argument_exception"}
+    after:
+      - request: PUT /_cluster/settings
+        body: {"transient": {"search.allow_expensive_queries": null}}
