@@ -51,9 +51,9 @@ v1::TermStatistics collect_statistics(const QueryContext& context, const v1::Sha
     v1::TermStatistics::Field& field = *result.add_fields();
     field.set_name(name);
     for (const std::string& text : texts) field.add_terms()->set_text(text);
-    const FieldDef* definition = context.schema().find(name);
-    const Snapshot& snapshot =
-        definition->nested == nullptr ? context.snapshot : *context.snapshot.nested(definition->nested->path);
+    const FieldDef* definition = context.schema().find(name);  // null for _routing and _ignored
+    const bool is_nested = definition != nullptr && definition->nested != nullptr;
+    const Snapshot& snapshot = is_nested ? *context.snapshot.nested(definition->nested->path) : context.snapshot;
     for (size_t i = 0; i < snapshot.segment_count(); ++i) {
       const InvertedField* inverted = snapshot.segment(i).inverted(name);
       if (inverted == nullptr) continue;

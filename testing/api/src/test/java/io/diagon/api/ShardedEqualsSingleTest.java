@@ -110,6 +110,7 @@ class ShardedEqualsSingleTest extends SharedClusterTest {
                 "{\"match\":{\"text\":\"w1 w70 w900\"}}",
                 "{\"bool\":{\"must\":[{\"match\":{\"text\":\"w2\"}}],\"should\":[{\"term\":{\"category\":\"c3\"}}],\"filter\":[{\"range\":{\"quantity\":{\"gte\":50}}}]}}",
                 "{\"match_phrase\":{\"text\":\"w0 w1\"}}",
+                "{\"bool\":{\"should\":[{\"match\":{\"text\":\"w2\"}},{\"term\":{\"_routing\":\"a\"}},{\"term\":{\"_ignored\":\"a\"}}]}}",
                 "{\"dis_max\":{\"queries\":[{\"match\":{\"text\":\"w9\"}},{\"match\":{\"text\":\"w30\"}}],\"tie_breaker\":0.3}}",
                 "{\"function_score\":{\"query\":{\"match\":{\"text\":\"w4\"}},\"field_value_factor\":{\"field\":\"quantity\",\"modifier\":\"log1p\"}}}",
             })
