@@ -85,11 +85,15 @@ final class SearchClasses {
 
     private void besideHits() {
         twoWords("highlight", "\"highlight\": {\"fields\": {\"body\": {}}}");
-        twoWords("collapse", "\"collapse\": {\"field\": \"some\"}");
+        // The sides order hits with equal scores differently. So a value decides which hit stands for a group,
+        twoWords("collapse", """
+            "sort": ["_score", "value"], "collapse": {"field": "some"}""");
         twoWords("collapse, with the best of each group", """
-            "collapse": {"field": "some", "inner_hits": {"name": "best", "size": 2}}""");
+            "sort": ["_score", "value"], "collapse": {"field": "some", "inner_hits": {"name": "best", "size": 2}}""");
+        // and a low weight keeps the hits at the end of the window off the page.
         add("rescore", random -> """
-            {"query": %s, "rescore": {"window_size": 100, "query": {"rescore_query": {"match_phrase": {"body": "%s"}}}}}""".formatted(FREQUENT.match(random, 1), phrase(random)));
+            {"query": %s, "rescore": {"window_size": 100, "query": {"rescore_query_weight": 0.05,
+              "rescore_query": {"match_phrase": {"body": "%s"}}}}}""".formatted(FREQUENT.match(random, 2), phrase(random)));
     }
 
     private void orders() {
