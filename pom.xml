@@ -379,6 +379,8 @@
           <configuration>
             <!-- The classes of OpenSearch assert the exact version of Lucene -->
             <argLine>${jvm.flags} ${test.jvm.flags} -Xmx1g -da:org.opensearch...</argLine>
+            <!-- Classes share clusters, so a repeatable run needs a fixed order -->
+            <runOrder>alphabetical</runOrder>
             <trimStackTrace>false</trimStackTrace>
             <redirectTestOutputToFile>true</redirectTestOutputToFile>
           </configuration>

@@ -7,6 +7,7 @@ import com.google.protobuf.ByteString;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.memory.RequestBreaker;
+import io.diagon.testing.Suite;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import java.io.ByteArrayOutputStream;
@@ -46,7 +47,7 @@ class RequestBodiesTest {
 
     @Test
     void readsBodiesOfAnyLength() throws IOException {
-        long seed = System.nanoTime();
+        long seed = Suite.seed();
         Random random = new Random(seed);
         for (int length : new int[] {0, 1, 8191, 8192, 8193, 16384, 50_000, MAX_BYTES}) {
             byte[] content = new byte[length];

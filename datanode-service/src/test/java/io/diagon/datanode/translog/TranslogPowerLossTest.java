@@ -6,6 +6,7 @@ import com.google.protobuf.ByteString;
 import io.diagon.datanode.disk.RecordedDisk;
 import io.diagon.error.SearchException;
 import io.diagon.protocol.write.WriteOperation;
+import io.diagon.testing.Suite;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -23,7 +24,7 @@ class TranslogPowerLossTest {
     @TempDir
     Path directory;
 
-    private final long seed = System.nanoTime();
+    private final long seed = Suite.seed();
     private final Random random = new Random(seed);
     /** The durable state after a number of disk events. */
     private final List<Moment> moments = new ArrayList<>(List.of(new Moment(0, -1, -1)));
@@ -58,7 +59,6 @@ class TranslogPowerLossTest {
      * @param failures of ten steps, how many are preceded by a failing sync
      */
     private void run(int changes, int failures) throws IOException {
-        System.out.println("seed " + seed);
         RecordedDisk disk = new RecordedDisk(Files.createDirectory(directory.resolve("disk")));
         Translog log = open(disk);
         for (int step = 0; step < STEPS; step++) {

@@ -12,6 +12,7 @@ import io.diagon.protocol.cluster.ShardRouting;
 import io.diagon.protocol.cluster.ShardRouting.State;
 import io.diagon.settings.ClusterSettings;
 import io.diagon.settings.DiskWatermark;
+import io.diagon.testing.Suite;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
@@ -218,7 +219,7 @@ class AllocationDecidersTest {
     @Test
     void balancingAlwaysTerminates() {
         for (int round = 0; round < 60; round++) {
-            long seed = System.nanoTime();
+            long seed = Suite.seed() + round;
             Random random = new Random(seed);
             TestCluster any = new TestCluster();
             for (int index = 0; index < 1 + random.nextInt(4); index++) {

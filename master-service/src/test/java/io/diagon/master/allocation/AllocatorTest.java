@@ -15,6 +15,7 @@ import io.diagon.protocol.cluster.ShardRouting;
 import io.diagon.protocol.cluster.ShardStartedCommand;
 import io.diagon.protocol.common.ShardId;
 import io.diagon.protocol.record.RecordBatch;
+import io.diagon.testing.Suite;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
@@ -49,7 +50,7 @@ class AllocatorTest {
 
     @Test
     void spreadsEveryIndexEvenly() {
-        long seed = System.nanoTime();
+        long seed = Suite.seed();
         Random random = new Random(seed);
         for (int round = 0; round < 50; round++) {
             int nodes = 1 + random.nextInt(7);

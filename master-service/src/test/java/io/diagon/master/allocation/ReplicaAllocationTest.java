@@ -25,6 +25,7 @@ import io.diagon.protocol.cluster.ShardRouting;
 import io.diagon.protocol.cluster.ShardStartedCommand;
 import io.diagon.protocol.common.ShardId;
 import io.diagon.protocol.record.RecordBatch;
+import io.diagon.testing.Suite;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -155,7 +156,7 @@ class ReplicaAllocationTest {
     @Test
     void neverPromotesACopyWithoutTheData() {
         for (int round = 0; round < 200; round++) {
-            long seed = System.nanoTime();
+            long seed = Suite.seed() + round;
             new RandomEvents(new Random(seed)).run("seed " + seed);
         }
     }

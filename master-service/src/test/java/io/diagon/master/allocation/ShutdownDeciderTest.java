@@ -12,6 +12,7 @@ import io.diagon.protocol.cluster.Node;
 import io.diagon.protocol.cluster.NodeRole;
 import io.diagon.protocol.cluster.NodeShutdownCommand;
 import io.diagon.protocol.cluster.ShardRouting;
+import io.diagon.testing.Suite;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -106,7 +107,7 @@ class ShutdownDeciderTest {
     @Test
     void everyShardKeepsACopyOnANodeThatStays() {
         for (int round = 0; round < 200; round++) {
-            long seed = System.nanoTime() + round;
+            long seed = Suite.seed() + round;
             Random random = new Random(seed);
             TestCluster zones = new TestCluster();
             List<String> nodes = new ArrayList<>();

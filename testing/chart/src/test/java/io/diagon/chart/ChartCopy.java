@@ -1,5 +1,6 @@
 package io.diagon.chart;
 
+import io.diagon.testing.Repository;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -22,7 +23,7 @@ final class ChartCopy {
     /** The chart with the given values merged into values.yaml, because lint accepts no values files. */
     static Path withValues(Path valuesFile) {
         return copy(
-                "values-" + Repository.nameOf(valuesFile),
+                "values-" + ChartFiles.nameOf(valuesFile),
                 (file, text) -> file.equals("values.yaml")
                         ? new Yaml().dump(merged(new Yaml().load(text), new Yaml().load(Repository.read(valuesFile))))
                         : text);

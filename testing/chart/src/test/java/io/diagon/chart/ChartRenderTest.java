@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.marcnuri.helm.Helm;
 import com.marcnuri.helm.LintResult;
 import com.marcnuri.helm.TemplateCommand;
+import io.diagon.testing.Repository;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -39,7 +40,7 @@ class ChartRenderTest {
 
     static Stream<Path> charts() {
         return Stream.concat(
-                Stream.of(Repository.CHART), Repository.valuesFiles().stream().map(ChartCopy::withValues));
+                Stream.of(Repository.CHART), ChartFiles.valuesFiles().stream().map(ChartCopy::withValues));
     }
 
     @ParameterizedTest
@@ -52,7 +53,7 @@ class ChartRenderTest {
     @Test
     void thePackageContainsNoTestFiles(@TempDir Path directory) throws IOException {
         new Helm(Repository.CHART).packageIt().withDestination(directory).call();
-        Path archive = Repository.list(directory).getFirst();
+        Path archive = Repository.files(directory, "").getFirst();
         Process listing = new ProcessBuilder("tar", "tzf", archive.toString()).start();
         String names = new String(listing.getInputStream().readAllBytes());
         assertThat(names).contains("diagon/values.schema.json", "diagon/values-production.yaml", "diagon/README.md");
@@ -85,8 +86,8 @@ class ChartRenderTest {
         boolean oldest = render.kubernetes().equals(Render.KUBERNETES.getFirst())
                 && render.name().equals("default");
         if (newest || oldest) {
-            Repository.checkGenerated(
-                    Repository.GOLDEN.resolve(render.name() + "-" + render.kubernetes() + ".yaml"),
+            ChartFiles.checkGenerated(
+                    ChartFiles.GOLDEN.resolve(render.name() + "-" + render.kubernetes() + ".yaml"),
                     render.withoutLong(20_000));
         }
     }
@@ -114,7 +115,7 @@ class ChartRenderTest {
                 .contains("Job")
                 .doesNotContain("Secret");
         assertThat(manifests).doesNotContain("helm.sh", "was/hook", "managed-by");
-        Repository.checkGenerated(Repository.ROOT.resolve("k8s").resolve(file), manifests);
+        ChartFiles.checkGenerated(Repository.ROOT.resolve("k8s").resolve(file), manifests);
     }
 
     private static String plain(String document) {

@@ -2,6 +2,7 @@ package io.diagon.chart;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.diagon.testing.Repository;
 import java.io.IOException;
 import java.nio.file.FileVisitResult;
 import java.nio.file.Files;

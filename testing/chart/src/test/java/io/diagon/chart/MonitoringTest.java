@@ -3,6 +3,7 @@ package io.diagon.chart;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.diagon.testing.Repository;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -29,7 +30,7 @@ class MonitoringTest {
                 .toList();
 
         assertThat(maps)
-                .hasSameSizeAs(Repository.list(Repository.CHART.resolve("dashboards")))
+                .hasSameSizeAs(Repository.files(Repository.CHART.resolve("dashboards"), ""))
                 .allSatisfy(map -> assertThat(map.map("data").values())
                         .singleElement()
                         .asString()

@@ -2,6 +2,7 @@ package io.diagon.chart;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.diagon.testing.Repository;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -23,8 +24,8 @@ class ReferenceTest {
     @ParameterizedTest
     @MethodSource("renders")
     void podsReferToExistingObjects(Render render) {
-        String given = Repository.valuesFiles().stream()
-                .filter(file -> Repository.nameOf(file).equals(render.name()))
+        String given = ChartFiles.valuesFiles().stream()
+                .filter(file -> ChartFiles.nameOf(file).equals(render.name()))
                 .map(Repository::read)
                 .findFirst()
                 .orElse("");

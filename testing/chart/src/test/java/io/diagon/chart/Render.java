@@ -31,13 +31,13 @@ record Render(String name, String kubernetes, String text, List<KubernetesObject
 
     /** Every values file with every Kubernetes version. */
     static Stream<Render> all() {
-        List<@Nullable Path> files = new ArrayList<>(Repository.valuesFiles());
+        List<@Nullable Path> files = new ArrayList<>(ChartFiles.valuesFiles());
         files.addFirst(null);
         return files.stream().flatMap(file -> KUBERNETES.stream().map(version -> of(file, version)));
     }
 
     static Render of(@Nullable Path valuesFile, String kubernetes) {
-        String name = valuesFile == null ? "default" : Repository.nameOf(valuesFile);
+        String name = valuesFile == null ? "default" : ChartFiles.nameOf(valuesFile);
         return RENDERS.computeIfAbsent(name + "@" + kubernetes, key -> {
             TemplateCommand command = command(kubernetes);
             String text = (valuesFile == null ? command : command.withValuesFile(valuesFile)).call();

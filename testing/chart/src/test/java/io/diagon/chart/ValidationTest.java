@@ -3,6 +3,7 @@ package io.diagon.chart;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.diagon.testing.Repository;
 import java.util.Arrays;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;

@@ -11,6 +11,10 @@ public final class Suite {
     private static final long SEED = Long.getLong(
             "diagon.seed", Long.parseLong(Objects.requireNonNullElse(System.getenv("DIAGON_SEED"), "42")));
 
+    static {
+        System.out.println("DIAGON_SEED=" + SEED);
+    }
+
     private Suite() {}
 
     /** Whether {@code make test-full} runs. It runs one test at a time, so only there may a test check a documented time limit. */
@@ -23,9 +27,8 @@ public final class Suite {
         return IS_FULL ? full : quick;
     }
 
-    /** Prints and returns the seed of random tests: {@code -Ddiagon.seed}, or else {@code DIAGON_SEED}, or else 42. */
+    /** The seed of random tests: {@code -Ddiagon.seed}, or else {@code DIAGON_SEED}, or else 42. */
     public static long seed() {
-        System.out.println("DIAGON_SEED=" + SEED);
         return SEED;
     }
 }

@@ -3,6 +3,7 @@ package io.diagon.coordinator.core.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.diagon.coordinator.core.cluster.NodeLoad.Report;
+import io.diagon.testing.Suite;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
@@ -21,8 +22,7 @@ class NodeLoadTest {
 
     @Test
     void longerQueueOrServiceTimeNeverImprovesTheRank() {
-        long seed = System.nanoTime();
-        System.out.println("seed " + seed);
+        long seed = Suite.seed();
         Random random = new Random(seed);
         for (int round = 0; round < 10_000; round++) {
             double response = random.nextDouble() * 1e9;
@@ -40,8 +40,7 @@ class NodeLoadTest {
 
     @Test
     void nodeWithSlowerHistoryRanksWorse() {
-        long seed = System.nanoTime();
-        System.out.println("seed " + seed);
+        long seed = Suite.seed();
         Random random = new Random(seed);
         for (int round = 0; round < 500; round++) {
             String good = "good" + round;

@@ -2,14 +2,14 @@ package io.diagon.coordinator.core.search;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.diagon.testing.Suite;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 
 class HedgingTest {
     @Test
     void hedgesNeverExceedTheirShare() {
-        long seed = System.nanoTime();
-        System.out.println("seed " + seed);
+        long seed = Suite.seed();
         Random random = new Random(seed);
         Hedging.Budget budget = new Hedging.Budget(0.02, 20);
         int requests = 0;

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.protocol.common.ValueFormat;
+import io.diagon.testing.Suite;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.time.ZoneId;
@@ -36,7 +37,7 @@ class ValueFormatterTest {
 
     @Test
     void everyValueCanBeFormattedWithEveryPattern() {
-        long seed = System.nanoTime();
+        long seed = Suite.seed();
         Random random = new Random(seed);
         byte[][] texts = {{}, "sea".getBytes(StandardCharsets.UTF_8), new byte[4], new byte[16], {-1, -2}};
         for (int i = 0; i < 20_000; i++) {
@@ -82,7 +83,7 @@ class ValueFormatterTest {
         ValueFormat format =
                 ValueFormat.newBuilder().setKind(ValueFormat.Kind.DATE).build();
         DateTimeFormatter jdk = DateTimeFormatter.ofPattern("uuuu-MM-dd'T'HH:mm:ss.SSSXXX", Locale.ROOT);
-        long seed = System.nanoTime();
+        long seed = Suite.seed();
         Random random = new Random(seed);
         for (int i = 0; i < 20_000; i++) {
             long millis = random.nextLong(-62_167_219_200_000L, 253_402_300_800_000L);

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.diagon.cluster.tests.DocumentOperation.Kind;
 import io.diagon.cluster.tests.DocumentOperation.Outcome;
+import io.diagon.testing.Suite;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -76,7 +77,7 @@ class LinearizabilityTest {
     @Test
     void acceptsHistoriesOfARealRegisterAndRejectsChangedOnes() {
         for (int round = 0; round < 100; round++) {
-            long seed = System.nanoTime();
+            long seed = Suite.seed() + round;
             Random random = new Random(seed);
             List<DocumentOperation> history = new ArrayList<>();
             long value = 0;

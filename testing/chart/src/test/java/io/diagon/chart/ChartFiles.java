@@ -2,6 +2,7 @@ package io.diagon.chart;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.diagon.testing.Repository;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -9,17 +10,15 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** The files of the repository that are tested. */
-final class Repository {
-    static final Path ROOT = Path.of("../..").toAbsolutePath().normalize();
-    static final Path CHART = ROOT.resolve("helm/diagon");
+/** The values files of the chart, and the files that are generated from it. */
+final class ChartFiles {
     static final Path GOLDEN = Path.of("src/test/resources/golden").toAbsolutePath();
 
-    private Repository() {}
+    private ChartFiles() {}
 
     /** All values files but values.yaml. */
     static List<Path> valuesFiles() {
-        return Stream.of(list(CHART), list(CHART.resolve("ci")))
+        return Stream.of(Repository.files(Repository.CHART, ""), Repository.files(Repository.CHART.resolve("ci"), ""))
                 .flatMap(List::stream)
                 .filter(file -> file.getFileName().toString().matches("(.*-values|values-.*)\\.yaml"))
                 .sorted()
@@ -28,22 +27,6 @@ final class Repository {
 
     static String nameOf(Path valuesFile) {
         return valuesFile.getFileName().toString().replace(".yaml", "").replaceAll("^values-|-values$", "");
-    }
-
-    static List<Path> list(Path directory) {
-        try (Stream<Path> files = Files.list(directory)) {
-            return files.sorted().toList();
-        } catch (IOException failure) {
-            throw new UncheckedIOException(failure);
-        }
-    }
-
-    static String read(Path file) {
-        try {
-            return Files.readString(file);
-        } catch (IOException failure) {
-            throw new UncheckedIOException(failure);
-        }
     }
 
     /** Compares a generated file with the one in the repository, or writes it with {@code -Dchart.write=true}. */
@@ -57,7 +40,7 @@ final class Repository {
             }
             return;
         }
-        assertThat(Files.exists(file) ? read(file) : "")
+        assertThat(Files.exists(file) ? Repository.read(file) : "")
                 .as("%s differs from the chart; to generate it: mvn -pl testing/chart test -Dchart.write=true", file)
                 .isEqualTo(expected);
     }
