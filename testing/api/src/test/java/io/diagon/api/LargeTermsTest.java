@@ -9,7 +9,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -104,12 +103,7 @@ class LargeTermsTest extends SharedClusterTest {
     }
 
     private static JsonNode search(String field, int size, int shardSize) {
-        rest.search("sales", body(field, size, shardSize));
-        long start = System.nanoTime();
-        JsonNode response = rest.post("/sales/_search?request_cache=false", body(field, size, shardSize));
-        System.out.printf(
-                "terms of %s, size %d: %d ms%n", field, size, TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - start));
-        return response;
+        return rest.search("sales", body(field, size, shardSize));
     }
 
     private static String body(String field, int size, int shardSize) {

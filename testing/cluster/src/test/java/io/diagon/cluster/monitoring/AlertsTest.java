@@ -108,21 +108,16 @@ class AlertsTest {
 
     @Test
     void promtoolAcceptsTheRules() throws Exception {
-        requirePromtool();
         promtool("check", "rules", Rule.files());
     }
 
     @Test
     void theTestsOfTheAlertsPass() throws Exception {
-        requirePromtool();
         promtool("test", "rules", Repository.files(Repository.CHART.resolve("alerts/tests"), ".yaml"));
     }
 
-    private static void requirePromtool() {
-        Tools.requirePrograms("promtool");
-    }
-
     private static void promtool(String verb, String noun, List<Path> files) throws IOException, InterruptedException {
+        Tools.requirePrograms("promtool");
         List<String> command = new ArrayList<>(List.of("promtool", verb, noun));
         Stream.of(files).flatMap(List::stream).map(Path::toString).forEach(command::add);
         Process process = new ProcessBuilder(command).redirectErrorStream(true).start();

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.diagon.testing.LocalCluster;
 import io.diagon.testing.RestClient;
+import io.diagon.testing.Suite;
 import io.diagon.testing.UsesCluster;
 import java.io.IOException;
 import java.net.URI;
@@ -231,14 +232,15 @@ class BadInputTest {
     @Test
     void badRequestsLeakNoMemoryAndChangeNoDocuments() throws IOException {
         List<Object[]> bad = requests().map(Arguments::get).toList();
-        sendAll(bad, 5);
+        int rounds = Suite.volume(5, 25);
+        sendAll(bad, rounds / 5);
         long coordinator = resident("coordinator-0");
         long node = resident("data-node-0");
-        sendAll(bad, 25);
+        sendAll(bad, rounds);
         long more = resident("coordinator-0") - coordinator;
         long moreOnNode = resident("data-node-0") - node;
         System.out.printf(
-                "%d bad requests: coordinator %+d MB resident, data node %+d MB%n", bad.size() * 25, more, moreOnNode);
+                "%d bad requests: coordinator %+d MB resident, data node %+d MB%n", bad.size() * rounds, more, moreOnNode);
         // The heaps of 512 and 256 MB may grow before they are collected. A leak per request would exceed these limits.
         assertThat(more).isLessThan(256);
         assertThat(moreOnNode).isLessThan(128);

@@ -43,6 +43,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer.OrderAnnotation;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
@@ -290,6 +291,7 @@ class MutualTlsTest {
 
     @Test
     @Order(4)
+    @Tag("full")
     void usersSurviveTheLossOfAllNodes() {
         cluster = cluster.restartSecure();
         Poll.until(

@@ -11,10 +11,9 @@ import java.util.Map;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 import tools.jackson.databind.JsonNode;
 
 /** Requests that crash data nodes. Three nodes have a copy of the shard. A replaced library crashes the engine on certain words. */
@@ -65,9 +64,18 @@ class PoisonRequestTest {
         rest.put("/books/_doc/1?refresh=true", "{\"title\": \"one\"}");
     }
 
-    @ParameterizedTest
-    @CsvSource({"segfault,match_phrase,true", "vanish,prefix,false"})
-    void aSearchThatCrashesNodesIsBlockedAfterTwoAndReported(String word, String query, boolean reported) {
+    @Test
+    void aSearchThatCrashesNodesIsBlockedAfterTwoAndReported() {
+        crashBySearch("segfault", "match_phrase", true);
+    }
+
+    @Test
+    @Tag("full")
+    void aSearchThatKillsNodesWithoutAReportIsBlockedAfterTwo() {
+        crashBySearch("vanish", "prefix", false);
+    }
+
+    private static void crashBySearch(String word, String query, boolean reported) {
         // The searches have different shapes. Otherwise the second one would be blocked after one node.
         String poison = "{\"query\": {\"%s\": {\"title\": \"%s\"}}}".formatted(query, word);
         try (ConstantRateSearches others = new ConstantRateSearches(rest, "books", 20)) {
@@ -128,6 +136,7 @@ class PoisonRequestTest {
     }
 
     @Test
+    @Tag("full")
     void aTextThatCrashesNodesIsBlockedAfterTwo() {
         String poison = "{\"analyzer\": \"standard\", \"text\": \"vanish\"}";
         for (int i = 0; i < 3; i++) {

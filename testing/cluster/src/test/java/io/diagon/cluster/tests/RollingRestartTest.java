@@ -9,7 +9,7 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
-/** Restarts all data nodes and all masters one by one. No request fails. */
+/** Restarts data nodes and masters one by one. No request fails. */
 @UsesCluster(masters = 3, dataNodes = 3)
 class RollingRestartTest {
     private static final int ROUNDS = Suite.volume(1, 5);
@@ -25,12 +25,13 @@ class RollingRestartTest {
 
     @Test
     void noRequestFailsWhileDataNodesAreRestartedOneByOne() {
-        restart("data", List.of("data-node-0", "data-node-1", "data-node-2"));
+        restart("data", List.of("data-node-0", "data-node-1", "data-node-2").subList(0, Suite.volume(2, 3)));
     }
 
     @Test
     void noRequestFailsWhileMastersAreRestartedOneByOne() {
-        restart("masters", List.of("master-0", "master-1", "master-2"));
+        String leader = rest.send("GET", "/_cat/master?h=node", "").text().strip();
+        restart("masters", Suite.isFull() ? List.of("master-0", "master-1", "master-2") : List.of(leader));
     }
 
     private static void restart(String index, List<String> nodes) {
