@@ -8,6 +8,7 @@ import io.diagon.master.leader.LeaderDuties;
 import io.diagon.master.rpc.ClientConnections;
 import io.diagon.master.rpc.DefinitionChecks;
 import io.diagon.master.rpc.MasterGrpcService;
+import io.diagon.master.rpc.PublishedStates;
 import io.diagon.master.state.ClusterStateMachine;
 import io.diagon.master.state.CommandQueue;
 import io.diagon.master.state.RaftNode;
@@ -183,24 +184,33 @@ public class MasterConfiguration {
     }
 
     @Bean
+    PublishedStates publishedStates() {
+        return new PublishedStates();
+    }
+
+    @Bean
     BindableService masterService(
             RaftNode raft,
             CommandQueue commands,
             NodeRegistry registry,
             LeaderDuties duties,
             Allocator allocator,
-            DefinitionChecks checks) {
-        return new MasterGrpcService(raft, commands, registry, duties, allocator, checks, System::currentTimeMillis);
+            DefinitionChecks checks,
+            PublishedStates published) {
+        return new MasterGrpcService(
+                raft, commands, registry, duties, allocator, checks, published, System::currentTimeMillis);
     }
 
     /** Tells coordinators the statistics of this process. Data nodes have the other methods of the service. */
     @Bean
-    BindableService statisticsService(MasterGrpcService master) {
+    BindableService statisticsService(PublishedStates published) {
         return new ShardAdminServiceGrpc.ShardAdminServiceImplBase() {
             @Override
             public void stats(NodeStatsRequest request, StreamObserver<NodeStats> observer) {
                 observer.onNext(NodeStats.newBuilder()
-                        .setHost(ProcessCounters.read().setPublishedStates(master.publishedStates()))
+                        .setHost(ProcessCounters.read()
+                                .setPublishedStates(published.whole())
+                                .setPublishedDiffs(published.diffs()))
                         .build());
                 observer.onCompleted();
             }

@@ -234,7 +234,7 @@ public final class LeaderDuties implements AutoCloseable {
     }
 
     private void execute(Decider decider) {
-        commands.execute(decider, COMMAND_TIMEOUT);
+        commands.execute("leader_duties", decider, COMMAND_TIMEOUT);
     }
 
     @Override

@@ -4,6 +4,7 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.util.JsonFormat;
 import io.diagon.cluster.ClusterState;
 import io.diagon.master.state.ClusterStateMachine;
+import io.diagon.protocol.cluster.WatchStateResponse;
 import io.diagon.tls.NetworkSettings;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -35,8 +36,10 @@ public final class ClusterStateController {
     private static final long MAX_WAIT_MILLIS = 60_000;
 
     private final ClusterStateMachine stateMachine;
+    private final PublishedStates published;
 
-    public ClusterStateController(ClusterStateMachine stateMachine) {
+    public ClusterStateController(ClusterStateMachine stateMachine, PublishedStates published) {
+        this.published = published;
         this.stateMachine = stateMachine;
     }
 
@@ -75,13 +78,15 @@ public final class ClusterStateController {
         }
         Matcher known = ETAG.matcher(ifNoneMatch == null ? "" : ifNoneMatch);
         if (accept.contains(UPDATE) && known.matches()) {
+            WatchStateResponse update = state.updateFor(known.group(1), Long.parseLong(known.group(2)))
+                    .build();
+            published.count(update.hasState());
             return ResponseEntity.ok()
                     .eTag(etag)
                     .contentType(MediaType.parseMediaType(UPDATE))
-                    .body(state.updateFor(known.group(1), Long.parseLong(known.group(2)))
-                            .build()
-                            .toByteArray());
+                    .body(update.toByteArray());
         }
+        published.count(true);
         if (accept.contains(PROTOBUF)) {
             return ResponseEntity.ok()
                     .eTag(etag)

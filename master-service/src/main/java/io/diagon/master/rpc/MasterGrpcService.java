@@ -38,6 +38,8 @@ import io.diagon.protocol.cluster.HeartbeatRequest;
 import io.diagon.protocol.cluster.HeartbeatResponse;
 import io.diagon.protocol.cluster.MasterServiceGrpc;
 import io.diagon.protocol.cluster.Node;
+import io.diagon.protocol.cluster.PendingTasksRequest;
+import io.diagon.protocol.cluster.PendingTasksResponse;
 import io.diagon.protocol.cluster.RegisterRequest;
 import io.diagon.protocol.cluster.RegisterResponse;
 import io.diagon.protocol.cluster.RerouteCommand;
@@ -52,9 +54,9 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
+import java.util.Locale;
 import java.util.UUID;
 import java.util.concurrent.Callable;
-import java.util.concurrent.atomic.LongAdder;
 import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
@@ -66,10 +68,10 @@ public final class MasterGrpcService extends MasterServiceGrpc.MasterServiceImpl
     private static final Duration COMMAND_TIMEOUT = Duration.ofSeconds(20);
     private static final long MAX_WAIT_MILLIS = 60_000;
 
-    private final LongAdder publishedStates = new LongAdder();
+    private final PublishedStates published;
     private final RaftNode raft;
     private final CommandQueue queue;
-    private final CheckedCommands checked;
+    private final DefinitionChecks checks;
     private final NodeRegistry registry;
     private final LeaderDuties duties;
     private final Allocator allocator;
@@ -82,10 +84,12 @@ public final class MasterGrpcService extends MasterServiceGrpc.MasterServiceImpl
             LeaderDuties duties,
             Allocator allocator,
             DefinitionChecks checks,
+            PublishedStates published,
             LongSupplier clock) {
         this.raft = raft;
         this.queue = queue;
-        this.checked = new CheckedCommands(queue::execute, checks);
+        this.checks = checks;
+        this.published = published;
         this.registry = registry;
         this.duties = duties;
         this.allocator = allocator;
@@ -98,7 +102,7 @@ public final class MasterGrpcService extends MasterServiceGrpc.MasterServiceImpl
             requireLeader();
             Node node = request.getNode();
             ClusterState state =
-                    queue.execute(before -> Membership.joined(before, node, clock.getAsLong()), COMMAND_TIMEOUT);
+                    queue.execute("node_join", before -> Membership.joined(before, node, clock.getAsLong()), COMMAND_TIMEOUT);
             registry.registered(request, ClientConnections.current());
             LOG.info(
                     "node joined [{}] with id [{}] at [{}:{}]",
@@ -133,11 +137,6 @@ public final class MasterGrpcService extends MasterServiceGrpc.MasterServiceImpl
         });
     }
 
-    /** How many cluster states were sent to other nodes. */
-    public long publishedStates() {
-        return publishedStates.sum();
-    }
-
     @Override
     public void watchState(WatchStateRequest request, StreamObserver<WatchStateResponse> observer) {
         answer(observer, () -> {
@@ -150,7 +149,7 @@ public final class MasterGrpcService extends MasterServiceGrpc.MasterServiceImpl
             WatchStateResponse.Builder response = WatchStateResponse.newBuilder();
             if (newer || (otherCluster && state.known())) {
                 response = state.updateFor(request.getClusterUuid(), request.getVersion());
-                publishedStates.increment();
+                published.count(response.hasState());
                 SecurityState security = raft.stateMachine().security();
                 if (request.hasSecurityVersion()
                         && (otherCluster || request.getSecurityVersion() != security.getVersion())) {
@@ -171,6 +170,9 @@ public final class MasterGrpcService extends MasterServiceGrpc.MasterServiceImpl
                 duties.wake();
                 return answer;
             }
+            String source = command.getKindCase().name().toLowerCase(Locale.ROOT);
+            CheckedCommands checked =
+                    new CheckedCommands((decider, timeout) -> queue.execute(source, decider, timeout), checks);
             ClusterState state;
             try {
                 state = checked.execute(decider(command), COMMAND_TIMEOUT);
@@ -234,6 +236,7 @@ public final class MasterGrpcService extends MasterServiceGrpc.MasterServiceImpl
             }
             case PUT_CODE -> state -> StoredCodeChanges.put(state, command.getPutCode());
             case DELETE_CODE -> state -> StoredCodeChanges.delete(state, command.getDeleteCode());
+            case AWAIT_PENDING_TASKS -> _ -> Decision.NOTHING;
             case REROUTE, KIND_NOT_SET ->
                 throw new SearchException(ErrorCode.ILLEGAL_ARGUMENT, "unknown cluster command");
         };
@@ -257,7 +260,7 @@ public final class MasterGrpcService extends MasterServiceGrpc.MasterServiceImpl
             Decision decision = decideReroute(after, command, answer);
             answer.setState(decision.applyTo(after).toMessage());
         } else {
-            after = queue.execute(state -> decideReroute(state, command, answer), COMMAND_TIMEOUT);
+            after = queue.execute("reroute", state -> decideReroute(state, command, answer), COMMAND_TIMEOUT);
         }
         return CommandResponse.newBuilder()
                 .setAcknowledged(true)
@@ -281,6 +284,16 @@ public final class MasterGrpcService extends MasterServiceGrpc.MasterServiceImpl
         answer(observer, () -> {
             requireLeader();
             return allocator.explain(raft.stateMachine().current(), registry.reports(), request, clock.getAsLong());
+        });
+    }
+
+    @Override
+    public void listPendingTasks(PendingTasksRequest request, StreamObserver<PendingTasksResponse> observer) {
+        answer(observer, () -> {
+            requireLeader();
+            return PendingTasksResponse.newBuilder()
+                    .addAllTasks(queue.pendingTasks())
+                    .build();
         });
     }
 

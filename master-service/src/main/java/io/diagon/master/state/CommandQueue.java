@@ -5,17 +5,23 @@ import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.master.state.Decision.Decider;
 import io.diagon.metrics.LatencyBuckets;
+import io.diagon.protocol.cluster.PendingTask;
 import io.diagon.protocol.record.RecordBatch;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Timer;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * Executes cluster commands one at a time on a single thread: decide on the current state, replicate the records, answer. So no command decides on a
@@ -29,6 +35,11 @@ public final class CommandQueue implements AutoCloseable {
     private final Timer succeeded;
     private final Timer failed;
     private final ThreadPoolExecutor executor;
+    private final AtomicLong lastOrder = new AtomicLong();
+    private final Map<Long, Submitted> unfinished = new ConcurrentSkipListMap<>();
+    private volatile long executingOrder;
+
+    private record Submitted(String source, long nanoTime) {}
 
     public CommandQueue(RaftNode raft, MeterRegistry registry) {
         this.raft = raft;
@@ -55,10 +66,26 @@ public final class CommandQueue implements AutoCloseable {
         return executor.getQueue().size();
     }
 
-    /** Executes the command and returns the state after it. */
-    public ClusterState execute(Decider decider, Duration timeout) {
+    /** The command that is executed now and those that wait, the oldest first. */
+    public List<PendingTask> pendingTasks() {
+        List<PendingTask> tasks = new ArrayList<>();
+        unfinished.forEach((order, command) -> tasks.add(PendingTask.newBuilder()
+                .setInsertOrder(order)
+                .setSource(command.source())
+                .setTimeInQueueMillis(TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - command.nanoTime()))
+                .setExecuting(order == executingOrder)
+                .build()));
+        return tasks;
+    }
+
+    /**
+     * Executes the command and returns the state after it.
+     *
+     * @param source the kind of command, for {@link #pendingTasks}
+     */
+    public ClusterState execute(String source, Decider decider, Duration timeout) {
         try {
-            return submit(decider).get(timeout.toMillis(), TimeUnit.MILLISECONDS);
+            return submit(source, decider).get(timeout.toMillis(), TimeUnit.MILLISECONDS);
         } catch (ExecutionException failure) {
             if (failure.getCause() instanceof SearchException exception) {
                 throw exception;
@@ -75,10 +102,13 @@ public final class CommandQueue implements AutoCloseable {
         }
     }
 
-    public CompletableFuture<ClusterState> submit(Decider decider) {
+    CompletableFuture<ClusterState> submit(String source, Decider decider) {
         CompletableFuture<ClusterState> answer = new CompletableFuture<>();
+        long order = lastOrder.incrementAndGet();
+        unfinished.put(order, new Submitted(source, System.nanoTime()));
         try {
             executor.execute(() -> {
+                executingOrder = order;
                 long start = System.nanoTime();
                 boolean success = false;
                 try {
@@ -99,7 +129,7 @@ public final class CommandQueue implements AutoCloseable {
             answer.completeExceptionally(new SearchException(
                     ErrorCode.REJECTED_EXECUTION, "too many pending cluster commands [" + CAPACITY + "]", full));
         }
-        return answer;
+        return answer.whenComplete((_, _) -> unfinished.remove(order));
     }
 
     private ClusterState decideAndReplicate(Decider decider) throws InterruptedException {

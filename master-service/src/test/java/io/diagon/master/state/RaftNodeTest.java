@@ -62,6 +62,24 @@ class RaftNodeTest {
     }
 
     @Test
+    void listsTheCommandThatItExecutesAndThoseThatWait() throws Exception {
+        RaftNode leader = leader(List.of(start("m0", peers(1))));
+        CompletableFuture<Decision> decision = new CompletableFuture<>();
+        try (CommandQueue queue = new CommandQueue(leader, new SimpleMeterRegistry())) {
+            CompletableFuture<?> first = queue.submit("first", _ -> decision.join());
+            CompletableFuture<?> second = queue.submit("second", _ -> Decision.NOTHING);
+            await(() -> queue.pendingTasks().getFirst().getExecuting());
+
+            assertThat(queue.pendingTasks())
+                    .map(task -> task.getInsertOrder() + " " + task.getSource() + " " + task.getExecuting())
+                    .containsExactly("1 first true", "2 second false");
+            decision.complete(Decision.NOTHING);
+            CompletableFuture.allOf(first, second).join();
+            assertThat(queue.pendingTasks()).isEmpty();
+        }
+    }
+
+    @Test
     void startsFromASnapshot() throws Exception {
         List<String> peers = peers(1);
         RaftNode node = start("m0", peers, 10);
@@ -73,6 +91,7 @@ class RaftNodeTest {
                 .build();
         try (CommandQueue queue = new CommandQueue(leader, new SimpleMeterRegistry())) {
             queue.execute(
+                    "test",
                     _ -> SecurityChanges.decide(
                             leader.stateMachine().security(),
                             SecurityChange.newBuilder().addResources(user).build()),
@@ -221,6 +240,7 @@ class RaftNodeTest {
     private static void join(RaftNode leader, String id) {
         try (CommandQueue queue = new CommandQueue(leader, new SimpleMeterRegistry())) {
             queue.execute(
+                    "test",
                     state ->
                             Membership.joined(state, Node.newBuilder().setId(id).build(), 1),
                     LONG);

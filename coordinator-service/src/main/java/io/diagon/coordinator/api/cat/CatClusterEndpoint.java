@@ -6,25 +6,27 @@ import io.diagon.coordinator.api.cat.CatTable.Column;
 import io.diagon.coordinator.core.access.Action;
 import io.diagon.coordinator.core.admin.ClusterHealth;
 import io.diagon.coordinator.core.cluster.ClusterStateWatcher;
+import io.diagon.coordinator.core.cluster.MasterClient;
 import io.diagon.coordinator.http.IndexParameters;
 import io.diagon.coordinator.http.RestEndpoint;
 import io.diagon.coordinator.http.RestMethod;
 import io.diagon.coordinator.http.RestRequest;
 import io.diagon.coordinator.http.RestResponse;
 import io.diagon.coordinator.http.RestRoutes;
+import io.diagon.coordinator.http.TimeoutParameters;
 import io.diagon.index.Wildcards;
 import io.diagon.protocol.cluster.AliasMetadata;
 import io.diagon.protocol.cluster.IndexTemplate;
 import io.diagon.protocol.cluster.Node;
+import io.diagon.protocol.cluster.PendingTask;
 import java.time.Instant;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import org.springframework.stereotype.Component;
 
-/** {@code _cat} itself, and the tables that need only the cluster state: health, cluster manager and aliases. */
+/** {@code _cat} itself, and the tables that need no data node, such as health, pending tasks and aliases. */
 @Component
 final class CatClusterEndpoint implements RestEndpoint {
     private static final List<Column> HEALTH = List.of(
@@ -63,25 +65,24 @@ final class CatClusterEndpoint implements RestEndpoint {
             Column.text("version", "v", "version"),
             Column.text("composed_of", "c", "component templates comprising index template"));
 
-    /** Tables that have no rows: there are no plugins, and masters apply changes without a queue. */
-    private static final Map<String, List<Column>> EMPTY = Map.of(
-            "plugins",
-            List.of(
+    private static final List<Column> PLUGINS = List.of(
                     Column.text("id", "", "unique node id").hidden(),
                     Column.text("name", "n", "node name"),
                     Column.text("component", "c", "component"),
                     Column.text("version", "v", "component version"),
-                    Column.text("description", "d", "plugin details").hidden()),
-            "pending_tasks",
-            List.of(
+                    Column.text("description", "d", "plugin details").hidden());
+
+    private static final List<Column> PENDING_TASKS = List.of(
                     Column.number("insertOrder", "o", "task insertion order"),
                     Column.number("timeInQueue", "t", "how long task has been in queue"),
                     Column.text("priority", "p", "task priority"),
-                    Column.text("source", "s", "task source")));
+                    Column.text("source", "s", "task source"));
 
     private final ClusterStateWatcher watcher;
+    private final MasterClient masters;
 
-    CatClusterEndpoint(ClusterStateWatcher watcher) {
+    CatClusterEndpoint(ClusterStateWatcher watcher, MasterClient masters) {
+        this.masters = masters;
         this.watcher = watcher;
     }
 
@@ -94,12 +95,13 @@ final class CatClusterEndpoint implements RestEndpoint {
         String aliases = CatResponse.PARAMETERS + "," + IndexParameters.NAMES;
         routes.on(RestMethod.GET, "/_cat/aliases", Action.GET_ALIASES, this::aliases, aliases);
         routes.on(RestMethod.GET, "/_cat/aliases/{alias}", Action.GET_ALIASES, this::aliases, aliases);
-        EMPTY.forEach((name, columns) -> routes.on(
+        routes.on(
                 RestMethod.GET,
-                "/_cat/" + name,
+                "/_cat/plugins",
                 Action.STATE,
-                request -> CatResponse.of(request, new CatTable(columns)),
-                CatResponse.PARAMETERS));
+                request -> CatResponse.of(request, new CatTable(PLUGINS)),
+                CatResponse.PARAMETERS);
+        routes.on(RestMethod.GET, "/_cat/pending_tasks", Action.STATE, this::pendingTasks, CatResponse.PARAMETERS);
         routes.on(RestMethod.GET, "/_cat/templates", Action.GET_TEMPLATE, this::templates, CatResponse.PARAMETERS);
         routes.on(
                 RestMethod.GET, "/_cat/templates/{name}", Action.GET_TEMPLATE, this::templates, CatResponse.PARAMETERS);
@@ -148,6 +150,7 @@ final class CatClusterEndpoint implements RestEndpoint {
         ClusterHealth health =
                 ClusterHealth.of(state, List.copyOf(state.indices().values()));
         ClusterHealth.Counts counts = health.counts();
+        MasterClient.QueueStats queue = masters.queueStats();
         long seconds = Instant.now().getEpochSecond();
         int first = request.flag("ts", true) ? 0 : 2; // without the two columns of the time
         CatTable table = new CatTable(HEALTH.subList(first, HEALTH.size()));
@@ -164,10 +167,22 @@ final class CatClusterEndpoint implements RestEndpoint {
                 Cell.of(counts.relocating()),
                 Cell.of(counts.initializing()),
                 Cell.of(counts.unassigned()),
-                Cell.of(0),
-                Cell.of("-"),
+                Cell.of(queue.tasks()),
+                queue.maxWaitMillis() > 0 ? Cell.duration(queue.maxWaitMillis()) : Cell.of("-"),
                 Cell.of(String.format(Locale.ROOT, "%.1f%%", counts.activePercent())));
         table.add(row.subList(first, row.size()));
+        return CatResponse.of(request, table);
+    }
+
+    private RestResponse pendingTasks(RestRequest request) {
+        CatTable table = new CatTable(PENDING_TASKS);
+        for (PendingTask task : masters.pendingTasks(TimeoutParameters.master(request))) {
+            table.add(List.of(
+                    Cell.of(task.getInsertOrder()),
+                    Cell.duration(task.getTimeInQueueMillis()),
+                    Cell.of("NORMAL"),
+                    Cell.of(task.getSource())));
+        }
         return CatResponse.of(request, table);
     }
 

@@ -8,6 +8,7 @@ import io.diagon.coordinator.core.admin.ClusterHealth.IndexHealth;
 import io.diagon.coordinator.core.admin.ClusterHealth.ShardHealth;
 import io.diagon.coordinator.core.admin.ClusterHealth.Status;
 import io.diagon.coordinator.core.cluster.ClusterStateWatcher;
+import io.diagon.coordinator.core.cluster.MasterClient;
 import io.diagon.coordinator.core.index.IndexOptions;
 import io.diagon.coordinator.http.IndexParameters;
 import io.diagon.coordinator.http.RestEndpoint;
@@ -15,9 +16,13 @@ import io.diagon.coordinator.http.RestMethod;
 import io.diagon.coordinator.http.RestRequest;
 import io.diagon.coordinator.http.RestResponse;
 import io.diagon.coordinator.http.RestRoutes;
+import io.diagon.coordinator.http.TimeoutParameters;
+import io.diagon.dsl.format.HumanReadable;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
+import io.diagon.protocol.cluster.ClusterCommand;
 import io.diagon.protocol.cluster.IndexMetadata;
+import io.diagon.protocol.cluster.PendingTask;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
@@ -28,8 +33,8 @@ import org.springframework.stereotype.Component;
 import tools.jackson.core.JsonGenerator;
 
 /**
- * {@code _cluster/health}, which can wait until the cluster fulfils the {@code wait_for} parameters. Also two lists that are always empty: masters apply
- * changes without a queue of pending tasks, and a cluster has no connections to remote clusters.
+ * {@code _cluster/health}, which can wait until the cluster fulfils the {@code wait_for} parameters. Also the pending tasks of the master, and
+ * the list of remote clusters, which is always empty.
  */
 @Component
 final class HealthEndpoint implements RestEndpoint {
@@ -41,8 +46,10 @@ final class HealthEndpoint implements RestEndpoint {
     private static final IndexOptions LENIENT = new IndexOptions(true, true, true, true, true);
 
     private final ClusterStateWatcher watcher;
+    private final MasterClient master;
 
-    HealthEndpoint(ClusterStateWatcher watcher) {
+    HealthEndpoint(ClusterStateWatcher watcher, MasterClient master) {
+        this.master = master;
         this.watcher = watcher;
     }
 
@@ -54,15 +61,35 @@ final class HealthEndpoint implements RestEndpoint {
                 RestMethod.GET,
                 "/_cluster/pending_tasks",
                 Action.PENDING_TASKS,
-                request -> RestResponse.object(
-                        json -> json.writeArrayPropertyStart("tasks").writeEndArray()),
+                this::pendingTasks,
                 "local,master_timeout,cluster_manager_timeout");
         routes.on(RestMethod.GET, "/_remote/info", Action.REMOTE_INFO, request -> RestResponse.object(json -> {}), "");
     }
 
+    /** The master executes its commands in order, so all have the same priority. */
+    private RestResponse pendingTasks(RestRequest request) {
+        List<PendingTask> tasks = master.pendingTasks(TimeoutParameters.master(request));
+        return RestResponse.object(json -> {
+            json.writeArrayPropertyStart("tasks");
+            tasks.forEach(task -> json.writeStartObject()
+                    .writeNumberProperty("insert_order", task.getInsertOrder())
+                    .writeStringProperty("priority", "NORMAL")
+                    .writeStringProperty("source", task.getSource())
+                    .writeBooleanProperty("executing", task.getExecuting())
+                    .writeNumberProperty("time_in_queue_millis", task.getTimeInQueueMillis())
+                    .writeStringProperty("time_in_queue", HumanReadable.duration(task.getTimeInQueueMillis()))
+                    .writeEndObject());
+            json.writeEndArray();
+        });
+    }
+
     private RestResponse health(RestRequest request) {
         Predicate<ClusterState> condition = condition(request);
-        boolean reached = watcher.await(condition, request.time("timeout", Duration.ofSeconds(30)));
+        Duration timeout = request.time("timeout", Duration.ofSeconds(30));
+        long start = System.nanoTime();
+        boolean reached = (!request.has("wait_for_events") || awaitPendingTasks(timeout))
+                && watcher.await(condition, timeout.minusNanos(System.nanoTime() - start));
+        MasterClient.QueueStats queue = master.queueStats();
         ClusterState state = watcher.current();
         if (!state.known()) {
             throw new SearchException(ErrorCode.MASTER_NOT_DISCOVERED, "cluster manager not discovered");
@@ -70,7 +97,17 @@ final class HealthEndpoint implements RestEndpoint {
         ClusterHealth health = ClusterHealth.of(state, indices(state, request));
         return RestResponse.object(
                 reached ? 200 : 408,
-                json -> write(state, health, !reached, request.parameter("level", "cluster"), json));
+                json -> write(state, health, queue, !reached, request.parameter("level", "cluster"), json));
+    }
+
+    /** Waits for the commands of all priorities. Returns false if the timeout passes first. */
+    private boolean awaitPendingTasks(Duration timeout) {
+        try {
+            master.execute(ClusterCommand.newBuilder().setAwaitPendingTasks(true).build(), timeout);
+            return true;
+        } catch (SearchException late) {
+            return false;
+        }
     }
 
     /** The health of the whole cluster names no index, so it also counts those that the user may not see. */
@@ -134,20 +171,20 @@ final class HealthEndpoint implements RestEndpoint {
         }
     }
 
-    private void write(ClusterState state, ClusterHealth health, boolean timedOut, String level, JsonGenerator json) {
+    private void write(ClusterState state, ClusterHealth health, MasterClient.QueueStats queue, boolean timedOut, String level, JsonGenerator json) {
         json.writeStringProperty("cluster_name", state.clusterName());
         json.writeStringProperty("status", health.status().text());
         json.writeBooleanProperty("timed_out", timedOut);
         json.writeNumberProperty("number_of_nodes", health.nodes());
         json.writeNumberProperty("number_of_data_nodes", health.dataNodes());
-        boolean master = watcher.isConnected() && state.node(state.masterNodeId()) != null;
-        json.writeBooleanProperty("discovered_master", master);
-        json.writeBooleanProperty("discovered_cluster_manager", master);
+        boolean hasMaster = watcher.isConnected() && state.node(state.masterNodeId()) != null;
+        json.writeBooleanProperty("discovered_master", hasMaster);
+        json.writeBooleanProperty("discovered_cluster_manager", hasMaster);
         counts(health.counts(), json);
         json.writeNumberProperty("delayed_unassigned_shards", health.counts().delayed());
-        json.writeNumberProperty("number_of_pending_tasks", 0);
-        json.writeNumberProperty("number_of_in_flight_fetch", 0);
-        json.writeNumberProperty("task_max_waiting_in_queue_millis", 0);
+        json.writeNumberProperty("number_of_pending_tasks", queue.tasks());
+        json.writeNumberProperty("number_of_in_flight_fetch", 0); // nodes report their copies, and the master fetches none
+        json.writeNumberProperty("task_max_waiting_in_queue_millis", queue.maxWaitMillis());
         json.writeNumberProperty(
                 "active_shards_percent_as_number", health.counts().activePercent());
         if (!level.equals("cluster")) {

@@ -147,7 +147,7 @@ final class NodeStatsWriter {
         json.writeNumberProperty("available_in_bytes", host.getDiskFreeBytes());
     }
 
-    /** Masters send whole cluster states. A node applies a state before it asks for the next, so none are waiting. */
+    /** A node applies a state before it asks for the next, so none are waiting. */
     private static void writeDiscovery(JvmAndHost host, JsonGenerator json) {
         json.writeObjectPropertyStart("discovery");
         json.writeObjectPropertyStart("cluster_state_queue");
@@ -158,7 +158,7 @@ final class NodeStatsWriter {
         json.writeObjectPropertyStart("published_cluster_states");
         json.writeNumberProperty("full_states", host.getPublishedStates());
         json.writeNumberProperty("incompatible_diffs", 0);
-        json.writeNumberProperty("compatible_diffs", 0);
+        json.writeNumberProperty("compatible_diffs", host.getPublishedDiffs());
         json.writeEndObject();
         json.writeEndObject();
     }

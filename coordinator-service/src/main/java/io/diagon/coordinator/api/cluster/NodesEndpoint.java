@@ -284,7 +284,7 @@ final class NodesEndpoint implements RestEndpoint {
             json.writeNumberProperty("cluster_manager", count(state, NodeRole.MASTER));
             json.writeNumberProperty("master", count(state, NodeRole.MASTER));
             json.writeNumberProperty("coordinating_only", count(state, NodeRole.COORDINATOR));
-            json.writeNumberProperty("ingest", 0);
+            json.writeNumberProperty("ingest", count(state, NodeRole.COORDINATOR));
             json.writeEndObject();
             json.writeObjectPropertyStart("discovery_types");
             json.writeNumberProperty("raft", count(state, NodeRole.MASTER));

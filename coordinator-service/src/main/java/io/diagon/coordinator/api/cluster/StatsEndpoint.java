@@ -62,7 +62,7 @@ final class StatsEndpoint implements RestEndpoint {
         List<ShardStats> all = shards.values().stream().flatMap(List::stream).toList();
         String level = request.parameter("level", "indices");
         return RestResponse.object(json -> {
-            writeShardCounts(state, indices, all.size(), json);
+            writeShardCounts(state, indices, collected, json);
             json.writeObjectPropertyStart("_all");
             ShardStatsWriter.writePrimariesAndTotal(all, selection, json);
             json.writeEndObject();
@@ -87,8 +87,9 @@ final class StatsEndpoint implements RestEndpoint {
         });
     }
 
+    /** A copy has failed if its node did not respond. */
     private static void writeShardCounts(
-            ClusterState state, List<IndexMetadata> indices, int successful, JsonGenerator json) {
+            ClusterState state, List<IndexMetadata> indices, StatsCollector.Collected collected, JsonGenerator json) {
         json.writeObjectPropertyStart("_shards");
         json.writeNumberProperty(
                 "total",
@@ -96,8 +97,16 @@ final class StatsEndpoint implements RestEndpoint {
                         .mapToInt(index ->
                                 ShardCopies.expected(state, index.getUuid()).size())
                         .sum());
-        json.writeNumberProperty("successful", successful);
-        json.writeNumberProperty("failed", 0);
+        json.writeNumberProperty(
+                "successful",
+                collected.byIndex().values().stream().mapToInt(List::size).sum());
+        json.writeNumberProperty(
+                "failed",
+                indices.stream()
+                        .flatMap(index -> state.shards(index.getUuid()).stream())
+                        .map(copy -> state.node(copy.getNodeId()))
+                        .filter(node -> node != null && collected.failures().containsKey(node.getName()))
+                        .count());
         json.writeEndObject();
     }
 
@@ -166,9 +175,8 @@ final class StatsEndpoint implements RestEndpoint {
         ClusterState state = request.view(watcher.current());
         List<IndexMetadata> indices = IndexParameters.resolve(state, request, IndexParameters.OPEN);
         StatsCollector.Collected collected = stats.ofIndices(state, indices);
-        int copies = collected.byIndex().values().stream().mapToInt(List::size).sum();
         return RestResponse.object(json -> {
-            writeShardCounts(state, indices, copies, json);
+            writeShardCounts(state, indices, collected, json);
             json.writeObjectPropertyStart("indices");
             for (IndexMetadata index : indices) {
                 json.writeObjectPropertyStart(index.getName());

@@ -9,6 +9,8 @@ import io.diagon.protocol.cluster.ClusterCommand;
 import io.diagon.protocol.cluster.CommandResponse;
 import io.diagon.protocol.cluster.MasterServiceGrpc.MasterServiceBlockingStub;
 import io.diagon.protocol.cluster.NodeRole;
+import io.diagon.protocol.cluster.PendingTask;
+import io.diagon.protocol.cluster.PendingTasksRequest;
 import io.grpc.ManagedChannel;
 import java.time.Duration;
 import java.util.List;
@@ -19,6 +21,9 @@ import java.util.stream.Stream;
 public final class MasterClient implements AutoCloseable {
     /** How long to wait for the master to push a new state before asking for it. */
     private static final Duration PUSH_TIME = Duration.ofMillis(100);
+
+    /** The health of a cluster matters most when its master fails, so it waits only briefly for the master. */
+    private static final Duration HEALTH_TIME = Duration.ofSeconds(1);
 
     private final ClusterStateWatcher watcher;
     private final LeaderClient leader;
@@ -62,6 +67,35 @@ public final class MasterClient implements AutoCloseable {
     /** Calls the leader and retries until the limit has passed. */
     public <R> R call(Function<MasterServiceBlockingStub, R> call, Duration limit) {
         return leader.call(limit, limit, call);
+    }
+
+    /** The commands that the leader executes or has queued, the oldest first. */
+    public List<PendingTask> pendingTasks(Duration limit) {
+        return call(stub -> stub.listPendingTasks(PendingTasksRequest.getDefaultInstance()), limit)
+                .getTasksList();
+    }
+
+    /**
+     * The length of the leader's queue. Both values are -1 if no leader responds.
+     *
+     * @param maxWaitMillis how long the oldest command has waited
+     */
+    public record QueueStats(int tasks, long maxWaitMillis) {
+        private static final QueueStats UNKNOWN = new QueueStats(-1, -1);
+    }
+
+    /** Asks the leader, and never fails. */
+    public QueueStats queueStats() {
+        if (!watcher.isConnected()) {
+            return QueueStats.UNKNOWN;
+        }
+        try {
+            List<PendingTask> tasks = pendingTasks(HEALTH_TIME);
+            return new QueueStats(
+                    tasks.size(), tasks.isEmpty() ? 0 : tasks.getFirst().getTimeInQueueMillis());
+        } catch (SearchException unavailable) {
+            return QueueStats.UNKNOWN;
+        }
     }
 
     private void awaitState(long term, long version, long end) {
