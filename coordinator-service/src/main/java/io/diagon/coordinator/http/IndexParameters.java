@@ -9,8 +9,12 @@ import java.util.List;
 
 /** The URL parameters that control how index expressions are resolved. */
 public final class IndexParameters {
-    /** Their names, for registering routes. */
-    public static final String NAMES = "ignore_unavailable,allow_no_indices,expand_wildcards,ignore_throttled";
+    public static final Parameter<Boolean> IGNORE_UNAVAILABLE = Parameter.flag("ignore_unavailable");
+    public static final Parameter<Boolean> ALLOW_NO_INDICES = Parameter.flag("allow_no_indices");
+    private static final Parameter<List<String>> EXPAND_WILDCARDS = Parameter.list("expand_wildcards");
+
+    /** For {@link #read} and {@link #resolve}. */
+    public static final ParameterSet OPTIONS = ParameterSet.of(IGNORE_UNAVAILABLE, ALLOW_NO_INDICES, EXPAND_WILDCARDS, Parameter.withoutEffect("ignore_throttled", "No index is throttled."));
 
     /** Patterns match open indices. A pattern may match none. */
     public static final IndexOptions OPEN = new IndexOptions(false, true, true, false, false);
@@ -25,18 +29,22 @@ public final class IndexParameters {
 
     /** Resolves the index expression in the path of the request; all indices if it has none. */
     public static List<IndexMetadata> resolve(ClusterState state, RestRequest request, IndexOptions defaults) {
-        return IndexResolver.resolve(state, request.parameter("index", "_all"), read(request, defaults)).stream()
+        return IndexResolver.resolve(state, request.variable("index", "_all"), read(request, defaults)).stream()
                 .map(ResolvedIndex::index)
                 .toList();
     }
 
     public static IndexOptions read(RestRequest request, IndexOptions otherwise) {
+        return read(request.parameters(), otherwise);
+    }
+
+    public static IndexOptions read(ParameterValues values, IndexOptions otherwise) {
         IndexOptions options = new IndexOptions(
-                request.flag("ignore_unavailable", otherwise.ignoreUnavailable()),
-                request.flag("allow_no_indices", otherwise.allowNoIndices()),
+                values.get(IGNORE_UNAVAILABLE, otherwise.ignoreUnavailable()),
+                values.get(ALLOW_NO_INDICES, otherwise.allowNoIndices()),
                 otherwise.expandOpen(),
                 otherwise.expandClosed(),
                 otherwise.expandHidden());
-        return request.has("expand_wildcards") ? options.expanding(request.list("expand_wildcards")) : options;
+        return values.has(EXPAND_WILDCARDS) ? options.expanding(values.list(EXPAND_WILDCARDS)) : options;
     }
 }

@@ -23,8 +23,6 @@ enum ResponseFormat {
     CBOR("cbor", "", new CBORFactory()),
     SMILE("smile", "", new SmileFactory());
 
-    static final String PARAMETER = "format";
-
     /** The value of the URL parameter that selects the format. */
     private final String parameter;
 
@@ -47,7 +45,7 @@ enum ResponseFormat {
 
     /** An unknown format is ignored, as in OpenSearch. */
     static ResponseFormat of(Map<String, String> parameters) {
-        String name = parameters.get(PARAMETER);
+        String name = parameters.get(GlobalParameters.FORMAT.name());
         for (ResponseFormat format : values()) {
             if (name != null && format.parameter.equalsIgnoreCase(name)) {
                 return format;

@@ -61,20 +61,24 @@ final class ResponseWriter {
             throws IOException {
         ResponseFormat format = ResponseFormat.of(parameters);
         boolean pretty = format == ResponseFormat.JSON
-                && parameters.containsKey("pretty")
-                && !"false".equals(parameters.get("pretty"));
+                && isOn(GlobalParameters.PRETTY, parameters);
         ObjectWriteContext context = pretty ? new Indented() : ObjectWriteContext.empty();
         String paths =
-                response.body() instanceof RestResponse.ErrorBody ? "" : parameters.getOrDefault("filter_path", "");
+                response.body() instanceof RestResponse.ErrorBody ? "" : parameters.getOrDefault(GlobalParameters.FILTER_PATH.name(), "");
         try (JsonGenerator generator = format.generator(context, out)) {
             JsonGenerator target =
                     paths.isEmpty() ? generator : PathFilter.filter(generator, List.of(paths.split(",", -1)));
-            boolean human = parameters.containsKey("human") && !"false".equals(parameters.get("human"));
+            boolean human = isOn(GlobalParameters.HUMAN, parameters);
             response.body().write(human ? new HumanReadableValues(target) : target);
             target.flush();
         }
         if (pretty) {
             out.write('\n');
         }
+    }
+
+    /** Accepts any value, because the error about a bad one has to be written as well. */
+    private static boolean isOn(Parameter<Boolean> flag, Map<String, String> parameters) {
+        return !parameters.getOrDefault(flag.name(), "false").equals("false");
     }
 }

@@ -105,7 +105,7 @@ final class RestDispatcher {
                 query = parseQuery(mark < 0 ? null : uri.substring(mark + 1));
                 String format = ResponseFormat.accepted(request.headers().get(HttpHeaderNames.ACCEPT));
                 if (format != null) {
-                    query.putIfAbsent(ResponseFormat.PARAMETER, format);
+                    query.putIfAbsent(GlobalParameters.FORMAT.name(), format);
                 }
                 RestMethod method = RestMethod.of(request.method().name());
                 RestRoutes.Match match = routes.find(decodedElements(path));
@@ -154,7 +154,7 @@ final class RestDispatcher {
                             .handle(new RestRequest(
                                     target.method(),
                                     target.path(),
-                                    target.parameters(),
+                                    new ParameterValues(target.parameters()),
                                     content,
                                     body.memory(),
                                     target.access()));
@@ -300,21 +300,18 @@ final class RestDispatcher {
     }
 
     private static void bind(RestRoute route, List<String> values, Map<String, String> parameters) {
-        int next = 0;
-        for (String element : RestRoutes.elements(route.path())) {
-            if (element.startsWith("{")) {
-                String name = element.substring(1, element.length() - 1);
-                String value = values.get(next++);
-                parameters.put(
-                        name, name.equals("index") ? DateMathNames.resolve(value, System.currentTimeMillis()) : value);
-            }
+        for (int i = 0; i < values.size(); i++) {
+            String name = route.variables().get(i);
+            String value = values.get(i);
+            parameters.put(
+                    name, name.equals("index") ? DateMathNames.resolve(value, System.currentTimeMillis()) : value);
         }
     }
 
     private static ByteString bodyOrSource(
             HttpRequest request, RestRoute route, Map<String, String> parameters, RequestBodies.Body body) {
         if (body.size() == 0) {
-            String source = parameters.get("source");
+            String source = parameters.get(GlobalParameters.SOURCE.name());
             return source == null ? ByteString.EMPTY : ByteString.copyFromUtf8(source);
         }
         checkContentType(request.headers().get(HttpHeaderNames.CONTENT_TYPE), route.otherContentType());

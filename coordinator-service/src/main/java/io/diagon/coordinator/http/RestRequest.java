@@ -7,11 +7,8 @@ import io.diagon.dsl.json.Json;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.memory.RequestMemory;
-import io.diagon.settings.ActiveShardCount;
-import io.diagon.settings.TimeValues;
-import java.time.Duration;
 import java.util.List;
-import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 
 /**
@@ -25,7 +22,7 @@ import java.util.Optional;
 public record RestRequest(
         RestMethod method,
         String path,
-        Map<String, String> parameters,
+        ParameterValues parameters,
         ByteString body,
         RequestMemory memory,
         Access access) {
@@ -35,67 +32,45 @@ public record RestRequest(
         return access.view(state);
     }
 
-    public boolean has(String name) {
-        return parameters.containsKey(name);
+    /** The value of a URL parameter. */
+    public <T> T get(Parameter<T> parameter, T otherwise) {
+        return parameters.get(parameter, otherwise);
     }
 
-    public Optional<String> find(String name) {
-        return Optional.ofNullable(parameters.get(name));
+    public <T> Optional<T> find(Parameter<T> parameter) {
+        return parameters.find(parameter);
     }
 
-    public String parameter(String name, String otherwise) {
-        return parameters.getOrDefault(name, otherwise);
+    public boolean has(Parameter<?> parameter) {
+        return parameters.has(parameter);
+    }
+
+    /** The elements of a URL parameter; empty if it is missing. */
+    public List<String> list(Parameter<List<String>> parameter) {
+        return parameters.list(parameter);
     }
 
     /** The value of a path variable. */
     public String variable(String name) {
-        String value = parameters.get(name);
+        String value = parameters.variable(name);
         if (value == null) {
             throw new IllegalStateException("the path has no variable " + name);
         }
         return value;
     }
 
-    /** A boolean parameter. It is true if it has no value. */
-    public boolean flag(String name, boolean otherwise) {
-        String value = parameters.get(name);
-        return value == null ? otherwise : parseFlag(value);
+    /** The value of a path variable that only some paths of the handler have. */
+    public String variable(String name, String otherwise) {
+        return Objects.requireNonNullElse(parameters.variable(name), otherwise);
     }
 
-    private static boolean parseFlag(String value) {
-        return switch (value) {
-            case "", "true" -> true;
-            case "false" -> false;
-            default ->
-                throw new SearchException(
-                        ErrorCode.ILLEGAL_ARGUMENT,
-                        "Failed to parse value [" + value + "] as only [true] or [false] are allowed.");
-        };
+    public boolean hasVariable(String name) {
+        return parameters.variable(name) != null;
     }
 
-    public long number(String name, long otherwise) {
-        String value = parameters.get(name);
-        if (value == null) {
-            return otherwise;
-        }
-        try {
-            return Long.parseLong(value);
-        } catch (NumberFormatException malformed) {
-            throw new SearchException(
-                    ErrorCode.ILLEGAL_ARGUMENT,
-                    "Failed to parse int parameter [" + name + "] with value [" + value + "]");
-        }
-    }
-
-    public Duration time(String name, Duration otherwise) {
-        String value = parameters.get(name);
-        return value == null ? otherwise : Duration.ofMillis(TimeValues.millis(value, name));
-    }
-
-    /** The elements of a comma-separated parameter; empty if the parameter is missing. */
-    public List<String> list(String name) {
-        String value = parameters.get(name);
-        return value == null || value.isEmpty() ? List.of() : List.of(value.split(",", -1));
+    /** The comma-separated elements of a path variable; empty if the path does not have it. */
+    public List<String> variableList(String name) {
+        return Parameter.split(variable(name, ""));
     }
 
     public boolean hasBody() {
@@ -113,11 +88,5 @@ public record RestRequest(
             throw new SearchException(ErrorCode.PARSING, "request body is required");
         }
         return Json.parse(body, memory);
-    }
-
-    /** {@code wait_for_active_shards}: the number of active copies to wait for, including the primary; {@link ActiveShardCount#ALL}: all copies. */
-    public int activeShardCount(int otherwise) {
-        String value = parameters.get("wait_for_active_shards");
-        return value == null ? otherwise : ActiveShardCount.parse(value);
     }
 }

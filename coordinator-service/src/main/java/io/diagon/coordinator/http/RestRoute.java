@@ -2,8 +2,10 @@ package io.diagon.coordinator.http;
 
 import io.diagon.coordinator.core.access.Action;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -11,32 +13,50 @@ import org.jspecify.annotations.Nullable;
  *
  * @param path a template such as {@code /{index}/_doc/{id}}; {@code **} as last element matches any number of elements
  * @param action the permission that the route needs
- * @param parameters the URL parameters of this route, without {@link #COMMON_PARAMETERS}
+ * @param parameters the URL parameters of this route by name, without {@link GlobalParameters}
  * @param otherContentType what the body may be besides JSON; null: nothing
  * @param isNonBlocking whether the handler never blocks, so that it can run on an event loop
  * @param api the group that metrics count the route in
+ * @param variables the names of the path variables, in the order of the path
  */
 record RestRoute(
         RestMethod method,
         String path,
         Action action,
         RestHandler handler,
-        Set<String> parameters,
+        Map<String, Parameter<?>> parameters,
         @Nullable String otherContentType,
         boolean isNonBlocking,
-        RestApi api) {
-    /** The URL parameters that every route accepts. */
-    static final Set<String> COMMON_PARAMETERS = Set.of(
-            "pretty", "human", "filter_path", "error_trace", "source", "source_content_type", ResponseFormat.PARAMETER);
+        RestApi api,
+        List<String> variables) {
+    private static final Set<String> GLOBAL =
+            GlobalParameters.ALL.parameters().stream().map(Parameter::name).collect(Collectors.toUnmodifiableSet());
 
-    /** In {@link #parameters}: the route accepts any parameter. */
-    static final String ANY_PARAMETER = "*";
+    RestRoute(
+            RestMethod method,
+            String path,
+            Action action,
+            RestHandler handler,
+            Map<String, Parameter<?>> parameters,
+            @Nullable String otherContentType,
+            boolean isNonBlocking,
+            RestApi api) {
+        this(method, path, action, handler, parameters, otherContentType, isNonBlocking, api, variables(path));
+    }
 
+    private static List<String> variables(String path) {
+        return RestRoutes.elements(path).stream()
+                .filter(element -> element.startsWith("{"))
+                .map(element -> element.substring(1, element.length() - 1))
+                .toList();
+    }
+
+    /** The refusal of an API accepts any parameter, so that its error names the API. */
     boolean accepts(String parameter) {
-        return parameters.contains(ANY_PARAMETER)
-                || parameters.contains(parameter)
-                || COMMON_PARAMETERS.contains(parameter)
-                || path.contains('{' + parameter + '}');
+        return parameters.containsKey(parameter)
+                || GLOBAL.contains(parameter)
+                || action == Action.UNSUPPORTED
+                || variables.contains(parameter);
     }
 
     /** Rejects parameters that the route does not accept, and suggests similar ones. */
@@ -44,8 +64,8 @@ record RestRoute(
         if (query.keySet().stream().allMatch(this::accepts)) {
             return;
         }
-        Set<String> known = new HashSet<>(parameters);
-        known.addAll(COMMON_PARAMETERS);
+        Set<String> known = new HashSet<>(parameters.keySet());
+        known.addAll(GLOBAL);
         UnrecognizedNames.reject(
                 requestPath,
                 "parameter",

@@ -2,6 +2,7 @@ package io.diagon.coordinator.http;
 
 import io.diagon.coordinator.core.access.Action;
 import java.util.Arrays;
+import java.util.Collection;
 import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.List;
@@ -9,6 +10,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** The routing table: a tree of path elements. Literal elements are tried before variables. */
@@ -38,27 +40,27 @@ public final class RestRoutes {
     /**
      * Registers a blocking handler.
      *
-     * @param parameters the names of its URL parameters, separated by commas
+     * @param parameters the URL parameters that it accepts
      */
-    public void on(RestMethod method, String path, Action action, RestHandler handler, String parameters) {
-        add(new RestRoute(method, path, action, handler, names(parameters), null, false, RestApi.of(method, path)));
+    public void on(RestMethod method, String path, Action action, RestHandler handler, ParameterSet... parameters) {
+        add(new RestRoute(method, path, action, handler, byName(parameters), null, false, RestApi.of(method, path)));
     }
 
     /** Registers a handler that never blocks. */
-    public void onNonBlocking(RestMethod method, String path, Action action, RestHandler handler, String parameters) {
-        add(new RestRoute(method, path, action, handler, names(parameters), null, true, RestApi.of(method, path)));
+    public void onNonBlocking(RestMethod method, String path, Action action, RestHandler handler, ParameterSet... parameters) {
+        add(new RestRoute(method, path, action, handler, byName(parameters), null, true, RestApi.of(method, path)));
     }
 
     /** Registers a blocking handler that also accepts newline-delimited JSON. */
-    public void onLines(RestMethod method, String path, Action action, RestHandler handler, String parameters) {
+    public void onLines(RestMethod method, String path, Action action, RestHandler handler, ParameterSet... parameters) {
         onContent(LINES, method, path, action, handler, parameters);
     }
 
     /** Registers a blocking handler that accepts another content type besides JSON. */
     public void onContent(
-            String contentType, RestMethod method, String path, Action action, RestHandler handler, String parameters) {
+            String contentType, RestMethod method, String path, Action action, RestHandler handler, ParameterSet... parameters) {
         add(new RestRoute(
-                method, path, action, handler, names(parameters), contentType, false, RestApi.of(method, path)));
+                method, path, action, handler, byName(parameters), contentType, false, RestApi.of(method, path)));
     }
 
     /** Registers the refusal of an API that is not supported. It accepts any URL parameter and newline-delimited JSON. */
@@ -68,14 +70,21 @@ public final class RestRoutes {
                 path,
                 Action.UNSUPPORTED,
                 handler,
-                Set.of(RestRoute.ANY_PARAMETER),
+                Map.of(),
                 LINES,
                 false,
                 RestApi.OTHER));
     }
 
-    private static Set<String> names(String parameters) {
-        return parameters.isEmpty() ? Set.of() : Set.copyOf(List.of(parameters.split(",", -1)));
+    /** Fails if two declarations have the same name. */
+    private static Map<String, Parameter<?>> byName(ParameterSet... parameters) {
+        return ParameterSet.of(parameters).parameters().stream()
+                .distinct()
+                .collect(Collectors.toUnmodifiableMap(Parameter::name, parameter -> parameter));
+    }
+
+    Collection<RestRoute> all() {
+        return byName.values();
     }
 
     /** The action of each route, by its method and path, such as {@code GET /_search}. */
@@ -85,9 +94,9 @@ public final class RestRoutes {
         return actions;
     }
 
-    /** The URL parameters of a route of {@link #actions}. */
+    /** The names of the URL parameters of a route of {@link #actions}. */
     public Set<String> parameters(String route) {
-        return Objects.requireNonNull(byName.get(route)).parameters();
+        return Objects.requireNonNull(byName.get(route)).parameters().keySet();
     }
 
     private void add(RestRoute route) {

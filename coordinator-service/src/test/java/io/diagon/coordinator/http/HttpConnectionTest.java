@@ -39,6 +39,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 class HttpConnectionTest {
+    private static final Parameter<String> NUMBER = Parameter.text("n");
+
     private static final int MAX_BYTES = 1000;
     private static final int MAX_HEAD_BYTES = 200_000;
 
@@ -64,25 +66,23 @@ class HttpConnectionTest {
                 RestMethod.GET,
                 "/now",
                 Action.MAIN,
-                request -> RestResponse.text("now " + request.parameter("n", "")),
-                "n");
+                request -> RestResponse.text("now " + request.get(NUMBER, "")),
+                NUMBER);
         routes.on(
                 RestMethod.POST,
                 "/echo",
                 Action.MAIN,
-                request -> RestResponse.text(request.body().toStringUtf8()),
-                "");
-        routes.on(RestMethod.GET, "/long", Action.MAIN, request -> RestResponse.text("x".repeat(1 << 20)), "");
+                request -> RestResponse.text(request.body().toStringUtf8()));
+        routes.on(RestMethod.GET, "/long", Action.MAIN, request -> RestResponse.text("x".repeat(1 << 20)));
         routes.on(
                 RestMethod.GET,
                 "/broken",
                 Action.MAIN,
                 request -> {
                     throw new NoClassDefFoundError("missing");
-                },
-                "");
-        routes.onNonBlocking(RestMethod.GET, "/later", Action.MAIN, request -> later(true), "");
-        routes.onNonBlocking(RestMethod.GET, "/trouble", Action.MAIN, request -> later(false), "");
+                });
+        routes.onNonBlocking(RestMethod.GET, "/later", Action.MAIN, request -> later(true));
+        routes.onNonBlocking(RestMethod.GET, "/trouble", Action.MAIN, request -> later(false));
         return new HttpConnections(
                 new RestDispatcher(routes, new RestMetrics(new SimpleMeterRegistry())),
                 (request, _) -> request.uri().equals("/stranger")

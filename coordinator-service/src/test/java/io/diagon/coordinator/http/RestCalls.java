@@ -47,10 +47,7 @@ public final class RestCalls {
         }
         RestRoute route = match.routes().get(method);
         Map<String, String> parameters = new HashMap<>();
-        List<String> names = RestRoutes.elements(route.path()).stream()
-                .filter(element -> element.startsWith("{"))
-                .map(element -> element.substring(1, element.length() - 1))
-                .toList();
+        List<String> names = route.variables();
         for (int i = 0; i < names.size(); i++) {
             parameters.put(names.get(i), match.variables().get(i));
         }
@@ -66,7 +63,7 @@ public final class RestCalls {
                     .handle(new RestRequest(
                             method,
                             parts[0],
-                            parameters,
+                            new ParameterValues(parameters),
                             bytes,
                             RequestBreaker.unlimited().open(),
                             Access.UNRESTRICTED));

@@ -68,12 +68,12 @@ final class CatAllocationEndpoint implements RestEndpoint {
             }
         }
         Map<Node, NodeStats> statsByNode = stats.ofNodes(state).nodes();
-        List<String> names = request.list("nodes");
+        List<String> names = request.variableList("nodes");
         CatTable table = new CatTable(COLUMNS);
         for (Node node : NodeResolver.resolve(state, names, stats.ownId())) {
             if (!names.isEmpty() || node.getRolesList().contains(NodeRole.DATA)) {
                 int count = copies.getOrDefault(node.getId(), 0);
-                table.add(row(node, count, statsByNode.get(node), request.parameter("bytes", "")));
+                table.add(row(node, count, statsByNode.get(node)));
             }
         }
         int unassigned = copies.getOrDefault("", 0);
@@ -88,7 +88,7 @@ final class CatAllocationEndpoint implements RestEndpoint {
         return CatResponse.of(request, table);
     }
 
-    private static List<Cell> row(Node node, int copies, @Nullable NodeStats stats, String unit) {
+    private static List<Cell> row(Node node, int copies, @Nullable NodeStats stats) {
         JvmAndHost host = stats == null ? JvmAndHost.getDefaultInstance() : stats.getHost();
         long total = host.getDiskTotalBytes();
         boolean hasDiskStats = total > 0;
@@ -100,10 +100,10 @@ final class CatAllocationEndpoint implements RestEndpoint {
                         .sum();
         return List.of(
                 Cell.of(copies),
-                Cell.bytes(indices, unit),
-                Cell.bytes(used, unit),
-                hasDiskStats ? Cell.bytes(host.getDiskFreeBytes(), unit) : Cell.EMPTY,
-                hasDiskStats ? Cell.bytes(total, unit) : Cell.EMPTY,
+                Cell.bytes(indices),
+                Cell.bytes(used),
+                hasDiskStats ? Cell.bytes(host.getDiskFreeBytes()) : Cell.EMPTY,
+                hasDiskStats ? Cell.bytes(total) : Cell.EMPTY,
                 hasDiskStats ? Cell.of(100 * used / total) : Cell.EMPTY,
                 Cell.of(node.getHost()),
                 Cell.of(node.getHost()),

@@ -8,6 +8,8 @@ import io.diagon.coordinator.core.admin.ClusterHealth;
 import io.diagon.coordinator.core.cluster.ClusterStateWatcher;
 import io.diagon.coordinator.core.cluster.MasterClient;
 import io.diagon.coordinator.http.IndexParameters;
+import io.diagon.coordinator.http.Parameter;
+import io.diagon.coordinator.http.ParameterSet;
 import io.diagon.coordinator.http.RestEndpoint;
 import io.diagon.coordinator.http.RestMethod;
 import io.diagon.coordinator.http.RestRequest;
@@ -29,6 +31,8 @@ import org.springframework.stereotype.Component;
 /** {@code _cat} itself, and the tables that need no data node, such as health, pending tasks and aliases. */
 @Component
 final class CatClusterEndpoint implements RestEndpoint {
+    private static final Parameter<Boolean> TIMESTAMP = Parameter.flag("ts");
+
     private static final List<Column> HEALTH = List.of(
             Column.text("epoch", "t,time", "seconds since 1970-01-01 00:00:00"),
             Column.text("timestamp", "ts,hms,hhmmss", "time in HH:MM:SS"),
@@ -88,11 +92,11 @@ final class CatClusterEndpoint implements RestEndpoint {
 
     @Override
     public void register(RestRoutes routes) {
-        routes.on(RestMethod.GET, "/_cat", Action.MAIN, request -> RestResponse.text(root()), "");
-        routes.on(RestMethod.GET, "/_cat/health", Action.HEALTH, this::health, CatResponse.PARAMETERS + ",ts");
+        routes.on(RestMethod.GET, "/_cat", Action.MAIN, request -> RestResponse.text(root()));
+        routes.on(RestMethod.GET, "/_cat/health", Action.HEALTH, this::health, CatResponse.PARAMETERS, TIMESTAMP);
         routes.on(RestMethod.GET, "/_cat/master", Action.STATE, this::master, CatResponse.PARAMETERS);
         routes.on(RestMethod.GET, "/_cat/cluster_manager", Action.STATE, this::master, CatResponse.PARAMETERS);
-        String aliases = CatResponse.PARAMETERS + "," + IndexParameters.NAMES;
+        ParameterSet aliases = ParameterSet.of(CatResponse.PARAMETERS, IndexParameters.OPTIONS);
         routes.on(RestMethod.GET, "/_cat/aliases", Action.GET_ALIASES, this::aliases, aliases);
         routes.on(RestMethod.GET, "/_cat/aliases/{alias}", Action.GET_ALIASES, this::aliases, aliases);
         routes.on(
@@ -101,7 +105,7 @@ final class CatClusterEndpoint implements RestEndpoint {
                 Action.STATE,
                 request -> CatResponse.of(request, new CatTable(PLUGINS)),
                 CatResponse.PARAMETERS);
-        routes.on(RestMethod.GET, "/_cat/pending_tasks", Action.STATE, this::pendingTasks, CatResponse.PARAMETERS);
+        routes.on(RestMethod.GET, "/_cat/pending_tasks", Action.STATE, this::pendingTasks, CatResponse.TABLE, TimeoutParameters.LOCAL, TimeoutParameters.MASTER);
         routes.on(RestMethod.GET, "/_cat/templates", Action.GET_TEMPLATE, this::templates, CatResponse.PARAMETERS);
         routes.on(
                 RestMethod.GET, "/_cat/templates/{name}", Action.GET_TEMPLATE, this::templates, CatResponse.PARAMETERS);
@@ -152,7 +156,7 @@ final class CatClusterEndpoint implements RestEndpoint {
         ClusterHealth.Counts counts = health.counts();
         MasterClient.QueueStats queue = masters.queueStats();
         long seconds = Instant.now().getEpochSecond();
-        int first = request.flag("ts", true) ? 0 : 2; // without the two columns of the time
+        int first = request.get(TIMESTAMP, true) ? 0 : 2; // without the two columns of the time
         CatTable table = new CatTable(HEALTH.subList(first, HEALTH.size()));
         List<Cell> row = List.of(
                 Cell.of(seconds),
@@ -202,7 +206,7 @@ final class CatClusterEndpoint implements RestEndpoint {
     }
 
     private RestResponse templates(RestRequest request) {
-        String pattern = request.parameter("name", "*");
+        String pattern = request.variable("name", "*");
         CatTable table = new CatTable(TEMPLATES);
         watcher.current().templates().values().stream()
                 .filter(template -> template.getKind() != IndexTemplate.Kind.COMPONENT)
@@ -219,7 +223,7 @@ final class CatClusterEndpoint implements RestEndpoint {
     }
 
     private RestResponse aliases(RestRequest request) {
-        List<String> names = request.list("alias");
+        List<String> names = request.variableList("alias");
         boolean showsHidden = IndexParameters.read(request, IndexParameters.ALL).expandHidden();
         CatTable table = new CatTable(ALIASES);
         request.view(watcher.current())

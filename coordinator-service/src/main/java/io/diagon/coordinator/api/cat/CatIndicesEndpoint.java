@@ -8,6 +8,8 @@ import io.diagon.coordinator.core.admin.ClusterHealth;
 import io.diagon.coordinator.core.admin.StatsCollector;
 import io.diagon.coordinator.core.cluster.ClusterStateWatcher;
 import io.diagon.coordinator.http.IndexParameters;
+import io.diagon.coordinator.http.Parameter;
+import io.diagon.coordinator.http.ParameterSet;
 import io.diagon.coordinator.http.RestEndpoint;
 import io.diagon.coordinator.http.RestMethod;
 import io.diagon.coordinator.http.RestRequest;
@@ -27,6 +29,9 @@ import org.springframework.stereotype.Component;
 /** {@code _cat/indices} and {@code _cat/count}. */
 @Component
 final class CatIndicesEndpoint implements RestEndpoint {
+    private static final Parameter<String> HEALTH = Parameter.text("health");
+    private static final Parameter<Boolean> PRIMARIES = Parameter.flag("pri");
+
     private static final List<Column> INDICES = List.of(
             Column.text("health", "h", "current health status"),
             Column.text("status", "s", "open/close status"),
@@ -57,8 +62,8 @@ final class CatIndicesEndpoint implements RestEndpoint {
 
     @Override
     public void register(RestRoutes routes) {
-        String parameters = CatResponse.PARAMETERS + "," + IndexParameters.NAMES;
-        String indices = parameters + ",health,pri,include_unloaded_segments";
+        ParameterSet parameters = ParameterSet.of(CatResponse.PARAMETERS, IndexParameters.OPTIONS);
+        ParameterSet indices = ParameterSet.of(parameters, HEALTH, PRIMARIES, Parameter.withoutEffect("include_unloaded_segments", "All segments are loaded."));
         routes.on(RestMethod.GET, "/_cat/indices", Action.INDEX_STATS, this::indices, indices);
         routes.on(RestMethod.GET, "/_cat/indices/{index}", Action.INDEX_STATS, this::indices, indices);
         routes.on(RestMethod.GET, "/_cat/count", Action.SEARCH, this::count, parameters);
@@ -71,24 +76,24 @@ final class CatIndicesEndpoint implements RestEndpoint {
 
     private RestResponse indices(RestRequest request) {
         ClusterState state = request.view(watcher.current());
-        String wanted = request.parameter("health", "").toLowerCase(Locale.ROOT);
+        String wanted = request.get(HEALTH, "").toLowerCase(Locale.ROOT);
         if (!Set.of("", "green", "yellow", "red").contains(wanted)) {
             throw new SearchException(ErrorCode.ILLEGAL_ARGUMENT, "unknown cluster health status [" + wanted + "]");
         }
         List<IndexMetadata> indices = resolve(state, request);
         Map<String, List<ShardStats>> shards = stats.ofIndices(state, indices).byIndex();
-        CatTable table = new CatTable(INDICES);
+        CatTable table = new CatTable(INDICES, request.get(PRIMARIES, false));
         for (IndexMetadata index : indices) {
             ClusterHealth.IndexHealth health = ClusterHealth.index(state, index);
             if (!wanted.isEmpty() && !wanted.equals(health.status().text())) {
                 continue;
             }
-            table.add(row(health, shards.getOrDefault(index.getUuid(), List.of()), request.parameter("bytes", "")));
+            table.add(row(health, shards.getOrDefault(index.getUuid(), List.of())));
         }
         return CatResponse.of(request, table);
     }
 
-    private static List<Cell> row(ClusterHealth.IndexHealth health, List<ShardStats> shards, String unit) {
+    private static List<Cell> row(ClusterHealth.IndexHealth health, List<ShardStats> shards) {
         IndexMetadata index = health.index();
         boolean open = index.getState() == IndexMetadata.State.OPEN;
         boolean hasStats = open && !shards.isEmpty();
@@ -108,8 +113,8 @@ final class CatIndicesEndpoint implements RestEndpoint {
                         : Cell.EMPTY,
                 Cell.of(index.getCreationMillis()),
                 Cell.of(Instant.ofEpochMilli(index.getCreationMillis()).toString()),
-                hasStats ? Cell.bytes(storeBytes(shards), unit) : Cell.EMPTY,
-                hasStats ? Cell.bytes(storeBytes(primaries), unit) : Cell.EMPTY);
+                hasStats ? Cell.bytes(storeBytes(shards)) : Cell.EMPTY,
+                hasStats ? Cell.bytes(storeBytes(primaries)) : Cell.EMPTY);
     }
 
     private static long storeBytes(List<ShardStats> shards) {

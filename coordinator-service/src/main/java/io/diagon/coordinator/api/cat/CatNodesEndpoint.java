@@ -7,6 +7,7 @@ import io.diagon.coordinator.core.access.Action;
 import io.diagon.coordinator.core.admin.StatsCollector;
 import io.diagon.coordinator.core.admin.ThreadPoolStats;
 import io.diagon.coordinator.core.cluster.ClusterStateWatcher;
+import io.diagon.coordinator.http.Parameter;
 import io.diagon.coordinator.http.RestEndpoint;
 import io.diagon.coordinator.http.RestMethod;
 import io.diagon.coordinator.http.RestRequest;
@@ -29,6 +30,9 @@ import org.springframework.stereotype.Component;
 /** {@code _cat/nodes}, {@code _cat/fielddata}, {@code _cat/thread_pool} and {@code _cat/nodeattrs}. Shard allocation awareness and filtering use the node attributes. */
 @Component
 final class CatNodesEndpoint implements RestEndpoint {
+    private static final Parameter<Boolean> FULL_ID = Parameter.flag("full_id");
+    private static final Parameter<List<String>> FIELDS = Parameter.list("fields");
+
     private static final List<Column> NODES = List.of(
             Column.text("ip", "i", "ip address"),
             Column.number("heap.current", "hc,heapCurrent", "used heap").hidden(),
@@ -104,14 +108,14 @@ final class CatNodesEndpoint implements RestEndpoint {
 
     @Override
     public void register(RestRoutes routes) {
-        routes.on(RestMethod.GET, "/_cat/nodes", Action.NODES_STATS, this::nodes, CatResponse.PARAMETERS + ",full_id");
+        routes.on(RestMethod.GET, "/_cat/nodes", Action.NODES_STATS, this::nodes, CatResponse.PARAMETERS, FULL_ID);
         routes.on(RestMethod.GET, "/_cat/nodeattrs", Action.NODES_INFO, this::attributes, CatResponse.PARAMETERS);
         routes.on(
                 RestMethod.GET,
                 "/_cat/fielddata",
                 Action.NODES_STATS,
                 this::fielddata,
-                CatResponse.PARAMETERS + ",fields");
+                CatResponse.PARAMETERS, FIELDS);
         routes.on(
                 RestMethod.GET,
                 "/_cat/fielddata/{fields}",
@@ -137,15 +141,14 @@ final class CatNodesEndpoint implements RestEndpoint {
                     node,
                     node.getId().equals(state.masterNodeId()),
                     nodeStats == null ? null : nodeStats.getHost(),
-                    request.flag("full_id", false),
-                    request.parameter("bytes", "")));
+                    request.get(FULL_ID, false)));
         }
         return CatResponse.of(request, table);
     }
 
     /** The memory of text fields that aggregations and sorts have read. */
     private RestResponse fielddata(RestRequest request) {
-        List<String> selected = request.list("fields");
+        List<String> selected = request.list(FIELDS);
         CatTable table = new CatTable(FIELDDATA);
         stats.ofNodes(watcher.current()).nodes().forEach((node, nodeStats) -> {
             Map<String, Long> sizes = new TreeMap<>();
@@ -160,7 +163,7 @@ final class CatNodesEndpoint implements RestEndpoint {
                             Cell.of(node.getHost()),
                             Cell.of(node.getName()),
                             Cell.of(field),
-                            Cell.bytes(bytes, request.parameter("bytes", ""))));
+                            Cell.bytes(bytes)));
                 }
             });
         });
@@ -168,7 +171,7 @@ final class CatNodesEndpoint implements RestEndpoint {
     }
 
     private RestResponse threadPools(RestRequest request) {
-        List<String> patterns = request.list("thread_pool_patterns");
+        List<String> patterns = request.variableList("thread_pool_patterns");
         CatTable table = new CatTable(THREAD_POOLS);
         stats.ofNodes(watcher.current()).nodes().forEach((node, nodeStats) -> {
             JvmAndHost host = nodeStats.getHost();
@@ -199,7 +202,7 @@ final class CatNodesEndpoint implements RestEndpoint {
     }
 
     private static List<Cell> node(
-            Node node, boolean isMaster, @Nullable JvmAndHost nullableHost, boolean fullId, String unit) {
+            Node node, boolean isMaster, @Nullable JvmAndHost nullableHost, boolean fullId) {
         boolean hasStats = nullableHost != null;
         JvmAndHost host = nullableHost == null ? JvmAndHost.getDefaultInstance() : nullableHost;
         long diskTotal = host.getDiskTotalBytes();
@@ -207,9 +210,9 @@ final class CatNodesEndpoint implements RestEndpoint {
         boolean hasDisk = diskTotal > 0;
         return List.of(
                 Cell.of(node.getHost()),
-                hasStats ? Cell.bytes(host.getHeapUsedBytes(), unit) : Cell.EMPTY,
+                hasStats ? Cell.bytes(host.getHeapUsedBytes()) : Cell.EMPTY,
                 hasStats ? Cell.of(percent(host.getHeapUsedBytes(), host.getHeapMaxBytes())) : Cell.EMPTY,
-                hasStats ? Cell.bytes(host.getHeapMaxBytes(), unit) : Cell.EMPTY,
+                hasStats ? Cell.bytes(host.getHeapMaxBytes()) : Cell.EMPTY,
                 hasStats
                         ? Cell.of(percent(
                                 host.getMemoryTotalBytes() - host.getMemoryFreeBytes(), host.getMemoryTotalBytes()))
@@ -229,9 +232,9 @@ final class CatNodesEndpoint implements RestEndpoint {
                                         .substring(0, Math.min(4, node.getId().length()))),
                 Cell.of(node.getGrpcPort()),
                 Cell.of(node.getVersion()),
-                hasDisk ? Cell.bytes(diskTotal, unit) : Cell.EMPTY,
-                hasDisk ? Cell.bytes(diskUsed, unit) : Cell.EMPTY,
-                hasDisk ? Cell.bytes(host.getDiskFreeBytes(), unit) : Cell.EMPTY,
+                hasDisk ? Cell.bytes(diskTotal) : Cell.EMPTY,
+                hasDisk ? Cell.bytes(diskUsed) : Cell.EMPTY,
+                hasDisk ? Cell.bytes(host.getDiskFreeBytes()) : Cell.EMPTY,
                 hasDisk ? decimal(100.0 * diskUsed / diskTotal) : Cell.EMPTY,
                 hasStats ? Cell.of(host.getOpenFiles()) : Cell.EMPTY,
                 hasStats ? Cell.of(percent(host.getOpenFiles(), host.getMaxFiles())) : Cell.EMPTY,

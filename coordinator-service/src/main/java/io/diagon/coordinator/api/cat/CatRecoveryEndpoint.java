@@ -8,6 +8,8 @@ import io.diagon.coordinator.core.admin.StatsCollector;
 import io.diagon.coordinator.core.admin.StatsCollector.Recovery;
 import io.diagon.coordinator.core.cluster.ClusterStateWatcher;
 import io.diagon.coordinator.http.IndexParameters;
+import io.diagon.coordinator.http.Parameter;
+import io.diagon.coordinator.http.ParameterSet;
 import io.diagon.coordinator.http.RestEndpoint;
 import io.diagon.coordinator.http.RestMethod;
 import io.diagon.coordinator.http.RestRequest;
@@ -25,6 +27,8 @@ import org.springframework.stereotype.Component;
 /** {@code _cat/recovery}. */
 @Component
 final class CatRecoveryEndpoint implements RestEndpoint {
+    private static final Parameter<Boolean> ACTIVE_ONLY = Parameter.flag("active_only");
+
     private static final List<Column> COLUMNS = List.of(
             Column.text("index", "i,idx", "index name"),
             Column.number("shard", "s,sh", "shard name"),
@@ -65,7 +69,7 @@ final class CatRecoveryEndpoint implements RestEndpoint {
 
     @Override
     public void register(RestRoutes routes) {
-        String parameters = CatResponse.PARAMETERS + "," + IndexParameters.NAMES + ",active_only,detailed";
+        ParameterSet parameters = ParameterSet.of(CatResponse.PARAMETERS, IndexParameters.OPTIONS, ACTIVE_ONLY, Parameter.withoutEffect("detailed", "The table has no rows for single files, as in OpenSearch."));
         routes.on(RestMethod.GET, "/_cat/recovery", Action.RECOVERY, this::recovery, parameters);
         routes.on(RestMethod.GET, "/_cat/recovery/{index}", Action.RECOVERY, this::recovery, parameters);
     }
@@ -74,12 +78,12 @@ final class CatRecoveryEndpoint implements RestEndpoint {
         ClusterState state = request.view(watcher.current());
         List<IndexMetadata> indices = IndexParameters.resolve(state, request, IndexParameters.ALL);
         CatTable table = new CatTable(COLUMNS);
-        stats.recoveries(state, indices, request.flag("active_only", false))
-                .forEach(recovery -> table.add(row(recovery, request.parameter("bytes", ""))));
+        stats.recoveries(state, indices, request.get(ACTIVE_ONLY, false))
+                .forEach(recovery -> table.add(row(recovery)));
         return CatResponse.of(request, table);
     }
 
-    private static List<Cell> row(Recovery recovery, String unit) {
+    private static List<Cell> row(Recovery recovery) {
         ShardRecovery progress = recovery.progress();
         long files = (long) progress.getFilesTotal() - progress.getFilesReused();
         long bytes = progress.getBytesTotal() - progress.getBytesReused();
@@ -103,10 +107,10 @@ final class CatRecoveryEndpoint implements RestEndpoint {
                 Cell.of(progress.getFilesRecovered()),
                 percent(progress.getFilesRecovered(), files),
                 Cell.of(progress.getFilesTotal()),
-                Cell.bytes(bytes, unit),
-                Cell.bytes(progress.getBytesRecovered(), unit),
+                Cell.bytes(bytes),
+                Cell.bytes(progress.getBytesRecovered()),
                 percent(progress.getBytesRecovered(), bytes),
-                Cell.bytes(progress.getBytesTotal(), unit),
+                Cell.bytes(progress.getBytesTotal()),
                 Cell.of(progress.getOperationsTotal()),
                 Cell.of(progress.getOperationsRecovered()),
                 progress.getOperationsTotal() < 0

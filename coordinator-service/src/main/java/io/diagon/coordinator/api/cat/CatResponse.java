@@ -3,8 +3,12 @@ package io.diagon.coordinator.api.cat;
 import io.diagon.coordinator.api.cat.CatTable.Cell;
 import io.diagon.coordinator.api.cat.CatTable.Column;
 import io.diagon.coordinator.api.cat.CatTable.SelectedColumn;
+import io.diagon.coordinator.http.GlobalParameters;
+import io.diagon.coordinator.http.Parameter;
+import io.diagon.coordinator.http.ParameterSet;
 import io.diagon.coordinator.http.RestRequest;
 import io.diagon.coordinator.http.RestResponse;
+import io.diagon.coordinator.http.TimeoutParameters;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import java.util.List;
@@ -12,7 +16,18 @@ import tools.jackson.core.JsonGenerator;
 
 /** Renders a table as aligned text, or as JSON and its like, by the URL parameters that all {@code _cat} requests have. */
 final class CatResponse {
-    static final String PARAMETERS = "h,help,v,s,bytes,time,size,local,master_timeout,cluster_manager_timeout,timeout";
+    private static final Parameter<Boolean> HELP = Parameter.flag("help");
+    private static final Parameter<Boolean> HEADERS = Parameter.flag("v");
+    private static final Parameter<List<String>> COLUMNS = Parameter.list("h");
+    private static final Parameter<List<String>> SORT = Parameter.list("s");
+    private static final Parameter<String> BYTES = Parameter.text("bytes");
+    private static final Parameter<String> TIME = Parameter.text("time");
+
+    /** The parameters of the table itself. */
+    static final ParameterSet TABLE = ParameterSet.of(COLUMNS, HELP, HEADERS, SORT, BYTES, TIME, Parameter.withoutEffect("size", "No column has a count with a unit."));
+
+    /** For a table that does not need the master. */
+    static final ParameterSet PARAMETERS = ParameterSet.of(TABLE, TimeoutParameters.LOCAL, TimeoutParameters.UNUSED);
 
     private CatResponse() {}
 
@@ -26,14 +41,15 @@ final class CatResponse {
     private record Options(boolean headers, List<String> columns, List<String> sort) {}
 
     static RestResponse of(RestRequest request, CatTable table) {
-        if (request.flag("help", false)) {
+        if (request.get(HELP, false)) {
             return RestResponse.text(help(table));
         }
-        Options options = new Options(request.flag("v", false), request.list("h"), request.list("s"));
-        String format = request.parameter("format", "text");
+        Options options = new Options(request.get(HEADERS, false), request.list(COLUMNS), request.list(SORT));
+        CatTable shown = table.inUnits(request.get(BYTES, ""), request.get(TIME, ""));
+        String format = request.get(GlobalParameters.FORMAT, "text");
         return switch (format) {
-            case "text", "txt" -> RestResponse.text(text(table, options));
-            case "json", "yaml", "cbor", "smile" -> RestResponse.json(json -> json(table, options, json));
+            case "text", "txt" -> RestResponse.text(text(shown, options));
+            case "json", "yaml", "cbor", "smile" -> RestResponse.json(json -> json(shown, options, json));
             default ->
                 throw new SearchException(ErrorCode.ILLEGAL_ARGUMENT, "format is not supported [" + format + "]");
         };

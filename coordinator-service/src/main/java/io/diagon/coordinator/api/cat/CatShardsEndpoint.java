@@ -9,6 +9,7 @@ import io.diagon.coordinator.core.access.Action;
 import io.diagon.coordinator.core.admin.StatsCollector;
 import io.diagon.coordinator.core.cluster.ClusterStateWatcher;
 import io.diagon.coordinator.http.IndexParameters;
+import io.diagon.coordinator.http.ParameterSet;
 import io.diagon.coordinator.http.RestEndpoint;
 import io.diagon.coordinator.http.RestMethod;
 import io.diagon.coordinator.http.RestRequest;
@@ -58,7 +59,7 @@ final class CatShardsEndpoint implements RestEndpoint {
 
     @Override
     public void register(RestRoutes routes) {
-        String parameters = CatResponse.PARAMETERS + "," + IndexParameters.NAMES;
+        ParameterSet parameters = ParameterSet.of(CatResponse.PARAMETERS, IndexParameters.OPTIONS);
         routes.on(RestMethod.GET, "/_cat/shards", Action.INDEX_STATS, this::shards, parameters);
         routes.on(RestMethod.GET, "/_cat/shards/{index}", Action.INDEX_STATS, this::shards, parameters);
         routes.on(RestMethod.GET, "/_cat/segments", Action.SEGMENTS, this::segments, parameters);
@@ -72,14 +73,14 @@ final class CatShardsEndpoint implements RestEndpoint {
         stats.ofIndices(state, indices).nodes().forEach((node, nodeStats) -> {
             for (ShardStats copy : nodeStats.getShardsList()) {
                 for (SegmentStats segment : copy.getEngine().getSearchableSegmentsList()) {
-                    table.add(row(node, copy, segment, request.parameter("bytes", "")));
+                    table.add(row(node, copy, segment));
                 }
             }
         });
         return CatResponse.of(request, table);
     }
 
-    private static List<Cell> row(Node node, ShardStats copy, SegmentStats segment, String unit) {
+    private static List<Cell> row(Node node, ShardStats copy, SegmentStats segment) {
         return List.of(
                 Cell.of(copy.getShard().getIndexName()),
                 Cell.of(copy.getShard().getNumber()),
@@ -90,7 +91,7 @@ final class CatShardsEndpoint implements RestEndpoint {
                 Cell.of(segment.getGeneration()),
                 Cell.of(segment.getDocs()),
                 Cell.of(segment.getDeletedDocs()),
-                Cell.bytes(segment.getBytes(), unit),
+                Cell.bytes(segment.getBytes()),
                 Cell.of(0), // segments are mapped files
                 Cell.of(Boolean.toString(segment.getCommitted())),
                 Cell.of("true"),
@@ -119,7 +120,7 @@ final class CatShardsEndpoint implements RestEndpoint {
             for (ShardRouting copy : copies) {
                 ShardStats shard = statsByCopy.get(new CopyKey(index.getUuid(), copy.getShard(), copy.getNodeId()));
                 table.add(ShardColumns.row(
-                        new ShardColumns.Copy(state, index, copy, shard, request.parameter("bytes", ""))));
+                        new ShardColumns.Copy(state, index, copy, shard)));
             }
         }
         return CatResponse.of(request, table);

@@ -5,6 +5,7 @@ import io.diagon.coordinator.api.cat.CatTable.Cell;
 import io.diagon.coordinator.api.cat.CatTable.Column;
 import io.diagon.coordinator.api.snapshot.RepositoryClient;
 import io.diagon.coordinator.core.access.Action;
+import io.diagon.coordinator.http.Parameter;
 import io.diagon.coordinator.http.RestEndpoint;
 import io.diagon.coordinator.http.RestMethod;
 import io.diagon.coordinator.http.RestRequest;
@@ -17,6 +18,9 @@ import org.springframework.stereotype.Component;
 /** {@code _cat/repositories} and {@code _cat/snapshots}. */
 @Component
 final class CatSnapshotsEndpoint implements RestEndpoint {
+    private static final Parameter<Boolean> HELP = Parameter.flag("help");
+    private static final Parameter<List<String>> REPOSITORY = Parameter.list("repository");
+
     private static final List<Column> COLUMNS = List.of(
             Column.text("id", "snapshot", "unique snapshot"),
             Column.number("status", "s", "snapshot state"),
@@ -51,7 +55,7 @@ final class CatSnapshotsEndpoint implements RestEndpoint {
                     path,
                     Action.GET_SNAPSHOT,
                     this::snapshots,
-                    CatResponse.PARAMETERS + ",ignore_unavailable,repository");
+                    CatResponse.PARAMETERS, REPOSITORY, Parameter.withoutEffect("ignore_unavailable", "The request names no snapshots that could be missing."));
         }
     }
 
@@ -67,9 +71,9 @@ final class CatSnapshotsEndpoint implements RestEndpoint {
 
     private RestResponse snapshots(RestRequest request) {
         CatTable table = new CatTable(COLUMNS);
-        if (!request.flag("help", false)) {
+        if (!request.get(HELP, false)) {
             repositories
-                    .matching(request.list("repository"))
+                    .matching(request.list(REPOSITORY))
                     .forEach(repository ->
                             repositories.snapshots(repository.getName()).forEach(snapshot -> table.add(row(snapshot))));
         }

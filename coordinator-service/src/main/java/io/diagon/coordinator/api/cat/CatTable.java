@@ -48,8 +48,19 @@ final class CatTable {
      *
      * @param sortKey the number that the cell is sorted by; NaN if it is sorted by its text
      */
-    record Cell(String text, double sortKey) implements Comparable<Cell> {
+    record Cell(String text, double sortKey, Unit unit) implements Comparable<Cell> {
+        /** The unit of the sort key. */
+        enum Unit {
+            NONE,
+            BYTES,
+            MILLIS
+        }
+
         static final Cell EMPTY = new Cell("", Double.NaN);
+
+        Cell(String text, double sortKey) {
+            this(text, sortKey, Unit.NONE);
+        }
 
         static Cell of(String text) {
             return new Cell(text, Double.NaN);
@@ -59,13 +70,20 @@ final class CatTable {
             return new Cell(Long.toString(number), number);
         }
 
-        /** @param unit the parameter {@code bytes} of the request; empty for the most readable unit */
-        static Cell bytes(long bytes, String unit) {
-            return new Cell(HumanReadable.bytes(bytes, unit), bytes);
+        static Cell bytes(long bytes) {
+            return new Cell(HumanReadable.bytes(bytes), bytes, Unit.BYTES);
         }
 
         static Cell duration(long millis) {
-            return new Cell(HumanReadable.duration(millis), millis);
+            return new Cell(HumanReadable.duration(millis), millis, Unit.MILLIS);
+        }
+
+        private Cell inUnits(String bytes, String time) {
+            return switch (unit) {
+                case NONE -> this;
+                case BYTES -> new Cell(HumanReadable.bytes((long) sortKey, bytes), sortKey);
+                case MILLIS -> new Cell(HumanReadable.duration((long) sortKey, time), sortKey);
+            };
         }
 
         /** The time of day in UTC. */
@@ -89,9 +107,16 @@ final class CatTable {
     record SelectedColumn(int position, String header) {}
 
     private final List<Column> columns;
+    private final boolean withPrimaries;
     private final List<List<Cell>> rows = new ArrayList<>();
 
     CatTable(List<Column> columns) {
+        this(columns, false);
+    }
+
+    /** @param withPrimaries whether a request that names a column also gets the column with the prefix {@code pri.} */
+    CatTable(List<Column> columns, boolean withPrimaries) {
+        this.withPrimaries = withPrimaries;
         this.columns = List.copyOf(columns);
     }
 
@@ -101,6 +126,13 @@ final class CatTable {
             throw new IllegalArgumentException("a row of " + row.size() + " cells for " + columns.size() + " columns");
         }
         rows.add(List.copyOf(row));
+    }
+
+    /** Writes sizes and durations as whole numbers in these units. An empty unit keeps the most readable one. */
+    CatTable inUnits(String bytes, String time) {
+        CatTable converted = new CatTable(columns, withPrimaries);
+        rows.forEach(row -> converted.add(row.stream().map(cell -> cell.inUnits(bytes, time)).toList()));
+        return converted;
     }
 
     /** @param names column names, aliases or patterns; empty for the default columns */
@@ -118,6 +150,10 @@ final class CatTable {
                 Column column = columns.get(i);
                 if (Wildcards.isPattern(name) ? Wildcards.matches(name, column.name()) : column.isCalled(name)) {
                     selected.add(new SelectedColumn(i, Wildcards.isPattern(name) ? column.name() : name));
+                }
+                if (withPrimaries && column.isCalled(name)) {
+                    position("pri." + column.name())
+                            .ifPresent(primaries -> selected.add(new SelectedColumn(primaries, "pri." + name)));
                 }
             }
         }

@@ -55,11 +55,11 @@ final class CatTasksEndpoint implements RestEndpoint {
                 "/_cat/tasks",
                 Action.LIST_TASKS,
                 request -> registry.call("cluster:monitor/tasks/lists", "", json -> {}, task -> list(request)),
-                CatResponse.PARAMETERS + ",nodes,actions,detailed,parent_task_id");
+                CatResponse.PARAMETERS, ClusterTasks.SELECTION);
     }
 
     private RestResponse list(RestRequest request) {
-        boolean detailed = request.flag("detailed", false);
+        boolean detailed = request.get(ClusterTasks.DETAILED, false);
         List<Column> columns = new ArrayList<>(TASKS);
         if (detailed) {
             columns.add(DESCRIPTION);

@@ -21,14 +21,12 @@ final class ShardColumns {
      * A copy of a shard, which is one row.
      *
      * @param stats null if its node did not answer or the copy has no node
-     * @param unit the parameter {@code bytes} of the request
      */
     record Copy(
             ClusterState state,
             IndexMetadata index,
             ShardRouting routing,
-            @Nullable ShardStats stats,
-            String unit) {
+            @Nullable ShardStats stats) {
         private @Nullable Node node() {
             return state.node(routing.getNodeId());
         }
@@ -55,7 +53,7 @@ final class ShardColumns {
                     (copy, stats) -> Cell.of(stats.getEngine().getDocs())),
             statistic(
                     Column.number("store", "sto", "size of its files"),
-                    (copy, stats) -> Cell.bytes(stats.getEngine().getStoreBytes(), copy.unit)),
+                    (copy, stats) -> Cell.bytes(stats.getEngine().getStoreBytes())),
             node(Column.text("ip", "", "address of its node"), Node::getHost),
             node(Column.text("id", "", "id of its node").hidden(), Node::getId),
             new ShardColumn(Column.text("node", "n", "name of its node"), ShardColumns::nodeName),
@@ -250,7 +248,7 @@ final class ShardColumns {
     private static ShardColumn size(String name, String aliases, String description, ToLongFunction<ShardStats> value) {
         return statistic(
                 Column.number(name, aliases, description).hidden(),
-                (copy, stats) -> Cell.bytes(value.applyAsLong(stats), copy.unit));
+                (copy, stats) -> Cell.bytes(value.applyAsLong(stats)));
     }
 
     private static ShardColumn time(String name, String aliases, String description, ToLongFunction<ShardStats> nanos) {

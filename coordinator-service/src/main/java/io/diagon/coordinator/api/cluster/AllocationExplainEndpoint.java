@@ -5,6 +5,7 @@ import io.diagon.coordinator.core.access.Action;
 import io.diagon.coordinator.core.admin.StatsCollector;
 import io.diagon.coordinator.core.cluster.ClusterStateWatcher;
 import io.diagon.coordinator.core.cluster.MasterClient;
+import io.diagon.coordinator.http.Parameter;
 import io.diagon.coordinator.http.RestEndpoint;
 import io.diagon.coordinator.http.RestMethod;
 import io.diagon.coordinator.http.RestRequest;
@@ -33,6 +34,9 @@ import tools.jackson.core.JsonGenerator;
 /** {@code _cluster/allocation/explain}. */
 @Component
 final class AllocationExplainEndpoint implements RestEndpoint {
+    private static final Parameter<Boolean> INCLUDE_YES_DECISIONS = Parameter.flag("include_yes_decisions");
+    private static final Parameter<Boolean> INCLUDE_DISK_INFO = Parameter.flag("include_disk_info");
+
     private final ClusterStateWatcher watcher;
     private final MasterClient master;
     private final StatsCollector stats;
@@ -51,7 +55,7 @@ final class AllocationExplainEndpoint implements RestEndpoint {
                     "/_cluster/allocation/explain",
                     Action.EXPLAIN_ALLOCATION,
                     this::explain,
-                    "include_yes_decisions,include_disk_info,master_timeout,cluster_manager_timeout");
+                    INCLUDE_YES_DECISIONS, INCLUDE_DISK_INFO, TimeoutParameters.MASTER);
         }
     }
 
@@ -60,15 +64,15 @@ final class AllocationExplainEndpoint implements RestEndpoint {
         ExplainAllocationRequest explainRequest = (request.hasBody()
                         ? parse(request.json(), state)
                         : anyUnassigned(state))
-                .setIncludeYesDecisions(request.flag("include_yes_decisions", false))
+                .setIncludeYesDecisions(request.get(INCLUDE_YES_DECISIONS, false))
                 .build();
         ExplainAllocationResponse answer =
                 master.call(stub -> stub.explainAllocation(explainRequest), TimeoutParameters.master(request));
         Map<Node, NodeStats> disks =
-                request.flag("include_disk_info", false) ? stats.recent(state).nodes() : Map.of();
+                request.get(INCLUDE_DISK_INFO, false) ? stats.recent(state).nodes() : Map.of();
         return RestResponse.object(json -> {
             write(state, explainRequest, answer, json);
-            if (request.flag("include_disk_info", false)) {
+            if (request.get(INCLUDE_DISK_INFO, false)) {
                 writeDisks(disks, json);
             }
         });

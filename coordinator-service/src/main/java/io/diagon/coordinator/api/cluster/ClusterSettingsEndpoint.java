@@ -7,6 +7,7 @@ import io.diagon.coordinator.core.cluster.MasterClient;
 import io.diagon.coordinator.core.cluster.Registration;
 import io.diagon.coordinator.core.index.SettingsParser;
 import io.diagon.coordinator.core.index.SettingsWriter;
+import io.diagon.coordinator.http.Parameter;
 import io.diagon.coordinator.http.RestEndpoint;
 import io.diagon.coordinator.http.RestMethod;
 import io.diagon.coordinator.http.RestRequest;
@@ -31,8 +32,8 @@ import tools.jackson.core.JsonGenerator;
 /** {@code _cluster/settings}. */
 @Component
 final class ClusterSettingsEndpoint implements RestEndpoint {
-    private static final String PARAMETERS =
-            "flat_settings,include_defaults,local,timeout,master_timeout,cluster_manager_timeout";
+    private static final Parameter<Boolean> FLAT_SETTINGS = Parameter.flag("flat_settings");
+    private static final Parameter<Boolean> INCLUDE_DEFAULTS = Parameter.flag("include_defaults");
 
     private final ClusterStateWatcher watcher;
     private final MasterClient master;
@@ -46,17 +47,17 @@ final class ClusterSettingsEndpoint implements RestEndpoint {
 
     @Override
     public void register(RestRoutes routes) {
-        routes.on(RestMethod.GET, "/_cluster/settings", Action.STATE, this::get, PARAMETERS);
-        routes.on(RestMethod.PUT, "/_cluster/settings", Action.PUT_CLUSTER_SETTINGS, this::put, PARAMETERS);
+        routes.on(RestMethod.GET, "/_cluster/settings", Action.STATE, this::get, FLAT_SETTINGS, INCLUDE_DEFAULTS, TimeoutParameters.LOCAL, TimeoutParameters.UNUSED);
+        routes.on(RestMethod.PUT, "/_cluster/settings", Action.PUT_CLUSTER_SETTINGS, this::put, FLAT_SETTINGS, TimeoutParameters.CHANGE);
     }
 
     private RestResponse get(RestRequest request) {
         ClusterState state = watcher.current();
-        boolean flat = request.flag("flat_settings", false);
+        boolean flat = request.get(FLAT_SETTINGS, false);
         return RestResponse.object(json -> {
             write("persistent", state.persistentSettings(), flat, json);
             write("transient", state.transientSettings(), flat, json);
-            if (request.flag("include_defaults", false)) {
+            if (request.get(INCLUDE_DEFAULTS, false)) {
                 write("defaults", defaults(state), flat, json);
             }
         });
@@ -94,7 +95,7 @@ final class ClusterSettingsEndpoint implements RestEndpoint {
         master.execute(
                 ClusterCommand.newBuilder().setUpdateClusterSettings(command).build(),
                 TimeoutParameters.master(request));
-        boolean flat = request.flag("flat_settings", false);
+        boolean flat = request.get(FLAT_SETTINGS, false);
         return RestResponse.object(json -> {
             json.writeBooleanProperty("acknowledged", true);
             write("persistent", new TreeMap<>(command.getPersistentMap()), flat, json);

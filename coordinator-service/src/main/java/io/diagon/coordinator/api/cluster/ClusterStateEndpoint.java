@@ -5,20 +5,26 @@ import io.diagon.coordinator.core.access.Action;
 import io.diagon.coordinator.core.cluster.ClusterStateWatcher;
 import io.diagon.coordinator.core.index.SettingsWriter;
 import io.diagon.coordinator.http.IndexParameters;
+import io.diagon.coordinator.http.Parameter;
+import io.diagon.coordinator.http.ParameterSet;
 import io.diagon.coordinator.http.RestEndpoint;
 import io.diagon.coordinator.http.RestMethod;
 import io.diagon.coordinator.http.RestRequest;
 import io.diagon.coordinator.http.RestResponse;
 import io.diagon.coordinator.http.RestRoutes;
+import io.diagon.coordinator.http.TimeoutParameters;
 import io.diagon.coordinator.http.UnrecognizedNames;
 import io.diagon.dsl.json.RawJson;
 import io.diagon.dsl.mapping.MappingWriter;
+import io.diagon.error.ErrorCode;
+import io.diagon.error.SearchException;
 import io.diagon.index.DocumentRouter;
 import io.diagon.protocol.cluster.IndexMetadata;
 import io.diagon.protocol.cluster.Node;
 import io.diagon.protocol.cluster.NodeRole;
 import io.diagon.protocol.cluster.ShardRouting;
 import io.diagon.protocol.cluster.StoredCode;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -29,8 +35,11 @@ import tools.jackson.core.JsonGenerator;
 /** {@code _cluster/state}, complete or limited to some metrics. */
 @Component
 final class ClusterStateEndpoint implements RestEndpoint {
-    private static final String PARAMETERS = IndexParameters.NAMES
-            + ",flat_settings,local,master_timeout,cluster_manager_timeout,wait_for_metadata_version,wait_for_timeout";
+    private static final Parameter<Long> WAIT_FOR_METADATA_VERSION = Parameter.number("wait_for_metadata_version");
+    private static final Parameter<Boolean> FLAT_SETTINGS = Parameter.flag("flat_settings");
+    private static final Parameter<Duration> WAIT_FOR_TIMEOUT = Parameter.time("wait_for_timeout");
+
+    private static final ParameterSet PARAMETERS = ParameterSet.of(IndexParameters.OPTIONS, FLAT_SETTINGS, WAIT_FOR_METADATA_VERSION, WAIT_FOR_TIMEOUT, TimeoutParameters.LOCAL, TimeoutParameters.UNUSED_MASTER);
     private static final Set<String> METRICS = Set.of(
             "_all",
             "version",
@@ -57,11 +66,33 @@ final class ClusterStateEndpoint implements RestEndpoint {
     }
 
     private RestResponse state(RestRequest request) {
-        ClusterState state = request.view(watcher.current());
-        List<String> metrics = request.list("metric");
+        List<String> metrics = request.variableList("metric");
         UnrecognizedNames.reject(request.path(), "metric", metrics, METRICS);
+        boolean waits = request.has(WAIT_FOR_METADATA_VERSION);
+        if (waits && !awaitVersion(request)) {
+            return RestResponse.object(json -> json.writeBooleanProperty("wait_for_timed_out", true)
+                    .writeStringProperty("cluster_name", watcher.current().clusterName()));
+        }
+        ClusterState state = request.view(watcher.current());
         List<IndexMetadata> indices = IndexParameters.resolve(state, request, IndexParameters.ALL);
-        return RestResponse.object(json -> write(state, indices, metrics, request.flag("flat_settings", false), json));
+        return RestResponse.object(json -> {
+            if (waits) {
+                json.writeBooleanProperty("wait_for_timed_out", false);
+            }
+            write(state, indices, metrics, request.get(FLAT_SETTINGS, false), json);
+        });
+    }
+
+    /** The metadata has no version of its own, so this waits for the version of the whole state. Returns false if the timeout passes first. */
+    private boolean awaitVersion(RestRequest request) {
+        long version = request.get(WAIT_FOR_METADATA_VERSION, 0L);
+        if (version < 1) {
+            throw new SearchException(
+                    ErrorCode.ILLEGAL_ARGUMENT,
+                    "provided waitForMetadataVersion should be >= 1, but instead is [" + version + "]");
+        }
+        return watcher.await(
+                state -> state.version() >= version, request.get(WAIT_FOR_TIMEOUT, Duration.ofMinutes(1)));
     }
 
     private static boolean isRequested(List<String> metrics, String metric) {

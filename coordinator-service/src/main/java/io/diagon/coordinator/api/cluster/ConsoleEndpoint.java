@@ -5,6 +5,7 @@ import io.diagon.coordinator.core.access.Identity;
 import io.diagon.coordinator.core.admin.StatsCollector;
 import io.diagon.coordinator.core.cluster.ClusterStateWatcher;
 import io.diagon.coordinator.core.cluster.NodeClient;
+import io.diagon.coordinator.http.Parameter;
 import io.diagon.coordinator.http.RestEndpoint;
 import io.diagon.coordinator.http.RestMethod;
 import io.diagon.coordinator.http.RestRequest;
@@ -24,6 +25,8 @@ import tools.jackson.core.JsonGenerator;
 /** What the console needs and the API of OpenSearch lacks. The responses may change between versions. */
 @Component
 final class ConsoleEndpoint implements RestEndpoint {
+    private static final Parameter<Long> AFTER = Parameter.number("after");
+
     private final ClusterStateWatcher watcher;
     private final StatsCollector stats;
 
@@ -34,8 +37,8 @@ final class ConsoleEndpoint implements RestEndpoint {
 
     @Override
     public void register(RestRoutes routes) {
-        routes.on(RestMethod.GET, "/_console/api", Action.CONSOLE, request -> api(routes, request), "");
-        routes.on(RestMethod.GET, "/_console/samples", Action.NODES_STATS, this::samples, "after");
+        routes.on(RestMethod.GET, "/_console/api", Action.CONSOLE, request -> api(routes, request));
+        routes.on(RestMethod.GET, "/_console/samples", Action.NODES_STATS, this::samples, AFTER);
     }
 
     /** The routes that the user may use, and the words that the editor completes. */
@@ -66,7 +69,7 @@ final class ConsoleEndpoint implements RestEndpoint {
 
     /** The load of each data node in the last minutes. A node that does not respond has null. */
     private RestResponse samples(RestRequest request) {
-        Map<Node, NodeClient.Outcome<NodeSamples>> nodes = stats.samples(watcher.current(), request.number("after", 0));
+        Map<Node, NodeClient.Outcome<NodeSamples>> nodes = stats.samples(watcher.current(), request.get(AFTER, 0L));
         return RestResponse.object(json -> nodes.forEach((node, outcome) -> {
             json.writeName(node.getId());
             if (outcome instanceof NodeClient.Answered<NodeSamples>(NodeSamples samples)) {

@@ -11,6 +11,8 @@ import io.diagon.coordinator.core.cluster.ClusterStateWatcher;
 import io.diagon.coordinator.core.cluster.MasterClient;
 import io.diagon.coordinator.core.index.IndexOptions;
 import io.diagon.coordinator.http.IndexParameters;
+import io.diagon.coordinator.http.Parameter;
+import io.diagon.coordinator.http.ParameterSet;
 import io.diagon.coordinator.http.RestEndpoint;
 import io.diagon.coordinator.http.RestMethod;
 import io.diagon.coordinator.http.RestRequest;
@@ -38,9 +40,18 @@ import tools.jackson.core.JsonGenerator;
  */
 @Component
 final class HealthEndpoint implements RestEndpoint {
-    private static final String PARAMETERS = IndexParameters.NAMES
-            + ",level,local,timeout,master_timeout,cluster_manager_timeout,wait_for_status,wait_for_nodes,wait_for_active_shards,"
-            + "wait_for_no_relocating_shards,wait_for_no_initializing_shards,wait_for_events,wait_for_relocating_shards";
+    private static final Parameter<String> WAIT_FOR_EVENTS = Parameter.text("wait_for_events");
+    private static final Parameter<String> LEVEL = Parameter.text("level");
+    private static final Parameter<String> WAIT_FOR_RELOCATING_SHARDS = Parameter.text("wait_for_relocating_shards");
+    private static final Parameter<String> WAIT_FOR_STATUS = Parameter.text("wait_for_status");
+    private static final Parameter<Boolean> WAIT_FOR_NO_RELOCATING_SHARDS = Parameter.flag("wait_for_no_relocating_shards");
+    private static final Parameter<Boolean> WAIT_FOR_NO_INITIALIZING_SHARDS = Parameter.flag("wait_for_no_initializing_shards");
+    private static final Parameter<String> WAIT_FOR_NODES = Parameter.text("wait_for_nodes");
+
+    private static final long ALL_COPIES = Long.MAX_VALUE;
+    private static final Parameter<Long> WAIT_FOR_ACTIVE_SHARDS = Parameter.number("wait_for_active_shards").or("all", ALL_COPIES);
+
+    private static final ParameterSet PARAMETERS = ParameterSet.of(IndexParameters.OPTIONS, TimeoutParameters.TIMEOUT, TimeoutParameters.LOCAL, TimeoutParameters.UNUSED_MASTER, LEVEL, WAIT_FOR_STATUS, WAIT_FOR_NODES, WAIT_FOR_ACTIVE_SHARDS, WAIT_FOR_NO_RELOCATING_SHARDS, WAIT_FOR_NO_INITIALIZING_SHARDS, WAIT_FOR_EVENTS, WAIT_FOR_RELOCATING_SHARDS);
 
     /** Indices that do not exist yet can be waited for. */
     private static final IndexOptions LENIENT = new IndexOptions(true, true, true, true, true);
@@ -62,8 +73,8 @@ final class HealthEndpoint implements RestEndpoint {
                 "/_cluster/pending_tasks",
                 Action.PENDING_TASKS,
                 this::pendingTasks,
-                "local,master_timeout,cluster_manager_timeout");
-        routes.on(RestMethod.GET, "/_remote/info", Action.REMOTE_INFO, request -> RestResponse.object(json -> {}), "");
+                TimeoutParameters.LOCAL, TimeoutParameters.MASTER);
+        routes.on(RestMethod.GET, "/_remote/info", Action.REMOTE_INFO, request -> RestResponse.object(json -> {}));
     }
 
     /** The master executes its commands in order, so all have the same priority. */
@@ -85,9 +96,9 @@ final class HealthEndpoint implements RestEndpoint {
 
     private RestResponse health(RestRequest request) {
         Predicate<ClusterState> condition = condition(request);
-        Duration timeout = request.time("timeout", Duration.ofSeconds(30));
+        Duration timeout = request.get(TimeoutParameters.TIMEOUT, Duration.ofSeconds(30));
         long start = System.nanoTime();
-        boolean reached = (!request.has("wait_for_events") || awaitPendingTasks(timeout))
+        boolean reached = (!request.has(WAIT_FOR_EVENTS) || awaitPendingTasks(timeout))
                 && watcher.await(condition, timeout.minusNanos(System.nanoTime() - start));
         MasterClient.QueueStats queue = master.queueStats();
         ClusterState state = watcher.current();
@@ -97,7 +108,7 @@ final class HealthEndpoint implements RestEndpoint {
         ClusterHealth health = ClusterHealth.of(state, indices(state, request));
         return RestResponse.object(
                 reached ? 200 : 408,
-                json -> write(state, health, queue, !reached, request.parameter("level", "cluster"), json));
+                json -> write(state, health, queue, !reached, request.get(LEVEL, "cluster"), json));
     }
 
     /** Waits for the commands of all priorities. Returns false if the timeout passes first. */
@@ -113,41 +124,43 @@ final class HealthEndpoint implements RestEndpoint {
     /** The health of the whole cluster names no index, so it also counts those that the user may not see. */
     private static List<IndexMetadata> indices(ClusterState state, RestRequest request) {
         boolean namesIndices =
-                request.has("index") || !request.parameter("level", "cluster").equals("cluster");
+                request.hasVariable("index") || !request.get(LEVEL, "cluster").equals("cluster");
         return IndexParameters.resolve(namesIndices ? request.view(state) : state, request, LENIENT);
     }
 
     private static Predicate<ClusterState> condition(RestRequest request) {
+        if (request.has(WAIT_FOR_RELOCATING_SHARDS)) {
+            throw new SearchException(
+                    ErrorCode.ILLEGAL_ARGUMENT,
+                    "wait_for_relocating_shards has been removed, use wait_for_no_relocating_shards [true/false] instead");
+        }
         Predicate<ClusterState> condition = ClusterState::known;
-        String index = request.parameter("index", "_all");
+        String index = request.variable("index", "_all");
         if (!index.equals("_all") && index.indexOf('*') < 0) {
             condition = condition.and(
-                    state -> request.list("index").stream().allMatch(name -> exists(request.view(state), name)));
+                    state -> request.variableList("index").stream().allMatch(name -> exists(request.view(state), name)));
         }
-        if (request.has("wait_for_status")) {
-            Status expected = status(request.parameter("wait_for_status", ""));
+        if (request.has(WAIT_FOR_STATUS)) {
+            Status expected = status(request.get(WAIT_FOR_STATUS, ""));
             condition = condition.and(state -> health(state, request).status().atLeast(expected));
         }
-        if (request.flag("wait_for_no_relocating_shards", false)) {
+        if (request.get(WAIT_FOR_NO_RELOCATING_SHARDS, false)) {
             condition = condition.and(state -> health(state, request).counts().relocating() == 0);
         }
-        if (request.flag("wait_for_no_initializing_shards", false)) {
+        if (request.get(WAIT_FOR_NO_INITIALIZING_SHARDS, false)) {
             condition = condition.and(state -> health(state, request).counts().initializing() == 0);
         }
-        if (request.has("wait_for_active_shards")) {
-            if (request.parameter("wait_for_active_shards", "").equals("all")) {
-                condition = condition.and(state -> {
-                    Counts counts = health(state, request).counts();
-                    return counts.initializing() + counts.unassigned() == 0;
-                });
-            } else {
-                long expected = request.number("wait_for_active_shards", 0);
-                condition =
-                        condition.and(state -> health(state, request).counts().active() >= expected);
-            }
+        long expectedCopies = request.get(WAIT_FOR_ACTIVE_SHARDS, 0L);
+        if (expectedCopies == ALL_COPIES) {
+            condition = condition.and(state -> {
+                Counts counts = health(state, request).counts();
+                return counts.initializing() + counts.unassigned() == 0;
+            });
+        } else if (expectedCopies > 0) {
+            condition = condition.and(state -> health(state, request).counts().active() >= expectedCopies);
         }
-        if (request.has("wait_for_nodes")) {
-            NodeCount expected = NodeCount.parse(request.parameter("wait_for_nodes", ""));
+        if (request.has(WAIT_FOR_NODES)) {
+            NodeCount expected = NodeCount.parse(request.get(WAIT_FOR_NODES, ""));
             condition = condition.and(state -> expected.test(state.nodes().size()));
         }
         return condition;

@@ -28,8 +28,8 @@ final class MainEndpoint implements RestEndpoint {
 
     @Override
     public void register(RestRoutes routes) {
-        routes.on(RestMethod.GET, "/", Action.MAIN, this::main, "");
-        routes.on(RestMethod.HEAD, "/", Action.MAIN, this::main, "");
+        routes.on(RestMethod.GET, "/", Action.MAIN, this::main);
+        routes.on(RestMethod.HEAD, "/", Action.MAIN, this::main);
     }
 
     private RestResponse main(RestRequest request) {

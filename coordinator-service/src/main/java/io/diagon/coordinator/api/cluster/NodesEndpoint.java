@@ -10,11 +10,14 @@ import io.diagon.coordinator.core.cluster.ClusterStateWatcher;
 import io.diagon.coordinator.core.cluster.NodeResolver;
 import io.diagon.coordinator.core.cluster.Registration;
 import io.diagon.coordinator.core.index.SettingsWriter;
+import io.diagon.coordinator.http.Parameter;
+import io.diagon.coordinator.http.ParameterSet;
 import io.diagon.coordinator.http.RestEndpoint;
 import io.diagon.coordinator.http.RestMethod;
 import io.diagon.coordinator.http.RestRequest;
 import io.diagon.coordinator.http.RestResponse;
 import io.diagon.coordinator.http.RestRoutes;
+import io.diagon.coordinator.http.TimeoutParameters;
 import io.diagon.dsl.aggregation.AggregationParser;
 import io.diagon.ingest.IngestPipelines;
 import io.diagon.protocol.cluster.Node;
@@ -38,9 +41,11 @@ import tools.jackson.core.JsonGenerator;
 /** {@code _nodes}, {@code _nodes/stats} and {@code _cluster/stats}. */
 @Component
 final class NodesEndpoint implements RestEndpoint {
-    private static final String PARAMETERS =
-            "timeout,flat_settings,level,groups,types,fields,completion_fields,fielddata_fields,"
-                    + "include_segment_file_sizes";
+    private static final Parameter<Boolean> FLAT_SETTINGS = Parameter.flag("flat_settings");
+    private static final Parameter<String> LEVEL = Parameter.text("level");
+
+    private static final ParameterSet INFO = ParameterSet.of(FLAT_SETTINGS, TimeoutParameters.UNUSED_TIMEOUT);
+    private static final ParameterSet STATS = ParameterSet.of(LEVEL, ShardStatsWriter.SELECTION, TimeoutParameters.UNUSED_TIMEOUT, Parameter.withoutEffect("types", "Indices have no mapping types."));
     private static final Set<String> INFO_METRICS = Set.of(
             "_all",
             "settings",
@@ -84,25 +89,24 @@ final class NodesEndpoint implements RestEndpoint {
 
     @Override
     public void register(RestRoutes routes) {
-        routes.on(RestMethod.GET, "/_nodes", Action.NODES_INFO, this::nodes, PARAMETERS);
-        routes.on(RestMethod.GET, "/_nodes/{node}", Action.NODES_INFO, this::nodes, PARAMETERS);
-        routes.on(RestMethod.GET, "/_nodes/{node}/{metric}", Action.NODES_INFO, this::nodes, PARAMETERS);
+        routes.on(RestMethod.GET, "/_nodes", Action.NODES_INFO, this::nodes, INFO);
+        routes.on(RestMethod.GET, "/_nodes/{node}", Action.NODES_INFO, this::nodes, INFO);
+        routes.on(RestMethod.GET, "/_nodes/{node}/{metric}", Action.NODES_INFO, this::nodes, INFO);
         for (String prefix : List.of("/_nodes", "/_nodes/{node}")) {
-            routes.on(RestMethod.GET, prefix + "/stats", Action.NODES_STATS, this::nodeStats, PARAMETERS);
-            routes.on(RestMethod.GET, prefix + "/stats/{metric}", Action.NODES_STATS, this::nodeStats, PARAMETERS);
+            routes.on(RestMethod.GET, prefix + "/stats", Action.NODES_STATS, this::nodeStats, STATS);
+            routes.on(RestMethod.GET, prefix + "/stats/{metric}", Action.NODES_STATS, this::nodeStats, STATS);
             routes.on(
                     RestMethod.GET,
                     prefix + "/stats/{metric}/{index_metric}",
                     Action.NODES_STATS,
-                    this::nodeStats,
-                    PARAMETERS);
+                    this::nodeStats, STATS);
         }
-        routes.on(RestMethod.GET, "/_cluster/stats", Action.CLUSTER_STATS, this::clusterStats, PARAMETERS);
+        routes.on(RestMethod.GET, "/_cluster/stats", Action.CLUSTER_STATS, this::clusterStats, TimeoutParameters.UNUSED_TIMEOUT, Parameter.withoutEffect("flat_settings", "The response has no settings."));
     }
 
     /** The data nodes come first, then the others, each by name. */
     private List<Node> select(ClusterState state, RestRequest request) {
-        List<String> expressions = request.list("node").stream()
+        List<String> expressions = request.variableList("node").stream()
                 .filter(expression -> !INFO_METRICS.contains(expression))
                 .toList();
         return NodeResolver.resolve(state, expressions, registration.id()).stream()
@@ -125,7 +129,7 @@ final class NodesEndpoint implements RestEndpoint {
         ClusterState state = watcher.current();
         List<Node> nodes = select(state, request);
         Set<String> sections = infoMetrics(request);
-        boolean flat = request.flag("flat_settings", false);
+        boolean flat = request.get(FLAT_SETTINGS, false);
         return RestResponse.object(json -> {
             writeHeader(state, nodes.size(), 0, json);
             json.writeObjectPropertyStart("nodes");
@@ -164,7 +168,7 @@ final class NodesEndpoint implements RestEndpoint {
 
     /** The sections of the response. They are named by the metric, or by the only element of the path. */
     private static Set<String> infoMetrics(RestRequest request) {
-        Set<String> metrics = new HashSet<>(request.list(request.has("metric") ? "metric" : "node"));
+        Set<String> metrics = new HashSet<>(request.variableList(request.hasVariable("metric") ? "metric" : "node"));
         metrics.retainAll(INFO_METRICS);
         return metrics.isEmpty() || metrics.contains("_all") ? INFO_METRICS : metrics;
     }
@@ -192,7 +196,7 @@ final class NodesEndpoint implements RestEndpoint {
     private RestResponse nodeStats(RestRequest request) {
         Set<String> metrics = ShardStatsWriter.Selection.metrics(request, "metric", NodeStatsWriter.METRICS);
         ShardStatsWriter.Selection selection = ShardStatsWriter.Selection.parse(request, "index_metric");
-        String level = request.parameter("level", "node");
+        String level = request.get(LEVEL, "node");
         ClusterState state = watcher.current();
         List<Node> nodes = select(state, request);
         StatsCollector.Collected collected = stats.ofNodes(state);

@@ -24,7 +24,7 @@ final class PrometheusEndpoint implements RestEndpoint {
 
     @Override
     public void register(RestRoutes routes) {
-        routes.on(RestMethod.GET, "/_prometheus/metrics", Action.PROMETHEUS, request -> RestResponse.text(text()), "");
+        routes.on(RestMethod.GET, "/_prometheus/metrics", Action.PROMETHEUS, request -> RestResponse.text(text()));
     }
 
     @ReadOperation(produces = Exposition.CONTENT_TYPE)

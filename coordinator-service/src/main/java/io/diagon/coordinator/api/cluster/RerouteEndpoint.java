@@ -4,6 +4,7 @@ import io.diagon.cluster.ClusterState;
 import io.diagon.coordinator.core.access.Action;
 import io.diagon.coordinator.core.cluster.ClusterStateWatcher;
 import io.diagon.coordinator.core.cluster.MasterClient;
+import io.diagon.coordinator.http.Parameter;
 import io.diagon.coordinator.http.RestEndpoint;
 import io.diagon.coordinator.http.RestMethod;
 import io.diagon.coordinator.http.RestRequest;
@@ -27,6 +28,11 @@ import tools.jackson.core.JsonGenerator;
 /** {@code _cluster/reroute}. */
 @Component
 final class RerouteEndpoint implements RestEndpoint {
+    private static final Parameter<Boolean> DRY_RUN = Parameter.flag("dry_run");
+    private static final Parameter<Boolean> EXPLAIN = Parameter.flag("explain");
+    private static final Parameter<Boolean> RETRY_FAILED = Parameter.flag("retry_failed");
+    private static final Parameter<List<String>> METRIC = Parameter.list("metric");
+
     private static final List<String> METRICS =
             List.of("version", "master_node", "cluster_manager_node", "nodes", "routing_table");
 
@@ -45,13 +51,13 @@ final class RerouteEndpoint implements RestEndpoint {
                 "/_cluster/reroute",
                 Action.REROUTE,
                 this::reroute,
-                "dry_run,explain,retry_failed,metric,timeout,master_timeout,cluster_manager_timeout");
+                DRY_RUN, EXPLAIN, RETRY_FAILED, METRIC, TimeoutParameters.CHANGE);
     }
 
     private RestResponse reroute(RestRequest request) {
         RerouteCommand.Builder command = RerouteCommand.newBuilder();
-        boolean dryRun = request.flag("dry_run", false);
-        boolean explain = request.flag("explain", false);
+        boolean dryRun = request.get(DRY_RUN, false);
+        boolean explain = request.get(EXPLAIN, false);
         List<Json> commands = new ArrayList<>();
         if (request.hasBody()) {
             Json body = request.json();
@@ -63,13 +69,13 @@ final class RerouteEndpoint implements RestEndpoint {
             dryRun |= flag(body, "dry_run");
             explain |= flag(body, "explain");
         }
-        command.setDryRun(dryRun).setExplain(explain).setRetryFailed(request.flag("retry_failed", false));
+        command.setDryRun(dryRun).setExplain(explain).setRetryFailed(request.get(RETRY_FAILED, false));
         CommandResponse answer = master.execute(
                 ClusterCommand.newBuilder().setReroute(command).build(), TimeoutParameters.master(request));
         RerouteResponse rerouteAnswer = answer.getReroute();
         ClusterState newState =
                 request.view(rerouteAnswer.hasState() ? ClusterState.of(rerouteAnswer.getState()) : watcher.current());
-        List<String> metrics = request.has("metric") ? request.list("metric") : METRICS;
+        List<String> metrics = request.has(METRIC) ? request.list(METRIC) : METRICS;
         return RestResponse.object(json -> {
             json.writeBooleanProperty("acknowledged", answer.getAcknowledged());
             if (!metrics.equals(List.of("none"))) {

@@ -9,11 +9,14 @@ import io.diagon.coordinator.core.index.IndexResolver;
 import io.diagon.coordinator.core.index.ResolvedIndex;
 import io.diagon.coordinator.core.search.SearchSlice;
 import io.diagon.coordinator.http.IndexParameters;
+import io.diagon.coordinator.http.Parameter;
+import io.diagon.coordinator.http.ParameterSet;
 import io.diagon.coordinator.http.RestEndpoint;
 import io.diagon.coordinator.http.RestMethod;
 import io.diagon.coordinator.http.RestRequest;
 import io.diagon.coordinator.http.RestResponse;
 import io.diagon.coordinator.http.RestRoutes;
+import io.diagon.coordinator.http.TimeoutParameters;
 import io.diagon.dsl.FieldCatalog;
 import io.diagon.dsl.QueryContext;
 import io.diagon.dsl.json.Json;
@@ -37,7 +40,10 @@ import tools.jackson.core.JsonGenerator;
 /** {@code _search_shards}: the shards that a search would ask, and the filters of its aliases. */
 @Component
 final class SearchShardsEndpoint implements RestEndpoint {
-    private static final String PARAMETERS = IndexParameters.NAMES + ",routing,preference,local";
+    private static final Parameter<String> PREFERENCE = Parameter.text("preference");
+    private static final Parameter<List<String>> ROUTING = Parameter.list("routing");
+
+    private static final ParameterSet PARAMETERS = ParameterSet.of(IndexParameters.OPTIONS, ROUTING, PREFERENCE, TimeoutParameters.LOCAL);
 
     private final ClusterStateWatcher watcher;
 
@@ -55,15 +61,15 @@ final class SearchShardsEndpoint implements RestEndpoint {
 
     private RestResponse searchShards(RestRequest request) {
         ClusterState state = request.view(watcher.current());
-        String expression = request.parameter("index", "_all");
+        String expression = request.variable("index", "_all");
         List<ResolvedIndex> indices =
                 IndexResolver.resolve(state, expression, IndexParameters.read(request, IndexParameters.OPEN));
-        Preference preference = Preference.parse(request.parameter("preference", ""));
+        Preference preference = Preference.parse(request.get(PREFERENCE, ""));
         Optional<SearchSlice> slice = request.hasBody() ? slice(request.json(), indices) : Optional.empty();
         record Shard(IndexMetadata index, List<ShardRouting> copies) {}
         List<Shard> shards = new ArrayList<>();
         for (ResolvedIndex index : indices) {
-            Set<String> routing = Set.copyOf(request.list("routing"));
+            Set<String> routing = Set.copyOf(request.list(ROUTING));
             SortedSet<Integer> numbers = preference.shards(
                     DocumentRouter.shards(index.index(), routing.isEmpty() ? index.searchRouting() : routing));
             int position = 0;

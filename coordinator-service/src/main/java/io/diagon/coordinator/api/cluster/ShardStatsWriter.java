@@ -1,6 +1,9 @@
 package io.diagon.coordinator.api.cluster;
 
 import io.diagon.coordinator.core.admin.StatsCollector;
+import io.diagon.coordinator.http.GlobalParameters;
+import io.diagon.coordinator.http.Parameter;
+import io.diagon.coordinator.http.ParameterSet;
 import io.diagon.coordinator.http.RestRequest;
 import io.diagon.coordinator.http.UnrecognizedNames;
 import io.diagon.dsl.format.HumanReadable;
@@ -23,6 +26,15 @@ import tools.jackson.core.JsonGenerator;
 
 /** Writes the sums of shard statistics, grouped into the metrics of OpenSearch such as {@code docs} and {@code store}. */
 final class ShardStatsWriter {
+    private static final Parameter<List<String>> GROUPS = Parameter.list("groups");
+    private static final Parameter<List<String>> FIELDDATA_FIELDS = Parameter.list("fielddata_fields");
+    private static final Parameter<List<String>> COMPLETION_FIELDS = Parameter.list("completion_fields");
+    private static final Parameter<Boolean> INCLUDE_SEGMENT_FILE_SIZES = Parameter.flag("include_segment_file_sizes");
+    private static final Parameter<List<String>> FIELDS = Parameter.list("fields");
+
+    /** The URL parameters of a {@link Selection}. */
+    static final ParameterSet SELECTION = ParameterSet.of(GROUPS, FIELDS, FIELDDATA_FIELDS, COMPLETION_FIELDS, INCLUDE_SEGMENT_FILE_SIZES);
+
     private static final List<String> METRICS = List.of(
             "docs",
             "store",
@@ -64,21 +76,21 @@ final class ShardStatsWriter {
         static Selection parse(RestRequest request, String variable) {
             return new Selection(
                     metrics(request, variable, METRICS),
-                    request.list("groups"),
-                    fields(request, "fielddata_fields"),
-                    fields(request, "completion_fields"),
-                    request.flag("include_segment_file_sizes", false),
-                    request.flag("human", false));
+                    request.list(GROUPS),
+                    fields(request, request.list(FIELDDATA_FIELDS)),
+                    fields(request, request.list(COMPLETION_FIELDS)),
+                    request.get(INCLUDE_SEGMENT_FILE_SIZES, false),
+                    request.get(GlobalParameters.HUMAN, false));
         }
 
-        private static List<String> fields(RestRequest request, String parameter) {
-            return Stream.concat(request.list("fields").stream(), request.list(parameter).stream())
+        private static List<String> fields(RestRequest request, List<String> own) {
+            return Stream.concat(request.list(FIELDS).stream(), own.stream())
                     .toList();
         }
 
         /** The metrics in a path variable; empty for all. */
         static Set<String> metrics(RestRequest request, String variable, Collection<String> known) {
-            Set<String> metrics = new HashSet<>(request.list(variable));
+            Set<String> metrics = new HashSet<>(request.variableList(variable));
             if (metrics.remove("_all")) {
                 metrics.clear();
             }

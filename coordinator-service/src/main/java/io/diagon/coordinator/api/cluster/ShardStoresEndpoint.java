@@ -7,6 +7,8 @@ import io.diagon.coordinator.core.admin.ClusterHealth;
 import io.diagon.coordinator.core.admin.ClusterHealth.ShardHealth;
 import io.diagon.coordinator.core.cluster.ClusterStateWatcher;
 import io.diagon.coordinator.http.IndexParameters;
+import io.diagon.coordinator.http.Parameter;
+import io.diagon.coordinator.http.ParameterSet;
 import io.diagon.coordinator.http.RestEndpoint;
 import io.diagon.coordinator.http.RestMethod;
 import io.diagon.coordinator.http.RestRequest;
@@ -24,7 +26,9 @@ import tools.jackson.core.JsonGenerator;
 /** {@code _shard_stores}: the nodes with a copy of each shard. */
 @Component
 final class ShardStoresEndpoint implements RestEndpoint {
-    private static final String PARAMETERS = IndexParameters.NAMES + ",status";
+    private static final Parameter<List<String>> STATUS = Parameter.list("status");
+
+    private static final ParameterSet PARAMETERS = ParameterSet.of(IndexParameters.OPTIONS, STATUS);
 
     private final ClusterStateWatcher watcher;
 
@@ -41,7 +45,7 @@ final class ShardStoresEndpoint implements RestEndpoint {
     private RestResponse stores(RestRequest request) {
         ClusterState state = request.view(watcher.current());
         List<IndexMetadata> indices = IndexParameters.resolve(state, request, IndexParameters.OPEN_AND_CLOSED);
-        Set<String> statuses = new HashSet<>(request.list("status"));
+        Set<String> statuses = new HashSet<>(request.list(STATUS));
         if (statuses.isEmpty()) {
             statuses.addAll(List.of("yellow", "red"));
         }

@@ -6,11 +6,14 @@ import io.diagon.coordinator.core.access.Action;
 import io.diagon.coordinator.core.admin.StatsCollector;
 import io.diagon.coordinator.core.cluster.ClusterStateWatcher;
 import io.diagon.coordinator.http.IndexParameters;
+import io.diagon.coordinator.http.Parameter;
+import io.diagon.coordinator.http.ParameterSet;
 import io.diagon.coordinator.http.RestEndpoint;
 import io.diagon.coordinator.http.RestMethod;
 import io.diagon.coordinator.http.RestRequest;
 import io.diagon.coordinator.http.RestResponse;
 import io.diagon.coordinator.http.RestRoutes;
+import io.diagon.index.Wildcards;
 import io.diagon.protocol.cluster.IndexMetadata;
 import io.diagon.protocol.cluster.Node;
 import io.diagon.protocol.cluster.ShardRouting;
@@ -27,9 +30,10 @@ import tools.jackson.core.JsonGenerator;
 /** {@code _stats} and {@code _segments}. */
 @Component
 final class StatsEndpoint implements RestEndpoint {
-    private static final String PARAMETERS = IndexParameters.NAMES
-            + ",level,groups,completion_fields,fielddata_fields,fields,forbid_closed_indices,include_segment_file_sizes,"
-            + "include_unloaded_segments";
+    private static final Parameter<Boolean> FORBID_CLOSED_INDICES = Parameter.flag("forbid_closed_indices");
+    private static final Parameter<String> LEVEL = Parameter.text("level");
+
+    private static final ParameterSet PARAMETERS = ParameterSet.of(IndexParameters.OPTIONS, ShardStatsWriter.SELECTION, LEVEL, FORBID_CLOSED_INDICES, Parameter.withoutEffect("include_unloaded_segments", "All segments are loaded."));
 
     private final ClusterStateWatcher watcher;
     private final StatsCollector stats;
@@ -49,18 +53,22 @@ final class StatsEndpoint implements RestEndpoint {
                     prefix + "/_segments",
                     Action.SEGMENTS,
                     this::segments,
-                    IndexParameters.NAMES + ",verbose");
+                    IndexParameters.OPTIONS, Parameter.withoutEffect("verbose", "Segments have no further details, as in OpenSearch."));
         }
     }
 
     private RestResponse stats(RestRequest request) {
         ShardStatsWriter.Selection selection = ShardStatsWriter.Selection.parse(request, "metric");
         ClusterState state = request.view(watcher.current());
-        List<IndexMetadata> indices = IndexParameters.resolve(state, request, IndexParameters.OPEN);
+        // Patterns match closed indices only by expand_wildcards.
+        boolean acceptsClosed =
+                !request.get(FORBID_CLOSED_INDICES, true) && !Wildcards.isPattern(request.variable("index", "*"));
+        List<IndexMetadata> indices = IndexParameters.resolve(
+                state, request, acceptsClosed ? IndexParameters.OPEN_AND_CLOSED : IndexParameters.OPEN);
         StatsCollector.Collected collected = stats.ofIndices(state, indices);
         Map<String, List<ShardStats>> shards = collected.byIndex();
         List<ShardStats> all = shards.values().stream().flatMap(List::stream).toList();
-        String level = request.parameter("level", "indices");
+        String level = request.get(LEVEL, "indices");
         return RestResponse.object(json -> {
             writeShardCounts(state, indices, collected, json);
             json.writeObjectPropertyStart("_all");

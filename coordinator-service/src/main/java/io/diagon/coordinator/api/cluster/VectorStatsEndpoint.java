@@ -55,13 +55,13 @@ final class VectorStatsEndpoint implements RestEndpoint {
     @Override
     public void register(RestRoutes routes) {
         for (String path : List.of("/stats", "/stats/{stats}", "/{nodes}/stats", "/{nodes}/stats/{stats}")) {
-            routes.on(RestMethod.GET, "/_plugins/_knn" + path, Action.KNN_STATS, this::vectors, "");
+            routes.on(RestMethod.GET, "/_plugins/_knn" + path, Action.KNN_STATS, this::vectors);
         }
-        routes.on(RestMethod.GET, "/_plugins/_ml/stats", Action.EMBEDDING_STATS, _ -> embeddings(), "");
+        routes.on(RestMethod.GET, "/_plugins/_ml/stats", Action.EMBEDDING_STATS, _ -> embeddings());
     }
 
     private RestResponse vectors(RestRequest request) {
-        List<String> names = request.list("stats");
+        List<String> names = request.variableList("stats");
         for (String name : names) {
             if (!STATS.containsKey(name) && !name.equals(INDICES)) {
                 throw new SearchException(
@@ -71,7 +71,7 @@ final class VectorStatsEndpoint implements RestEndpoint {
         }
         Predicate<String> isWanted = name -> names.isEmpty() || names.contains(name);
         ClusterState state = watcher.current();
-        List<Node> selected = NodeResolver.resolve(state, request.list("nodes"), collector.ownId()).stream()
+        List<Node> selected = NodeResolver.resolve(state, request.variableList("nodes"), collector.ownId()).stream()
                 .filter(node -> node.getRolesList().contains(NodeRole.DATA))
                 .toList();
         Map<Node, NodeStats> nodes =

@@ -5,6 +5,8 @@ import io.diagon.coordinator.core.write.BulkExecutor;
 import io.diagon.coordinator.core.write.BulkExecutor.BulkItemResponse;
 import io.diagon.coordinator.core.write.BulkExecutor.BulkResponse;
 import io.diagon.coordinator.core.write.WriteMetrics;
+import io.diagon.coordinator.http.Parameter;
+import io.diagon.coordinator.http.ParameterSet;
 import io.diagon.coordinator.http.RestEndpoint;
 import io.diagon.coordinator.http.RestMethod;
 import io.diagon.coordinator.http.RestRequest;
@@ -17,7 +19,7 @@ import org.springframework.stereotype.Component;
 /** {@code _bulk}. */
 @Component
 final class BulkEndpoint implements RestEndpoint {
-    private static final String PARAMETERS = WriteParameters.BULK + ",batch_size," + SourceParameters.NAMES;
+    private static final ParameterSet PARAMETERS = ParameterSet.of(WriteParameters.BULK, SourceParameters.FILTER, Parameter.withoutEffect("batch_size", "Ingest pipelines process one document at a time."));
 
     private final BulkExecutor executor;
     private final WriteMetrics metrics;
@@ -38,10 +40,10 @@ final class BulkEndpoint implements RestEndpoint {
     private RestResponse bulk(RestRequest request) {
         long start = System.nanoTime();
         BulkParser.Defaults defaults = new BulkParser.Defaults(
-                request.parameter("index", ""),
-                request.parameter("routing", ""),
-                request.flag("require_alias", false),
-                request.parameters().get("pipeline"),
+                request.variable("index", ""),
+                request.get(WriteParameters.ROUTING, ""),
+                request.get(WriteParameters.REQUIRE_ALIAS, false),
+                request.find(WriteParameters.PIPELINE).orElse(null),
                 SourceParameters.ofUpdate(request));
         BulkResponse bulk =
                 executor.executeBulk(BulkParser.parse(request.body(), defaults), WriteParameters.options(request));

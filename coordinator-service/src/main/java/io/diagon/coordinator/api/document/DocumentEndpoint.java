@@ -5,6 +5,8 @@ import io.diagon.coordinator.core.write.BulkExecutor;
 import io.diagon.coordinator.core.write.BulkExecutor.BulkItem;
 import io.diagon.coordinator.core.write.BulkExecutor.BulkItemResponse;
 import io.diagon.coordinator.core.write.WriteValidation;
+import io.diagon.coordinator.http.Parameter;
+import io.diagon.coordinator.http.ParameterSet;
 import io.diagon.coordinator.http.RestEndpoint;
 import io.diagon.coordinator.http.RestMethod;
 import io.diagon.coordinator.http.RestRequest;
@@ -21,8 +23,11 @@ import org.springframework.stereotype.Component;
 /** Writes of single documents: {@code _doc}, {@code _create}, {@code _update}. */
 @Component
 final class DocumentEndpoint implements RestEndpoint {
-    private static final String UPDATE =
-            WriteParameters.ONE + ",doc_as_upsert,retry_on_conflict,lang," + SourceParameters.NAMES;
+    private static final Parameter<String> OP_TYPE = Parameter.text("op_type");
+    private static final Parameter<Long> RETRY_ON_CONFLICT = Parameter.number("retry_on_conflict");
+    private static final Parameter<Boolean> DOC_AS_UPSERT = Parameter.flag("doc_as_upsert");
+
+    private static final ParameterSet UPDATE = ParameterSet.of(WriteParameters.ONE, SourceParameters.FILTER, DOC_AS_UPSERT, RETRY_ON_CONFLICT, Parameter.withoutEffect("lang", "The script in the body names its language."));
 
     private final BulkExecutor executor;
 
@@ -32,17 +37,17 @@ final class DocumentEndpoint implements RestEndpoint {
 
     @Override
     public void register(RestRoutes routes) {
-        routes.on(RestMethod.PUT, "/{index}/_doc/{id}", Action.INDEX, this::index, WriteParameters.ONE);
-        routes.on(RestMethod.POST, "/{index}/_doc/{id}", Action.INDEX, this::index, WriteParameters.ONE);
-        routes.on(RestMethod.POST, "/{index}/_doc", Action.INDEX, this::index, WriteParameters.ONE);
-        routes.on(RestMethod.PUT, "/{index}/_create/{id}", Action.INDEX, this::create, WriteParameters.ONE);
-        routes.on(RestMethod.POST, "/{index}/_create/{id}", Action.INDEX, this::create, WriteParameters.ONE);
+        routes.on(RestMethod.PUT, "/{index}/_doc/{id}", Action.INDEX, this::index, WriteParameters.ONE, OP_TYPE);
+        routes.on(RestMethod.POST, "/{index}/_doc/{id}", Action.INDEX, this::index, WriteParameters.ONE, OP_TYPE);
+        routes.on(RestMethod.POST, "/{index}/_doc", Action.INDEX, this::index, WriteParameters.ONE, OP_TYPE);
+        routes.on(RestMethod.PUT, "/{index}/_create/{id}", Action.INDEX, this::create, WriteParameters.ONE, OP_TYPE);
+        routes.on(RestMethod.POST, "/{index}/_create/{id}", Action.INDEX, this::create, WriteParameters.ONE, OP_TYPE);
         routes.on(RestMethod.POST, "/{index}/_update/{id}", Action.UPDATE, this::update, UPDATE);
         routes.on(RestMethod.DELETE, "/{index}/_doc/{id}", Action.DELETE, this::delete, WriteParameters.ONE);
     }
 
     private RestResponse index(RestRequest request) {
-        String type = request.parameter("op_type", request.has("id") ? "index" : "create");
+        String type = request.get(OP_TYPE, request.hasVariable("id") ? "index" : "create");
         return switch (type) {
             case "index" -> write(request, document(request, WriteOperation.Type.INDEX));
             case "create" -> write(request, document(request, WriteOperation.Type.CREATE));
@@ -53,6 +58,10 @@ final class DocumentEndpoint implements RestEndpoint {
     }
 
     private RestResponse create(RestRequest request) {
+        String type = request.get(OP_TYPE, "create");
+        if (!type.equalsIgnoreCase("create")) {
+            throw new SearchException(ErrorCode.ILLEGAL_ARGUMENT, "opType must be 'create', found: [" + type + "]");
+        }
         return write(request, document(request, WriteOperation.Type.CREATE));
     }
 
@@ -65,8 +74,8 @@ final class DocumentEndpoint implements RestEndpoint {
             throw new SearchException(ErrorCode.PARSING, "request body is required");
         }
         Update.Builder update = UpdateParser.parse(request.body(), SourceParameters.ofUpdate(request))
-                .setRetryOnConflict((int) request.number("retry_on_conflict", 0));
-        update.setDocAsUpsert(request.flag("doc_as_upsert", update.getDocAsUpsert()));
+                .setRetryOnConflict(request.get(RETRY_ON_CONFLICT, 0L).intValue());
+        update.setDocAsUpsert(request.get(DOC_AS_UPSERT, update.getDocAsUpsert()));
         return write(request, operation(request, WriteOperation.Type.UPDATE).setUpdate(update));
     }
 
@@ -79,7 +88,7 @@ final class DocumentEndpoint implements RestEndpoint {
 
     private static WriteOperation.Builder operation(RestRequest request, WriteOperation.Type type) {
         WriteOperation.Builder operation =
-                WriteOperation.newBuilder().setType(type).setId(request.parameter("id", ""));
+                WriteOperation.newBuilder().setType(type).setId(request.variable("id", ""));
         WriteParameters.apply(request, operation);
         return operation;
     }
@@ -93,9 +102,9 @@ final class DocumentEndpoint implements RestEndpoint {
         BulkItem item = new BulkItem(
                 index,
                 built,
-                request.flag("require_alias", false),
+                request.get(WriteParameters.REQUIRE_ALIAS, false),
                 null,
-                request.parameters().get("pipeline"));
+                request.find(WriteParameters.PIPELINE).orElse(null));
         BulkItemResponse response = executor.execute(item, WriteParameters.options(request));
         if (response.hasFailed()) {
             throw new SearchException(response.result().getFailure());

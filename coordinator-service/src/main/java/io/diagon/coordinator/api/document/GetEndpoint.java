@@ -8,7 +8,8 @@ import io.diagon.coordinator.core.search.DocumentReader;
 import io.diagon.coordinator.core.search.DocumentReader.GetItem;
 import io.diagon.coordinator.core.search.DocumentReader.GetResult;
 import io.diagon.coordinator.core.search.DocumentReader.ReadOptions;
-import io.diagon.coordinator.core.write.WriteValidation;
+import io.diagon.coordinator.http.Parameter;
+import io.diagon.coordinator.http.ParameterSet;
 import io.diagon.coordinator.http.RestEndpoint;
 import io.diagon.coordinator.http.RestMethod;
 import io.diagon.coordinator.http.RestRequest;
@@ -26,8 +27,16 @@ import tools.jackson.core.JsonGenerator;
 /** Reads of single documents: {@code _doc} and {@code _source}. */
 @Component
 final class GetEndpoint implements RestEndpoint {
-    private static final String PARAMETERS =
-            "routing,preference,realtime,refresh,version,version_type,stored_fields," + SourceParameters.NAMES;
+    private static final Parameter<Boolean> REALTIME = Parameter.flag("realtime");
+    static final Parameter<Boolean> REFRESH = Parameter.flag("refresh");
+    private static final Parameter<String> PREFERENCE = Parameter.text("preference");
+
+    /** For the reads of {@link #options}. */
+    static final ParameterSet READ = ParameterSet.of(WriteParameters.ROUTING, PREFERENCE, REALTIME);
+
+    private static final ParameterSet DOCUMENT = ParameterSet.of(READ, REFRESH, WriteParameters.VERSION, WriteParameters.VERSION_TYPE);
+    private static final ParameterSet GET = ParameterSet.of(DOCUMENT, SourceParameters.FILTER, SourceParameters.STORED_FIELDS);
+    private static final ParameterSet HEAD = ParameterSet.of(DOCUMENT, ParameterSet.withoutEffect("A response to `HEAD` has no body.", SourceParameters.FILTER, SourceParameters.STORED_FIELDS));
 
     private final DocumentReader reader;
     private final ClusterStateWatcher watcher;
@@ -39,10 +48,10 @@ final class GetEndpoint implements RestEndpoint {
 
     @Override
     public void register(RestRoutes routes) {
-        routes.onNonBlocking(RestMethod.GET, "/{index}/_doc/{id}", Action.GET, this::get, PARAMETERS);
-        routes.onNonBlocking(RestMethod.HEAD, "/{index}/_doc/{id}", Action.GET, this::exists, PARAMETERS);
-        routes.onNonBlocking(RestMethod.GET, "/{index}/_source/{id}", Action.GET, this::source, PARAMETERS);
-        routes.onNonBlocking(RestMethod.HEAD, "/{index}/_source/{id}", Action.GET, this::exists, PARAMETERS);
+        routes.onNonBlocking(RestMethod.GET, "/{index}/_doc/{id}", Action.GET, this::get, GET);
+        routes.onNonBlocking(RestMethod.HEAD, "/{index}/_doc/{id}", Action.GET, this::exists, HEAD);
+        routes.onNonBlocking(RestMethod.GET, "/{index}/_source/{id}", Action.GET, this::source, GET);
+        routes.onNonBlocking(RestMethod.HEAD, "/{index}/_source/{id}", Action.GET, this::exists, HEAD);
     }
 
     private RestResponse get(RestRequest request) {
@@ -84,10 +93,8 @@ final class GetEndpoint implements RestEndpoint {
         GetRequest.Document.Builder document =
                 GetRequest.Document.newBuilder().setId(request.variable("id")).setSource(includeSource);
         WriteParameters.setVersion(request, document::setVersion);
-        if (request.has("version_type")) {
-            document.setVersionType(WriteValidation.parseVersionType(request.parameter("version_type", "")));
-        }
-        GetItem item = new GetItem(request.variable("index"), request.parameter("routing", ""), document.build());
+        request.find(WriteParameters.VERSION_TYPE).ifPresent(document::setVersionType);
+        GetItem item = new GetItem(request.variable("index"), request.get(WriteParameters.ROUTING, ""), document.build());
         return new RestResponse.PendingResponse(
                 reader.start(item, options(request), request.memory()).then(answer));
     }
@@ -95,9 +102,9 @@ final class GetEndpoint implements RestEndpoint {
     static ReadOptions options(RestRequest request) {
         return ReadOptions.of(
                 request.access(),
-                request.flag("realtime", true),
-                request.flag("refresh", false),
-                request.parameter("preference", ""));
+                request.get(REALTIME, true),
+                request.get(REFRESH, false),
+                request.get(PREFERENCE, ""));
     }
 
     /** Writes the members of a get response, also for {@code _mget}. */

@@ -7,6 +7,7 @@ import io.diagon.coordinator.core.search.DocumentReader;
 import io.diagon.coordinator.core.search.DocumentReader.GetItem;
 import io.diagon.coordinator.core.search.DocumentReader.GetResult;
 import io.diagon.coordinator.core.write.WriteValidation;
+import io.diagon.coordinator.http.ParameterSet;
 import io.diagon.coordinator.http.RestEndpoint;
 import io.diagon.coordinator.http.RestErrors;
 import io.diagon.coordinator.http.RestMethod;
@@ -26,8 +27,7 @@ import tools.jackson.core.JsonGenerator;
 /** {@code _mget}. */
 @Component
 final class MultiGetEndpoint implements RestEndpoint {
-    private static final String PARAMETERS =
-            "routing,preference,realtime,refresh,stored_fields," + SourceParameters.NAMES;
+    private static final ParameterSet PARAMETERS = ParameterSet.of(GetEndpoint.READ, GetEndpoint.REFRESH, SourceParameters.FILTER, SourceParameters.STORED_FIELDS);
 
     private final DocumentReader reader;
     private final ClusterStateWatcher watcher;
@@ -119,9 +119,9 @@ final class MultiGetEndpoint implements RestEndpoint {
                             .asList()
                             .forEach(id -> items.add(new Item(
                                     getItem(
-                                            request.parameter("index", ""),
+                                            request.variable("index", ""),
                                             id.asText(),
-                                            request.parameter("routing", ""),
+                                            request.get(WriteParameters.ROUTING, ""),
                                             source.needsSource()),
                                     source)));
                 default ->
@@ -135,8 +135,8 @@ final class MultiGetEndpoint implements RestEndpoint {
     }
 
     private static Item item(Json definition, RestRequest request, SourceParameters otherwise) {
-        String index = request.parameter("index", "");
-        String routing = request.parameter("routing", "");
+        String index = request.variable("index", "");
+        String routing = request.get(WriteParameters.ROUTING, "");
         SourceParameters source = otherwise;
         GetRequest.Document.Builder document = GetRequest.Document.newBuilder();
         for (Map.Entry<String, Json> member : definition.members().entrySet()) {

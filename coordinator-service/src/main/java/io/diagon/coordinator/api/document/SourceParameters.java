@@ -2,6 +2,8 @@ package io.diagon.coordinator.api.document;
 
 import com.google.protobuf.ByteString;
 import io.diagon.coordinator.core.search.SourceFiltering;
+import io.diagon.coordinator.http.Parameter;
+import io.diagon.coordinator.http.ParameterSet;
 import io.diagon.coordinator.http.RestRequest;
 import io.diagon.dsl.SourceFilters;
 import io.diagon.dsl.json.Json;
@@ -17,13 +19,18 @@ import tools.jackson.core.JsonGenerator;
  * @param filter null: the source is not returned
  */
 record SourceParameters(@Nullable SourceFilter filter, List<String> storedFields) {
-    private static final List<String> SOURCE =
-            List.of("_source", "_source_includes", "_source_excludes", "_source_include", "_source_exclude");
-    static final String NAMES = String.join(",", SOURCE);
+    static final Parameter<List<String>> STORED_FIELDS = Parameter.list("stored_fields");
+    private static final Parameter<String> SOURCE = Parameter.text("_source");
+    private static final Parameter<List<String>> SOURCE_INCLUDES = Parameter.list("_source_includes");
+    private static final Parameter<List<String>> SOURCE_INCLUDE = Parameter.list("_source_include");
+    private static final Parameter<List<String>> SOURCE_EXCLUDES = Parameter.list("_source_excludes");
+    private static final Parameter<List<String>> SOURCE_EXCLUDE = Parameter.list("_source_exclude");
+
+    static final ParameterSet FILTER = ParameterSet.of(SOURCE, SOURCE_INCLUDES, SOURCE_EXCLUDES, SOURCE_INCLUDE, SOURCE_EXCLUDE);
 
     static SourceParameters read(RestRequest request) {
-        List<String> stored = request.list("stored_fields");
-        String source = request.parameter("_source", Boolean.toString(withSource(stored)));
+        List<String> stored = request.list(STORED_FIELDS);
+        String source = request.get(SOURCE, Boolean.toString(withSource(stored)));
         if (source.equals("false")) {
             return new SourceParameters(null, stored);
         }
@@ -31,14 +38,14 @@ record SourceParameters(@Nullable SourceFilter filter, List<String> storedFields
         if (!source.equals("true") && !source.isEmpty()) {
             filter.addAllIncludes(List.of(source.split(",", -1)));
         }
-        filter.addAllIncludes(request.list("_source_includes")).addAllIncludes(request.list("_source_include"));
-        filter.addAllExcludes(request.list("_source_excludes")).addAllExcludes(request.list("_source_exclude"));
+        filter.addAllIncludes(request.list(SOURCE_INCLUDES)).addAllIncludes(request.list(SOURCE_INCLUDE));
+        filter.addAllExcludes(request.list(SOURCE_EXCLUDES)).addAllExcludes(request.list(SOURCE_EXCLUDE));
         return new SourceParameters(filter.build(), stored);
     }
 
     /** What an update returns: nothing, unless the request asks for it. */
     static @Nullable SourceFilter ofUpdate(RestRequest request) {
-        return SOURCE.stream().anyMatch(request::has) ? read(request).filter() : null;
+        return FILTER.parameters().stream().anyMatch(request::has) ? read(request).filter() : null;
     }
 
     /** Parses {@code stored_fields} in the body of {@code _mget}. */

@@ -1,5 +1,7 @@
 package io.diagon.coordinator.api.document;
 
+import io.diagon.coordinator.http.Parameter;
+import io.diagon.coordinator.http.ParameterSet;
 import io.diagon.coordinator.http.RestRequest;
 import io.diagon.dsl.json.Json;
 import io.diagon.error.ErrorCode;
@@ -23,6 +25,13 @@ record TermVectorOptions(
         boolean termStatistics,
         Map<String, String> analyzers,
         @Nullable Filter filter) {
+    private static final Parameter<List<String>> FIELDS = Parameter.list("fields");
+    private static final Parameter<Boolean> POSITIONS = Parameter.flag("positions");
+    private static final Parameter<Boolean> OFFSETS = Parameter.flag("offsets");
+    private static final Parameter<Boolean> FIELD_STATISTICS = Parameter.flag("field_statistics");
+    private static final Parameter<Boolean> TERM_STATISTICS = Parameter.flag("term_statistics");
+
+    static final ParameterSet PARAMETERS = ParameterSet.of(FIELDS, POSITIONS, OFFSETS, FIELD_STATISTICS, TERM_STATISTICS, Parameter.withoutEffect("payloads", "Terms have no payloads."));
 
     /** Keeps the terms of a field with the highest tf-idf. */
     record Filter(
@@ -67,11 +76,11 @@ record TermVectorOptions(
 
     static TermVectorOptions of(RestRequest request) {
         return new TermVectorOptions(
-                request.list("fields"),
-                request.flag("positions", true),
-                request.flag("offsets", true),
-                request.flag("field_statistics", true),
-                request.flag("term_statistics", false),
+                request.list(FIELDS),
+                request.get(POSITIONS, true),
+                request.get(OFFSETS, true),
+                request.get(FIELD_STATISTICS, true),
+                request.get(TERM_STATISTICS, false),
                 Map.of(),
                 null);
     }

@@ -4,6 +4,8 @@ import io.diagon.coordinator.core.access.Action;
 import io.diagon.coordinator.core.search.DocumentReader;
 import io.diagon.coordinator.core.search.DocumentReader.GetItem;
 import io.diagon.coordinator.core.search.DocumentReader.GetResult;
+import io.diagon.coordinator.http.Parameter;
+import io.diagon.coordinator.http.ParameterSet;
 import io.diagon.coordinator.http.RestEndpoint;
 import io.diagon.coordinator.http.RestMethod;
 import io.diagon.coordinator.http.RestRequest;
@@ -26,8 +28,9 @@ import tools.jackson.core.JsonGenerator;
 /** {@code _termvectors} and {@code _mtermvectors}: the terms of a document that is stored, or that the request contains. */
 @Component
 final class TermVectorsEndpoint implements RestEndpoint {
-    private static final String PARAMETERS =
-            "routing,preference,realtime,fields,offsets,positions,payloads,field_statistics,term_statistics";
+    private static final Parameter<List<String>> IDS = Parameter.list("ids");
+
+    private static final ParameterSet PARAMETERS = ParameterSet.of(GetEndpoint.READ, TermVectorOptions.PARAMETERS);
 
     private final DocumentReader reader;
     private final TermVectors vectors;
@@ -42,8 +45,8 @@ final class TermVectorsEndpoint implements RestEndpoint {
         for (RestMethod method : List.of(RestMethod.GET, RestMethod.POST)) {
             routes.on(method, "/{index}/_termvectors", Action.TERM_VECTORS, this::one, PARAMETERS);
             routes.on(method, "/{index}/_termvectors/{id}", Action.TERM_VECTORS, this::one, PARAMETERS);
-            routes.on(method, "/_mtermvectors", Action.MULTI_TERM_VECTORS, this::many, PARAMETERS + ",ids");
-            routes.on(method, "/{index}/_mtermvectors", Action.MULTI_TERM_VECTORS, this::many, PARAMETERS + ",ids");
+            routes.on(method, "/_mtermvectors", Action.MULTI_TERM_VECTORS, this::many, PARAMETERS, IDS);
+            routes.on(method, "/{index}/_mtermvectors", Action.MULTI_TERM_VECTORS, this::many, PARAMETERS, IDS);
         }
     }
 
@@ -70,8 +73,8 @@ final class TermVectorsEndpoint implements RestEndpoint {
     private RestResponse many(RestRequest request) {
         TermVectorOptions options = TermVectorOptions.of(request);
         List<Item> items = new ArrayList<>();
-        for (String id : request.list("ids")) {
-            items.add(new Item(request.parameter("index", ""), id, request.parameter("routing", ""), null, options));
+        for (String id : request.list(IDS)) {
+            items.add(new Item(request.variable("index", ""), id, request.get(WriteParameters.ROUTING, ""), null, options));
         }
         Map<String, Json> members = request.hasBody() ? request.json().members() : Map.of();
         Json parameters = members.get("parameters");
@@ -81,9 +84,9 @@ final class TermVectorsEndpoint implements RestEndpoint {
                 case "ids" ->
                     value.asTexts()
                             .forEach(id -> items.add(new Item(
-                                    request.parameter("index", ""),
+                                    request.variable("index", ""),
                                     id,
-                                    request.parameter("routing", ""),
+                                    request.get(WriteParameters.ROUTING, ""),
                                     null,
                                     shared)));
                 case "docs" -> value.asList().forEach(doc -> items.add(item(doc.members(), request, shared)));
@@ -116,9 +119,9 @@ final class TermVectorsEndpoint implements RestEndpoint {
     }
 
     private static Item item(Map<String, Json> members, RestRequest request, TermVectorOptions shared) {
-        String index = request.parameter("index", "");
-        String id = request.parameter("id", "");
-        String routing = request.parameter("routing", "");
+        String index = request.variable("index", "");
+        String id = request.variable("id", "");
+        String routing = request.get(WriteParameters.ROUTING, "");
         Json document = null;
         Map<String, Json> options = new LinkedHashMap<>();
         for (Map.Entry<String, Json> member : members.entrySet()) {

@@ -2,17 +2,32 @@ package io.diagon.coordinator.api.document;
 
 import io.diagon.coordinator.core.write.BulkExecutor.BulkOptions;
 import io.diagon.coordinator.core.write.WriteValidation;
+import io.diagon.coordinator.http.Parameter;
+import io.diagon.coordinator.http.ParameterSet;
 import io.diagon.coordinator.http.RestRequest;
+import io.diagon.coordinator.http.TimeoutParameters;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.protocol.node.RefreshPolicy;
+import io.diagon.protocol.write.VersionType;
 import io.diagon.protocol.write.WriteOperation;
 import java.util.function.LongConsumer;
 
 /** The URL parameters of writes. */
 final class WriteParameters {
-    static final String BULK = "refresh,timeout,wait_for_active_shards,routing,require_alias,pipeline";
-    static final String ONE = BULK + ",version,version_type,if_seq_no,if_primary_term,op_type";
+    private static final Parameter<String> REFRESH = Parameter.text("refresh");
+    static final Parameter<Long> VERSION = Parameter.number("version");
+    static final Parameter<String> ROUTING = Parameter.text("routing");
+
+    private static final Parameter<Long> IF_SEQ_NO = Parameter.number("if_seq_no");
+    private static final Parameter<Long> IF_PRIMARY_TERM = Parameter.number("if_primary_term");
+
+    static final Parameter<String> PIPELINE = Parameter.text("pipeline");
+    static final Parameter<Boolean> REQUIRE_ALIAS = Parameter.flag("require_alias");
+    static final Parameter<VersionType> VERSION_TYPE = Parameter.of("version_type", WriteValidation::parseVersionType);
+
+    static final ParameterSet BULK = ParameterSet.of(REFRESH, ROUTING, REQUIRE_ALIAS, PIPELINE, TimeoutParameters.TIMEOUT, TimeoutParameters.ACTIVE_SHARDS);
+    static final ParameterSet ONE = ParameterSet.of(BULK, VERSION, VERSION_TYPE, IF_SEQ_NO, IF_PRIMARY_TERM);
 
     static final long ANY_VERSION = -3;
     private static final long DELETED_VERSION = -4;
@@ -23,12 +38,12 @@ final class WriteParameters {
         return new BulkOptions(
                 request.access(),
                 refresh(request),
-                request.time("timeout", BulkOptions.DEFAULT_TIMEOUT),
-                request.activeShardCount(BulkOptions.FROM_INDEX));
+                request.get(TimeoutParameters.TIMEOUT, BulkOptions.DEFAULT_TIMEOUT),
+                request.get(TimeoutParameters.ACTIVE_SHARDS, BulkOptions.FROM_INDEX));
     }
 
     static RefreshPolicy refresh(RestRequest request) {
-        String value = request.parameter("refresh", "false");
+        String value = request.get(REFRESH, "false");
         return switch (value) {
             case "false" -> RefreshPolicy.NONE;
             case "", "true" -> RefreshPolicy.IMMEDIATE;
@@ -40,7 +55,7 @@ final class WriteParameters {
 
     /** Some clients send -3 for any version, and -4 for a document that must not exist, which {@code _create} checks anyway. */
     static void setVersion(RestRequest request, LongConsumer setter) {
-        long version = request.number("version", ANY_VERSION);
+        long version = request.get(VERSION, ANY_VERSION);
         if (version != ANY_VERSION && version != DELETED_VERSION) {
             setter.accept(version);
         }
@@ -48,16 +63,10 @@ final class WriteParameters {
 
     /** Copies the routing and the version parameters to the operation. */
     static void apply(RestRequest request, WriteOperation.Builder operation) {
-        operation.setRouting(request.parameter("routing", ""));
+        operation.setRouting(request.get(ROUTING, ""));
         setVersion(request, operation::setVersion);
-        if (request.has("version_type")) {
-            operation.setVersionType(WriteValidation.parseVersionType(request.parameter("version_type", "")));
-        }
-        if (request.has("if_seq_no")) {
-            operation.setIfSeqNo(request.number("if_seq_no", 0));
-        }
-        if (request.has("if_primary_term")) {
-            operation.setIfPrimaryTerm(request.number("if_primary_term", 0));
-        }
+        request.find(VERSION_TYPE).ifPresent(operation::setVersionType);
+        request.find(IF_SEQ_NO).ifPresent(operation::setIfSeqNo);
+        request.find(IF_PRIMARY_TERM).ifPresent(operation::setIfPrimaryTerm);
     }
 }

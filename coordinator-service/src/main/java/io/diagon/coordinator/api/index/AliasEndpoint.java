@@ -6,6 +6,7 @@ import io.diagon.coordinator.core.index.IndexCommands;
 import io.diagon.coordinator.core.index.IndexResolver;
 import io.diagon.coordinator.core.index.ResolvedIndex;
 import io.diagon.coordinator.http.IndexParameters;
+import io.diagon.coordinator.http.ParameterSet;
 import io.diagon.coordinator.http.RestEndpoint;
 import io.diagon.coordinator.http.RestMethod;
 import io.diagon.coordinator.http.RestRequest;
@@ -31,7 +32,7 @@ import tools.jackson.core.JsonGenerator;
 /** {@code _alias} and {@code _aliases}. */
 @Component
 final class AliasEndpoint implements RestEndpoint {
-    private static final String PARAMETERS = TimeoutParameters.NAMES + "," + IndexParameters.NAMES + ",local";
+    private static final ParameterSet GET = ParameterSet.of(IndexParameters.OPTIONS, TimeoutParameters.LOCAL, TimeoutParameters.UNUSED);
 
     private final IndexCommands commands;
 
@@ -41,25 +42,25 @@ final class AliasEndpoint implements RestEndpoint {
 
     @Override
     public void register(RestRoutes routes) {
-        routes.on(RestMethod.POST, "/_aliases", Action.CHANGE_ALIASES, this::update, PARAMETERS);
-        routes.on(RestMethod.GET, "/_aliases", Action.GET_ALIASES, this::get, PARAMETERS);
-        routes.on(RestMethod.GET, "/{index}/_aliases", Action.GET_ALIASES, this::get, PARAMETERS);
-        routes.on(RestMethod.GET, "/_alias", Action.GET_ALIASES, this::get, PARAMETERS);
-        routes.on(RestMethod.GET, "/{index}/_alias", Action.GET_ALIASES, this::get, PARAMETERS);
+        routes.on(RestMethod.POST, "/_aliases", Action.CHANGE_ALIASES, this::update, TimeoutParameters.CHANGE);
+        routes.on(RestMethod.GET, "/_aliases", Action.GET_ALIASES, this::get, GET);
+        routes.on(RestMethod.GET, "/{index}/_aliases", Action.GET_ALIASES, this::get, GET);
+        routes.on(RestMethod.GET, "/_alias", Action.GET_ALIASES, this::get, GET);
+        routes.on(RestMethod.GET, "/{index}/_alias", Action.GET_ALIASES, this::get, GET);
         for (String path : List.of("/_alias/{name}", "/{index}/_alias/{name}")) {
-            routes.on(RestMethod.GET, path, Action.GET_ALIASES, this::get, PARAMETERS);
-            routes.on(RestMethod.HEAD, path, Action.GET_ALIASES, this::exists, PARAMETERS);
+            routes.on(RestMethod.GET, path, Action.GET_ALIASES, this::get, GET);
+            routes.on(RestMethod.HEAD, path, Action.GET_ALIASES, this::exists, GET);
         }
         for (String plural : List.of("/{index}/_alias/{name}", "/{index}/_aliases/{name}")) {
-            routes.on(RestMethod.PUT, plural, Action.CHANGE_ALIASES, this::put, PARAMETERS);
-            routes.on(RestMethod.POST, plural, Action.CHANGE_ALIASES, this::put, PARAMETERS);
-            routes.on(RestMethod.DELETE, plural, Action.CHANGE_ALIASES, this::delete, PARAMETERS);
+            routes.on(RestMethod.PUT, plural, Action.CHANGE_ALIASES, this::put, TimeoutParameters.CHANGE);
+            routes.on(RestMethod.POST, plural, Action.CHANGE_ALIASES, this::put, TimeoutParameters.CHANGE);
+            routes.on(RestMethod.DELETE, plural, Action.CHANGE_ALIASES, this::delete, TimeoutParameters.CHANGE);
         }
         for (String path : List.of("/_alias", "/_aliases", "/{index}/_alias", "/{index}/_aliases")) {
-            routes.on(RestMethod.PUT, path, Action.CHANGE_ALIASES, this::put, PARAMETERS);
+            routes.on(RestMethod.PUT, path, Action.CHANGE_ALIASES, this::put, TimeoutParameters.CHANGE);
         }
-        routes.on(RestMethod.PUT, "/_alias/{name}", Action.CHANGE_ALIASES, this::put, PARAMETERS);
-        routes.on(RestMethod.POST, "/_alias/{name}", Action.CHANGE_ALIASES, this::put, PARAMETERS);
+        routes.on(RestMethod.PUT, "/_alias/{name}", Action.CHANGE_ALIASES, this::put, TimeoutParameters.CHANGE);
+        routes.on(RestMethod.POST, "/_alias/{name}", Action.CHANGE_ALIASES, this::put, TimeoutParameters.CHANGE);
     }
 
     private RestResponse update(RestRequest request) {
@@ -72,10 +73,10 @@ final class AliasEndpoint implements RestEndpoint {
     private RestResponse put(RestRequest request) {
         Json body = request.hasBody() ? request.json() : null;
         AliasMetadata metadata = body == null ? AliasMetadata.getDefaultInstance() : AliasJson.parsePut(body);
-        String index = member(body, "index", request.parameter("index", ""));
-        String alias = member(body, "alias", request.parameter("name", ""));
+        String index = member(body, "index", request.variable("index", ""));
+        String alias = member(body, "alias", request.variable("name", ""));
         List<String> missing = new ArrayList<>();
-        if (index.isEmpty() && !request.has("name")) {
+        if (index.isEmpty() && !request.hasVariable("name")) {
             missing.add("One of [index] or [indices] is required");
         }
         if (alias.isEmpty()) {
@@ -99,7 +100,7 @@ final class AliasEndpoint implements RestEndpoint {
     private RestResponse delete(RestRequest request) {
         commands.updateAliases(
                 AliasActions.remove(
-                        commands.state(), request.access(), request.variable("index"), request.list("name")),
+                        commands.state(), request.access(), request.variable("index"), request.variableList("name")),
                 TimeoutParameters.master(request));
         return RestResponse.acknowledged(true);
     }
@@ -107,9 +108,9 @@ final class AliasEndpoint implements RestEndpoint {
     private Map<IndexMetadata, SortedMap<String, AliasMetadata>> select(RestRequest request) {
         List<ResolvedIndex> indices = IndexResolver.resolve(
                 request.view(commands.state()),
-                request.parameter("index", "_all"),
+                request.variable("index", "_all"),
                 IndexParameters.read(request, IndexParameters.OPEN_AND_CLOSED));
-        List<String> names = request.list("name");
+        List<String> names = request.variableList("name");
         Map<IndexMetadata, SortedMap<String, AliasMetadata>> selected = new LinkedHashMap<>();
         for (ResolvedIndex resolved : indices) {
             SortedMap<String, AliasMetadata> aliases = new TreeMap<>();
@@ -151,7 +152,7 @@ final class AliasEndpoint implements RestEndpoint {
 
     private RestResponse get(RestRequest request) {
         Map<IndexMetadata, SortedMap<String, AliasMetadata>> selected = select(request);
-        List<String> missing = missing(request.list("name"), selected);
+        List<String> missing = missing(request.variableList("name"), selected);
         if (missing.isEmpty()) {
             return RestResponse.object(json -> write(selected, json));
         }

@@ -43,20 +43,20 @@ final class AnalyzeEndpoint implements RestEndpoint {
     @Override
     public void register(RestRoutes routes) {
         for (RestMethod method : List.of(RestMethod.GET, RestMethod.POST)) {
-            routes.on(method, "/_analyze", Action.ANALYZE, this::analyze, "");
-            routes.on(method, "/{index}/_analyze", Action.ANALYZE, this::analyze, "");
+            routes.on(method, "/_analyze", Action.ANALYZE, this::analyze);
+            routes.on(method, "/{index}/_analyze", Action.ANALYZE, this::analyze);
         }
     }
 
     private RestResponse analyze(RestRequest request) {
         AnalyzeRequest.Builder analyze = parse(request.json()).toBuilder();
-        if (!request.has("index") && !analyze.getNormalizer().isEmpty()) {
+        if (!request.hasVariable("index") && !analyze.getNormalizer().isEmpty()) {
             throw new SearchException(
                     ErrorCode.ACTION_REQUEST_VALIDATION,
                     "Validation Failed: 1: index is required if normalizer is specified;");
         }
         ClusterState state = request.view(commands.state());
-        IndexMetadata index = request.has("index") ? index(state, request.variable("index")) : null;
+        IndexMetadata index = request.hasVariable("index") ? index(state, request.variable("index")) : null;
         setLimits(analyze, index == null ? Map.of() : index.getSettingsMap());
         AnalyzeRequest whole = analyze.build();
         AnalyzeResponse response = client.analyze(state, index, whole);

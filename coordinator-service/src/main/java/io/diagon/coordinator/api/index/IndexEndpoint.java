@@ -14,7 +14,10 @@ import io.diagon.coordinator.core.index.IndexResolver;
 import io.diagon.coordinator.core.index.ResolvedIndex;
 import io.diagon.coordinator.core.index.SettingsParser;
 import io.diagon.coordinator.core.index.SettingsWriter;
+import io.diagon.coordinator.http.GlobalParameters;
 import io.diagon.coordinator.http.IndexParameters;
+import io.diagon.coordinator.http.Parameter;
+import io.diagon.coordinator.http.ParameterSet;
 import io.diagon.coordinator.http.RestEndpoint;
 import io.diagon.coordinator.http.RestMethod;
 import io.diagon.coordinator.http.RestRequest;
@@ -33,6 +36,7 @@ import io.diagon.protocol.shard.ShardAdminServiceGrpc;
 import io.diagon.settings.IndexSettings;
 import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -46,11 +50,13 @@ import tools.jackson.core.JsonGenerator;
 /** {@code /{index}}, {@code _open} and {@code _close}: creates, returns, deletes, opens and closes indices. */
 @Component
 final class IndexEndpoint implements RestEndpoint {
-    private static final String GET =
-            TimeoutParameters.NAMES + "," + IndexParameters.NAMES + ",local,flat_settings,include_defaults";
+    private static final Parameter<Boolean> FLAT_SETTINGS = Parameter.flag("flat_settings");
+    private static final Parameter<Boolean> INCLUDE_DEFAULTS = Parameter.flag("include_defaults");
 
-    private static final String OPEN_CLOSE =
-            TimeoutParameters.NAMES + "," + IndexParameters.NAMES + ",wait_for_active_shards";
+    private static final ParameterSet FIND = ParameterSet.of(IndexParameters.OPTIONS, TimeoutParameters.LOCAL, TimeoutParameters.UNUSED);
+
+    private static final ParameterSet SETTINGS = ParameterSet.of(FLAT_SETTINGS, INCLUDE_DEFAULTS);
+    private static final ParameterSet OPEN_CLOSE = ParameterSet.of(IndexParameters.OPTIONS, TimeoutParameters.CHANGE_OF_SHARDS);
 
     private final IndexCommands commands;
     private final ShardBroadcast broadcast;
@@ -69,34 +75,34 @@ final class IndexEndpoint implements RestEndpoint {
                 "/{index}",
                 Action.CREATE_INDEX,
                 this::create,
-                TimeoutParameters.NAMES + ",wait_for_active_shards");
+                TimeoutParameters.CHANGE_OF_SHARDS);
         routes.on(
                 RestMethod.GET,
                 "/_resolve/index/{index}",
                 Action.RESOLVE_INDEX,
                 this::resolveNames,
-                IndexParameters.NAMES);
-        routes.on(RestMethod.GET, "/{index}", Action.GET_INDEX, this::get, GET);
-        routes.on(RestMethod.HEAD, "/{index}", Action.GET_INDEX, this::exists, GET);
+                IndexParameters.OPTIONS);
+        routes.on(RestMethod.GET, "/{index}", Action.GET_INDEX, this::get, FIND, SETTINGS);
+        routes.on(RestMethod.HEAD, "/{index}", Action.GET_INDEX, this::exists, FIND, ParameterSet.withoutEffect("A response to `HEAD` has no body.", SETTINGS));
         routes.on(
                 RestMethod.POST,
                 "/{index}/_open",
                 Action.OPEN_INDEX,
                 this::open,
-                OPEN_CLOSE + ",wait_for_completion,task_execution_timeout");
+                OPEN_CLOSE, TaskRunner.WAIT_FOR_COMPLETION, TaskRunner.EXECUTION_TIMEOUT);
         routes.on(RestMethod.POST, "/{index}/_close", Action.CLOSE_INDEX, this::close, OPEN_CLOSE);
         routes.on(
                 RestMethod.PUT,
                 "/{index}/_block/{block}",
                 Action.ADD_BLOCK,
                 this::block,
-                TimeoutParameters.NAMES + "," + IndexParameters.NAMES);
+                TimeoutParameters.CHANGE, IndexParameters.OPTIONS);
         routes.on(
                 RestMethod.DELETE,
                 "/{index}",
                 Action.DELETE_INDEX,
                 this::delete,
-                TimeoutParameters.NAMES + "," + IndexParameters.NAMES);
+                TimeoutParameters.CHANGE, IndexParameters.OPTIONS);
     }
 
     private RestResponse create(RestRequest request) {
@@ -115,7 +121,7 @@ final class IndexEndpoint implements RestEndpoint {
                 .forEach(alias -> request.access()
                         .checkAlias(
                                 alias, IndexMetadata.newBuilder().setName(name).build()));
-        int copies = request.activeShardCount(IndexSettings.WAIT_FOR_ACTIVE_SHARDS.in(command.getSettingsMap()));
+        int copies = request.get(TimeoutParameters.ACTIVE_SHARDS, IndexSettings.WAIT_FOR_ACTIVE_SHARDS.in(command.getSettingsMap()));
         boolean active =
                 commands.create(command, copies, TimeoutParameters.master(request), TimeoutParameters.nodes(request));
         return RestResponse.object(json -> {
@@ -130,8 +136,7 @@ final class IndexEndpoint implements RestEndpoint {
         List<IndexMetadata> indices = ConcreteIndices.resolve(
                 state,
                 request.variable("index"),
-                request.flag("ignore_unavailable", false),
-                request.flag("allow_no_indices", true));
+                IndexParameters.read(request, IndexParameters.OPEN_AND_CLOSED));
         commands.delete(indices, TimeoutParameters.master(request));
         return RestResponse.acknowledged(true);
     }
@@ -166,7 +171,7 @@ final class IndexEndpoint implements RestEndpoint {
         try {
             List<ResolvedIndex> found = resolve(request);
             boolean pattern = request.variable("index").indexOf('*') >= 0;
-            return RestResponse.exists(!found.isEmpty() || (pattern && request.flag("allow_no_indices", true)));
+            return RestResponse.exists(!found.isEmpty() || (pattern && request.get(IndexParameters.ALLOW_NO_INDICES, true)));
         } catch (SearchException missing) {
             return RestResponse.exists(false);
         }
@@ -182,7 +187,7 @@ final class IndexEndpoint implements RestEndpoint {
     /** {@code _resolve/index}: the indices and aliases with these names. */
     private RestResponse resolveNames(RestRequest request) {
         IndexOptions options = IndexParameters.read(request, IndexParameters.OPEN);
-        List<String> patterns = request.list("index");
+        List<String> patterns = request.variableList("index");
         List<IndexMetadata> indices = request.view(commands.state()).indices().values().stream()
                 .filter(index -> matches(patterns, index.getName()) && isIncluded(index, options))
                 .toList();
@@ -278,13 +283,18 @@ final class IndexEndpoint implements RestEndpoint {
         MappingWriter.write(index.getMapping(), json, RawJson::write);
         json.writeName("settings");
         SortedMap<String, List<String>> settings = SettingsWriter.of(index);
-        if (request.flag("human", false)) {
+        if (request.get(GlobalParameters.HUMAN, false)) {
             settings.put(
                     "index.creation_date_string",
                     List.of(Instant.ofEpochMilli(index.getCreationMillis()).toString()));
             settings.put("index.version.created_string", List.of(SettingsWriter.API_VERSION));
         }
-        SettingsWriter.write(settings, request.flag("flat_settings", false), json);
+        boolean flat = request.get(FLAT_SETTINGS, false);
+        SettingsWriter.write(settings, flat, json);
+        if (request.get(INCLUDE_DEFAULTS, false)) {
+            json.writeName("defaults");
+            SettingsWriter.write(SettingsEndpoint.defaults(settings), flat, json);
+        }
         if (index.hasBacking()) {
             json.writeStringProperty("data_stream", index.getBacking().getDataStream());
         }
@@ -305,20 +315,31 @@ final class IndexEndpoint implements RestEndpoint {
         return indices;
     }
 
+    /** The shards of a closed index stay on their nodes, so only a request with {@code wait_for_active_shards} waits for them. */
+    private boolean awaitCopies(List<IndexMetadata> indices, int copies, Duration timeout) {
+        return commands.await(
+                state -> indices.stream()
+                        .allMatch(index -> IndexCommands.hasActiveCopies(state, index.getName(), copies)),
+                timeout);
+    }
+
     private RestResponse open(RestRequest request) {
+        int copies = request.get(TimeoutParameters.ACTIVE_SHARDS, 0);
+        Duration timeout = TaskRunner.timeout(request);
         String description = "open indices [" + request.variable("index") + "]";
         return tasks.run(request, "indices:admin/open", description, json -> {}, task -> {
-            changeState(request, IndexMetadata.State.OPEN);
+            boolean active = awaitCopies(changeState(request, IndexMetadata.State.OPEN), copies, timeout);
             return new RestResponse.JsonResponse(200, json -> {
                 json.writeStartObject();
                 json.writeBooleanProperty("acknowledged", true);
-                json.writeBooleanProperty("shards_acknowledged", true);
+                json.writeBooleanProperty("shards_acknowledged", active);
                 json.writeEndObject();
             });
         });
     }
 
     private RestResponse close(RestRequest request) {
+        int copies = request.get(TimeoutParameters.ACTIVE_SHARDS, 0);
         List<IndexMetadata> closed = changeState(request, IndexMetadata.State.CLOSED);
         // A closed index is committed, so that it opens without a replay. If this fails, the data nodes do it when the
         // shards are idle.
@@ -329,9 +350,10 @@ final class IndexEndpoint implements RestEndpoint {
                 ShardBroadcast::request,
                 ShardAdminServiceGrpc.getFlushMethod(),
                 TimeoutParameters.nodes(request));
+        boolean active = awaitCopies(closed, copies, TimeoutParameters.nodes(request));
         return RestResponse.object(json -> {
             json.writeBooleanProperty("acknowledged", true);
-            json.writeBooleanProperty("shards_acknowledged", true);
+            json.writeBooleanProperty("shards_acknowledged", active);
             json.writeObjectPropertyStart("indices");
             for (IndexMetadata index : closed) {
                 json.writeObjectPropertyStart(index.getName());

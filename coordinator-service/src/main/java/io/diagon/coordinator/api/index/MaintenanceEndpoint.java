@@ -7,6 +7,8 @@ import io.diagon.coordinator.core.admin.ShardBroadcast;
 import io.diagon.coordinator.core.index.IndexCommands;
 import io.diagon.coordinator.core.index.SettingsWriter;
 import io.diagon.coordinator.http.IndexParameters;
+import io.diagon.coordinator.http.Parameter;
+import io.diagon.coordinator.http.ParameterSet;
 import io.diagon.coordinator.http.RestEndpoint;
 import io.diagon.coordinator.http.RestErrors;
 import io.diagon.coordinator.http.RestMethod;
@@ -29,6 +31,16 @@ import tools.jackson.core.JsonGenerator;
 /** The maintenance of shards: {@code _refresh}, {@code _flush}, {@code _forcemerge}, {@code _upgrade}, {@code _cache/clear}, and {@code warmup} and {@code clear_cache} of vectors. */
 @Component
 final class MaintenanceEndpoint implements RestEndpoint {
+    private static final Parameter<Boolean> FORCE = Parameter.flag("force");
+    private static final Parameter<Boolean> WAIT_IF_ONGOING = Parameter.flag("wait_if_ongoing");
+    private static final Parameter<Long> MAX_NUM_SEGMENTS = Parameter.number("max_num_segments");
+    private static final Parameter<Boolean> ONLY_EXPUNGE_DELETES = Parameter.flag("only_expunge_deletes");
+    private static final Parameter<Boolean> PRIMARY_ONLY = Parameter.flag("primary_only");
+    private static final Parameter<Boolean> FLUSH = Parameter.flag("flush");
+
+    private static final ParameterSet UPGRADE = ParameterSet.withoutEffect("No segment needs an upgrade.", Parameter.flag("only_ancient_segments"), TaskRunner.WAIT_FOR_COMPLETION);
+    private static final ParameterSet CACHES = ParameterSet.withoutEffect("The request always clears the request cache, and no other.", Parameter.flag("request"), Parameter.flag("query"), Parameter.flag("fielddata"), Parameter.list("fields"), Parameter.flag("file"));
+
     private static final Duration TIMEOUT = Duration.ofMinutes(5);
     /** A force merge of a large shard can take hours. */
     private static final Duration MERGE_TIMEOUT = Duration.ofHours(12);
@@ -45,7 +57,7 @@ final class MaintenanceEndpoint implements RestEndpoint {
 
     @Override
     public void register(RestRoutes routes) {
-        String indices = IndexParameters.NAMES;
+        ParameterSet indices = IndexParameters.OPTIONS;
         routes.on(
                 RestMethod.GET,
                 "/_plugins/_knn/warmup/{index}",
@@ -63,26 +75,26 @@ final class MaintenanceEndpoint implements RestEndpoint {
         for (String prefix : List.of("", "/{index}")) {
             for (RestMethod method : List.of(RestMethod.POST, RestMethod.GET)) {
                 routes.on(method, prefix + "/_refresh", Action.REFRESH, this::refresh, indices);
-                routes.on(method, prefix + "/_flush", Action.FLUSH, this::flush, indices + ",force,wait_if_ongoing");
+                routes.on(method, prefix + "/_flush", Action.FLUSH, this::flush, indices, FORCE, WAIT_IF_ONGOING);
             }
             routes.on(
                     RestMethod.POST,
                     prefix + "/_forcemerge",
                     Action.FORCE_MERGE,
                     this::forceMerge,
-                    indices + ",max_num_segments,only_expunge_deletes,flush,primary_only,wait_for_completion");
+                    indices, MAX_NUM_SEGMENTS, ONLY_EXPUNGE_DELETES, FLUSH, PRIMARY_ONLY, TaskRunner.WAIT_FOR_COMPLETION);
             routes.on(
                     RestMethod.POST,
                     prefix + "/_upgrade",
                     Action.UPGRADE,
                     this::upgrade,
-                    indices + ",wait_for_completion,only_ancient_segments");
+                    indices, UPGRADE);
             routes.on(
                     RestMethod.POST,
                     prefix + "/_cache/clear",
                     Action.CLEAR_CACHE,
                     this::clearCache,
-                    indices + ",query,fielddata,request,fields,file");
+                    indices, CACHES);
         }
     }
 
@@ -91,7 +103,7 @@ final class MaintenanceEndpoint implements RestEndpoint {
     }
 
     private RestResponse flush(RestRequest request) {
-        if (request.flag("force", false) && !request.flag("wait_if_ongoing", true)) {
+        if (request.get(FORCE, false) && !request.get(WAIT_IF_ONGOING, true)) {
             throw SearchException.validation(List.of("wait_if_ongoing must be true for a force flush"));
         }
         return run(request, ShardBroadcast::request, ShardAdminServiceGrpc.getFlushMethod(), TIMEOUT);
@@ -102,27 +114,32 @@ final class MaintenanceEndpoint implements RestEndpoint {
     }
 
     private RestResponse forceMerge(RestRequest request) {
-        int segments = (int) Math.max(0, request.number("max_num_segments", 0));
-        boolean expunge = request.flag("only_expunge_deletes", false);
-        boolean primaryOnly = request.flag("primary_only", false);
-        String description = "Force-merge indices " + request.list("index") + ", maxSegments["
-                + request.number("max_num_segments", -1) + "], onlyExpungeDeletes[" + expunge + "], flush["
-                + request.flag("flush", true) + "], primaryOnly[" + primaryOnly + "]";
-        return tasks.run(
-                request,
-                "indices:admin/forcemerge",
-                description,
-                json -> {},
-                task -> run(
-                        IndexParameters.resolve(request.view(commands.state()), request, IndexParameters.OPEN),
-                        primaryOnly,
-                        shards -> ForceMergeRequest.newBuilder()
-                                .addAllShards(shards)
-                                .setMaxNumSegments(segments)
-                                .setOnlyExpungeDeletes(expunge)
-                                .build(),
-                        ShardAdminServiceGrpc.getForceMergeMethod(),
-                        MERGE_TIMEOUT));
+        int segments = (int) Math.max(0, request.get(MAX_NUM_SEGMENTS, 0L));
+        boolean expunge = request.get(ONLY_EXPUNGE_DELETES, false);
+        boolean primaryOnly = request.get(PRIMARY_ONLY, false);
+        boolean flushes = request.get(FLUSH, true);
+        String description = "Force-merge indices " + request.variableList("index") + ", maxSegments["
+                + request.get(MAX_NUM_SEGMENTS, -1L) + "], onlyExpungeDeletes[" + expunge + "], flush["
+                + flushes + "], primaryOnly[" + primaryOnly + "]";
+        return tasks.run(request, "indices:admin/forcemerge", description, json -> {}, task -> {
+            List<IndexMetadata> indices =
+                    IndexParameters.resolve(request.view(commands.state()), request, IndexParameters.OPEN);
+            RestResponse.JsonResponse merged = run(
+                    indices,
+                    primaryOnly,
+                    shards -> ForceMergeRequest.newBuilder()
+                            .addAllShards(shards)
+                            .setMaxNumSegments(segments)
+                            .setOnlyExpungeDeletes(expunge)
+                            .build(),
+                    ShardAdminServiceGrpc.getForceMergeMethod(),
+                    MERGE_TIMEOUT);
+            if (flushes) {
+                // If this fails, the data nodes flush the shards when they are idle.
+                run(indices, primaryOnly, ShardBroadcast::request, ShardAdminServiceGrpc.getFlushMethod(), TIMEOUT);
+            }
+            return merged;
+        });
     }
 
     private <Q> RestResponse run(

@@ -1,8 +1,15 @@
 package io.diagon.coordinator.api.index;
 
+import io.diagon.cluster.ClusterState;
 import io.diagon.coordinator.core.access.Action;
 import io.diagon.coordinator.core.index.IndexCommands;
+import io.diagon.coordinator.core.index.IndexOptions;
+import io.diagon.coordinator.core.index.IndexResolver;
+import io.diagon.coordinator.core.index.ResolvedIndex;
+import io.diagon.coordinator.core.index.WriteTarget;
 import io.diagon.coordinator.http.IndexParameters;
+import io.diagon.coordinator.http.Parameter;
+import io.diagon.coordinator.http.ParameterSet;
 import io.diagon.coordinator.http.RestEndpoint;
 import io.diagon.coordinator.http.RestMethod;
 import io.diagon.coordinator.http.RestRequest;
@@ -19,6 +26,7 @@ import io.diagon.index.Wildcards;
 import io.diagon.protocol.cluster.IndexMetadata;
 import io.diagon.protocol.mapping.FieldMapping;
 import io.diagon.protocol.mapping.FieldType;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.SortedMap;
@@ -28,8 +36,12 @@ import org.springframework.stereotype.Component;
 /** {@code _mapping}. */
 @Component
 final class MappingEndpoint implements RestEndpoint {
-    private static final String PARAMETERS =
-            TimeoutParameters.NAMES + "," + IndexParameters.NAMES + ",local,include_defaults,write_index_only";
+    private static final Parameter<Boolean> WRITE_INDEX_ONLY = Parameter.flag("write_index_only");
+    private static final Parameter<Boolean> INCLUDE_DEFAULTS = Parameter.flag("include_defaults");
+
+    private static final ParameterSet GET = ParameterSet.of(IndexParameters.OPTIONS, TimeoutParameters.LOCAL, TimeoutParameters.UNUSED);
+
+    private static final ParameterSet PUT = ParameterSet.of(IndexParameters.OPTIONS, TimeoutParameters.CHANGE, WRITE_INDEX_ONLY);
 
     private final IndexCommands commands;
 
@@ -40,24 +52,23 @@ final class MappingEndpoint implements RestEndpoint {
     @Override
     public void register(RestRoutes routes) {
         for (String name : List.of("_mapping", "_mappings")) {
-            routes.on(RestMethod.GET, "/" + name, Action.GET_MAPPING, this::get, PARAMETERS);
-            routes.on(RestMethod.GET, "/{index}/" + name, Action.GET_MAPPING, this::get, PARAMETERS);
-            routes.on(RestMethod.PUT, "/{index}/" + name, Action.PUT_MAPPING, this::put, PARAMETERS);
-            routes.on(RestMethod.POST, "/{index}/" + name, Action.PUT_MAPPING, this::put, PARAMETERS);
+            routes.on(RestMethod.GET, "/" + name, Action.GET_MAPPING, this::get, GET);
+            routes.on(RestMethod.GET, "/{index}/" + name, Action.GET_MAPPING, this::get, GET);
+            routes.on(RestMethod.PUT, "/{index}/" + name, Action.PUT_MAPPING, this::put, PUT);
+            routes.on(RestMethod.POST, "/{index}/" + name, Action.PUT_MAPPING, this::put, PUT);
             routes.on(
-                    RestMethod.GET, "/" + name + "/field/{fields}", Action.GET_FIELD_MAPPING, this::fields, PARAMETERS);
+                    RestMethod.GET, "/" + name + "/field/{fields}", Action.GET_FIELD_MAPPING, this::fields, GET, INCLUDE_DEFAULTS);
             routes.on(
                     RestMethod.GET,
                     "/{index}/" + name + "/field/{fields}",
                     Action.GET_FIELD_MAPPING,
-                    this::fields,
-                    PARAMETERS);
+                    this::fields, GET, INCLUDE_DEFAULTS);
         }
     }
 
     private List<IndexMetadata> resolve(RestRequest request) {
         // A closed index is returned if the request names it.
-        boolean isPattern = Wildcards.isPattern(request.parameter("index", "*"));
+        boolean isPattern = Wildcards.isPattern(request.variable("index", "*"));
         return IndexParameters.resolve(
                 request.view(commands.state()),
                 request,
@@ -75,8 +86,10 @@ final class MappingEndpoint implements RestEndpoint {
     }
 
     private RestResponse put(RestRequest request) {
-        List<IndexMetadata> indices =
-                IndexParameters.resolve(request.view(commands.state()), request, IndexParameters.OPEN_AND_CLOSED);
+        ClusterState state = request.view(commands.state());
+        List<IndexMetadata> indices = request.get(WRITE_INDEX_ONLY, false)
+                ? writeIndices(state, request)
+                : IndexParameters.resolve(state, request, IndexParameters.OPEN_AND_CLOSED);
         if (indices.isEmpty()) {
             throw new SearchException(ErrorCode.INDEX_NOT_FOUND, "no such index [" + request.variable("index") + "]");
         }
@@ -85,6 +98,26 @@ final class MappingEndpoint implements RestEndpoint {
         }
         commands.putMapping(indices, MappingParser.parse(request.json()), TimeoutParameters.master(request));
         return RestResponse.acknowledged(true);
+    }
+
+    /** One index for each element of the expression: the write index of an alias or data stream, or the only match. */
+    private static List<IndexMetadata> writeIndices(ClusterState state, RestRequest request) {
+        IndexOptions options = IndexParameters.read(request, IndexParameters.OPEN_AND_CLOSED);
+        List<IndexMetadata> indices = new ArrayList<>();
+        for (String name : request.variableList("index")) {
+            if (!state.members(name).isEmpty()) {
+                indices.add(WriteTarget.get(state, name, false).index());
+                continue;
+            }
+            List<ResolvedIndex> matches = IndexResolver.resolve(state, name, options);
+            if (matches.size() > 1) {
+                throw new SearchException(
+                        ErrorCode.ILLEGAL_ARGUMENT,
+                        "The index expression [" + name + "] and options provided did not point to a single write-index");
+            }
+            matches.forEach(match -> indices.add(match.index()));
+        }
+        return indices.stream().distinct().toList();
     }
 
     /** Adds the analyzer that a text field has if its mapping names none. */
@@ -97,7 +130,7 @@ final class MappingEndpoint implements RestEndpoint {
 
     private RestResponse fields(RestRequest request) {
         List<IndexMetadata> indices = resolve(request);
-        List<String> patterns = request.list("fields");
+        List<String> patterns = request.variableList("fields");
         return RestResponse.object(json -> indices.forEach(index -> {
             json.writeObjectPropertyStart(index.getName());
             json.writeObjectPropertyStart("mappings");
@@ -114,7 +147,7 @@ final class MappingEndpoint implements RestEndpoint {
                     json.writeObjectPropertyStart("mapping");
                     json.writeName(field.getName());
                     MappingWriter.writeField(
-                            request.flag("include_defaults", false) ? withDefaults(field) : field,
+                            request.get(INCLUDE_DEFAULTS, false) ? withDefaults(field) : field,
                             json,
                             RawJson::write);
                     json.writeEndObject();

@@ -6,6 +6,8 @@ import io.diagon.coordinator.core.admin.StatsCollector;
 import io.diagon.coordinator.core.admin.StatsCollector.Recovery;
 import io.diagon.coordinator.core.cluster.ClusterStateWatcher;
 import io.diagon.coordinator.http.IndexParameters;
+import io.diagon.coordinator.http.Parameter;
+import io.diagon.coordinator.http.ParameterSet;
 import io.diagon.coordinator.http.RestEndpoint;
 import io.diagon.coordinator.http.RestMethod;
 import io.diagon.coordinator.http.RestRequest;
@@ -27,7 +29,10 @@ import tools.jackson.core.JsonGenerator;
 /** {@code _recovery}. */
 @Component
 final class RecoveryEndpoint implements RestEndpoint {
-    private static final String PARAMETERS = IndexParameters.NAMES + ",active_only,detailed";
+    private static final Parameter<Boolean> ACTIVE_ONLY = Parameter.flag("active_only");
+    private static final Parameter<Boolean> DETAILED = Parameter.flag("detailed");
+
+    private static final ParameterSet PARAMETERS = ParameterSet.of(IndexParameters.OPTIONS, ACTIVE_ONLY, DETAILED);
 
     private final ClusterStateWatcher watcher;
     private final StatsCollector stats;
@@ -47,13 +52,13 @@ final class RecoveryEndpoint implements RestEndpoint {
         ClusterState state = request.view(watcher.current());
         List<IndexMetadata> indices = IndexParameters.resolve(state, request, IndexParameters.OPEN_AND_CLOSED);
         Map<String, List<Recovery>> byIndex =
-                stats.recoveries(state, indices, request.flag("active_only", false)).stream()
+                stats.recoveries(state, indices, request.get(ACTIVE_ONLY, false)).stream()
                         .collect(Collectors.groupingBy(
                                 recovery -> recovery.index().getName(), LinkedHashMap::new, Collectors.toList()));
         return RestResponse.object(json -> byIndex.forEach((name, ofIndex) -> {
             json.writeObjectPropertyStart(name);
             json.writeArrayPropertyStart("shards");
-            ofIndex.forEach(recovery -> write(recovery, request.flag("detailed", false), json));
+            ofIndex.forEach(recovery -> write(recovery, request.get(DETAILED, false), json));
             json.writeEndArray();
             json.writeEndObject();
         }));

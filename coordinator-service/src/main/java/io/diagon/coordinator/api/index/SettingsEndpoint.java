@@ -5,6 +5,8 @@ import io.diagon.coordinator.core.index.IndexCommands;
 import io.diagon.coordinator.core.index.SettingsParser;
 import io.diagon.coordinator.core.index.SettingsWriter;
 import io.diagon.coordinator.http.IndexParameters;
+import io.diagon.coordinator.http.Parameter;
+import io.diagon.coordinator.http.ParameterSet;
 import io.diagon.coordinator.http.RestEndpoint;
 import io.diagon.coordinator.http.RestMethod;
 import io.diagon.coordinator.http.RestRequest;
@@ -22,8 +24,13 @@ import org.springframework.stereotype.Component;
 /** {@code _settings}. */
 @Component
 final class SettingsEndpoint implements RestEndpoint {
-    private static final String PARAMETERS = TimeoutParameters.NAMES + "," + IndexParameters.NAMES
-            + ",local,flat_settings,include_defaults,preserve_existing";
+    private static final Parameter<Boolean> FLAT_SETTINGS = Parameter.flag("flat_settings");
+    private static final Parameter<Boolean> INCLUDE_DEFAULTS = Parameter.flag("include_defaults");
+    private static final Parameter<Boolean> PRESERVE_EXISTING = Parameter.flag("preserve_existing");
+
+    private static final ParameterSet GET = ParameterSet.of(IndexParameters.OPTIONS, FLAT_SETTINGS, INCLUDE_DEFAULTS, TimeoutParameters.LOCAL, TimeoutParameters.UNUSED);
+
+    private static final ParameterSet PUT = ParameterSet.of(IndexParameters.OPTIONS, PRESERVE_EXISTING, TimeoutParameters.CHANGE, Parameter.withoutEffect("flat_settings", "The response has no settings."));
 
     private final IndexCommands commands;
 
@@ -33,12 +40,12 @@ final class SettingsEndpoint implements RestEndpoint {
 
     @Override
     public void register(RestRoutes routes) {
-        routes.on(RestMethod.GET, "/_settings", Action.GET_SETTINGS, this::get, PARAMETERS);
-        routes.on(RestMethod.GET, "/_settings/{name}", Action.GET_SETTINGS, this::get, PARAMETERS);
-        routes.on(RestMethod.GET, "/{index}/_settings", Action.GET_SETTINGS, this::get, PARAMETERS);
-        routes.on(RestMethod.GET, "/{index}/_settings/{name}", Action.GET_SETTINGS, this::get, PARAMETERS);
-        routes.on(RestMethod.PUT, "/_settings", Action.PUT_SETTINGS, this::put, PARAMETERS);
-        routes.on(RestMethod.PUT, "/{index}/_settings", Action.PUT_SETTINGS, this::put, PARAMETERS);
+        routes.on(RestMethod.GET, "/_settings", Action.GET_SETTINGS, this::get, GET);
+        routes.on(RestMethod.GET, "/_settings/{name}", Action.GET_SETTINGS, this::get, GET);
+        routes.on(RestMethod.GET, "/{index}/_settings", Action.GET_SETTINGS, this::get, GET);
+        routes.on(RestMethod.GET, "/{index}/_settings/{name}", Action.GET_SETTINGS, this::get, GET);
+        routes.on(RestMethod.PUT, "/_settings", Action.PUT_SETTINGS, this::put, PUT);
+        routes.on(RestMethod.PUT, "/{index}/_settings", Action.PUT_SETTINGS, this::put, PUT);
     }
 
     private List<IndexMetadata> resolve(RestRequest request) {
@@ -47,23 +54,28 @@ final class SettingsEndpoint implements RestEndpoint {
 
     private RestResponse get(RestRequest request) {
         List<IndexMetadata> indices = resolve(request);
-        boolean flat = request.flag("flat_settings", false);
-        boolean defaults = request.flag("include_defaults", false);
-        List<String> names = request.list("name");
+        boolean flat = request.get(FLAT_SETTINGS, false);
+        boolean defaults = request.get(INCLUDE_DEFAULTS, false);
+        List<String> names = request.variableList("name");
         return RestResponse.object(json -> indices.forEach(index -> {
             SortedMap<String, List<String>> settings = SettingsWriter.of(index);
             json.writeObjectPropertyStart(index.getName());
             json.writeName("settings");
             SettingsWriter.write(SettingsWriter.select(settings, names), flat, json);
             if (defaults) {
-                SortedMap<String, List<String>> others = new TreeMap<>();
-                IndexSettings.catalogue().defaults().forEach((name, value) -> others.put(name, List.of(value)));
-                others.keySet().removeAll(settings.keySet());
                 json.writeName("defaults");
-                SettingsWriter.write(SettingsWriter.select(others, names), flat, json);
+                SettingsWriter.write(SettingsWriter.select(defaults(settings), names), flat, json);
             }
             json.writeEndObject();
         }));
+    }
+
+    /** The defaults of the settings that an index does not have. */
+    static SortedMap<String, List<String>> defaults(SortedMap<String, List<String>> settings) {
+        SortedMap<String, List<String>> others = new TreeMap<>();
+        IndexSettings.catalogue().defaults().forEach((name, value) -> others.put(name, List.of(value)));
+        others.keySet().removeAll(settings.keySet());
+        return others;
     }
 
     private RestResponse put(RestRequest request) {
@@ -72,7 +84,7 @@ final class SettingsEndpoint implements RestEndpoint {
         commands.putSettings(
                 resolve(request),
                 SettingsParser.parse(nested == null ? body : nested),
-                request.flag("preserve_existing", false),
+                request.get(PRESERVE_EXISTING, false),
                 TimeoutParameters.master(request));
         return RestResponse.acknowledged(true);
     }

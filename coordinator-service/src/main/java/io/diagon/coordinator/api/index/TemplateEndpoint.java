@@ -4,6 +4,8 @@ import io.diagon.cluster.ClusterState;
 import io.diagon.cluster.IndexTemplates;
 import io.diagon.coordinator.core.access.Action;
 import io.diagon.coordinator.core.index.IndexCommands;
+import io.diagon.coordinator.http.Parameter;
+import io.diagon.coordinator.http.ParameterSet;
 import io.diagon.coordinator.http.RestEndpoint;
 import io.diagon.coordinator.http.RestMethod;
 import io.diagon.coordinator.http.RestRequest;
@@ -25,8 +27,14 @@ import tools.jackson.core.JsonGenerator;
 /** {@code _index_template}, {@code _component_template} and {@code _template}. */
 @Component
 final class TemplateEndpoint implements RestEndpoint {
-    private static final String PUT = TimeoutParameters.NAMES + ",create,cause,order";
-    private static final String GET = TimeoutParameters.NAMES + ",local,flat_settings";
+    private static final Parameter<Long> ORDER = Parameter.number("order");
+    private static final Parameter<Boolean> CREATE = Parameter.flag("create");
+    private static final Parameter<Boolean> FLAT_SETTINGS = Parameter.flag("flat_settings");
+
+    private static final Parameter<Void> CAUSE = Parameter.withoutEffect("cause", "OpenSearch only logs it.");
+    private static final ParameterSet PUT = ParameterSet.of(CREATE, ORDER, CAUSE, TimeoutParameters.CHANGE);
+    private static final ParameterSet FIND = ParameterSet.of(TimeoutParameters.LOCAL, TimeoutParameters.UNUSED);
+    private static final ParameterSet SIMULATE = ParameterSet.of(CAUSE, TimeoutParameters.UNUSED, Parameter.withoutEffect("create", "A simulation stores no template."));
     private static final String SIMULATED = "simulated template";
 
     private final IndexCommands commands;
@@ -56,24 +64,22 @@ final class TemplateEndpoint implements RestEndpoint {
                 RestMethod.POST,
                 "/_index_template/_simulate_index/{name}",
                 Action.SIMULATE_INDEX,
-                this::simulateIndex,
-                PUT);
-        routes.on(RestMethod.POST, "/_index_template/_simulate", Action.SIMULATE_TEMPLATE, this::simulate, PUT);
-        routes.on(RestMethod.POST, "/_index_template/_simulate/{name}", Action.SIMULATE_TEMPLATE, this::simulate, PUT);
+                this::simulateIndex, SIMULATE);
+        routes.on(RestMethod.POST, "/_index_template/_simulate", Action.SIMULATE_TEMPLATE, this::simulate, SIMULATE);
+        routes.on(RestMethod.POST, "/_index_template/_simulate/{name}", Action.SIMULATE_TEMPLATE, this::simulate, SIMULATE);
     }
 
     private void register(RestRoutes routes, String path, Kind kind, Action put, Action get, Action delete) {
         String named = path + "/{name}";
         routes.on(RestMethod.PUT, named, put, request -> put(kind, request), PUT);
         routes.on(RestMethod.POST, named, put, request -> put(kind, request), PUT);
-        routes.on(RestMethod.GET, path, get, request -> get(kind, request), GET);
-        routes.on(RestMethod.GET, named, get, request -> get(kind, request), GET);
+        routes.on(RestMethod.GET, path, get, request -> get(kind, request), FIND, FLAT_SETTINGS);
+        routes.on(RestMethod.GET, named, get, request -> get(kind, request), FIND, FLAT_SETTINGS);
         routes.on(
                 RestMethod.HEAD,
                 named,
                 get,
-                request -> RestResponse.exists(!select(kind, request).isEmpty()),
-                GET);
+                request -> RestResponse.exists(!select(kind, request).isEmpty()), FIND, ParameterSet.withoutEffect("A response to `HEAD` has no body.", FLAT_SETTINGS));
         routes.on(
                 RestMethod.DELETE,
                 named,
@@ -82,21 +88,21 @@ final class TemplateEndpoint implements RestEndpoint {
                     commands.deleteTemplate(kind, request.variable("name"), TimeoutParameters.master(request));
                     return RestResponse.acknowledged(true);
                 },
-                TimeoutParameters.NAMES);
+                TimeoutParameters.CHANGE);
     }
 
     private RestResponse put(Kind kind, RestRequest request) {
         IndexTemplate template = TemplateJson.parse(kind, request.variable("name"), request.json());
-        if (kind == Kind.LEGACY && request.has("order")) {
+        if (kind == Kind.LEGACY && request.has(ORDER)) {
             template =
-                    template.toBuilder().setPriority(request.number("order", 0)).build();
+                    template.toBuilder().setPriority(request.get(ORDER, 0L)).build();
         }
-        commands.putTemplate(template, request.flag("create", false), TimeoutParameters.master(request));
+        commands.putTemplate(template, request.get(CREATE, false), TimeoutParameters.master(request));
         return RestResponse.acknowledged(true);
     }
 
     private List<IndexTemplate> select(Kind kind, RestRequest request) {
-        List<String> names = request.list("name");
+        List<String> names = request.variableList("name");
         return commands.state().templates(kind).stream()
                 .filter(template ->
                         names.isEmpty() || names.stream().anyMatch(name -> Wildcards.matches(name, template.getName())))
@@ -105,9 +111,9 @@ final class TemplateEndpoint implements RestEndpoint {
 
     private RestResponse get(Kind kind, RestRequest request) {
         List<IndexTemplate> templates = select(kind, request);
-        String name = request.parameter("name", "*");
+        String name = request.variable("name", "*");
         boolean isMissing = templates.isEmpty() && !Wildcards.isPattern(name);
-        boolean flat = request.flag("flat_settings", false);
+        boolean flat = request.get(FLAT_SETTINGS, false);
         if (kind == Kind.LEGACY) {
             return RestResponse.object(
                     isMissing ? 404 : 200,
@@ -150,7 +156,7 @@ final class TemplateEndpoint implements RestEndpoint {
     /** What a template would add to an index: that of the body, or an existing one. */
     private RestResponse simulate(RestRequest request) {
         ClusterState state = commands.state();
-        String name = request.parameter("name", SIMULATED);
+        String name = request.variable("name", SIMULATED);
         IndexTemplate template = request.hasBody()
                 ? TemplateJson.parse(Kind.COMPOSABLE, name, request.json())
                 : state.templates(Kind.COMPOSABLE).stream()

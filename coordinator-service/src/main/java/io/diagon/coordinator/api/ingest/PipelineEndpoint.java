@@ -3,6 +3,7 @@ package io.diagon.coordinator.api.ingest;
 import io.diagon.coordinator.core.access.Action;
 import io.diagon.coordinator.core.index.IndexCommands;
 import io.diagon.coordinator.core.search.pipeline.SearchPipelines;
+import io.diagon.coordinator.http.Parameter;
 import io.diagon.coordinator.http.RestEndpoint;
 import io.diagon.coordinator.http.RestMethod;
 import io.diagon.coordinator.http.RestRequest;
@@ -23,6 +24,7 @@ import org.springframework.stereotype.Component;
 /** {@code _ingest/pipeline}, {@code _search/pipeline}, and the patterns of {@code grok} processors. */
 @Component
 final class PipelineEndpoint implements RestEndpoint {
+    private static final Parameter<Boolean> SORTED = Parameter.flag("s");
 
     private final IndexCommands commands;
     private final IngestPipelines ingest;
@@ -52,7 +54,7 @@ final class PipelineEndpoint implements RestEndpoint {
                 Action.PUT_SEARCH_PIPELINE,
                 Action.GET_SEARCH_PIPELINE,
                 Action.DELETE_SEARCH_PIPELINE);
-        routes.on(RestMethod.GET, "/_ingest/processor/grok", Action.GROK_PATTERNS, PipelineEndpoint::patterns, "s");
+        routes.on(RestMethod.GET, "/_ingest/processor/grok", Action.GROK_PATTERNS, PipelineEndpoint::patterns, SORTED);
     }
 
     private void register(
@@ -63,10 +65,10 @@ final class PipelineEndpoint implements RestEndpoint {
             Action put,
             Action get,
             Action delete) {
-        routes.on(RestMethod.PUT, path + "/{id}", put, request -> put(request, kind, check), TimeoutParameters.NAMES);
-        routes.on(RestMethod.GET, path + "/{id}", get, request -> get(request, kind), TimeoutParameters.NAMES);
-        routes.on(RestMethod.GET, path, get, request -> get(request, kind), TimeoutParameters.NAMES);
-        routes.on(RestMethod.DELETE, path + "/{id}", delete, request -> delete(request, kind), TimeoutParameters.NAMES);
+        routes.on(RestMethod.PUT, path + "/{id}", put, request -> put(request, kind, check), TimeoutParameters.CHANGE);
+        routes.on(RestMethod.GET, path + "/{id}", get, request -> get(request, kind), TimeoutParameters.UNUSED);
+        routes.on(RestMethod.GET, path, get, request -> get(request, kind), TimeoutParameters.UNUSED);
+        routes.on(RestMethod.DELETE, path + "/{id}", delete, request -> delete(request, kind), TimeoutParameters.CHANGE);
     }
 
     private RestResponse put(RestRequest request, StoredCode.Kind kind, Consumer<StoredCode> check) {
@@ -82,7 +84,7 @@ final class PipelineEndpoint implements RestEndpoint {
     }
 
     private RestResponse get(RestRequest request, StoredCode.Kind kind) {
-        List<StoredCode> selected = commands.state().code(kind, request.list("id"));
+        List<StoredCode> selected = commands.state().code(kind, request.variableList("id"));
         return RestResponse.object(
                 selected.isEmpty() ? 404 : 200,
                 json -> selected.forEach(pipeline -> {
@@ -98,7 +100,7 @@ final class PipelineEndpoint implements RestEndpoint {
 
     private static RestResponse patterns(RestRequest request) {
         Map<String, String> patterns =
-                request.flag("s", false) ? new TreeMap<>(Patterns.builtIn()) : Patterns.builtIn();
+                request.get(SORTED, false) ? new TreeMap<>(Patterns.builtIn()) : Patterns.builtIn();
         return RestResponse.object(json -> {
             json.writeObjectPropertyStart("patterns");
             patterns.forEach(json::writeStringProperty);

@@ -1,6 +1,7 @@
 package io.diagon.coordinator.api.ingest;
 
 import io.diagon.coordinator.core.access.Action;
+import io.diagon.coordinator.http.Parameter;
 import io.diagon.coordinator.http.RestEndpoint;
 import io.diagon.coordinator.http.RestErrors;
 import io.diagon.coordinator.http.RestMethod;
@@ -23,6 +24,8 @@ import tools.jackson.core.JsonGenerator;
 /** {@code _ingest/pipeline/_simulate}. */
 @Component
 final class SimulateEndpoint implements RestEndpoint {
+    private static final Parameter<Boolean> VERBOSE = Parameter.flag("verbose");
+
     private final IngestPipelines pipelines;
 
     SimulateEndpoint(IngestPipelines pipelines) {
@@ -32,17 +35,17 @@ final class SimulateEndpoint implements RestEndpoint {
     @Override
     public void register(RestRoutes routes) {
         for (RestMethod method : List.of(RestMethod.GET, RestMethod.POST)) {
-            routes.on(method, "/_ingest/pipeline/_simulate", Action.SIMULATE_PIPELINE, this::simulate, "verbose");
-            routes.on(method, "/_ingest/pipeline/{id}/_simulate", Action.SIMULATE_PIPELINE, this::simulate, "verbose");
+            routes.on(method, "/_ingest/pipeline/_simulate", Action.SIMULATE_PIPELINE, this::simulate, VERBOSE);
+            routes.on(method, "/_ingest/pipeline/{id}/_simulate", Action.SIMULATE_PIPELINE, this::simulate, VERBOSE);
         }
     }
 
     private RestResponse simulate(RestRequest request) {
-        boolean isVerbose = request.flag("verbose", false);
+        boolean isVerbose = request.get(VERBOSE, false);
         JsonMaps.account(request.body(), request.memory());
         List<Simulation.Result> results = pipelines.call(() -> Simulation.parse(
                         JsonMaps.readObject(request.body()),
-                        request.parameters().get("id"),
+                        request.hasVariable("id") ? request.variable("id") : null,
                         pipelines)
                 .run(isVerbose, request.memory()));
         return RestResponse.object(json -> {

@@ -9,7 +9,6 @@ import io.diagon.coordinator.core.admin.StatsCollector;
 import io.diagon.coordinator.core.index.IndexBlocks;
 import io.diagon.coordinator.core.index.IndexCommands;
 import io.diagon.coordinator.core.index.IndexNames;
-import io.diagon.coordinator.http.IndexParameters;
 import io.diagon.coordinator.http.RestEndpoint;
 import io.diagon.coordinator.http.RestMethod;
 import io.diagon.coordinator.http.RestRequest;
@@ -52,17 +51,15 @@ final class DataStreamEndpoint implements RestEndpoint {
                 RestMethod.PUT,
                 "/_data_stream/{index}",
                 Action.CREATE_DATA_STREAM,
-                this::create,
-                TimeoutParameters.NAMES);
+                this::create, TimeoutParameters.MASTER, TimeoutParameters.TIMEOUT);
         routes.on(
                 RestMethod.DELETE,
                 "/_data_stream/{index}",
                 Action.DELETE_DATA_STREAM,
-                this::delete,
-                TimeoutParameters.NAMES);
+                this::delete, TimeoutParameters.CHANGE);
         for (String path : List.of("/_data_stream", "/_data_stream/{index}")) {
-            routes.on(RestMethod.GET, path, Action.GET_DATA_STREAM, this::get, TimeoutParameters.NAMES);
-            routes.on(RestMethod.GET, path + "/_stats", Action.DATA_STREAM_STATS, this::stats, IndexParameters.NAMES);
+            routes.on(RestMethod.GET, path, Action.GET_DATA_STREAM, this::get, TimeoutParameters.UNUSED);
+            routes.on(RestMethod.GET, path + "/_stats", Action.DATA_STREAM_STATS, this::stats);
         }
     }
 
@@ -83,7 +80,7 @@ final class DataStreamEndpoint implements RestEndpoint {
     /** The backing indices that the user may see, by data stream. */
     private SortedMap<String, List<IndexMetadata>> select(RestRequest request) {
         ClusterState view = request.view(commands.state());
-        List<String> patterns = request.has("index") ? request.list("index") : List.of("*");
+        List<String> patterns = request.hasVariable("index") ? request.variableList("index") : List.of("*");
         SortedMap<String, List<IndexMetadata>> found = new TreeMap<>();
         DataStreams.matching(view, patterns).forEach(name -> found.put(name, DataStreams.backingIndices(view, name)));
         patterns.stream()

@@ -3,6 +3,7 @@ package io.diagon.coordinator.api.lifecycle;
 import io.diagon.coordinator.core.access.Action;
 import io.diagon.coordinator.core.index.IndexCommands;
 import io.diagon.coordinator.http.IndexParameters;
+import io.diagon.coordinator.http.Parameter;
 import io.diagon.coordinator.http.RestEndpoint;
 import io.diagon.coordinator.http.RestHandler;
 import io.diagon.coordinator.http.RestMethod;
@@ -28,6 +29,8 @@ import tools.jackson.core.JsonGenerator;
 /** {@code _plugins/_ism}: adds, changes, retries, removes and explains the policies of indices. */
 @Component
 final class ManagedIndexEndpoint implements RestEndpoint {
+    private static final Parameter<Boolean> SHOW_POLICY = Parameter.flag("show_policy");
+
     private static final String PATH = "/_plugins/_ism/";
     private static final String NOT_MANAGED = "This index does not have a policy";
 
@@ -50,14 +53,14 @@ final class ManagedIndexEndpoint implements RestEndpoint {
                         PATH + name + "/{index}",
                         Action.MANAGE_INDEX,
                         handler,
-                        TimeoutParameters.NAMES));
+                        TimeoutParameters.UNUSED));
         for (String path : List.of("explain", "explain/{index}")) {
             routes.on(
                     RestMethod.GET,
                     PATH + path,
                     Action.EXPLAIN_MANAGED_INDEX,
                     this::explain,
-                    TimeoutParameters.NAMES + ",show_policy,local");
+                    SHOW_POLICY, TimeoutParameters.LOCAL, TimeoutParameters.UNUSED);
         }
     }
 
@@ -168,9 +171,9 @@ final class ManagedIndexEndpoint implements RestEndpoint {
 
     private RestResponse explain(RestRequest request) {
         List<IndexMetadata> selected = resolve(request).stream()
-                .filter(index -> request.has("index") || index.getManaged().hasPolicy())
+                .filter(index -> request.hasVariable("index") || index.getManaged().hasPolicy())
                 .toList();
-        boolean showsPolicy = request.flag("show_policy", false);
+        boolean showsPolicy = request.get(SHOW_POLICY, false);
         return RestResponse.object(json -> {
             selected.forEach(index -> explain(index, showsPolicy, json));
             json.writeNumberProperty(

@@ -1,6 +1,8 @@
 package io.diagon.coordinator.api.lifecycle;
 
 import io.diagon.coordinator.core.access.Action;
+import io.diagon.coordinator.http.Parameter;
+import io.diagon.coordinator.http.ParameterSet;
 import io.diagon.coordinator.http.RestEndpoint;
 import io.diagon.coordinator.http.RestMethod;
 import io.diagon.coordinator.http.RestRequest;
@@ -18,9 +20,14 @@ import tools.jackson.core.JsonGenerator;
 /** The policies of {@code _plugins/_ism} and {@code _plugins/_sm}. Responses have the members of a document, because OpenSearch stores policies in an index. */
 @Component
 final class PolicyEndpoint implements RestEndpoint {
+    private static final Parameter<Long> IF_SEQ_NO = Parameter.number("if_seq_no");
+    private static final Parameter<Long> FROM = Parameter.number("from");
+    private static final Parameter<Long> SIZE = Parameter.number("size");
+
     private static final String ISM = "/_plugins/_ism/policies";
     private static final String SM = "/_plugins/_sm/policies";
-    private static final String WRITE = "if_seq_no,if_primary_term,refresh";
+    private static final Parameter<Void> REFRESH = Parameter.withoutEffect("refresh", "A change of a policy is visible at once.");
+    private static final ParameterSet WRITE = ParameterSet.of(IF_SEQ_NO, REFRESH, Parameter.withoutEffect("if_primary_term", "The primary term of a policy is always 1."));
 
     private final Policies policies;
 
@@ -38,20 +45,18 @@ final class PolicyEndpoint implements RestEndpoint {
                 RestMethod.POST,
                 SM + "/{name}/_start",
                 Action.PUT_SNAPSHOT_POLICY,
-                request -> enable(request, true),
-                "");
+                request -> enable(request, true));
         routes.on(
                 RestMethod.POST,
                 SM + "/{name}/_stop",
                 Action.PUT_SNAPSHOT_POLICY,
-                request -> enable(request, false),
-                "");
-        routes.on(RestMethod.GET, SM + "/{name}/_explain", Action.GET_SNAPSHOT_POLICY, this::explain, "");
+                request -> enable(request, false));
+        routes.on(RestMethod.GET, SM + "/{name}/_explain", Action.GET_SNAPSHOT_POLICY, this::explain);
         register(routes, SM, Policy.Kind.SNAPSHOT, Action.GET_SNAPSHOT_POLICY, Action.DELETE_SNAPSHOT_POLICY);
     }
 
     private void register(RestRoutes routes, String path, Policy.Kind kind, Action get, Action delete) {
-        routes.on(RestMethod.GET, path, get, request -> list(kind, request), "from,size");
+        routes.on(RestMethod.GET, path, get, request -> list(kind, request), FROM, SIZE);
         routes.on(
                 RestMethod.GET,
                 path + "/{name}",
@@ -59,8 +64,7 @@ final class PolicyEndpoint implements RestEndpoint {
                 request -> {
                     Policy policy = policies.get(kind, request.variable("name"));
                     return RestResponse.object(json -> write(policy, false, json));
-                },
-                "");
+                });
         routes.on(
                 RestMethod.DELETE,
                 path + "/{name}",
@@ -70,7 +74,7 @@ final class PolicyEndpoint implements RestEndpoint {
                     policies.delete(policy);
                     return RestResponse.object(json -> writeId(policy, json).writeStringProperty("result", "deleted"));
                 },
-                "refresh");
+                REFRESH);
     }
 
     private RestResponse putIndexPolicy(RestRequest request) {
@@ -87,7 +91,7 @@ final class PolicyEndpoint implements RestEndpoint {
     }
 
     private RestResponse put(Policy.Kind kind, Json definition, RestRequest request) {
-        Policy policy = policies.put(kind, request.variable("name"), definition, request.number("if_seq_no", -1));
+        Policy policy = policies.put(kind, request.variable("name"), definition, request.get(IF_SEQ_NO, -1L));
         return RestResponse.object(
                 policy.getSeqNo() == 0 ? 201 : 200, json -> write(policy, kind == Policy.Kind.INDEX, json));
     }
@@ -106,8 +110,8 @@ final class PolicyEndpoint implements RestEndpoint {
     private RestResponse list(Policy.Kind kind, RestRequest request) {
         List<Policy> all = policies.matching(kind, List.of());
         List<Policy> page = all.stream()
-                .skip(Math.max(0, request.number("from", 0)))
-                .limit(Math.max(0, request.number("size", 20)))
+                .skip(Math.max(0, request.get(FROM, 0L)))
+                .limit(Math.max(0, request.get(SIZE, 20L)))
                 .toList();
         return RestResponse.object(json -> {
             json.writeArrayPropertyStart("policies");
@@ -143,7 +147,7 @@ final class PolicyEndpoint implements RestEndpoint {
     }
 
     private RestResponse explain(RestRequest request) {
-        List<Policy> found = policies.matching(Policy.Kind.SNAPSHOT, request.list("name"));
+        List<Policy> found = policies.matching(Policy.Kind.SNAPSHOT, request.variableList("name"));
         return RestResponse.object(json -> {
             json.writeArrayPropertyStart("policies");
             for (Policy policy : found) {

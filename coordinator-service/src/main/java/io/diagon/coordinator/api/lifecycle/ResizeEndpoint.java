@@ -9,6 +9,8 @@ import io.diagon.coordinator.core.index.CreateIndexParser;
 import io.diagon.coordinator.core.index.IndexBlocks;
 import io.diagon.coordinator.core.index.IndexCommands;
 import io.diagon.coordinator.core.index.SettingsParser;
+import io.diagon.coordinator.http.Parameter;
+import io.diagon.coordinator.http.ParameterSet;
 import io.diagon.coordinator.http.RestEndpoint;
 import io.diagon.coordinator.http.RestMethod;
 import io.diagon.coordinator.http.RestRequest;
@@ -41,6 +43,8 @@ import org.springframework.stereotype.Component;
 /** {@code _shrink}, {@code _split} and {@code _clone}. A split without a target replaces the shards of the index while it is written to. */
 @Component
 final class ResizeEndpoint implements RestEndpoint {
+    private static final Parameter<Boolean> COPY_SETTINGS = Parameter.flag("copy_settings");
+
     private static final String ACTION = "indices:admin/resize";
     private static final Duration LONGEST_SPLIT = Duration.ofDays(1);
 
@@ -56,8 +60,7 @@ final class ResizeEndpoint implements RestEndpoint {
 
     @Override
     public void register(RestRoutes routes) {
-        String parameters = TimeoutParameters.NAMES
-                + ",wait_for_active_shards,wait_for_completion,task_execution_timeout,copy_settings";
+        ParameterSet parameters = ParameterSet.of(TimeoutParameters.CHANGE_OF_SHARDS, TaskRunner.WAIT_FOR_COMPLETION, TaskRunner.EXECUTION_TIMEOUT, COPY_SETTINGS);
         for (ResizeCommand.Type type :
                 List.of(ResizeCommand.Type.SHRINK, ResizeCommand.Type.SPLIT, ResizeCommand.Type.CLONE)) {
             for (RestMethod method : List.of(RestMethod.PUT, RestMethod.POST)) {
@@ -74,8 +77,8 @@ final class ResizeEndpoint implements RestEndpoint {
                 "/{index}/_split",
                 Action.RESIZE,
                 this::splitInPlace,
-                TimeoutParameters.NAMES + ",wait_for_completion");
-        routes.on(RestMethod.DELETE, "/{index}/_split", Action.RESIZE, this::cancelSplit, TimeoutParameters.NAMES);
+                TimeoutParameters.CHANGE, TaskRunner.WAIT_FOR_COMPLETION);
+        routes.on(RestMethod.DELETE, "/{index}/_split", Action.RESIZE, this::cancelSplit, TimeoutParameters.CHANGE);
     }
 
     private static String verb(ResizeCommand.Type type) {
@@ -94,7 +97,7 @@ final class ResizeEndpoint implements RestEndpoint {
     }
 
     private RestResponse resize(ResizeCommand.Type type, RestRequest request) {
-        if (!request.flag("copy_settings", true)) {
+        if (!request.get(COPY_SETTINGS, true)) {
             throw new SearchException(
                     ErrorCode.ILLEGAL_ARGUMENT, "parameter [copy_settings] can not be explicitly set to [false]");
         }
@@ -122,10 +125,8 @@ final class ResizeEndpoint implements RestEndpoint {
                 .addAllRemovedSettings(
                         SettingsParser.parse(body.find("settings").orElse(Json.EMPTY_OBJECT))
                                 .removed());
-        int copies = request.activeShardCount(1);
-        Duration timeout = request.flag("wait_for_completion", true)
-                ? TimeoutParameters.nodes(request)
-                : request.time("task_execution_timeout", Duration.ofHours(1));
+        int copies = request.get(TimeoutParameters.ACTIVE_SHARDS, 1);
+        Duration timeout = TaskRunner.timeout(request);
         commands.execute(ClusterCommand.newBuilder().setResize(command), TimeoutParameters.master(request));
         return tasks.run(
                 request,

@@ -2,6 +2,7 @@ package io.diagon.coordinator.api.lifecycle;
 
 import io.diagon.coordinator.core.access.Action;
 import io.diagon.coordinator.core.index.IndexCommands;
+import io.diagon.coordinator.http.Parameter;
 import io.diagon.coordinator.http.RestEndpoint;
 import io.diagon.coordinator.http.RestMethod;
 import io.diagon.coordinator.http.RestRequest;
@@ -17,6 +18,8 @@ import org.springframework.stereotype.Component;
 /** {@code _rollover}. */
 @Component
 final class RolloverEndpoint implements RestEndpoint {
+    private static final Parameter<Boolean> DRY_RUN = Parameter.flag("dry_run");
+
     private final IndexCommands commands;
     private final Rollovers rollovers;
 
@@ -33,7 +36,7 @@ final class RolloverEndpoint implements RestEndpoint {
                     path,
                     Action.ROLLOVER,
                     this::rollOver,
-                    TimeoutParameters.NAMES + ",dry_run,wait_for_active_shards");
+                    TimeoutParameters.CHANGE_OF_SHARDS, DRY_RUN);
         }
     }
 
@@ -41,11 +44,11 @@ final class RolloverEndpoint implements RestEndpoint {
         Json body = request.optionalJson();
         Rollovers.Plan plan = rollovers.plan(
                 request.variable("index"),
-                request.parameter("new_index", ""),
+                request.variable("new_index", ""),
                 body.find("conditions").map(Rollovers::parseConditions).orElse(List.of()),
                 body.with("conditions", null));
         request.access().checkName(commands.state(), plan.oldIndex().getName());
-        if (request.has("new_index")) {
+        if (request.hasVariable("new_index")) {
             request.access().checkName(commands.state(), plan.newIndex());
         }
         plan.command()
@@ -58,9 +61,9 @@ final class RolloverEndpoint implements RestEndpoint {
                                 IndexMetadata.newBuilder()
                                         .setName(plan.newIndex())
                                         .build()));
-        boolean isDryRun = request.flag("dry_run", false);
+        boolean isDryRun = request.get(DRY_RUN, false);
         boolean rolls = plan.isDue() && !isDryRun;
-        int copies = request.activeShardCount(1);
+        int copies = request.get(TimeoutParameters.ACTIVE_SHARDS, 1);
         if (rolls) {
             commands.execute(
                     ClusterCommand.newBuilder().setRollover(plan.command()), TimeoutParameters.master(request));

@@ -13,12 +13,15 @@ import io.diagon.coordinator.core.tasks.TaskRegistry;
 import io.diagon.coordinator.core.write.BulkExecutor;
 import io.diagon.coordinator.core.write.BulkExecutor.BulkItem;
 import io.diagon.coordinator.core.write.BulkExecutor.BulkOptions;
-import io.diagon.coordinator.http.IndexParameters;
+import io.diagon.coordinator.http.Parameter;
+import io.diagon.coordinator.http.ParameterSet;
+import io.diagon.coordinator.http.QueryStringParameters;
 import io.diagon.coordinator.http.RestEndpoint;
 import io.diagon.coordinator.http.RestMethod;
 import io.diagon.coordinator.http.RestRequest;
 import io.diagon.coordinator.http.RestResponse;
 import io.diagon.coordinator.http.RestRoutes;
+import io.diagon.coordinator.http.TimeoutParameters;
 import io.diagon.dsl.ScriptParser;
 import io.diagon.dsl.json.Json;
 import io.diagon.error.ErrorCode;
@@ -45,12 +48,21 @@ import org.springframework.stereotype.Component;
 /** {@code _delete_by_query}, {@code _update_by_query} and {@code _reindex}. They run until all documents are written, or as tasks in the background. */
 @Component
 final class ByQueryEndpoint implements RestEndpoint {
-    private static final String COMMON = "refresh,timeout,wait_for_active_shards,requests_per_second,scroll,slices"
-            + ",max_docs,wait_for_completion";
-    private static final String PARAMETERS = COMMON + ",conflicts,scroll_size,search_timeout,routing,preference"
-            + ",q,df,default_operator,analyzer,analyze_wildcard,lenient," + IndexParameters.NAMES;
+    private static final Parameter<String> CONFLICTS = Parameter.text("conflicts");
+    private static final Parameter<Long> MAX_DOCS = Parameter.number("max_docs");
+    private static final Parameter<Boolean> REFRESH = Parameter.flag("refresh");
+    private static final Parameter<Duration> SCROLL = Parameter.time("scroll");
+    private static final Parameter<String> REQUESTS_PER_SECOND = Parameter.text("requests_per_second");
+
+    private static final long AUTOMATIC_SLICES = Long.MIN_VALUE;
+    private static final Parameter<Long> SLICES = Parameter.number("slices").or("auto", AUTOMATIC_SLICES);
+    private static final Parameter<String> PIPELINE = Parameter.text("pipeline");
+
+    private static final ParameterSet RUN = ParameterSet.of(REFRESH, REQUESTS_PER_SECOND, SCROLL, SLICES, MAX_DOCS, TimeoutParameters.TIMEOUT, TimeoutParameters.ACTIVE_SHARDS, TaskRunner.WAIT_FOR_COMPLETION);
+    private static final ParameterSet PARAMETERS = ParameterSet.of(RUN, CONFLICTS, ByQuerySearch.PARAMETERS, Parameter.withoutEffect("search_timeout", "A run needs all hits of a page, so its searches have no timeout of their own."));
     private static final int MAX_AUTOMATIC_SLICES = 20;
     private static final int MAX_SLICES = 100;
+    private static final Duration KEEP_ALIVE = Duration.ofMinutes(5);
 
     private final ClusterStateWatcher watcher;
     private final ShardBroadcast broadcast;
@@ -82,13 +94,13 @@ final class ByQueryEndpoint implements RestEndpoint {
                 "/{index}/_update_by_query",
                 Action.UPDATE_BY_QUERY,
                 this::update,
-                PARAMETERS + ",pipeline");
-        routes.on(RestMethod.POST, "/_reindex", Action.REINDEX, this::reindex, COMMON);
+                PARAMETERS, PIPELINE);
+        routes.on(RestMethod.POST, "/_reindex", Action.REINDEX, this::reindex, RUN);
     }
 
     private RestResponse delete(RestRequest request) {
         Map<String, Json> body = body(request);
-        if (!body.containsKey("query") && !request.has("q")) {
+        if (!body.containsKey("query") && !request.has(QueryStringParameters.QUERY)) {
             throw SearchException.validation(List.of("query is missing"));
         }
         return writeMatches(request, body, WriteOperation.Type.DELETE, null);
@@ -118,7 +130,7 @@ final class ByQueryEndpoint implements RestEndpoint {
                 conflicts(request, body),
                 maxDocs(request, body),
                 new ByQueryOperations(
-                        hit -> item(hit, type, request.parameters().get("pipeline")), script, false, scripts));
+                        hit -> item(hit, type, request.find(PIPELINE).orElse(null)), script, false, scripts));
     }
 
     private static Map<String, Json> body(RestRequest request) {
@@ -127,7 +139,7 @@ final class ByQueryEndpoint implements RestEndpoint {
 
     private static boolean conflicts(RestRequest request, Map<String, Json> body) {
         Json own = body.get("conflicts");
-        String value = own == null ? request.parameter("conflicts", "abort") : own.asText();
+        String value = own == null ? request.get(CONFLICTS, "abort") : own.asText();
         return switch (value) {
             case "abort" -> false;
             case "proceed" -> true;
@@ -140,7 +152,7 @@ final class ByQueryEndpoint implements RestEndpoint {
 
     private static long maxDocs(RestRequest request, Map<String, Json> body) {
         Json own = body.get("max_docs");
-        long value = own == null ? request.number("max_docs", Long.MAX_VALUE) : own.asLong();
+        long value = own == null ? request.get(MAX_DOCS, Long.MAX_VALUE) : own.asLong();
         if (value <= 0) {
             throw SearchException.validation(List.of("[max_docs] parameter must be greater than 0"));
         }
@@ -235,16 +247,16 @@ final class ByQueryEndpoint implements RestEndpoint {
             boolean ignoresConflicts,
             long maxDocs,
             ByQueryOperations operations) {
-        boolean refresh = request.flag("refresh", false);
+        boolean refresh = request.get(REFRESH, false);
         BulkOptions writes = new BulkOptions(
                 request.access(),
                 RefreshPolicy.NONE,
-                request.time("timeout", BulkOptions.DEFAULT_TIMEOUT),
-                request.activeShardCount(BulkOptions.FROM_INDEX));
+                request.get(TimeoutParameters.TIMEOUT, BulkOptions.DEFAULT_TIMEOUT),
+                request.get(TimeoutParameters.ACTIVE_SHARDS, BulkOptions.FROM_INDEX));
         ByQueryRun run = new ByQueryRun(
                 services,
                 new ByQueryRun.Options(
-                        maxDocs, ignoresConflicts, documentsPerSecond(request), slices(request, search), writes),
+                        maxDocs, ignoresConflicts, documentsPerSecond(request), slices(request, search), request.get(SCROLL, KEEP_ALIVE).toMillis(), writes),
                 operations);
         String description = action.substring(action.lastIndexOf('/') + 1) + " from ["
                 + search.targets().stream()
@@ -277,13 +289,13 @@ final class ByQueryEndpoint implements RestEndpoint {
 
     /** {@code auto} takes as many slices as the smallest index has shards. */
     private static int slices(RestRequest request, SearchRequest search) {
-        if (request.parameter("slices", "1").equals("auto")) {
+        long slices = request.get(SLICES, 1L);
+        if (slices == AUTOMATIC_SLICES) {
             return search.targets().stream().mapToInt(target -> target.index().getNumberOfShards()).min().stream()
                     .map(shards -> Math.min(shards, MAX_AUTOMATIC_SLICES))
                     .findFirst()
                     .orElse(1);
         }
-        long slices = request.number("slices", 1);
         if (slices < 1 || slices > MAX_SLICES) {
             throw new SearchException(
                     ErrorCode.ILLEGAL_ARGUMENT,
@@ -294,7 +306,7 @@ final class ByQueryEndpoint implements RestEndpoint {
     }
 
     private static double documentsPerSecond(RestRequest request) {
-        String text = request.parameter("requests_per_second", "-1");
+        String text = request.get(REQUESTS_PER_SECOND, "-1");
         try {
             double value = Double.parseDouble(text);
             if (value == -1) {

@@ -23,7 +23,6 @@ import io.diagon.memory.RequestMemory;
 import io.diagon.protocol.common.ShardId;
 import io.diagon.protocol.search.SearchBody;
 import io.diagon.protocol.write.WriteResult.Outcome;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.HashMap;
@@ -51,7 +50,6 @@ import org.slf4j.LoggerFactory;
  */
 final class ByQueryRun {
     private static final Logger LOG = LoggerFactory.getLogger(ByQueryRun.class);
-    private static final long KEEP_ALIVE_MILLIS = Duration.ofMinutes(5).toMillis();
     private static final long CANCELLATION_CHECK_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
     private static final long RESTART_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
     /** How long the run waits for other copies when a node is lost. */
@@ -83,8 +81,9 @@ final class ByQueryRun {
      * @param ignoresConflicts whether a version conflict does not end the run
      * @param documentsPerSecond infinite: not limited
      * @param slices how many parts of the documents are written in parallel
+     * @param keepAliveMillis how long the scroll stays open between two pages
      */
-    record Options(long maxDocs, boolean ignoresConflicts, double documentsPerSecond, int slices, BulkOptions writes) {}
+    record Options(long maxDocs, boolean ignoresConflicts, double documentsPerSecond, int slices, long keepAliveMillis, BulkOptions writes) {}
 
     ByQueryRun(Services services, Options options, ByQueryOperations operations) {
         this.services = services;
@@ -160,7 +159,7 @@ final class ByQueryRun {
         }
 
         private void scroll(SearchRequest search, Task task) {
-            ScrollPage first = services.searches().scroll(search, KEEP_ALIVE_MILLIS);
+            ScrollPage first = services.searches().scroll(search, options.keepAliveMillis());
             SearchResponse page = first.response();
             try {
                 long left = page.hits().total();
@@ -182,7 +181,7 @@ final class ByQueryRun {
                                 .nextPage(
                                         Caller.ofTask(search.access(), memory),
                                         first.scrollId(),
-                                        KEEP_ALIVE_MILLIS,
+                                        options.keepAliveMillis(),
                                         SearchOptions.ALL_SHARDS);
                     }
                 }

@@ -5,15 +5,18 @@ import io.diagon.coordinator.core.search.PipelineChoice;
 import io.diagon.coordinator.core.search.SearchOptions;
 import io.diagon.coordinator.core.search.SearchSource;
 import io.diagon.coordinator.http.IndexParameters;
+import io.diagon.coordinator.http.Parameter;
+import io.diagon.coordinator.http.ParameterSet;
+import io.diagon.coordinator.http.QueryStringParameters;
 import io.diagon.coordinator.http.RestRequest;
 import io.diagon.dsl.QueryContext;
 import io.diagon.dsl.json.Json;
-import io.diagon.dsl.querystring.QueryStringQueries;
 import io.diagon.dsl.search.SearchBodyParser;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.protocol.search.SearchBody;
 import io.diagon.protocol.search.SortField;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
@@ -24,7 +27,14 @@ import java.util.Set;
  * @param withSource whether the documents are written again
  */
 record ByQuerySearch(RestRequest request, Map<String, Json> members, boolean withSource) implements SearchSource {
-    private static final int PAGE = 1000;
+    private static final Parameter<List<String>> ROUTING = Parameter.list("routing");
+    private static final Parameter<String> PREFERENCE = Parameter.text("preference");
+    private static final Parameter<Long> SCROLL_SIZE = Parameter.number("scroll_size");
+
+    static final ParameterSet PARAMETERS =
+            ParameterSet.of(IndexParameters.OPTIONS, QueryStringParameters.ALL, ROUTING, PREFERENCE, SCROLL_SIZE);
+
+    private static final long PAGE = 1000;
 
     ByQuerySearch {
         members.forEach((name, value) -> {
@@ -39,8 +49,8 @@ record ByQuerySearch(RestRequest request, Map<String, Json> members, boolean wit
     SearchOptions options() {
         return SearchOptions.ALL_SHARDS
                 .withIndices(IndexParameters.read(request, IndexOptions.SEARCH))
-                .withRouting(Set.copyOf(request.list("routing")))
-                .withPreference(request.parameter("preference", ""))
+                .withRouting(Set.copyOf(request.list(ROUTING)))
+                .withPreference(request.get(PREFERENCE, ""))
                 .withPipeline(PipelineChoice.DEFAULT_FOR_REQUEST);
     }
 
@@ -50,9 +60,8 @@ record ByQuerySearch(RestRequest request, Map<String, Json> members, boolean wit
         if (query != null) {
             SearchBodyParser.parseQuery(query, body, context);
         }
-        if (request.has("q")) {
-            body.getShardBuilder().setQuery(QueryStringQueries.parseUrl(request.parameters(), context));
-        }
+        QueryStringParameters.parse(request.parameters(), context)
+                .ifPresent(parsed -> body.getShardBuilder().setQuery(parsed));
         Json sort = members.get("sort");
         if (sort == null || sort.isNull()) {
             body.getShardBuilder().addSort(SortField.newBuilder().setDoc(true));
@@ -65,8 +74,8 @@ record ByQuerySearch(RestRequest request, Map<String, Json> members, boolean wit
 
     private int pageSize() {
         Json own = members.get("size");
-        long size = request.has("scroll_size") || own == null || own.isNull()
-                ? request.number("scroll_size", PAGE)
+        long size = request.has(SCROLL_SIZE) || own == null || own.isNull()
+                ? request.get(SCROLL_SIZE, PAGE)
                 : own.asInt();
         if (size < 0) {
             throw new SearchException(

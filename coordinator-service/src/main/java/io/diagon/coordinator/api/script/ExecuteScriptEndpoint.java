@@ -48,8 +48,8 @@ final class ExecuteScriptEndpoint implements RestEndpoint {
 
     @Override
     public void register(RestRoutes routes) {
-        routes.on(RestMethod.GET, "/_scripts/painless/_execute", Action.EXECUTE_SCRIPT, this::execute, "");
-        routes.on(RestMethod.POST, "/_scripts/painless/_execute", Action.EXECUTE_SCRIPT, this::execute, "");
+        routes.on(RestMethod.GET, "/_scripts/painless/_execute", Action.EXECUTE_SCRIPT, this::execute);
+        routes.on(RestMethod.POST, "/_scripts/painless/_execute", Action.EXECUTE_SCRIPT, this::execute);
     }
 
     private RestResponse execute(RestRequest request) {

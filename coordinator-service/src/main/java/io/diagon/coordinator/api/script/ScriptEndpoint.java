@@ -2,6 +2,7 @@ package io.diagon.coordinator.api.script;
 
 import io.diagon.coordinator.core.access.Action;
 import io.diagon.coordinator.core.index.IndexCommands;
+import io.diagon.coordinator.http.Parameter;
 import io.diagon.coordinator.http.RestEndpoint;
 import io.diagon.coordinator.http.RestMethod;
 import io.diagon.coordinator.http.RestRequest;
@@ -38,6 +39,8 @@ import org.springframework.stereotype.Component;
 /** Stored scripts, and the lists of languages and contexts. */
 @Component
 final class ScriptEndpoint implements RestEndpoint {
+    private static final Parameter<String> CONTEXT = Parameter.text("context");
+
     private static final SortedMap<String, Script.Context> CONTEXTS =
             new TreeMap<>(EnumSet.complementOf(EnumSet.of(Script.Context.UNRECOGNIZED)).stream()
                     .collect(Collectors.toMap(ScriptEndpoint::name, context -> context)));
@@ -53,13 +56,13 @@ final class ScriptEndpoint implements RestEndpoint {
     @Override
     public void register(RestRoutes routes) {
         for (RestMethod method : List.of(RestMethod.PUT, RestMethod.POST)) {
-            routes.on(method, "/_scripts/{id}", Action.PUT_SCRIPT, this::put, TimeoutParameters.NAMES + ",context");
-            routes.on(method, "/_scripts/{id}/{context}", Action.PUT_SCRIPT, this::put, TimeoutParameters.NAMES);
+            routes.on(method, "/_scripts/{id}", Action.PUT_SCRIPT, this::put, TimeoutParameters.CHANGE, CONTEXT);
+            routes.on(method, "/_scripts/{id}/{context}", Action.PUT_SCRIPT, this::put, TimeoutParameters.CHANGE);
         }
-        routes.on(RestMethod.GET, "/_scripts/{id}", Action.GET_SCRIPT, this::get, TimeoutParameters.NAMES);
-        routes.on(RestMethod.DELETE, "/_scripts/{id}", Action.DELETE_SCRIPT, this::delete, TimeoutParameters.NAMES);
-        routes.on(RestMethod.GET, "/_script_context", Action.SCRIPT_CONTEXTS, _ -> contexts(), "");
-        routes.on(RestMethod.GET, "/_script_language", Action.SCRIPT_LANGUAGES, _ -> languages(), "");
+        routes.on(RestMethod.GET, "/_scripts/{id}", Action.GET_SCRIPT, this::get, TimeoutParameters.UNUSED);
+        routes.on(RestMethod.DELETE, "/_scripts/{id}", Action.DELETE_SCRIPT, this::delete, TimeoutParameters.CHANGE);
+        routes.on(RestMethod.GET, "/_script_context", Action.SCRIPT_CONTEXTS, _ -> contexts());
+        routes.on(RestMethod.GET, "/_script_language", Action.SCRIPT_LANGUAGES, _ -> languages());
     }
 
     private RestResponse put(RestRequest request) {
@@ -69,7 +72,7 @@ final class ScriptEndpoint implements RestEndpoint {
         var _ = definition.required("lang");
         boolean isObject = definition.required("source").isObject();
         Script script = ScriptParser.script(definition, Script.Context.PAINLESS_TEST);
-        check(script, request.parameter("context", ""));
+        check(script, request.get(CONTEXT, ""));
         Map<String, Object> stored = new LinkedHashMap<>();
         stored.put("lang", script.getLang());
         stored.put("source", script.getSource());

@@ -3,6 +3,7 @@ package io.diagon.coordinator.api.script;
 import com.google.protobuf.ByteString;
 import io.diagon.coordinator.core.access.Action;
 import io.diagon.coordinator.core.index.IndexCommands;
+import io.diagon.coordinator.http.Parameter;
 import io.diagon.coordinator.http.RestEndpoint;
 import io.diagon.coordinator.http.RestMethod;
 import io.diagon.coordinator.http.RestRequest;
@@ -32,7 +33,12 @@ import tools.jackson.core.JsonGenerator;
 /** {@code _udf}: stores, lists and tries WASM functions. */
 @Component
 final class UdfEndpoint implements RestEndpoint {
-    private static final List<String> DEFINITION = List.of("function", "returns", "parameters", "description");
+    private static final Parameter<Boolean> INCLUDE_WASM = Parameter.flag("include_wasm");
+
+    private static final Parameter<String> FUNCTION = Parameter.text("function");
+    private static final Parameter<String> RETURNS = Parameter.text("returns");
+    private static final Parameter<String> PARAMETERS = Parameter.text("parameters");
+    private static final Parameter<String> DESCRIPTION = Parameter.text("description");
 
     private final IndexCommands commands;
     private final ScriptThreads threads;
@@ -50,11 +56,11 @@ final class UdfEndpoint implements RestEndpoint {
                 "/_udf/{name}",
                 Action.PUT_UDF,
                 this::put,
-                TimeoutParameters.NAMES + "," + String.join(",", DEFINITION));
-        routes.on(RestMethod.GET, "/_udf", Action.GET_UDF, this::get, "include_wasm");
-        routes.on(RestMethod.GET, "/_udf/{name}", Action.GET_UDF, this::get, "include_wasm");
-        routes.on(RestMethod.DELETE, "/_udf/{name}", Action.DELETE_UDF, this::delete, TimeoutParameters.NAMES);
-        routes.on(RestMethod.POST, "/_udf/{name}/_test", Action.TEST_UDF, this::test, "");
+                TimeoutParameters.CHANGE, FUNCTION, RETURNS, PARAMETERS, DESCRIPTION);
+        routes.on(RestMethod.GET, "/_udf", Action.GET_UDF, this::get, INCLUDE_WASM);
+        routes.on(RestMethod.GET, "/_udf/{name}", Action.GET_UDF, this::get, INCLUDE_WASM);
+        routes.on(RestMethod.DELETE, "/_udf/{name}", Action.DELETE_UDF, this::delete, TimeoutParameters.CHANGE);
+        routes.on(RestMethod.POST, "/_udf/{name}/_test", Action.TEST_UDF, this::test);
     }
 
     private RestResponse put(RestRequest request) {
@@ -89,10 +95,10 @@ final class UdfEndpoint implements RestEndpoint {
             }
             definition.putAll(JsonMaps.readObject(body.with("wasm", null).toBytes()));
         }
-        for (String name : DEFINITION) {
-            request.find(name)
+        for (Parameter<String> member : List.of(FUNCTION, RETURNS, PARAMETERS, DESCRIPTION)) {
+            request.find(member)
                     .ifPresent(text -> definition.put(
-                            name, name.equals("parameters") ? JsonMaps.read(ByteString.copyFromUtf8(text)) : text));
+                            member.name(), member.equals(PARAMETERS) ? JsonMaps.read(ByteString.copyFromUtf8(text)) : text));
         }
         return StoredCode.newBuilder()
                 .setKind(StoredCode.Kind.UDF)
@@ -103,10 +109,10 @@ final class UdfEndpoint implements RestEndpoint {
     }
 
     private RestResponse get(RestRequest request) {
-        List<StoredCode> selected = commands.state().code(StoredCode.Kind.UDF, request.list("name"));
-        boolean withModules = request.flag("include_wasm", false);
+        List<StoredCode> selected = commands.state().code(StoredCode.Kind.UDF, request.variableList("name"));
+        boolean withModules = request.get(INCLUDE_WASM, false);
         return RestResponse.object(
-                selected.isEmpty() && request.has("name") ? 404 : 200,
+                selected.isEmpty() && request.hasVariable("name") ? 404 : 200,
                 json -> selected.forEach(function -> {
                     json.writeObjectPropertyStart(function.getId());
                     write(function, json);

@@ -9,6 +9,8 @@ import io.diagon.coordinator.core.search.SearchPhaseException;
 import io.diagon.coordinator.core.search.SearchRequest;
 import io.diagon.coordinator.core.search.Searches;
 import io.diagon.coordinator.core.search.SourceFiltering;
+import io.diagon.coordinator.http.ParameterSet;
+import io.diagon.coordinator.http.QueryStringParameters;
 import io.diagon.coordinator.http.RestEndpoint;
 import io.diagon.coordinator.http.RestMethod;
 import io.diagon.coordinator.http.RestRequest;
@@ -28,9 +30,7 @@ import tools.jackson.core.JsonGenerator;
 /** {@code _explain}: how a query scores one document. Searches for the document, and lets the fetch explain the query. */
 @Component
 final class ExplainEndpoint implements RestEndpoint {
-    private static final String PARAMETERS =
-            "q,df,default_operator,analyzer,analyze_wildcard,lenient,routing,preference"
-                    + ",_source,_source_includes,_source_excludes";
+    private static final ParameterSet PARAMETERS = ParameterSet.of(QueryStringParameters.ALL, SearchParameters.ROUTING, SearchParameters.PREFERENCE, SearchUrl.SOURCE_FILTER);
 
     private final ClusterStateWatcher watcher;
     private final Searches searches;
@@ -52,7 +52,7 @@ final class ExplainEndpoint implements RestEndpoint {
         String id = request.variable("id");
         SearchParameters parameters = new SearchParameters(index, request.parameters());
         JsonSearch source = JsonSearch.ofQuery(request, parameters);
-        if (!request.has("q") && !source.has("query")) {
+        if (!request.has(QueryStringParameters.QUERY) && !source.has("query")) {
             throw SearchException.validation(List.of("query is missing"));
         }
         SearchRequest parsed = searches.prepare(
@@ -61,7 +61,7 @@ final class ExplainEndpoint implements RestEndpoint {
                 source,
                 parameters.optionsWithoutPipeline().withPartialResults(false));
         WriteTarget target = WriteTarget.ofSingleIndex(request.view(watcher.current()), index);
-        String routing = request.parameter("routing", target.routing());
+        String routing = request.get(SearchParameters.ROUTING, target.routing());
         target.shard(id, routing); // fails if the index requires a routing
         SearchBody.Builder search = parsed.body().toBuilder();
         Query query = search.getShard().getQuery();
@@ -75,7 +75,7 @@ final class ExplainEndpoint implements RestEndpoint {
         List<SearchHit> hits =
                 search(parsed.withBody(search.build()).inShard(target.index(), routing.isEmpty() ? id : routing));
         boolean returnsDocument =
-                request.has("_source") || request.has("_source_includes") || request.has("_source_excludes");
+                SearchUrl.SOURCE_FILTER.parameters().stream().anyMatch(request::has);
         return RestResponse.object(hits.isEmpty() ? 404 : 200, json -> {
             json.writeStringProperty("_index", target.index().getName());
             json.writeStringProperty("_id", id);

@@ -8,6 +8,8 @@ import io.diagon.coordinator.core.search.SearchOptions;
 import io.diagon.coordinator.core.search.SearchResponse;
 import io.diagon.coordinator.core.search.Searches;
 import io.diagon.coordinator.http.IndexParameters;
+import io.diagon.coordinator.http.Parameter;
+import io.diagon.coordinator.http.ParameterSet;
 import io.diagon.coordinator.http.RestEndpoint;
 import io.diagon.coordinator.http.RestMethod;
 import io.diagon.coordinator.http.RestRequest;
@@ -38,7 +40,10 @@ import tools.jackson.core.JsonGenerator;
 /** {@code _field_caps} returns the type of each field, and whether it can be searched and aggregated. */
 @Component
 final class FieldCapsEndpoint implements RestEndpoint {
-    private static final String PARAMETERS = IndexParameters.NAMES + ",fields,include_unmapped";
+    private static final Parameter<List<String>> FIELDS = Parameter.list("fields");
+    private static final Parameter<Boolean> INCLUDE_UNMAPPED = Parameter.flag("include_unmapped");
+
+    private static final ParameterSet PARAMETERS = ParameterSet.of(IndexParameters.OPTIONS, FIELDS, INCLUDE_UNMAPPED);
     private static final String UNMAPPED = "unmapped";
 
     private final ClusterStateWatcher watcher;
@@ -81,7 +86,7 @@ final class FieldCapsEndpoint implements RestEndpoint {
     }
 
     private RestResponse get(RestRequest request) {
-        List<String> patterns = new ArrayList<>(request.list("fields"));
+        List<String> patterns = new ArrayList<>(request.list(FIELDS));
         List<IndexMetadata> indices =
                 IndexParameters.resolve(request.view(watcher.current()), request, IndexParameters.OPEN);
         if (request.hasBody()) {
@@ -105,7 +110,7 @@ final class FieldCapsEndpoint implements RestEndpoint {
         }
         List<String> names = indices.stream().map(IndexMetadata::getName).toList();
         SortedMap<String, SortedMap<String, List<Field>>> fields = select(indices, patterns);
-        if (request.flag("include_unmapped", false)) {
+        if (request.get(INCLUDE_UNMAPPED, false)) {
             fields.values().forEach(types -> addUnmapped(types, names));
         }
         return RestResponse.object(json -> {

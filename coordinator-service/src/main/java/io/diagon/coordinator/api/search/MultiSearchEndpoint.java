@@ -9,6 +9,8 @@ import io.diagon.coordinator.core.search.SearchResponse;
 import io.diagon.coordinator.core.search.Searches;
 import io.diagon.coordinator.core.tasks.Task;
 import io.diagon.coordinator.core.tasks.TaskRegistry;
+import io.diagon.coordinator.http.Parameter;
+import io.diagon.coordinator.http.ParameterSet;
 import io.diagon.coordinator.http.RestEndpoint;
 import io.diagon.coordinator.http.RestErrors;
 import io.diagon.coordinator.http.RestMethod;
@@ -33,8 +35,10 @@ import tools.jackson.core.JsonGenerator;
 /** {@code _msearch} and {@code _msearch/template}: several searches in one request. */
 @Component
 class MultiSearchEndpoint implements RestEndpoint {
+    private static final Parameter<Long> MAX_CONCURRENT_SEARCHES = Parameter.number("max_concurrent_searches");
+
     private static final int MAX_SEARCHES = 10_000;
-    private static final int CONCURRENT_SEARCHES = 8;
+    private static final long CONCURRENT_SEARCHES = 8;
 
     private final Searches searches;
     private final TaskRegistry tasks;
@@ -58,8 +62,7 @@ class MultiSearchEndpoint implements RestEndpoint {
 
     @Override
     public void register(RestRoutes routes) {
-        String parameters = "max_concurrent_searches,max_concurrent_shard_requests,typed_keys,rest_total_hits_as_int"
-                + ",search_type,pre_filter_shard_size,ccs_minimize_roundtrips";
+        ParameterSet parameters = ParameterSet.of(SearchParameters.SHARED, MAX_CONCURRENT_SEARCHES);
         for (RestMethod method : new RestMethod[] {RestMethod.GET, RestMethod.POST}) {
             for (String path : List.of("/_msearch", "/{index}/_msearch")) {
                 routes.onLines(method, path, Action.MULTI_SEARCH, request -> search(request, false), parameters);
@@ -73,7 +76,7 @@ class MultiSearchEndpoint implements RestEndpoint {
         long start = System.nanoTime();
         request.memory().add(HeapArrays.bytes(request.body().size()), "<request_body>");
         List<MultiSearchParser.Search> lines = MultiSearchParser.parse(
-                request.body().toByteArray(), request.parameter("index", ""), request.parameters(), areTemplates);
+                request.body().toByteArray(), request.variable("index", ""), request.parameters(), areTemplates);
         if (lines.isEmpty()) {
             throw new SearchException(ErrorCode.ACTION_REQUEST_VALIDATION, "Validation Failed: 1: no requests added;");
         }
@@ -82,7 +85,7 @@ class MultiSearchEndpoint implements RestEndpoint {
                     ErrorCode.ILLEGAL_ARGUMENT, "too many searches in one request [" + lines.size() + "]");
         }
         long concurrent =
-                Math.clamp(request.number("max_concurrent_searches", CONCURRENT_SEARCHES), 1, CONCURRENT_SEARCHES);
+                Math.clamp(request.get(MAX_CONCURRENT_SEARCHES, CONCURRENT_SEARCHES), 1, CONCURRENT_SEARCHES);
         Task task = tasks.register(
                 "indices:data/read/msearch", () -> "requests[" + lines.size() + "]", request.memory(), null);
         List<Item> items = run(lines, (int) concurrent, request.access(), task, request.memory());

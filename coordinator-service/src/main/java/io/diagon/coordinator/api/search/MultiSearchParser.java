@@ -2,6 +2,7 @@ package io.diagon.coordinator.api.search;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
+import io.diagon.coordinator.http.ParameterValues;
 import io.diagon.dsl.json.Json;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
@@ -23,7 +24,7 @@ final class MultiSearchParser {
      * @param indices the default if a header has no index
      * @param shared the URL parameters; a header can override them
      */
-    static List<Search> parse(byte[] lines, String indices, Map<String, String> shared, boolean areTemplates) {
+    static List<Search> parse(byte[] lines, String indices, ParameterValues shared, boolean areTemplates) {
         if (lines.length > 0 && lines[lines.length - 1] != '\n') {
             throw new SearchException(
                     ErrorCode.ILLEGAL_ARGUMENT, "The msearch request must be terminated by a newline [\\n]");
@@ -56,8 +57,8 @@ final class MultiSearchParser {
         return end;
     }
 
-    private static SearchParameters parameters(byte[] header, String indices, Map<String, String> shared) {
-        Map<String, String> values = new HashMap<>(shared);
+    private static SearchParameters parameters(byte[] header, String indices, ParameterValues shared) {
+        Map<String, String> values = new HashMap<>();
         String[] expression = {indices};
         if (!new String(header, StandardCharsets.UTF_8).isBlank()) {
             Json.parse(header).members().forEach((key, value) -> {
@@ -77,6 +78,7 @@ final class MultiSearchParser {
                             "request_cache",
                             "requestCache",
                             "allow_partial_search_results",
+                            "cancel_after_time_interval",
                             "ccs_minimize_roundtrips" ->
                         values.put(
                                 switch (key) {
@@ -92,7 +94,7 @@ final class MultiSearchParser {
                 }
             });
         }
-        return new SearchParameters(expression[0], values);
+        return new SearchParameters(expression[0], shared.with(values));
     }
 
     private static String joined(Json value) {

@@ -7,7 +7,7 @@ import io.diagon.coordinator.core.search.SearchContexts;
 import io.diagon.coordinator.core.search.SearchContexts.Kind;
 import io.diagon.coordinator.core.search.SearchPhaseException;
 import io.diagon.coordinator.core.search.Searches;
-import io.diagon.coordinator.http.IndexParameters;
+import io.diagon.coordinator.http.Parameter;
 import io.diagon.coordinator.http.RestEndpoint;
 import io.diagon.coordinator.http.RestMethod;
 import io.diagon.coordinator.http.RestRequest;
@@ -27,6 +27,9 @@ import org.springframework.stereotype.Component;
 /** {@code _search/point_in_time}. */
 @Component
 class PointInTimeEndpoint implements RestEndpoint {
+    private static final Parameter<String> KEEP_ALIVE = Parameter.text("keep_alive");
+    private static final Parameter<Boolean> ALLOW_PARTIAL_PIT_CREATION = Parameter.flag("allow_partial_pit_creation");
+
     private final Searches searches;
     private final PointsInTime pointsInTime;
     private final SearchContexts contexts;
@@ -44,14 +47,14 @@ class PointInTimeEndpoint implements RestEndpoint {
                 "/{index}/_search/point_in_time",
                 Action.CREATE_PIT,
                 this::open,
-                "keep_alive,preference,routing," + IndexParameters.NAMES + ",allow_partial_pit_creation");
-        routes.on(RestMethod.DELETE, "/_search/point_in_time", Action.DELETE_PIT, this::close, "");
-        routes.on(RestMethod.DELETE, "/_search/point_in_time/_all", Action.DELETE_PIT, this::closeAll, "");
-        routes.on(RestMethod.GET, "/_search/point_in_time/_all", Action.LIST_PITS, this::list, "");
+                SearchParameters.SHARDS, KEEP_ALIVE, ALLOW_PARTIAL_PIT_CREATION);
+        routes.on(RestMethod.DELETE, "/_search/point_in_time", Action.DELETE_PIT, this::close);
+        routes.on(RestMethod.DELETE, "/_search/point_in_time/_all", Action.DELETE_PIT, this::closeAll);
+        routes.on(RestMethod.GET, "/_search/point_in_time/_all", Action.LIST_PITS, this::list);
     }
 
     private RestResponse open(RestRequest request) {
-        String keepAlive = request.parameter("keep_alive", "");
+        String keepAlive = request.get(KEEP_ALIVE, "");
         if (keepAlive.isEmpty()) {
             throw new SearchException(
                     ErrorCode.ACTION_REQUEST_VALIDATION, "Validation Failed: 1: keep alive not specified;");
@@ -61,7 +64,7 @@ class PointInTimeEndpoint implements RestEndpoint {
             PointsInTime.Opened opened = searches.openPointInTime(
                     Caller.of(request.access(), request.memory(), request.body()),
                     parameters.indices(),
-                    parameters.options(null).withPartialResults(request.flag("allow_partial_pit_creation", true)),
+                    parameters.options(null).withPartialResults(request.get(ALLOW_PARTIAL_PIT_CREATION, true)),
                     TimeValues.millis(keepAlive, "keep_alive"));
             return RestResponse.object(json -> {
                 json.writeStringProperty("pit_id", contexts.encode(opened.context(), Kind.POINT_IN_TIME));

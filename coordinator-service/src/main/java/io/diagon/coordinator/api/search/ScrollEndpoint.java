@@ -9,6 +9,8 @@ import io.diagon.coordinator.core.search.SearchOptions;
 import io.diagon.coordinator.core.search.SearchPhaseException;
 import io.diagon.coordinator.core.search.SearchResponse;
 import io.diagon.coordinator.core.search.Searches;
+import io.diagon.coordinator.http.Parameter;
+import io.diagon.coordinator.http.ParameterSet;
 import io.diagon.coordinator.http.RestEndpoint;
 import io.diagon.coordinator.http.RestMethod;
 import io.diagon.coordinator.http.RestRequest;
@@ -27,6 +29,8 @@ import org.springframework.stereotype.Component;
 /** {@code _search/scroll}: returns the pages after the first one, and clears scrolls. */
 @Component
 class ScrollEndpoint implements RestEndpoint {
+    private static final Parameter<List<String>> SCROLL_IDS = Parameter.list("scroll_id");
+
     private final Searches searches;
     private final PointsInTime pointsInTime;
     private final SearchContexts contexts;
@@ -39,19 +43,19 @@ class ScrollEndpoint implements RestEndpoint {
 
     @Override
     public void register(RestRoutes routes) {
-        String parameters = "scroll,scroll_id,rest_total_hits_as_int,typed_keys";
+        ParameterSet parameters = ParameterSet.of(SCROLL_IDS, SearchParameters.SCROLL, SearchParameters.TOTAL_AS_INTEGER, SearchParameters.TYPED_KEYS);
         for (RestMethod method : new RestMethod[] {RestMethod.GET, RestMethod.POST}) {
             routes.on(method, "/_search/scroll", Action.SCROLL, this::next, parameters);
             routes.on(method, "/_search/scroll/{scroll_id}", Action.SCROLL, this::next, parameters);
         }
-        routes.on(RestMethod.DELETE, "/_search/scroll", Action.CLEAR_SCROLL, this::clear, "scroll_id");
-        routes.on(RestMethod.DELETE, "/_search/scroll/{scroll_id}", Action.CLEAR_SCROLL, this::clear, "");
+        routes.on(RestMethod.DELETE, "/_search/scroll", Action.CLEAR_SCROLL, this::clear, SCROLL_IDS);
+        routes.on(RestMethod.DELETE, "/_search/scroll/{scroll_id}", Action.CLEAR_SCROLL, this::clear);
     }
 
     private RestResponse next(RestRequest request) {
         Caller caller = Caller.of(request.access(), request.memory(), request.body());
-        String id = request.parameter("scroll_id", "");
-        String keepAlive = request.parameter("scroll", "");
+        String id = String.join(",", request.list(SCROLL_IDS));
+        String keepAlive = request.get(SearchParameters.SCROLL, "");
         if (request.hasBody()) {
             for (Map.Entry<String, Json> member : request.json().members().entrySet()) {
                 switch (member.getKey()) {
@@ -71,8 +75,8 @@ class ScrollEndpoint implements RestEndpoint {
                     ErrorCode.ACTION_REQUEST_VALIDATION, "Validation Failed: 1: scrollId is missing;");
         }
         Long millis = keepAlive.isEmpty() ? null : TimeValues.millis(keepAlive, "scroll");
-        boolean totalAsInteger = request.flag("rest_total_hits_as_int", false);
-        boolean typedKeys = request.flag("typed_keys", false);
+        boolean totalAsInteger = request.get(SearchParameters.TOTAL_AS_INTEGER, false);
+        boolean typedKeys = request.get(SearchParameters.TYPED_KEYS, false);
         try {
             SearchResponse page = searches.nextPage(caller, id, millis, SearchOptions.DEFAULT);
             SearchResponseWriter.Style style = new SearchResponseWriter.Style(totalAsInteger, typedKeys, id);
@@ -83,7 +87,7 @@ class ScrollEndpoint implements RestEndpoint {
     }
 
     private RestResponse clear(RestRequest request) {
-        List<String> ids = new ArrayList<>(request.list("scroll_id"));
+        List<String> ids = new ArrayList<>(request.list(SCROLL_IDS));
         if (request.hasBody()) {
             ids.clear(); // the body overrides the URL
             request.json().members().forEach((key, value) -> {

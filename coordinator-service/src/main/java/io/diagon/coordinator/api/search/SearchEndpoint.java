@@ -9,6 +9,8 @@ import io.diagon.coordinator.core.search.SearchPhaseException;
 import io.diagon.coordinator.core.search.SearchRequest;
 import io.diagon.coordinator.core.search.SearchResponse;
 import io.diagon.coordinator.core.search.Searches;
+import io.diagon.coordinator.http.ParameterSet;
+import io.diagon.coordinator.http.QueryStringParameters;
 import io.diagon.coordinator.http.RestEndpoint;
 import io.diagon.coordinator.http.RestMethod;
 import io.diagon.coordinator.http.RestRequest;
@@ -25,8 +27,7 @@ import org.springframework.stereotype.Component;
 /** {@code _search}, {@code _search/template} and {@code _count}. */
 @Component
 class SearchEndpoint implements RestEndpoint {
-    private static final String COUNT_PARAMETERS = "q,df,default_operator,analyzer,analyze_wildcard,lenient,routing"
-            + ",preference,ignore_unavailable,ignore_throttled,allow_no_indices,expand_wildcards,terminate_after";
+    private static final ParameterSet COUNT_PARAMETERS = ParameterSet.of(QueryStringParameters.ALL, SearchParameters.SHARDS, SearchUrl.TERMINATE_AFTER);
 
     private final Searches searches;
     private final SearchTemplates templates;
@@ -39,16 +40,16 @@ class SearchEndpoint implements RestEndpoint {
     @Override
     public void register(RestRoutes routes) {
         for (RestMethod method : new RestMethod[] {RestMethod.GET, RestMethod.POST}) {
-            routes.onNonBlocking(method, "/_search", Action.SEARCH, this::search, SearchParameters.NAMES);
-            routes.onNonBlocking(method, "/{index}/_search", Action.SEARCH, this::search, SearchParameters.NAMES);
+            routes.onNonBlocking(method, "/_search", Action.SEARCH, this::search, SearchParameters.ALL);
+            routes.onNonBlocking(method, "/{index}/_search", Action.SEARCH, this::search, SearchParameters.ALL);
             routes.on(
-                    method, "/_search/template", Action.SEARCH_TEMPLATE, this::searchTemplate, SearchParameters.NAMES);
+                    method, "/_search/template", Action.SEARCH_TEMPLATE, this::searchTemplate, SearchParameters.ALL);
             routes.on(
                     method,
                     "/{index}/_search/template",
                     Action.SEARCH_TEMPLATE,
                     this::searchTemplate,
-                    SearchParameters.NAMES);
+                    SearchParameters.ALL);
             routes.onNonBlocking(method, "/_count", Action.SEARCH, this::count, COUNT_PARAMETERS);
             routes.onNonBlocking(method, "/{index}/_count", Action.SEARCH, this::count, COUNT_PARAMETERS);
         }
@@ -64,7 +65,7 @@ class SearchEndpoint implements RestEndpoint {
 
     private RestResponse search(RestRequest request, @Nullable Json body) {
         Caller caller = Caller.of(request.access(), request.memory(), request.body());
-        SearchParameters parameters = new SearchParameters(request.parameter("index", ""), request.parameters());
+        SearchParameters parameters = new SearchParameters(request.variable("index", ""), request.parameters());
         SearchRequest search = searches.prepare(
                 caller, parameters.indices(), new JsonSearch(body, parameters), parameters.options(body));
         parameters.requireExactTotal(search.body());
@@ -125,7 +126,7 @@ class SearchEndpoint implements RestEndpoint {
 
     private RestResponse count(RestRequest request) {
         Caller caller = Caller.of(request.access(), request.memory(), request.body());
-        SearchParameters parameters = new SearchParameters(request.parameter("index", ""), request.parameters());
+        SearchParameters parameters = new SearchParameters(request.variable("index", ""), request.parameters());
         SearchRequest search = searches.prepare(
                 caller,
                 parameters.indices(),

@@ -4,52 +4,80 @@ import io.diagon.coordinator.core.index.IndexOptions;
 import io.diagon.coordinator.core.search.FanOutOptions;
 import io.diagon.coordinator.core.search.PipelineChoice;
 import io.diagon.coordinator.core.search.SearchOptions;
+import io.diagon.coordinator.http.IndexParameters;
+import io.diagon.coordinator.http.Parameter;
+import io.diagon.coordinator.http.ParameterSet;
+import io.diagon.coordinator.http.ParameterValues;
 import io.diagon.dsl.QueryContext;
 import io.diagon.dsl.json.Json;
-import io.diagon.dsl.search.SearchUrl;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.protocol.search.SearchBody;
+import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** The parameters of a search from its URL, or from its header in {@code _msearch}. */
 final class SearchParameters {
-    static final String NAMES = SearchUrl.NAMES
-            + ",search_type,scroll,routing,preference,allow_partial_search_results,request_cache,rest_total_hits_as_int"
-            + ",typed_keys,ignore_unavailable,ignore_throttled,allow_no_indices,expand_wildcards,batched_reduce_size"
-            + ",max_concurrent_shard_requests,pre_filter_shard_size,ccs_minimize_roundtrips,stats"
-            + ",cancel_after_time_interval,phase_took,search_pipeline";
+    static final Parameter<String> ROUTING = Parameter.text("routing");
+    static final Parameter<String> PREFERENCE = Parameter.text("preference");
+    static final Parameter<String> SCROLL = Parameter.text("scroll");
+    static final Parameter<Boolean> TOTAL_AS_INTEGER = Parameter.flag("rest_total_hits_as_int");
+    static final Parameter<Boolean> TYPED_KEYS = Parameter.flag("typed_keys");
+    private static final Parameter<String> SEARCH_TYPE = Parameter.text("search_type");
+    private static final Parameter<String> PIPELINE = Parameter.text("search_pipeline");
+    private static final Parameter<Boolean> PARTIAL_RESULTS = Parameter.flag("allow_partial_search_results");
+    private static final Parameter<Boolean> REQUEST_CACHE = Parameter.flag("request_cache");
+    private static final Parameter<Integer> PRE_FILTER_SIZE = Parameter.integer("pre_filter_shard_size");
+    private static final Parameter<Integer> REDUCE_SIZE = Parameter.integer("batched_reduce_size");
+    private static final Parameter<Integer> CONCURRENT_SHARDS = Parameter.integer("max_concurrent_shard_requests");
+    private static final Parameter<Duration> CANCEL_AFTER = Parameter.time("cancel_after_time_interval");
+
+    /** They select the shards and their copies. */
+    static final ParameterSet SHARDS = ParameterSet.of(IndexParameters.OPTIONS, ROUTING, PREFERENCE);
+
+    /** Those in the URL of {@code _msearch}, for all of its searches. */
+    static final ParameterSet SHARED = ParameterSet.of(
+            SEARCH_TYPE,
+            TOTAL_AS_INTEGER,
+            TYPED_KEYS,
+            PRE_FILTER_SIZE,
+            CONCURRENT_SHARDS,
+            CANCEL_AFTER,
+            Parameter.withoutEffect("ccs_minimize_roundtrips", "There are no remote clusters."));
+
+    static final ParameterSet ALL = ParameterSet.of(
+            SearchUrl.ALL,
+            SHARDS,
+            SHARED,
+            SCROLL,
+            PIPELINE,
+            PARTIAL_RESULTS,
+            REQUEST_CACHE,
+            REDUCE_SIZE,
+            Parameter.withoutEffect("phase_took", "Only metrics have the times of the phases, for all searches together."));
 
     private final String indices;
-    private final Map<String, String> values;
+    private final ParameterValues values;
     private final FanOutOptions fanOut;
 
     /** @param indices the index expression in the path; empty: all indices */
-    SearchParameters(String indices, Map<String, String> values) {
+    SearchParameters(String indices, ParameterValues values) {
         this.indices = indices;
         this.values = values;
+        FanOutOptions defaults = FanOutOptions.DEFAULT;
         this.fanOut = new FanOutOptions(
-                number(FanOutOptions.DEFAULT.preFilterShardSize(), 1, "pre_filter_shard_size", "preFilterShardSize"),
-                number(FanOutOptions.DEFAULT.batchedReduceSize(), 2, "batched_reduce_size", "batchedReduceSize"));
+                atLeast(1, values.get(PRE_FILTER_SIZE, defaults.preFilterShardSize()), "preFilterShardSize"),
+                atLeast(2, values.get(REDUCE_SIZE, defaults.batchedReduceSize()), "batchedReduceSize"),
+                atLeast(1, values.get(CONCURRENT_SHARDS, defaults.shardsPerNode()), "maxConcurrentShardRequests"));
     }
 
-    private int number(int otherwise, int minimum, String parameter, String name) {
-        String value = values.getOrDefault(parameter, Integer.toString(otherwise));
-        try {
-            int number = Integer.parseInt(value);
-            if (number >= minimum) {
-                return number;
-            }
-        } catch (NumberFormatException malformed) {
-            throw new SearchException(
-                    ErrorCode.ILLEGAL_ARGUMENT,
-                    "Failed to parse int parameter [" + parameter + "] with value [" + value + "]",
-                    malformed);
+    private static int atLeast(int minimum, int value, String name) {
+        if (value < minimum) {
+            throw new SearchException(ErrorCode.ILLEGAL_ARGUMENT, name + " must be >= " + minimum);
         }
-        throw new SearchException(ErrorCode.ILLEGAL_ARGUMENT, name + " must be >= " + minimum);
+        return value;
     }
 
     String indices() {
@@ -61,15 +89,16 @@ final class SearchParameters {
         return new SearchOptions(
                 indexOptions(),
                 routing(),
-                values.getOrDefault("preference", ""),
+                values.get(PREFERENCE, ""),
                 statistics(),
-                flag("allow_partial_search_results", true),
-                values.containsKey("request_cache") ? (Boolean) flag("request_cache", true) : null,
+                values.get(PARTIAL_RESULTS, true),
+                values.find(REQUEST_CACHE).orElse(null),
                 fanOut,
                 new PipelineChoice(
-                        values.get("search_pipeline"),
+                        values.find(PIPELINE).orElse(null),
                         body == null ? null : body.members().get("search_pipeline"),
-                        true));
+                        true),
+                values.find(CANCEL_AFTER).filter(time -> !time.isNegative()).orElse(null));
     }
 
     /** For APIs that are no searches, and therefore ignore the default pipeline of an index. */
@@ -78,40 +107,16 @@ final class SearchParameters {
     }
 
     IndexOptions indexOptions() {
-        boolean open = true;
-        boolean closed = false;
-        boolean hidden = false;
-        String expand = values.get("expand_wildcards");
-        if (expand != null) {
-            open = false;
-            for (String state : expand.split(",", -1)) {
-                switch (state) {
-                    case "open" -> open = true;
-                    case "hidden" -> hidden = true;
-                    case "all" -> {
-                        open = true;
-                        closed = true;
-                        hidden = true;
-                    }
-                    case "closed" -> closed = true;
-                    case "none" -> {}
-                    default ->
-                        throw new SearchException(
-                                ErrorCode.ILLEGAL_ARGUMENT, "No valid expand wildcard value [" + state + "]");
-                }
-            }
-        }
-        return new IndexOptions(
-                flag("ignore_unavailable", false), flag("allow_no_indices", true), open, closed, hidden);
+        return IndexParameters.read(values, IndexOptions.SEARCH);
     }
 
     private Set<String> routing() {
-        String routing = values.get("routing");
-        return routing == null || routing.isEmpty() ? Set.of() : Set.copyOf(List.of(routing.split(",", -1)));
+        String routing = values.get(ROUTING, "");
+        return routing.isEmpty() ? Set.of() : Set.copyOf(List.of(routing.split(",", -1)));
     }
 
     private boolean statistics() {
-        String type = values.getOrDefault("search_type", "query_then_fetch");
+        String type = values.get(SEARCH_TYPE, "query_then_fetch");
         return switch (type) {
             case "query_then_fetch" -> false;
             case "dfs_query_then_fetch" -> true;
@@ -120,16 +125,16 @@ final class SearchParameters {
     }
 
     boolean totalAsInteger() {
-        return flag("rest_total_hits_as_int", false);
+        return values.get(TOTAL_AS_INTEGER, false);
     }
 
     boolean typedKeys() {
-        return flag("typed_keys", false);
+        return values.get(TYPED_KEYS, false);
     }
 
     @Nullable
     String scroll() {
-        return values.get("scroll");
+        return values.find(SCROLL).orElse(null);
     }
 
     /** Whether the total must be exact, so that the search counts all hits by default. */
@@ -150,20 +155,5 @@ final class SearchParameters {
                     "[rest_total_hits_as_int] cannot be used if the tracking of total hits is not accurate, got "
                             + limit);
         }
-    }
-
-    private boolean flag(String name, boolean otherwise) {
-        String value = values.get(name);
-        if (value == null) {
-            return otherwise;
-        }
-        return switch (value) {
-            case "", "true" -> true;
-            case "false" -> false;
-            default ->
-                throw new SearchException(
-                        ErrorCode.ILLEGAL_ARGUMENT,
-                        "Failed to parse value [" + value + "] as only [true] or [false] are allowed.");
-        };
     }
 }

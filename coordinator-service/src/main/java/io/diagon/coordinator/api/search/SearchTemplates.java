@@ -33,13 +33,13 @@ final class SearchTemplates implements RestEndpoint {
     @Override
     public void register(RestRoutes routes) {
         for (RestMethod method : List.of(RestMethod.GET, RestMethod.POST)) {
-            routes.on(method, "/_render/template", Action.RENDER_TEMPLATE, this::show, "");
-            routes.on(method, "/_render/template/{id}", Action.RENDER_TEMPLATE, this::show, "");
+            routes.on(method, "/_render/template", Action.RENDER_TEMPLATE, this::show);
+            routes.on(method, "/_render/template/{id}", Action.RENDER_TEMPLATE, this::show);
         }
     }
 
     private RestResponse show(RestRequest request) {
-        Json body = request.has("id")
+        Json body = request.hasVariable("id")
                 ? request.json().with("id", Json.scalar(Json.Kind.STRING, request.variable("id")))
                 : request.json();
         ByteString search = render(body, request.memory()).toBytes();

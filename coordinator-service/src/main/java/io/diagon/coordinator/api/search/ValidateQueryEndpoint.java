@@ -9,6 +9,9 @@ import io.diagon.coordinator.core.search.SearchResponse;
 import io.diagon.coordinator.core.search.Searches;
 import io.diagon.coordinator.core.search.ShardFailure;
 import io.diagon.coordinator.http.IndexParameters;
+import io.diagon.coordinator.http.Parameter;
+import io.diagon.coordinator.http.ParameterSet;
+import io.diagon.coordinator.http.QueryStringParameters;
 import io.diagon.coordinator.http.RestEndpoint;
 import io.diagon.coordinator.http.RestMethod;
 import io.diagon.coordinator.http.RestRequest;
@@ -19,16 +22,13 @@ import io.diagon.error.SearchException;
 import io.diagon.protocol.common.Failure;
 import io.diagon.protocol.query.Query;
 import io.diagon.protocol.search.SearchBody;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import org.springframework.stereotype.Component;
 
 /** {@code _validate/query}: whether the shards accept a query. They run it until it matches one document. */
 @Component
 final class ValidateQueryEndpoint implements RestEndpoint {
-    private static final String PARAMETERS = IndexParameters.NAMES
-            + ",explain,rewrite,all_shards,q,df,default_operator,analyzer,analyze_wildcard,lenient";
+    private static final ParameterSet PARAMETERS = ParameterSet.of(IndexParameters.OPTIONS, QueryStringParameters.ALL, SearchUrl.EXPLAIN, Parameter.withoutEffect("all_shards", "Every shard checks the query."), Parameter.withoutEffect("rewrite", "The explanation is always the query as the shards get it."));
 
     private final Searches searches;
 
@@ -45,7 +45,7 @@ final class ValidateQueryEndpoint implements RestEndpoint {
     }
 
     private RestResponse validate(RestRequest request) {
-        boolean explains = request.flag("explain", false);
+        boolean explains = request.get(SearchUrl.EXPLAIN, false);
         SearchRequest search;
         try {
             search = search(request);
@@ -66,9 +66,7 @@ final class ValidateQueryEndpoint implements RestEndpoint {
     }
 
     private SearchRequest search(RestRequest request) {
-        Map<String, String> values = new HashMap<>(request.parameters());
-        values.remove("explain");
-        SearchParameters parameters = new SearchParameters(request.parameter("index", ""), values);
+        SearchParameters parameters = new SearchParameters(request.variable("index", ""), request.parameters());
         SearchRequest search = searches.prepare(
                 Caller.of(request.access(), request.memory(), request.body()),
                 parameters.indices(),
@@ -76,6 +74,7 @@ final class ValidateQueryEndpoint implements RestEndpoint {
                 parameters.optionsWithoutPipeline());
         SearchBody.Builder checked = search.body().toBuilder();
         checked.getShardBuilder().setSize(0).setTerminateAfter(1);
+        checked.getFetchBuilder().clearExplain();
         return search.withBody(checked.build());
     }
 

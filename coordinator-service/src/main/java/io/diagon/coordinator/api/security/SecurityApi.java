@@ -37,8 +37,7 @@ final class SecurityApi {
                         return status(
                                 failure.code().status(), failure.toFailure().getReason());
                     }
-                },
-                "");
+                });
     }
 
     /** The first parser accounts for the memory, and rejects what is malformed or nested too deeply. */

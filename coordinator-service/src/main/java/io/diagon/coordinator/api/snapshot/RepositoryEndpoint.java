@@ -2,6 +2,7 @@ package io.diagon.coordinator.api.snapshot;
 
 import io.diagon.coordinator.core.access.Action;
 import io.diagon.coordinator.core.index.IndexCommands;
+import io.diagon.coordinator.http.Parameter;
 import io.diagon.coordinator.http.RestEndpoint;
 import io.diagon.coordinator.http.RestMethod;
 import io.diagon.coordinator.http.RestRequest;
@@ -20,6 +21,8 @@ import org.springframework.stereotype.Component;
 /** {@code _snapshot/{repository}}: registers, verifies and cleans repositories. */
 @Component
 final class RepositoryEndpoint implements RestEndpoint {
+    private static final Parameter<Boolean> VERIFY = Parameter.flag("verify");
+
     private static final String PATH = "/_snapshot/{repository}";
 
     private final IndexCommands commands;
@@ -34,27 +37,26 @@ final class RepositoryEndpoint implements RestEndpoint {
 
     @Override
     public void register(RestRoutes routes) {
-        String timeouts = TimeoutParameters.NAMES;
-        routes.on(RestMethod.PUT, PATH, Action.PUT_REPOSITORY, this::put, timeouts + ",verify");
-        routes.on(RestMethod.POST, PATH, Action.PUT_REPOSITORY, this::put, timeouts + ",verify");
-        routes.on(RestMethod.GET, "/_snapshot", Action.GET_REPOSITORY, this::get, timeouts + ",local");
-        routes.on(RestMethod.GET, PATH, Action.GET_REPOSITORY, this::get, timeouts + ",local");
-        routes.on(RestMethod.DELETE, PATH, Action.DELETE_REPOSITORY, this::delete, timeouts);
-        routes.on(RestMethod.POST, PATH + "/_verify", Action.VERIFY_REPOSITORY, this::verify, timeouts);
-        routes.on(RestMethod.POST, PATH + "/_verify_integrity", Action.VERIFY_REPOSITORY, this::verifyIntegrity, "");
-        routes.on(RestMethod.POST, PATH + "/_cleanup", Action.CLEAN_REPOSITORY, this::cleanUp, timeouts);
+        routes.on(RestMethod.PUT, PATH, Action.PUT_REPOSITORY, this::put, TimeoutParameters.CHANGE, VERIFY);
+        routes.on(RestMethod.POST, PATH, Action.PUT_REPOSITORY, this::put, TimeoutParameters.CHANGE, VERIFY);
+        routes.on(RestMethod.GET, "/_snapshot", Action.GET_REPOSITORY, this::get, TimeoutParameters.UNUSED, TimeoutParameters.LOCAL);
+        routes.on(RestMethod.GET, PATH, Action.GET_REPOSITORY, this::get, TimeoutParameters.UNUSED, TimeoutParameters.LOCAL);
+        routes.on(RestMethod.DELETE, PATH, Action.DELETE_REPOSITORY, this::delete, TimeoutParameters.CHANGE);
+        routes.on(RestMethod.POST, PATH + "/_verify", Action.VERIFY_REPOSITORY, this::verify, TimeoutParameters.UNUSED);
+        routes.on(RestMethod.POST, PATH + "/_verify_integrity", Action.VERIFY_REPOSITORY, this::verifyIntegrity);
+        routes.on(RestMethod.POST, PATH + "/_cleanup", Action.CLEAN_REPOSITORY, this::cleanUp, TimeoutParameters.CHANGE);
     }
 
     private RestResponse put(RestRequest request) {
         repositories.put(
                 RepositoryClient.parse(request.variable("repository"), request.json()),
-                request.flag("verify", true),
+                request.get(VERIFY, true),
                 TimeoutParameters.master(request));
         return RestResponse.acknowledged(true);
     }
 
     private RestResponse get(RestRequest request) {
-        List<Repository> found = repositories.matching(request.list("repository"));
+        List<Repository> found = repositories.matching(request.variableList("repository"));
         return RestResponse.object(json -> found.forEach(repository -> {
             json.writeObjectPropertyStart(repository.getName())
                     .writeStringProperty("type", repository.getType())
@@ -65,7 +67,7 @@ final class RepositoryEndpoint implements RestEndpoint {
     }
 
     private RestResponse delete(RestRequest request) {
-        for (String pattern : request.list("repository")) {
+        for (String pattern : request.variableList("repository")) {
             commands.execute(
                     ClusterCommand.newBuilder().setDeleteRepository(pattern.equals("_all") ? "*" : pattern),
                     TimeoutParameters.master(request));

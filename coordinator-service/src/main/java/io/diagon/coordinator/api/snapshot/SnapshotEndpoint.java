@@ -4,6 +4,9 @@ import io.diagon.cluster.ClusterState;
 import io.diagon.cluster.Snapshots;
 import io.diagon.coordinator.core.access.Action;
 import io.diagon.coordinator.core.index.IndexCommands;
+import io.diagon.coordinator.http.IndexParameters;
+import io.diagon.coordinator.http.Parameter;
+import io.diagon.coordinator.http.ParameterSet;
 import io.diagon.coordinator.http.RestEndpoint;
 import io.diagon.coordinator.http.RestMethod;
 import io.diagon.coordinator.http.RestRequest;
@@ -21,6 +24,10 @@ import org.springframework.stereotype.Component;
 /** {@code _snapshot/{repository}/{snapshot}}: creates, returns, clones, restores and deletes snapshots. */
 @Component
 final class SnapshotEndpoint implements RestEndpoint {
+    private static final Parameter<Boolean> WAIT_FOR_COMPLETION = Parameter.flag("wait_for_completion");
+
+    private static final Parameter<Boolean> VERBOSE = Parameter.flag("verbose");
+
     private static final String PATH = "/_snapshot/{repository}/{snapshot}";
 
     private final IndexCommands commands;
@@ -38,14 +45,14 @@ final class SnapshotEndpoint implements RestEndpoint {
 
     @Override
     public void register(RestRoutes routes) {
-        String waiting = TimeoutParameters.NAMES + ",wait_for_completion";
-        String reading = TimeoutParameters.NAMES + ",ignore_unavailable";
+        ParameterSet waiting = ParameterSet.of(TimeoutParameters.CHANGE, WAIT_FOR_COMPLETION);
+        ParameterSet reading = ParameterSet.of(TimeoutParameters.UNUSED, IndexParameters.IGNORE_UNAVAILABLE);
         routes.on(RestMethod.PUT, PATH, Action.CREATE_SNAPSHOT, this::create, waiting);
         routes.on(RestMethod.POST, PATH, Action.CREATE_SNAPSHOT, this::create, waiting);
-        routes.on(RestMethod.GET, PATH, Action.GET_SNAPSHOT, this::get, reading + ",verbose");
-        routes.on(RestMethod.DELETE, PATH, Action.DELETE_SNAPSHOT, this::delete, TimeoutParameters.NAMES);
+        routes.on(RestMethod.GET, PATH, Action.GET_SNAPSHOT, this::get, reading, VERBOSE);
+        routes.on(RestMethod.DELETE, PATH, Action.DELETE_SNAPSHOT, this::delete, TimeoutParameters.CHANGE);
         routes.on(
-                RestMethod.PUT, PATH + "/_clone/{target}", Action.CLONE_SNAPSHOT, this::clone, TimeoutParameters.NAMES);
+                RestMethod.PUT, PATH + "/_clone/{target}", Action.CLONE_SNAPSHOT, this::clone, TimeoutParameters.CHANGE);
         routes.on(RestMethod.POST, PATH + "/_restore", Action.RESTORE_SNAPSHOT, this::restore, waiting);
         for (String path : List.of("/_snapshot", "/_snapshot/{repository}", PATH)) {
             routes.on(RestMethod.GET, path + "/_status", Action.SNAPSHOT_STATUS, this::status, reading);
@@ -59,7 +66,7 @@ final class SnapshotEndpoint implements RestEndpoint {
         options.authorize(request.access());
         String id = snapshots.create(
                 repository, name, options, request.view(commands.state()), TimeoutParameters.master(request));
-        if (!request.flag("wait_for_completion", false)) {
+        if (!request.get(WAIT_FOR_COMPLETION, false)) {
             return accepted();
         }
         snapshots.await(id);
@@ -73,8 +80,8 @@ final class SnapshotEndpoint implements RestEndpoint {
 
     private RestResponse get(RestRequest request) {
         List<Snapshot> found = repositories.snapshots(
-                request.variable("repository"), request.list("snapshot"), request.flag("ignore_unavailable", false));
-        boolean isVerbose = request.flag("verbose", true);
+                request.variable("repository"), request.variableList("snapshot"), request.get(IndexParameters.IGNORE_UNAVAILABLE, false));
+        boolean isVerbose = request.get(VERBOSE, true);
         return RestResponse.object(json -> {
             json.writeArrayPropertyStart("snapshots");
             found.forEach(snapshot -> SnapshotWriter.write(snapshot, isVerbose, json));
@@ -84,13 +91,13 @@ final class SnapshotEndpoint implements RestEndpoint {
 
     private RestResponse status(RestRequest request) {
         Map<String, List<Snapshot>> byRepository = new TreeMap<>();
-        for (Repository repository : repositories.matching(request.list("repository"))) {
+        for (Repository repository : repositories.matching(request.variableList("repository"))) {
             String name = repository.getName();
             byRepository.put(
                     name,
-                    request.has("snapshot")
+                    request.hasVariable("snapshot")
                             ? repositories.snapshots(
-                                    name, request.list("snapshot"), request.flag("ignore_unavailable", false))
+                                    name, request.variableList("snapshot"), request.get(IndexParameters.IGNORE_UNAVAILABLE, false))
                             : Snapshots.inProgress(commands.state(), name));
         }
         return RestResponse.object(json -> {
@@ -103,7 +110,7 @@ final class SnapshotEndpoint implements RestEndpoint {
 
     private RestResponse delete(RestRequest request) {
         String repository = request.variable("repository");
-        List<Snapshot> found = repositories.snapshots(repository, request.list("snapshot"), false);
+        List<Snapshot> found = repositories.snapshots(repository, request.variableList("snapshot"), false);
         if (!found.isEmpty()) {
             snapshots.await(snapshots.delete(repository, found, TimeoutParameters.master(request)));
         }
@@ -127,7 +134,7 @@ final class SnapshotEndpoint implements RestEndpoint {
                 request.optionalJson(),
                 request.access(),
                 TimeoutParameters.master(request));
-        if (!request.flag("wait_for_completion", false)) {
+        if (!request.get(WAIT_FOR_COMPLETION, false)) {
             return accepted();
         }
         ClusterState state = restores.await(names);

@@ -7,6 +7,8 @@ import io.diagon.coordinator.core.cluster.ClusterStateWatcher;
 import io.diagon.coordinator.core.cluster.NodeResolver;
 import io.diagon.coordinator.core.tasks.Task;
 import io.diagon.coordinator.core.tasks.TaskRegistry;
+import io.diagon.coordinator.http.Parameter;
+import io.diagon.coordinator.http.ParameterSet;
 import io.diagon.coordinator.http.RestRequest;
 import io.diagon.dsl.json.Json;
 import io.diagon.dsl.json.RawJson;
@@ -44,6 +46,14 @@ import org.springframework.stereotype.Component;
  */
 @Component
 public final class ClusterTasks {
+    private static final Parameter<List<String>> NODES = Parameter.list("nodes");
+    private static final Parameter<List<String>> ACTIONS = Parameter.list("actions");
+    public static final Parameter<Boolean> DETAILED = Parameter.flag("detailed");
+    private static final Parameter<String> PARENT_TASK_ID = Parameter.text("parent_task_id");
+
+    /** The URL parameters of {@link #select}. */
+    public static final ParameterSet SELECTION = ParameterSet.of(NODES, ACTIONS, DETAILED, PARENT_TASK_ID);
+
     private static final Logger LOG = LoggerFactory.getLogger(ClusterTasks.class);
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
@@ -79,7 +89,7 @@ public final class ClusterTasks {
     public Map<Node, Map<String, Json>> select(RestRequest request, boolean cancels) {
         ClusterState state = watcher.current();
         Map<Node, Map<String, Json>> byNode = new LinkedHashMap<>();
-        Collection<Node> nodes = NodeResolver.resolve(state, request.list("nodes"), tasks.node());
+        Collection<Node> nodes = NodeResolver.resolve(state, request.list(NODES), tasks.node());
         boolean hasDataNodes =
                 nodes.stream().anyMatch(node -> node.getRolesList().contains(NodeRole.DATA));
         List<Task> recoveries = hasDataNodes && !cancels && selects(request, Task.RECOVERY)
@@ -92,7 +102,7 @@ public final class ClusterTasks {
             own.putAll(describe(recoveries.stream().filter(task -> runsOn(node, task)), request));
             byNode.put(node, own);
         }
-        if (!request.list("actions").isEmpty() || cancels) {
+        if (!request.list(ACTIONS).isEmpty() || cancels) {
             byNode.values().removeIf(Map::isEmpty);
         }
         return byNode;
@@ -105,9 +115,9 @@ public final class ClusterTasks {
         if (!node.getRolesList().contains(NodeRole.COORDINATOR)) {
             return Map.of();
         }
-        String query = "?nodes=_local&detailed=" + request.flag("detailed", false)
-                + "&parent_task_id=" + encoded(request.parameter("parent_task_id", "")) + "&actions="
-                + encoded(String.join(",", request.list("actions")));
+        String query = "?nodes=_local&detailed=" + request.get(DETAILED, false)
+                + "&parent_task_id=" + encoded(request.get(PARENT_TASK_ID, "")) + "&actions="
+                + encoded(String.join(",", request.list(ACTIONS)));
         return tasksOf(ask(node, cancels ? "POST" : "GET", (cancels ? "/_tasks/_cancel" : "/_tasks") + query));
     }
 
@@ -125,18 +135,18 @@ public final class ClusterTasks {
     }
 
     private static boolean isSelected(Task task, RestRequest request) {
-        String parent = request.parameter("parent_task_id", "");
+        String parent = request.get(PARENT_TASK_ID, "");
         return (parent.isEmpty() || parent.equals(task.parentId())) && selects(request, task.action());
     }
 
     private static boolean selects(RestRequest request, String action) {
-        List<String> patterns = request.list("actions");
+        List<String> patterns = request.list(ACTIONS);
         return patterns.isEmpty() || patterns.stream().anyMatch(pattern -> Wildcards.matches(pattern, action));
     }
 
     private static Map<String, Json> describe(Stream<Task> tasks, RestRequest request) {
         Map<String, Json> described = new LinkedHashMap<>();
-        tasks.forEach(task -> described.put(task.id(), describe(task, request.flag("detailed", false))));
+        tasks.forEach(task -> described.put(task.id(), describe(task, request.get(DETAILED, false))));
         return described;
     }
 

@@ -5,11 +5,14 @@ import io.diagon.coordinator.api.cluster.NodeWriter;
 import io.diagon.coordinator.core.access.Action;
 import io.diagon.coordinator.core.cluster.ClusterStateWatcher;
 import io.diagon.coordinator.core.tasks.TaskRegistry;
+import io.diagon.coordinator.http.Parameter;
+import io.diagon.coordinator.http.ParameterSet;
 import io.diagon.coordinator.http.RestEndpoint;
 import io.diagon.coordinator.http.RestMethod;
 import io.diagon.coordinator.http.RestRequest;
 import io.diagon.coordinator.http.RestResponse;
 import io.diagon.coordinator.http.RestRoutes;
+import io.diagon.coordinator.http.TimeoutParameters;
 import io.diagon.dsl.json.Json;
 import io.diagon.dsl.json.RawJson;
 import io.diagon.error.ErrorCode;
@@ -25,7 +28,11 @@ import tools.jackson.core.JsonGenerator;
 /** {@code _tasks}: lists, shows and cancels the tasks of all coordinators. */
 @Component
 final class TaskEndpoint implements RestEndpoint {
-    private static final String SELECTION = "nodes,actions,detailed,parent_task_id,group_by,timeout";
+    private static final Parameter<String> GROUP_BY = Parameter.text("group_by");
+
+    private static final ParameterSet WAIT = ParameterSet.of(TaskRunner.WAIT_FOR_COMPLETION, TimeoutParameters.TIMEOUT);
+    private static final String LIST_ACTION = "cluster:monitor/tasks/lists";
+
     /** A task on another coordinator can only be polled. */
     private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
 
@@ -47,29 +54,36 @@ final class TaskEndpoint implements RestEndpoint {
                 RestMethod.GET,
                 "/_tasks",
                 Action.LIST_TASKS,
-                request -> registry.call("cluster:monitor/tasks/lists", "", json -> {}, task -> {
+                request -> registry.call(LIST_ACTION, "", json -> {}, task -> {
                     task.track(request.memory());
                     return list(request, false);
                 }),
-                SELECTION + ",wait_for_completion");
+                ClusterTasks.SELECTION, GROUP_BY, WAIT);
         routes.on(
                 RestMethod.POST,
                 "/_tasks/_cancel",
                 Action.CANCEL_TASKS,
                 request -> list(request, true),
-                SELECTION + ",wait_for_completion");
-        routes.on(RestMethod.GET, "/_tasks/{task_id}", Action.GET_TASK, this::get, "wait_for_completion,timeout");
+                ClusterTasks.SELECTION, GROUP_BY, WAIT);
+        routes.on(RestMethod.GET, "/_tasks/{task_id}", Action.GET_TASK, this::get, WAIT);
         routes.on(
                 RestMethod.POST,
                 "/_tasks/{task_id}/_cancel",
                 Action.CANCEL_TASKS,
                 this::cancel,
-                "wait_for_completion,nodes");
+                WAIT, Parameter.withoutEffect("nodes", "The id of the task names its node."));
     }
 
     private RestResponse list(RestRequest request, boolean cancels) {
         Map<Node, Map<String, Json>> byNode = tasks.select(request, cancels);
-        return RestResponse.object(json -> write(byNode, request.parameter("group_by", "nodes"), json));
+        long start = System.nanoTime();
+        byNode.values().forEach(own -> own.forEach((id, task) -> {
+            // The list contains its own task, and two lists would wait for each other.
+            if (!task.required("action").asText().equals(LIST_ACTION)) {
+                await(id, request, start);
+            }
+        }));
+        return RestResponse.object(json -> write(byNode, request.get(GROUP_BY, "nodes"), json));
     }
 
     private static void write(Map<Node, Map<String, Json>> byNode, String grouping, JsonGenerator json) {
@@ -138,22 +152,23 @@ final class TaskEndpoint implements RestEndpoint {
         RawJson.write(json, task.toBytes());
     }
 
-    private RestResponse get(RestRequest request) {
-        String id = request.variable("task_id");
-        long end = System.nanoTime()
-                + request.time("timeout", Duration.ofSeconds(30)).toNanos();
-        boolean waits = request.flag("wait_for_completion", false);
-        Json running = tasks.find(id);
-        while (running != null && waits) {
+    /** With {@code wait_for_completion}, waits until the task has ended. */
+    private void await(String id, RestRequest request, long startNanos) {
+        long end = startNanos + TimeoutParameters.nodes(request).toNanos();
+        while (request.get(TaskRunner.WAIT_FOR_COMPLETION, false) && tasks.find(id) != null) {
             if (System.nanoTime() - end >= 0) {
                 throw new SearchException(
                         ErrorCode.RECEIVE_TIMEOUT, "Timed out waiting for completion of [" + id + "]");
             }
             pause();
-            running = tasks.find(id);
         }
-        if (running != null) {
-            Json task = running;
+    }
+
+    private RestResponse get(RestRequest request) {
+        String id = request.variable("task_id");
+        await(id, request, System.nanoTime());
+        Json task = tasks.find(id);
+        if (task != null) {
             return RestResponse.object(json -> {
                 json.writeBooleanProperty("completed", false);
                 json.writeName("task");
@@ -183,6 +198,7 @@ final class TaskEndpoint implements RestEndpoint {
         if (task == null || node == null) {
             throw missing(id);
         }
+        await(id, request, System.nanoTime());
         return RestResponse.object(json -> write(Map.of(node, Map.of(id, task)), "nodes", json));
     }
 

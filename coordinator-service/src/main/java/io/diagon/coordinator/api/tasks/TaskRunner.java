@@ -3,11 +3,14 @@ package io.diagon.coordinator.api.tasks;
 import com.google.protobuf.ByteString;
 import io.diagon.coordinator.core.tasks.Task;
 import io.diagon.coordinator.core.tasks.TaskRegistry;
+import io.diagon.coordinator.http.Parameter;
 import io.diagon.coordinator.http.RestErrors;
 import io.diagon.coordinator.http.RestRequest;
 import io.diagon.coordinator.http.RestResponse;
+import io.diagon.coordinator.http.TimeoutParameters;
 import io.diagon.dsl.json.RawJson;
 import io.diagon.error.GrpcFailures;
+import java.time.Duration;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.springframework.stereotype.Component;
@@ -15,12 +18,23 @@ import org.springframework.stereotype.Component;
 /** Runs a request as a task: while its client waits, or in the background with {@code wait_for_completion=false}. */
 @Component
 public final class TaskRunner {
+    public static final Parameter<Boolean> WAIT_FOR_COMPLETION = Parameter.flag("wait_for_completion");
+
+    public static final Parameter<Duration> EXECUTION_TIMEOUT = Parameter.time("task_execution_timeout");
+
     private final TaskRegistry tasks;
     private final TaskResults results;
 
     TaskRunner(TaskRegistry tasks, TaskResults results) {
         this.tasks = tasks;
         this.results = results;
+    }
+
+    /** How long a task may wait for shards. */
+    public static Duration timeout(RestRequest request) {
+        return request.get(WAIT_FOR_COMPLETION, true)
+                ? TimeoutParameters.nodes(request)
+                : request.get(EXECUTION_TIMEOUT, Duration.ofHours(1));
     }
 
     /**
@@ -33,7 +47,7 @@ public final class TaskRunner {
             String description,
             Task.Status status,
             Function<Task, RestResponse.JsonResponse> work) {
-        if (request.flag("wait_for_completion", true)) {
+        if (request.get(WAIT_FOR_COMPLETION, true)) {
             return tasks.call(action, description, status, work);
         }
         Task started = tasks.start(

@@ -85,6 +85,7 @@ public final class QueryPhase {
                 shard -> planner.refreshCopies(shard, plan.request()),
                 Preference.parse(plan.request().options().preference()).isCustom() ? null : hedging,
                 tracked);
+        fanOut.limitShardsPerNode(plan.request().options().fanOut().shardsPerNode());
         return fanOut.start(plan.shards(), deadline, result -> true).then(done -> {
             boolean stoppedEarly =
                     done.results().stream().anyMatch(result -> result.response().getTimedOut());
@@ -129,6 +130,7 @@ public final class QueryPhase {
                 shard -> planner.refreshCopies(shard, plan.request()),
                 null,
                 tracked);
+        fanOut.limitShardsPerNode(plan.request().options().fanOut().shardsPerNode());
         fanOut.run(plan.shards(), deadline);
         return StatisticsSum.of(fanOut.results());
     }

@@ -5,12 +5,14 @@ import io.diagon.coordinator.core.cluster.PendingResult;
 import io.diagon.coordinator.core.embedding.Embeddings;
 import io.diagon.coordinator.core.search.SearchContexts.Kind;
 import io.diagon.coordinator.core.tasks.SearchTasks;
+import io.diagon.coordinator.core.tasks.Task;
 import io.diagon.dsl.search.SearchBodyParser;
 import io.diagon.protocol.cluster.IndexMetadata;
 import io.diagon.protocol.query.Query;
 import io.diagon.protocol.search.SearchBody;
 import io.diagon.protocol.search.SearchContext;
 import io.diagon.protocol.search.TermStatistics;
+import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Supplier;
@@ -121,10 +123,15 @@ public final class Searches {
     /** Lists the search as a task, by which users can see and cancel it. */
     private SearchRequest asTask(SearchRequest search) {
         Caller caller = search.caller();
-        return caller.isTask()
-                ? search
-                : search.withCancellation(tasks.register(() -> describe(search), caller.memory(), caller.parent())
-                        .cancellation());
+        if (caller.isTask()) {
+            return search;
+        }
+        Task task = tasks.register(() -> describe(search), caller.memory(), caller.parent());
+        Duration limit = search.options().cancelAfter();
+        if (limit != null) {
+            tasks.cancelAfter(limit, task, caller.memory());
+        }
+        return search.withCancellation(task.cancellation());
     }
 
     private static String describe(SearchRequest search) {

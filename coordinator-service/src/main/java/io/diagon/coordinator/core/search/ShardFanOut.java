@@ -41,6 +41,8 @@ import org.jspecify.annotations.Nullable;
  * the first result counts. {@link Hedging} sets the delay and limits the share of such requests. A shard has at most two calls in flight. A node that
  * crashes is late as well, so requests of a kind that has never been late before are hedged only after the time that a crash takes.
  *
+ * <p><b>Shards per node.</b> With {@link #limitShardsPerNode}, further shards of a node wait until a call has ended.
+ *
  * <p><b>Cancellation.</b> A call is cancelled as soon as other calls have delivered the results of all of its shards.
  *
  * <p><b>Deadline.</b> Shards without a result at the deadline fail with {@link ErrorCode#RECEIVE_TIMEOUT}. The results of the other shards are kept.
@@ -104,6 +106,8 @@ final class ShardFanOut<R> {
     /** Shards that the response being read contains. */
     private final Set<Integer> reported = new HashSet<>();
 
+    private final List<ShardAttempts> waitingForNode = new ArrayList<>();
+    private int shardsPerNode = FanOutOptions.ALL_SHARDS;
     private boolean timedOut;
 
     /**
@@ -122,6 +126,11 @@ final class ShardFanOut<R> {
         this.refreshCopies = refreshCopies;
         this.hedging = hedging;
         this.tracked = tracked;
+    }
+
+    /** Lets each node work on at most this many shards at once. Must be called before the start. */
+    void limitShardsPerNode(int limit) {
+        shardsPerNode = limit;
     }
 
     /** Whether a response takes too long to process on an event loop, or has failed shards, which have to be retried. */
@@ -304,6 +313,9 @@ final class ShardFanOut<R> {
                 group.shards().forEach(shard -> waitingForProbe.add(attempts(shard)));
                 continue;
             }
+            if (shardsPerNode != FanOutOptions.ALL_SHARDS && !fitToLimit(group, hedges)) {
+                continue;
+            }
             group.shards().forEach(shard -> attempts(shard).onSent());
             long hedgeDelayNanos = hedges || hedging == null
                     ? Hedging.NEVER
@@ -315,6 +327,22 @@ final class ShardFanOut<R> {
             }
             responses.add(sent, sent.call.response());
         }
+    }
+
+    /** Takes the shards out of the group that exceed the limit of its node. They wait, unless they are hedges. Returns whether a shard is left. */
+    private boolean fitToLimit(NodeGroup group, boolean hedges) {
+        int running = inFlight.stream()
+                .filter(each -> each.group.node().getId().equals(group.node().getId()))
+                .mapToInt(each -> each.group.shards().size())
+                .sum();
+        List<PlannedShard> shards = group.shards();
+        List<PlannedShard> excess = shards.subList(Math.min(shards.size(), shardsPerNode - running), shards.size());
+        if (!hedges && !excess.isEmpty()) {
+            excess.forEach(shard -> waitingForNode.add(attempts(shard)));
+            responses.wakeOnEveryResponse();
+        }
+        excess.clear();
+        return !shards.isEmpty();
     }
 
     private NodeCall<NodeResponse> call(NodeGroup group) {
@@ -430,6 +458,10 @@ final class ShardFanOut<R> {
             }
         }
         inFlight.removeIf(this::cancelIfNotNeeded);
+        if (!waitingForNode.isEmpty()) {
+            toSend.addAll(waitingForNode);
+            waitingForNode.clear();
+        }
     }
 
     private boolean cancelIfNotNeeded(InFlightCall call) {

@@ -5,8 +5,9 @@ import io.diagon.cluster.ClusterState;
 import io.diagon.memory.RequestMemory;
 import io.diagon.protocol.node.SearchStats;
 import io.diagon.settings.BackpressureSettings;
-import java.util.concurrent.Executors;
-import java.util.concurrent.ScheduledExecutorService;
+import java.time.Duration;
+import java.util.concurrent.ScheduledFuture;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -20,11 +21,13 @@ public final class SearchTasks implements AutoCloseable {
 
     private final TaskRegistry tasks;
     private final SearchBackpressure backpressure;
-    private final ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor(
+    private final ScheduledThreadPoolExecutor timer = new ScheduledThreadPoolExecutor(
+            1,
             Thread.ofPlatform().name("diagon-backpressure").daemon().factory());
 
     public SearchTasks(TaskRegistry tasks, Supplier<ClusterState> state) {
         this.tasks = tasks;
+        timer.setRemoveOnCancelPolicy(true);
         this.backpressure = new SearchBackpressure(
                 BackpressureSettings.SEARCH_TASK,
                 () -> state.get().settings(),
@@ -57,6 +60,13 @@ public final class SearchTasks implements AutoCloseable {
             backpressure.onCompleted();
         });
         return task;
+    }
+
+    /** Cancels a search unless it is answered in time, which closes its memory. */
+    public void cancelAfter(Duration limit, Task search, RequestMemory memory) {
+        ScheduledFuture<?> cancellation =
+                timer.schedule(search.cancellation()::cancel, limit.toNanos(), TimeUnit.NANOSECONDS);
+        memory.onClose(() -> cancellation.cancel(false));
     }
 
     /** Lists the request for a further page of a scroll as a task until it is answered. */

@@ -16,7 +16,10 @@ import io.diagon.coordinator.core.cluster.PendingResult;
 import io.diagon.coordinator.core.cluster.ReplicaSelector;
 import io.diagon.coordinator.core.cluster.RequestFingerprint;
 import io.diagon.coordinator.core.cluster.TrackedRequest;
+import io.diagon.coordinator.core.index.IndexOptions;
 import io.diagon.coordinator.core.search.FakeSearchNode.Behaviour;
+import io.diagon.coordinator.core.tasks.SearchTasks;
+import io.diagon.coordinator.core.tasks.TaskRegistry;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.memory.RequestBreaker;
@@ -39,6 +42,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -88,13 +92,17 @@ class QueryPhaseTest {
     }
 
     private static SearchRequest request(String preference) {
+        return request(SearchOptions.DEFAULT.withPreference(preference));
+    }
+
+    private static SearchRequest request(SearchOptions options) {
         return new SearchRequest(
                 Caller.of(Access.UNRESTRICTED, RequestBreaker.unlimited().open(), ByteString.EMPTY),
                 List.of(new SearchRequest.Target(INDEX, List.of(), Set.of())),
                 SearchBody.newBuilder()
                         .setShard(ShardSearchRequest.newBuilder().setSize(10))
                         .build(),
-                SearchOptions.DEFAULT.withPreference(preference));
+                options);
     }
 
     private NodeClient client() {
@@ -233,6 +241,41 @@ class QueryPhaseTest {
         QueryPhase.Results results = pending.finish();
         assertThat(results.failures()).hasSize(2).allMatch(failure -> failure.code() == ErrorCode.TASK_CANCELLED);
         assertThat(results.timedOut()).isFalse();
+    }
+
+    private static SearchRequest onPrimaries(int shardsPerNode, @Nullable Duration cancelAfter) {
+        FanOutOptions fanOut = new FanOutOptions(128, 512, shardsPerNode);
+        return request(new SearchOptions(
+                IndexOptions.SEARCH, Set.of(), "_primary", false, true, null, fanOut, PipelineChoice.NONE, cancelAfter));
+    }
+
+    @Test
+    void aNodeGetsItsNextShardOnlyWhenItHasAnswered() {
+        node("a").behaviour = Behaviour.HANG;
+        SearchRequest hanging = onPrimaries(1, null);
+        var _ = service(() -> current).start(hanging);
+        assertThat(node("a").queries).map(query -> query.getTargetsCount()).containsExactly(1);
+        hanging.cancellation().cancel();
+
+        node("a").behaviour = Behaviour.ANSWER;
+        node("a").queries.clear();
+        SearchResponse response =
+                service(() -> current).start(onPrimaries(1, null)).finish();
+
+        assertThat(node("a").queries).map(query -> query.getTargetsCount()).containsExactly(1, 1);
+        assertThat(response.hits().hits()).hasSize(2);
+    }
+
+    @Test
+    void aSearchIsCancelledAfterItsTimeInterval() {
+        node("a").behaviour = Behaviour.HANG;
+        try (SearchTasks tasks = new SearchTasks(new TaskRegistry("own"), () -> current)) {
+            Searches searches = new Searches(() -> current, null, null, null, service(() -> current), null, null, tasks);
+
+            assertThatExceptionOfType(SearchPhaseException.class)
+                    .isThrownBy(() -> searches.start(onPrimaries(2, Duration.ofMillis(1))).finish())
+                    .matches(failed -> failed.failures().getFirst().code() == ErrorCode.TASK_CANCELLED);
+        }
     }
 
     @Test

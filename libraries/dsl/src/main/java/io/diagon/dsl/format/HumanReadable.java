@@ -2,7 +2,9 @@ package io.diagon.dsl.format;
 
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
+import java.time.Duration;
 import java.util.Locale;
+import java.util.concurrent.TimeUnit;
 
 /** Formats byte sizes and durations for people, such as {@code 1.2mb} and {@code 1.5s}. */
 public final class HumanReadable {
@@ -48,6 +50,21 @@ public final class HumanReadable {
             unit++;
         }
         return oneDecimal(value) + TIME_UNITS[unit];
+    }
+
+    /** @param unit the unit of the parameter {@code time}, in which the duration is a whole number; any other text: the most readable unit */
+    public static String duration(long millis, String unit) {
+        Duration duration = Duration.ofMillis(millis);
+        return switch (unit) {
+            case "nanos" -> Long.toString(TimeUnit.NANOSECONDS.convert(duration));
+            case "micros" -> Long.toString(TimeUnit.MICROSECONDS.convert(duration));
+            case "ms" -> Long.toString(millis);
+            case "s" -> Long.toString(duration.toSeconds());
+            case "m" -> Long.toString(duration.toMinutes());
+            case "h" -> Long.toString(duration.toHours());
+            case "d" -> Long.toString(duration.toDays());
+            default -> duration(millis);
+        };
     }
 
     private static String oneDecimal(double value) {

@@ -57,7 +57,7 @@ public final class QueryStringQueries {
     }
 
     /** Parses the URL parameter {@code q} with its options {@code df}, {@code default_operator}, {@code analyzer} and {@code lenient}. */
-    public static Query parseUrl(Map<String, String> parameters, QueryContext context) {
+    public static Query parseUrl(String query, Map<String, String> parameters, QueryContext context) {
         QueryStringOptions options = new QueryStringOptions(context.lenientQueryStrings());
         parameters.forEach((name, value) -> {
             switch (name) {
@@ -67,7 +67,7 @@ public final class QueryStringQueries {
                 default -> {}
             }
         });
-        return parse(Json.scalar(Json.Kind.STRING, parameters.getOrDefault("q", "")), options, context);
+        return parse(Json.scalar(Json.Kind.STRING, query), options, context);
     }
 
     private static Query parse(Json text, QueryStringOptions options, QueryContext context) {

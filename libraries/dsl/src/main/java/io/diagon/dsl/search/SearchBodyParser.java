@@ -235,7 +235,7 @@ public final class SearchBodyParser {
         return Queries.slice(slice.getId(), slice.getMax());
     }
 
-    static int from(Json value) {
+    public static int from(Json value) {
         int from = value.asInt();
         if (from < 0) {
             throw value.error(ErrorCode.ILLEGAL_ARGUMENT, "[from] parameter cannot be negative, found [" + from + "]");
@@ -243,7 +243,7 @@ public final class SearchBodyParser {
         return from;
     }
 
-    static int size(Json value) {
+    public static int size(Json value) {
         int size = value.asInt();
         if (size < 0) {
             throw value.error(ErrorCode.ILLEGAL_ARGUMENT, "[size] parameter cannot be negative, found [" + size + "]");
@@ -305,7 +305,7 @@ public final class SearchBodyParser {
     }
 
     /** A request with {@code stored_fields} returns {@code _source} only if they list it, or if the request asks for it otherwise. */
-    static void storedFields(List<String> names, SearchBody.Builder body) {
+    public static void storedFields(List<String> names, SearchBody.Builder body) {
         boolean none = names.contains("_none_");
         if (none && names.size() > 1) {
             throw new SearchException(ErrorCode.ILLEGAL_ARGUMENT, "cannot combine _none_ with other fields");
@@ -337,7 +337,7 @@ public final class SearchBodyParser {
         }
     }
 
-    static void setSourceFilter(SearchBody.Builder body, List<String> includes, List<String> excludes) {
+    public static void setSourceFilter(SearchBody.Builder body, List<String> includes, List<String> excludes) {
         body.getFetchBuilder().setSource(true);
         body.setSource(SourceFilter.newBuilder().addAllIncludes(includes).addAllExcludes(excludes));
     }

@@ -17,7 +17,7 @@ import java.util.Locale;
 import java.util.Map;
 
 /** Parses {@code sort}, in the body and in the URL. */
-final class SortParser {
+public final class SortParser {
     private SortParser() {}
 
     /** Returns an empty list if hits are sorted by descending score only, the default of the shards. */
@@ -46,7 +46,7 @@ final class SortParser {
     }
 
     /** Parses the form of the URL: {@code field:desc,other}. */
-    static List<SortField> parse(String parameter) {
+    public static List<SortField> parse(String parameter) {
         List<SortField> fields = new ArrayList<>();
         for (String part : parameter.split(",", -1)) {
             int colon = part.lastIndexOf(':');

@@ -1,0 +1,113 @@
+package io.diagon.coordinator.api.search;
+
+import io.diagon.coordinator.http.Parameter;
+import io.diagon.coordinator.http.ParameterSet;
+import io.diagon.coordinator.http.ParameterValues;
+import io.diagon.coordinator.http.QueryStringParameters;
+import io.diagon.coordinator.http.TimeoutParameters;
+import io.diagon.dsl.QueryContext;
+import io.diagon.dsl.QueryParameters;
+import io.diagon.dsl.json.Json;
+import io.diagon.dsl.search.SearchBodyParser;
+import io.diagon.dsl.search.SortParser;
+import io.diagon.protocol.search.FieldAndFormat;
+import io.diagon.protocol.search.SearchBody;
+import java.util.List;
+
+/** The URL parameters of a search that override members of its body. */
+final class SearchUrl {
+    static final Parameter<Integer> TERMINATE_AFTER = Parameter.integer("terminate_after");
+    static final Parameter<Boolean> EXPLAIN = Parameter.flag("explain");
+    private static final Parameter<Integer> FROM = Parameter.integer("from");
+    private static final Parameter<Integer> SIZE = Parameter.integer("size");
+    private static final Parameter<String> SORT = Parameter.text("sort");
+    private static final Parameter<List<String>> STORED_FIELDS = Parameter.list("stored_fields");
+    private static final Parameter<List<String>> DOCVALUE_FIELDS = Parameter.list("docvalue_fields");
+    private static final Parameter<List<String>> STATS = Parameter.list("stats");
+    private static final Parameter<Boolean> TRACK_SCORES = Parameter.flag("track_scores");
+    private static final Parameter<Boolean> VERSION = Parameter.flag("version");
+    private static final Parameter<Boolean> SEQ_NO_PRIMARY_TERM = Parameter.flag("seq_no_primary_term");
+    private static final Parameter<Boolean> NAMED_QUERIES_SCORE = Parameter.flag("include_named_queries_score");
+    private static final Parameter<List<String>> SOURCE = Parameter.list("_source");
+    private static final Parameter<List<String>> SOURCE_INCLUDES = Parameter.list("_source_includes");
+    private static final Parameter<List<String>> SOURCE_EXCLUDES = Parameter.list("_source_excludes");
+
+    /** Stands for {@code track_total_hits=false}, which is not the same as a limit of 0. */
+    private static final int NO_TOTAL = Integer.MIN_VALUE;
+
+    private static final Parameter<Integer> TRACK_TOTAL_HITS =
+            Parameter.integer("track_total_hits").or("true", -1).or("", -1).or("false", NO_TOTAL);
+
+    static final ParameterSet SOURCE_FILTER = ParameterSet.of(SOURCE, SOURCE_INCLUDES, SOURCE_EXCLUDES);
+
+    static final ParameterSet ALL = ParameterSet.of(
+            QueryStringParameters.ALL,
+            SOURCE_FILTER,
+            FROM,
+            SIZE,
+            SORT,
+            STORED_FIELDS,
+            DOCVALUE_FIELDS,
+            STATS,
+            TRACK_SCORES,
+            TRACK_TOTAL_HITS,
+            TimeoutParameters.TIMEOUT,
+            TERMINATE_AFTER,
+            VERSION,
+            SEQ_NO_PRIMARY_TERM,
+            EXPLAIN,
+            NAMED_QUERIES_SCORE);
+
+    private SearchUrl() {}
+
+    static void apply(ParameterValues url, SearchBody.Builder body, QueryContext context) {
+        QueryStringParameters.parse(url, context)
+                .ifPresent(query -> body.getShardBuilder().setQuery(query));
+        url.find(FROM).ifPresent(from -> body.setFrom(SearchBodyParser.from(json(from))));
+        url.find(SIZE).ifPresent(size -> body.getShardBuilder().setSize(SearchBodyParser.size(json(size))));
+        url.find(SORT).ifPresent(sort -> body.getShardBuilder().clearSort().addAllSort(SortParser.parse(sort)));
+        url.find(STATS).ifPresent(groups -> body.clearStatsGroups().addAllStatsGroups(groups));
+        url.find(TRACK_SCORES).ifPresent(isOn -> body.getShardBuilder().setTrackScores(isOn));
+        url.find(TRACK_TOTAL_HITS).ifPresent(limit -> {
+            SearchBodyParser.trackTotalHits(limit == NO_TOTAL ? 0 : limit, body);
+            body.setReturnTotalHits(limit != NO_TOTAL);
+        });
+        url.find(TimeoutParameters.TIMEOUT).ifPresent(timeout -> body.setTimeoutMillis(timeout.toMillis()));
+        url.find(TERMINATE_AFTER).ifPresent(hits -> body.getShardBuilder()
+                .setTerminateAfter(QueryParameters.nonNegative(json(hits), "terminateAfter")));
+        applyToFetch(url, body);
+        applyToSource(url, body);
+    }
+
+    private static void applyToFetch(ParameterValues url, SearchBody.Builder body) {
+        url.find(STORED_FIELDS).ifPresent(names -> SearchBodyParser.storedFields(names, body));
+        for (String field : url.list(DOCVALUE_FIELDS)) {
+            body.getFetchBuilder().addDocvalueFields(FieldAndFormat.newBuilder().setField(field));
+        }
+        url.find(VERSION).ifPresent(isOn -> body.getFetchBuilder().setVersion(isOn));
+        url.find(SEQ_NO_PRIMARY_TERM).ifPresent(isOn -> body.getFetchBuilder().setSeqNoAndPrimaryTerm(isOn));
+        url.find(EXPLAIN).ifPresent(isOn -> body.getFetchBuilder().setExplain(isOn));
+        url.find(NAMED_QUERIES_SCORE).ifPresent(isOn -> body.getFetchBuilder().setNamedQueryScores(isOn));
+    }
+
+    private static void applyToSource(ParameterValues url, SearchBody.Builder body) {
+        List<String> includes = url.list(SOURCE_INCLUDES);
+        List<String> excludes = url.list(SOURCE_EXCLUDES);
+        if (url.has(SOURCE)) {
+            List<String> source = url.list(SOURCE);
+            boolean isOff = source.equals(List.of("false"));
+            if (isOff || source.isEmpty() || source.equals(List.of("true"))) {
+                body.getFetchBuilder().setSource(!isOff);
+            } else {
+                includes = source;
+            }
+        }
+        if (!includes.isEmpty() || !excludes.isEmpty()) {
+            SearchBodyParser.setSourceFilter(body, includes, excludes);
+        }
+    }
+
+    private static Json json(int number) {
+        return Json.scalar(Json.Kind.INTEGER, Integer.toString(number));
+    }
+}

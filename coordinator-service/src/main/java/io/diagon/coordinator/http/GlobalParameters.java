@@ -1,0 +1,25 @@
+package io.diagon.coordinator.http;
+
+import java.util.List;
+
+/** The URL parameters that every route accepts. */
+public final class GlobalParameters {
+    public static final Parameter<String> FORMAT = Parameter.text("format");
+    public static final Parameter<Boolean> HUMAN = Parameter.flag("human");
+    static final Parameter<Boolean> PRETTY = Parameter.flag("pretty");
+    static final Parameter<List<String>> FILTER_PATH = Parameter.list("filter_path");
+
+    /** The body, for clients that can not send one. */
+    static final Parameter<String> SOURCE = Parameter.text("source");
+
+    public static final ParameterSet ALL = ParameterSet.of(
+            FORMAT,
+            HUMAN,
+            PRETTY,
+            FILTER_PATH,
+            SOURCE,
+            Parameter.withoutEffect("error_trace", "Errors have no stack traces."),
+            Parameter.withoutEffect("source_content_type", "The parameter `source` is always JSON."));
+
+    private GlobalParameters() {}
+}

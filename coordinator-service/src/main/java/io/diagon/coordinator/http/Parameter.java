@@ -1,0 +1,120 @@
+package io.diagon.coordinator.http;
+
+import io.diagon.error.ErrorCode;
+import io.diagon.error.SearchException;
+import io.diagon.settings.TimeValues;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The declaration of a URL parameter. A route rejects the parameters that it does not list. Its handler reads each of the others with
+ * {@link RestRequest#get}, unless it is declared {@link #withoutEffect}. {@code ParameterDeclarationsTest} checks this, and finds declarations only in static fields.
+ *
+ * @param <T> the type of its value
+ */
+public final class Parameter<T> implements ParameterSet {
+    private final String name;
+    private final Function<String, T> parser;
+    private final @Nullable String whyNoEffect;
+
+    private Parameter(String name, Function<String, T> parser, @Nullable String whyNoEffect) {
+        this.name = name;
+        this.parser = parser;
+        this.whyNoEffect = whyNoEffect;
+    }
+
+    /** @param parser throws a {@link SearchException} for a bad value */
+    public static <T> Parameter<T> of(String name, Function<String, T> parser) {
+        return new Parameter<>(name, parser, null);
+    }
+
+    public static Parameter<String> text(String name) {
+        return of(name, text -> text);
+    }
+
+    /** A boolean. It is true if it has no value. */
+    public static Parameter<Boolean> flag(String name) {
+        return of(name, text -> switch (text) {
+            case "", "true" -> true;
+            case "false" -> false;
+            default ->
+                throw new SearchException(
+                        ErrorCode.ILLEGAL_ARGUMENT,
+                        "Failed to parse value [" + text + "] as only [true] or [false] are allowed.");
+        });
+    }
+
+    public static Parameter<Long> number(String name) {
+        return numeric(name, Long::valueOf);
+    }
+
+    public static Parameter<Integer> integer(String name) {
+        return numeric(name, Integer::valueOf);
+    }
+
+    private static <T> Parameter<T> numeric(String name, Function<String, T> parser) {
+        return of(name, text -> {
+            try {
+                return parser.apply(text);
+            } catch (NumberFormatException malformed) {
+                throw new SearchException(
+                        ErrorCode.ILLEGAL_ARGUMENT,
+                        "Failed to parse int parameter [" + name + "] with value [" + text + "]");
+            }
+        });
+    }
+
+    /** A duration in whole milliseconds; -1 ms for {@code -1}. */
+    public static Parameter<Duration> time(String name) {
+        return of(name, text -> Duration.ofMillis(TimeValues.millis(text, name)));
+    }
+
+    /** Elements that are separated by commas. */
+    public static Parameter<List<String>> list(String name) {
+        return of(name, Parameter::split);
+    }
+
+    static List<String> split(String text) {
+        return text.isEmpty() ? List.of() : List.of(text.split(",", -1));
+    }
+
+    /**
+     * A parameter that OpenSearch accepts and that changes nothing here. Any value is accepted.
+     *
+     * @param reason a sentence for {@code docs/reference/parameters.md}
+     */
+    public static Parameter<Void> withoutEffect(String name, String reason) {
+        return new Parameter<>(
+                name,
+                _ -> {
+                    throw new IllegalStateException("the parameter has no effect [" + name + "]");
+                },
+                reason);
+    }
+
+    /** The same parameter with one more value, such as {@code all} beside numbers. */
+    public Parameter<T> or(String word, T value) {
+        return of(name, text -> text.equals(word) ? value : parse(text));
+    }
+
+    public String name() {
+        return name;
+    }
+
+    /** The reason of a parameter {@link #withoutEffect}. */
+    public Optional<String> whyNoEffect() {
+        return Optional.ofNullable(whyNoEffect);
+    }
+
+    T parse(String text) {
+        return parser.apply(text);
+    }
+
+    @Override
+    public List<Parameter<?>> parameters() {
+        return List.of(this);
+    }
+}

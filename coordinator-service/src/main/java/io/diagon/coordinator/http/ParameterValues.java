@@ -1,0 +1,47 @@
+package io.diagon.coordinator.http;
+
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/** The URL parameters and path variables of a request. Only its {@link Parameter declaration} gives the value of a URL parameter. */
+public final class ParameterValues {
+    private final Map<String, String> texts;
+
+    ParameterValues(Map<String, String> texts) {
+        this.texts = texts;
+    }
+
+    public <T> T get(Parameter<T> parameter, T otherwise) {
+        String text = texts.get(parameter.name());
+        return text == null ? otherwise : parameter.parse(text);
+    }
+
+    public <T> Optional<T> find(Parameter<T> parameter) {
+        String text = texts.get(parameter.name());
+        return text == null ? Optional.empty() : Optional.of(parameter.parse(text));
+    }
+
+    public boolean has(Parameter<?> parameter) {
+        return texts.containsKey(parameter.name());
+    }
+
+    /** The elements of a parameter; empty if it is missing. */
+    public List<String> list(Parameter<List<String>> parameter) {
+        return get(parameter, List.of());
+    }
+
+    /** The values for a part of a request that has parameters of its own, such as a search in {@code _msearch}. */
+    public ParameterValues with(Map<String, String> own) {
+        Map<String, String> all = new HashMap<>(texts);
+        all.putAll(own);
+        return new ParameterValues(all);
+    }
+
+    @Nullable
+    String variable(String name) {
+        return texts.get(name);
+    }
+}

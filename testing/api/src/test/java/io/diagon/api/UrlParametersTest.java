@@ -1,0 +1,128 @@
+package io.diagon.api;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import org.junit.jupiter.api.Test;
+import tools.jackson.databind.JsonNode;
+
+/** URL parameters that change what a request does. */
+class UrlParametersTest extends SharedClusterTest {
+    private static final String FIELD = "{\"properties\": {\"added\": {\"type\": \"long\"}}}";
+
+    @Test
+    void writeIndexOnlyChangesTheMappingOfOneIndex() throws Exception {
+        send("PUT", "/rolled-1", "{\"aliases\": {\"rolled\": {}, \"read\": {}}}");
+        send("PUT", "/rolled-2", "{\"aliases\": {\"rolled\": {\"is_write_index\": true}, \"read\": {}}}");
+
+        send("PUT", "/rolled/_mapping?write_index_only=true", FIELD);
+
+        assertThat(send("GET", "/rolled-1/_mapping", "")).doesNotContain("added");
+        assertThat(send("GET", "/rolled-2/_mapping", "")).contains("added");
+        assertBadRequest("PUT", "/read/_mapping?write_index_only", FIELD, "no write index is defined for alias [read]");
+        assertBadRequest("PUT", "/rolled-*/_mapping?write_index_only", FIELD, "did not point to a single write-index");
+    }
+
+    @Test
+    void theClusterStateWaitsForAVersion() throws Exception {
+        String path = "/_cluster/state/version?wait_for_metadata_version=";
+        long next = json("GET", "/_cluster/state/version", "").path("version").asLong() + 1;
+        JsonNode late = json("GET", path + Long.MAX_VALUE + "&wait_for_timeout=1ms", "");
+        assertThat(late.propertyNames()).containsExactly("wait_for_timed_out", "cluster_name");
+        assertThat(late.path("wait_for_timed_out").asBoolean()).isTrue();
+
+        send("PUT", "/versioned", "");
+
+        JsonNode reached = json("GET", path + next, "");
+        assertThat(reached.path("wait_for_timed_out").asBoolean(true)).isFalse();
+        assertThat(reached.path("version").asLong()).isGreaterThanOrEqualTo(next);
+        assertBadRequest("GET", path + 0, "", "provided waitForMetadataVersion should be >= 1, but instead is [0]");
+    }
+
+    @Test
+    void aPatternDeletesOnlyTheIndicesThatItExpandsTo() throws Exception {
+        send("PUT", "/doomed-open", "");
+        send("PUT", "/doomed-closed", "");
+        send("PUT", "/doomed-hidden", "{\"settings\": {\"hidden\": true}}");
+        send("POST", "/doomed-closed/_close", "");
+        String left = "/_cat/indices/doomed-*?expand_wildcards=all&h=index&s=index";
+
+        send("DELETE", "/doomed-*?expand_wildcards=open", "");
+        assertThat(send("GET", left, "").lines()).containsExactly("doomed-closed", "doomed-hidden");
+        send("DELETE", "/doomed-*", "");
+        assertThat(send("GET", left, "").lines()).containsExactly("doomed-hidden");
+        send("DELETE", "/doomed-*?expand_wildcards=all", "");
+        assertThat(send("GET", left, "")).isEmpty();
+    }
+
+    @Test
+    void closedIndicesHaveStatisticsAndOpenWithTheirCopies() throws Exception {
+        send("PUT", "/reopened", "{\"settings\": {\"number_of_replicas\": 9}}");
+        send("POST", "/reopened/_close", "");
+
+        assertBadRequest("GET", "/reopened/_stats", "", "index_closed_exception");
+        assertThat(send("GET", "/reopened/_stats?forbid_closed_indices=false", "")).contains("reopened");
+        assertThat(send("POST", "/reopened/_open?wait_for_active_shards=all&timeout=1ms", ""))
+                .contains("\"shards_acknowledged\":false");
+        assertThat(send("POST", "/reopened/_open?wait_for_active_shards=1", ""))
+                .contains("\"shards_acknowledged\":true");
+    }
+
+    @Test
+    void aForceMergeFlushesByDefault() throws Exception {
+        fill("merged", 0, 3);
+        String flushes = "/_all/primaries/flush/total";
+        int before = json("GET", "/merged/_stats", "").at(flushes).asInt();
+
+        send("POST", "/merged/_forcemerge", "");
+
+        assertThat(json("GET", "/merged/_stats", "").at(flushes).asInt()).isGreaterThan(before);
+    }
+
+    @Test
+    void searchesTakeTheirGroupsAndLimitsFromTheUrl() throws Exception {
+        send("PUT", "/limited", "{\"settings\": {\"number_of_shards\": 3}}");
+        fill("limited", 0, 9);
+
+        assertThat(send("GET", "/limited/_search?stats=a&max_concurrent_shard_requests=1&cancel_after_time_interval=1h", ""))
+                .contains("\"value\":9");
+        assertThat(json("GET", "/limited/_stats?groups=a", "").at("/_all/total/search/groups/a/query_total").asInt())
+                .isEqualTo(3);
+        assertBadRequest(
+                "GET", "/limited/_search?max_concurrent_shard_requests=0", "", "maxConcurrentShardRequests must be >= 1");
+        assertBadRequest("GET", "/limited/_search?cancel_after_time_interval=5", "", "unit is missing");
+    }
+
+    @Test
+    void tasksAreListedWhenTheyHaveEnded() throws Exception {
+        fill("slow", 0, 2);
+        String task = json("POST", "/slow/_update_by_query?scroll_size=1&requests_per_second=0.001&wait_for_completion=false", "")
+                .path("task")
+                .asString();
+
+        assertThatThrownBy(() -> send("GET", "/_tasks?actions=*byquery&wait_for_completion&timeout=1ms", ""))
+                .hasMessageContaining("Timed out waiting for completion of [" + task + "]");
+        send("POST", "/_tasks/" + task + "/_cancel?wait_for_completion", "");
+
+        assertThat(send("GET", "/_tasks/" + task, "")).contains("\"completed\":true");
+    }
+
+    @Test
+    void responsesHaveTheRequestedParts() throws Exception {
+        fill("shown", 0, 1);
+
+        assertThat(json("GET", "/shown?include_defaults", "").at("/shown/defaults/index")).isNotEmpty();
+        assertThat(send("GET", "/_cat/indices/shown?h=ss&pri&v&bytes=pb", ""))
+                .isEqualToIgnoringWhitespace("ss pri.ss 0 0");
+        assertThat(send("GET", "/_cat/recovery/shown?h=time&time=d", "")).isEqualToIgnoringWhitespace("0");
+        assertThat(json("GET", "/_cluster/health?wait_for_events=languid", "").path("number_of_pending_tasks").asInt())
+                .isNotNegative();
+    }
+
+    @Test
+    void contradictingAndRemovedParametersAreRejected() {
+        assertBadRequest("PUT", "/rejected/_create/1?op_type=index", "{}", "opType must be 'create', found: [index]");
+        assertBadRequest("GET", "/_cluster/health?wait_for_relocating_shards=0", "", "has been removed");
+        assertBadRequest("GET", "/_mapping?write_index_only", "", "unrecognized parameter: [write_index_only]");
+    }
+}
