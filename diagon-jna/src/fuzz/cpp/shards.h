@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "index/shard.h"
+#include "query/percolate/needed_terms.h"
 
 namespace diagon::fuzz {
 
@@ -166,7 +167,7 @@ class TemporaryShard {
       operation.set_source(source(i));
       *operation.add_percolator_queries() = any_stored_query(i);
     }
-    shard_->write(batch);
+    shard_->write(batch, index_percolator_query);
     shard_->refresh();
   }
   void remove(unsigned from, unsigned to) {
@@ -177,7 +178,7 @@ class TemporaryShard {
       operation.set_id(std::to_string(i));
       operation.set_type(v1::WriteOperation::DELETE);
     }
-    shard_->write(batch);
+    shard_->write(batch, index_percolator_query);
     shard_->refresh();
   }
 

@@ -17,6 +17,7 @@
 #include "index/combine.h"
 #include "index/schema.h"
 #include "index/shard.h"
+#include "query/percolate/needed_terms.h"
 #include "script/script.h"
 #include "script/script_call.h"
 #include "search/search.h"
@@ -217,7 +218,10 @@ int32_t diagon_shard_apply_analysis(diagon_shard shard, const uint8_t* analysis,
 
 int32_t diagon_shard_write(diagon_shard shard, const uint8_t* batch, int64_t batch_length,
                            diagon_buffer* out) noexcept {
-  return guarded([&] { write_response(shards().get(shard)->write(decode<WriteBatch>(batch, batch_length)), out); });
+  return guarded([&] {
+    write_response(shards().get(shard)->write(decode<WriteBatch>(batch, batch_length), diagon::index_percolator_query),
+                   out);
+  });
 }
 
 int32_t diagon_shard_get(diagon_shard shard, const uint8_t* request, int64_t request_length,

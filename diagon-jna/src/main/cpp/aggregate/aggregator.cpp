@@ -17,8 +17,9 @@ constexpr uint64_t kAnswerBytes = 256;
 
 }  // namespace
 
-ShardAggregator::ShardAggregator(const Aggregations& aggregations, const QueryContext& context)
-    : context_{context, &buckets_, &context}, aggregators_(aggregations, context_) {}
+ShardAggregator::ShardAggregator(const Aggregations& aggregations, const QueryContext& context,
+                                 AggregatorFactory make_top_hits)
+    : context_{context, &buckets_, &context, make_top_hits}, aggregators_(aggregations, context_) {}
 
 bool ShardAggregator::collect_segment(size_t segment) {
   aggregators_.begin_segment(segment);
@@ -80,7 +81,7 @@ static std::unique_ptr<Aggregator> make_any(const v1::Aggregation& a, const Aggr
     case v1::Aggregation::kCardinality: return make_cardinality(a.cardinality(), context);
     case v1::Aggregation::kNested: return make_nested(a, context);
     case v1::Aggregation::kSampler: return make_sampler(a, context);
-    case v1::Aggregation::kTopHits: return make_top_hits(a, context);
+    case v1::Aggregation::kTopHits: return context.make_top_hits(a, context);
     case v1::Aggregation::kScriptedMetric: return make_scripted_metric(a.scripted_metric(), context);
     case v1::Aggregation::kJoin: return make_join(a, context);
     case v1::Aggregation::kGeoBounds: return make_geo_bounds(a.geo_bounds().source(), context);

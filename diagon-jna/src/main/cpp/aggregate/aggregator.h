@@ -46,12 +46,18 @@ class ValueWindow {
   std::array<uint64_t, kBatch / 64> words_;
 };
 
+class Aggregator;
+struct AggregationContext;
+using AggregatorFactory = std::unique_ptr<Aggregator> (*)(const v1::Aggregation&, const AggregationContext&);
+
 // Shared by all aggregations of a request.
 struct AggregationContext : QueryContext {
   // The number of buckets in the response so far.
   uint64_t* buckets;
   // That of the hits, whose documents may be around those of the snapshot.
   const QueryContext* hits;
+  // top_hits sorts and fetches hits as a search does, so the search provides it.
+  AggregatorFactory make_top_hits;
   // The documents are parents or children of the hits, so they have no scores.
   bool joined = false;
   // There are no documents, because the shard lacks the path or type of a parent aggregation.
@@ -163,7 +169,6 @@ std::unique_ptr<Aggregator> make_nested(const v1::Aggregation& aggregation, cons
 // One bucket without documents.
 std::unique_ptr<Aggregator> make_empty(const v1::Aggregation& aggregation, const AggregationContext& context);
 std::unique_ptr<Aggregator> make_sampler(const v1::Aggregation& aggregation, const AggregationContext& context);
-std::unique_ptr<Aggregator> make_top_hits(const v1::Aggregation& aggregation, const AggregationContext& context);
 std::unique_ptr<Aggregator> make_scripted_metric(const v1::Script& script, const AggregationContext& context);
 std::unique_ptr<Aggregator> make_with_script_fields(const v1::Aggregation& aggregation,
                                                     const AggregationContext& context);
@@ -193,7 +198,7 @@ std::unique_ptr<Aggregator> make_cardinality(const v1::CardinalityAggregation& a
 // Runs all aggregations of a request on one shard.
 class ShardAggregator {
  public:
-  ShardAggregator(const Aggregations& aggregations, const QueryContext& context);
+  ShardAggregator(const Aggregations& aggregations, const QueryContext& context, AggregatorFactory make_top_hits);
   ShardAggregator(const ShardAggregator&) = delete;
 
   void begin_segment(size_t segment) { aggregators_.begin_segment(segment); }

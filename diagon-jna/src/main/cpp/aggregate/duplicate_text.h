@@ -6,7 +6,7 @@
 
 #include "aggregate/aggregator.h"
 #include "index/schema.h"
-#include "search/highlight/field_highlighter.h"
+#include "index/source_values.h"
 
 namespace diagon {
 

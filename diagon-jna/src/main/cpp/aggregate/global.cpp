@@ -8,7 +8,7 @@ namespace {
 class GlobalAggregator final : public Aggregator {
  public:
   GlobalAggregator(const v1::Aggregation& aggregation, const AggregationContext& context)
-      : context_(without_query(context)), all_(aggregation.sub_aggregations(), context_) {}
+      : context_(without_query(context)), all_(aggregation.sub_aggregations(), context_, context.make_top_hits) {}
 
   void begin_segment(size_t) override {}
   void collect(std::span<const uint32_t>, const uint32_t*) override {}

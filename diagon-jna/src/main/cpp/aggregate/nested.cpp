@@ -14,7 +14,7 @@ class LevelBuckets {
  public:
   // at: the nested object of the level; null: the documents of the shard.
   LevelBuckets(const v1::Aggregation& aggregation, const AggregationContext& context, const NestedDef* at)
-      : context_{context.at(at), context.buckets, context.hits, context.joined},
+      : context_{context.at(at), context.buckets, context.hits, context.make_top_hits, context.joined},
         sub_aggregators_(aggregation.sub_aggregations(), context_) {}
 
   void begin_segment(size_t segment) { sub_aggregators_.begin_segment(segment); }

@@ -53,8 +53,8 @@ class ScriptFieldsAggregator final : public Aggregator {
     snapshot_.emplace(context_);
     auto docs = distinct_docs();
     for (int i = 0; i < fields_.size(); ++i) snapshot_->add(fields_[i], scripts_[i], docs, context_.scored_hits(true));
-    scripted_.emplace(
-        AggregationContext{snapshot_->context(), context_.buckets, context_.hits, context_.joined, context_.empty});
+    scripted_.emplace(AggregationContext{snapshot_->context(), context_.buckets, context_.hits, context_.make_top_hits,
+                                         context_.joined, context_.empty});
     aggregator_ = make_aggregator(plain_, *scripted_);
     for (const Pass& pass : passes_) {
       aggregator_->begin_segment(pass.segment);

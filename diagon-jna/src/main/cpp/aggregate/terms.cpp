@@ -18,6 +18,7 @@
 #include "base/hash.h"
 #include "index/ip.h"
 #include "index/number.h"
+#include "index/number_encoding.h"
 #include "query/automata/regexp.h"
 
 namespace diagon {

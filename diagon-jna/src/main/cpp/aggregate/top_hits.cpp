@@ -1,4 +1,5 @@
-#include "aggregate/aggregator.h"
+#include "aggregate/top_hits.h"
+
 #include "base/error.h"
 #include "query/hit_scores.h"
 #include "search/inner_hits_collector.h"

@@ -4,6 +4,7 @@
 #include "index/geo_point.h"
 #include "index/ip.h"
 #include "index/number.h"
+#include "index/number_encoding.h"
 
 namespace diagon {
 

@@ -3,6 +3,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <memory>
+#include <span>
 #include <string>
 #include <string_view>
 
@@ -91,6 +92,35 @@ auto with_codes(const Column& column, F&& f) {
     case 4: return f(reinterpret_cast<const uint32_t*>(column.codes));
     default: return f(reinterpret_cast<const uint64_t*>(column.codes));
   }
+}
+
+// Calls value(i, v) for every value v of docs[i], ascending, and none(i) if docs[i] has no value.
+template <typename V, typename N>
+void each_value(const Column* column, std::span<const uint32_t> docs, V&& value, N&& none) {
+  if (column == nullptr) {
+    for (size_t i = 0; i < docs.size(); ++i) none(i);
+    return;
+  }
+  with_codes(*column, [&](const auto* codes) {
+    auto base = static_cast<uint64_t>(column->base);
+    auto decode = [&](uint64_t at) { return static_cast<int64_t>(base + codes[at]); };
+    if (column->offsets != nullptr) {
+      for (size_t i = 0; i < docs.size(); ++i) {
+        uint32_t begin = column->offsets[docs[i]], end = column->offsets[docs[i] + 1];
+        if (begin == end) none(i);
+        for (uint32_t at = begin; at < end; ++at) value(i, decode(at));
+      }
+    } else if (column->present != nullptr) {
+      for (size_t i = 0; i < docs.size(); ++i) {
+        if (column->has_value(docs[i]))
+          value(i, decode(docs[i]));
+        else
+          none(i);
+      }
+    } else {
+      for (size_t i = 0; i < docs.size(); ++i) value(i, decode(docs[i]));
+    }
+  });
 }
 
 // Opens what ColumnWriter wrote. Returns null if the file does not have the column. The file must outlive the result.

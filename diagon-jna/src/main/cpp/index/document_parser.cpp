@@ -11,7 +11,6 @@
 #include "index/geohash.h"
 #include "index/join.h"
 #include "index/value_parser.h"
-#include "query/percolate/needed_terms.h"
 
 namespace diagon {
 namespace {
@@ -230,7 +229,7 @@ class DocumentWalker {
 
   // Takes the next query of the field, which the coordinator has parsed. Arrays are transparent.
   void percolator_query(const FieldDef& field, const element& value) {
-    if (options_.percolator_queries == nullptr) return;
+    if (options_.index_query == nullptr) return;
     if (value.is_array()) {
       const simdjson::dom::array items = value.get_array().value_unsafe();
       for (element item : items) percolator_query(field, item);
@@ -242,7 +241,7 @@ class DocumentWalker {
       if (next_query_ == queries.size())
         throw Error(ErrorCode::kIllegalState,
                     "the coordinator did not know yet that [" + field.name + "] is a percolator field, try again");
-      index_percolator_query(schema_, field, queries[next_query_++].query(), sink_);
+      options_.index_query(schema_, field, queries[next_query_++].query(), sink_);
     } catch (const Error& error) {
       if (!options_.acknowledged) throw Error(ErrorCode::kMapperParsing, "failed to parse", error);
       sink_.ignored(field);

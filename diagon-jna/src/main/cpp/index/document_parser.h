@@ -39,6 +39,10 @@ class FieldSink {
 constexpr size_t kMaxTermBytes = 32766;
 [[noreturn]] void fail_immense_term(const FieldDef& field);
 
+// Passes the serialized query of a percolator field to the sink. Fails if the query is invalid. It compiles the query,
+// so the caller of a write provides it.
+using QueryIndexer = void (*)(const Schema& schema, const FieldDef& field, const std::string& query, FieldSink& sink);
+
 struct ParseOptions {
   MappingLimits limits;
   size_t max_nested = SIZE_MAX;  // nested documents in one document
@@ -47,8 +51,9 @@ struct ParseOptions {
   bool acknowledged = false;
   // Ignore unmapped fields, instead of asking for their mapping.
   bool leave_unmapped = false;
-  bool has_routing = false;  // the children of a join field need it
-  // The queries of percolator fields, in the order of the document; null: such fields are not indexed.
+  bool has_routing = false;            // the children of a join field need it
+  QueryIndexer index_query = nullptr;  // null: percolator fields are not indexed
+  // With index_query: the queries of percolator fields, in the order of the document.
   const google::protobuf::RepeatedPtrField<v1::PercolatorQuery>* percolator_queries = nullptr;
 };
 

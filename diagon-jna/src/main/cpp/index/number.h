@@ -6,11 +6,8 @@
 #include <string_view>
 
 #include "diagon/v1/common.pb.h"
-#include "diagon/v1/mapping.pb.h"
 
 namespace diagon {
-
-struct FieldDef;
 
 // A number as the user wrote it, before the type of its field is known.
 struct Number {
@@ -29,22 +26,10 @@ struct Number {
 // Parses a decimal integer or a floating-point number. Only spaces may surround it.
 std::optional<Number> parse_number(std::string_view text) noexcept;
 
-// Returns the value that the column of a numeric field stores for a number. Throws kMapperParsing if the number is out
-// of range, or if it has a fraction and the field does not coerce.
-int64_t encode_number(const FieldDef& field, const Number& number);
-
-// One bound of a range query, as an inclusive bound on column values. below_all and above_all say that the bound is
-// below or above all values of the type.
-struct EncodedBound {
-  int64_t value = 0;
-  bool below_all = false;
-  bool above_all = false;
-};
-EncodedBound encode_bound(const FieldDef& field, const Number& number, bool is_lower, bool inclusive);
-
 // Throws kNumberFormat with the message: For input string: "abc".
 Number number_of(const v1::Value& value);
-// Returns the value as the user wrote it.
+// Return the value as the user wrote it.
+std::string text_of(const Number& number);
 std::string text_of(const v1::Value& value);
 
 // Return the number as Java writes it, such as 1.0 or 1.5E-7.

@@ -32,7 +32,8 @@ class Shard {
   void apply_mapping(const v1::IndexMapping& mapping);
   // Replaces the analyzers. Documents that are in the index keep their terms.
   void apply_analysis(const v1::AnalysisSettings& analysis);
-  v1::WriteBatchResult write(v1::WriteBatch batch);
+  // Without index_query, percolator fields are not indexed.
+  v1::WriteBatchResult write(v1::WriteBatch batch, QueryIndexer index_query = nullptr);
   v1::GetResponse get(const v1::GetRequest& request);
   bool refresh();
   // Commits all operations. Returns the sequence number up to which every operation is in the commit.
@@ -59,8 +60,8 @@ class Shard {
   DocVersion find_version(std::string_view id) const;
   void check_version(const v1::WriteOperation& operation, const DocVersion& current) const;
   // Returns false if the mapping lacks fields of the document. Moves the source out of the operation.
-  bool apply(v1::WriteOperation& operation, const v1::WriteBatch& batch, v1::WriteResult& result,
-             v1::IndexMapping& missing);
+  bool apply(v1::WriteOperation& operation, const v1::WriteBatch& batch, QueryIndexer index_query,
+             v1::WriteResult& result, v1::IndexMapping& missing);
   void remove_from_segments(std::string_view id);
   void mark_processed(int64_t seq_no);
   bool refresh_locked();

@@ -38,7 +38,7 @@ ParseOptions options_of(const v1::WriteBatch& batch, const v1::WriteOperation& o
 
 }  // namespace
 
-v1::WriteBatchResult Shard::write(v1::WriteBatch batch) {
+v1::WriteBatchResult Shard::write(v1::WriteBatch batch, QueryIndexer index_query) {
   v1::WriteBatchResult results;
   std::lock_guard lock(write_mutex_);
   check_open();
@@ -47,7 +47,7 @@ v1::WriteBatchResult Shard::write(v1::WriteBatch batch) {
     v1::WriteResult result;
     try {
       v1::IndexMapping missing;
-      if (!apply(operation, batch, result, missing)) {
+      if (!apply(operation, batch, index_query, result, missing)) {
         *results.mutable_mapping_update() = std::move(missing);
         update_buffer_size_locked();
         return results;
@@ -123,8 +123,8 @@ void Shard::check_version(const v1::WriteOperation& operation, const DocVersion&
   }
 }
 
-bool Shard::apply(v1::WriteOperation& operation, const v1::WriteBatch& batch, v1::WriteResult& result,
-                  v1::IndexMapping& missing) {
+bool Shard::apply(v1::WriteOperation& operation, const v1::WriteBatch& batch, QueryIndexer index_query,
+                  v1::WriteResult& result, v1::IndexMapping& missing) {
   const bool primary = batch.origin() == v1::PRIMARY;
   const bool is_delete = operation.type() == v1::WriteOperation::DELETE;
   if (operation.id().empty() || operation.id().size() > 512) {
@@ -155,6 +155,7 @@ bool Shard::apply(v1::WriteOperation& operation, const v1::WriteBatch& batch, v1
     StoredDocument document{
         operation.id(), operation.routing(), std::move(*operation.mutable_source()), {}, version, seq_no, term};
     ParseOptions options = options_of(batch, operation);
+    options.index_query = index_query;
     options.percolator_queries = &operation.percolator_queries();
     if (!buffer_.add(*schema_, std::move(document), options, missing)) return false;
     remove_from_segments(operation.id());

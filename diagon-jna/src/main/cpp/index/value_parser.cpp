@@ -9,6 +9,7 @@
 #include "index/completion_contexts.h"
 #include "index/geohash.h"
 #include "index/ip.h"
+#include "index/number_encoding.h"
 #include "index/shape_parser.h"
 #include "index/value_range.h"
 

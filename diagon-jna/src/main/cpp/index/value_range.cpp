@@ -3,6 +3,7 @@
 #include "base/error.h"
 #include "index/ip.h"
 #include "index/number.h"
+#include "index/number_encoding.h"
 
 namespace diagon {
 namespace {

@@ -1,6 +1,6 @@
 #include "script/script_call.h"
 #include <numeric>
-#include "aggregate/values_source.h"
+#include "columns/column.h"
 #include "search/nested_objects.h"
 
 namespace diagon {

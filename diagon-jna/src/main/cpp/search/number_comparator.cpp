@@ -4,6 +4,7 @@
 #include <vector>
 
 #include "index/number.h"
+#include "index/number_encoding.h"
 #include "index/time_zone.h"
 #include "index/value_range.h"
 #include "query/scorers/column_scorer.h"

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "aggregate/top_hits.h"
 #include "query/clauses/clauses.h"
 #include "query/compiler.h"
 
@@ -92,7 +93,8 @@ ShardSearcher::ShardSearcher(const QueryContext& context, const v1::ShardSearchR
     scores_needed_ = report_scores_ || top_fields_->needs_scores();
   }
   scores_needed_ |= request.has_min_score();
-  if (request.aggregations_size() > 0) aggregator_ = std::make_unique<ShardAggregator>(request.aggregations(), context);
+  if (request.aggregations_size() > 0)
+    aggregator_ = std::make_unique<ShardAggregator>(request.aggregations(), context, make_top_hits);
 
   Compiler compiler(context, scores_needed_);
   weight_ = request.has_query() ? compiler.compile(request.query(), 1) : match_all_weight(context.snapshot, 1);

@@ -3,6 +3,7 @@
 
 #include "index/ip.h"
 #include "index/number.h"
+#include "index/number_encoding.h"
 #include "query/clauses/clauses.h"
 #include "query/scorers/column_scorer.h"
 
