@@ -14,11 +14,11 @@
 #include "columns/column_writer.h"
 #include "columns/global_ordinals.h"
 #include "diagon/v1/search.pb.h"
-#include "index/schema.h"
-#include "index/segment_reader.h"
+#include "mapping/schema.h"
 #include "postings/inverted_writer.h"
 #include "postings/norm.h"
 #include "search/search.h"
+#include "segment/segment_reader.h"
 
 namespace diagon {
 namespace {

@@ -6,8 +6,8 @@
 
 #include "diagon/v1/search.pb.h"
 #include "fuzz.h"
-#include "index/growing_mapping.h"
 #include "search/search.h"
+#include "shard/growing_mapping.h"
 
 extern "C" size_t LLVMFuzzerMutate(uint8_t* data, size_t size, size_t max_size);
 

@@ -2,10 +2,10 @@
 
 #include "diagon/v1/search.pb.h"
 #include "fuzz.h"
-#include "index/merger.h"
-#include "index/schema.h"
+#include "mapping/schema.h"
 #include "search/search.h"
 #include "section_mutator.h"
+#include "segment/merger.h"
 
 namespace {
 

@@ -6,8 +6,8 @@
 #include <string>
 #include <vector>
 
-#include "index/shard.h"
 #include "query/percolate/needed_terms.h"
+#include "shard/shard.h"
 
 namespace diagon::fuzz {
 

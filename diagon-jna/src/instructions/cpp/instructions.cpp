@@ -11,8 +11,8 @@
 #include <vector>
 
 #include "diagon/v1/search.pb.h"
-#include "index/shard.h"
 #include "search/search.h"
+#include "shard/shard.h"
 
 namespace diagon {
 namespace {

@@ -61,7 +61,7 @@ target_include_directories(diagon_proto SYSTEM PUBLIC ${proto_out})
 target_compile_options(diagon_proto PRIVATE -fvisibility=hidden)
 target_link_libraries(diagon_proto PUBLIC ${Protobuf_LITE_LIBRARIES})
 
-set(folders abi aggregate analysis base columns geo index postings query script search security store vectors)
+set(folders abi aggregate analysis base columns geo mapping postings query search segment shard store values vectors)
 set(sources)
 foreach(folder ${folders})
   file(GLOB_RECURSE found CONFIGURE_DEPENDS ${CMAKE_CURRENT_SOURCE_DIR}/${folder}/*.cpp)

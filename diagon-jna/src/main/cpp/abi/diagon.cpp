@@ -13,15 +13,15 @@
 #include "abi/signal_stack.h"
 #include "base/error.h"
 #include "base/memory.h"
-#include "index/analyze.h"
-#include "index/combine.h"
-#include "index/schema.h"
-#include "index/shard.h"
+#include "mapping/analyze.h"
+#include "mapping/schema.h"
 #include "query/percolate/needed_terms.h"
-#include "script/script.h"
-#include "script/script_call.h"
+#include "query/script/script.h"
+#include "query/script/script_call.h"
 #include "search/search.h"
-#include "security/restricted_snapshot.h"
+#include "search/security/restricted_snapshot.h"
+#include "shard/combine.h"
+#include "shard/shard.h"
 
 namespace {
 

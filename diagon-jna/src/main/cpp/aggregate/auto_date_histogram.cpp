@@ -6,7 +6,7 @@
 #include "aggregate/date_rounding.h"
 #include "aggregate/values_source.h"
 #include "base/error.h"
-#include "index/number.h"
+#include "values/number.h"
 
 namespace diagon {
 namespace {

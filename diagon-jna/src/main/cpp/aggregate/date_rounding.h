@@ -9,8 +9,8 @@
 #include "aggregate/intervals.h"
 #include "base/error.h"
 #include "diagon/v1/partial_aggregation.pb.h"
-#include "index/time_zone.h"
-#include "index/value_range.h"
+#include "mapping/value_range.h"
+#include "values/time_zone.h"
 
 namespace diagon {
 

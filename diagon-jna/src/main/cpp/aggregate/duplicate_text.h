@@ -5,8 +5,8 @@
 #include <unordered_set>
 
 #include "aggregate/aggregator.h"
-#include "index/schema.h"
-#include "index/source_values.h"
+#include "mapping/schema.h"
+#include "mapping/source_values.h"
 
 namespace diagon {
 

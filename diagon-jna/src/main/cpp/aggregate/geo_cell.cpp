@@ -9,8 +9,8 @@
 #include <optional>
 #include <vector>
 
-#include "index/geo_point.h"
-#include "index/geohash.h"
+#include "values/geo_point.h"
+#include "values/geohash.h"
 
 namespace diagon {
 namespace {

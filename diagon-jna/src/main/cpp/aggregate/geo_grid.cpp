@@ -7,8 +7,8 @@
 #include "aggregate/geo_cell.h"
 #include "aggregate/values_source.h"
 #include "base/error.h"
-#include "index/geo_point.h"
-#include "index/geohash.h"
+#include "values/geo_point.h"
+#include "values/geohash.h"
 
 namespace diagon {
 namespace {

@@ -5,7 +5,7 @@
 #include "aggregate/values_source.h"
 #include "base/error.h"
 #include "columns/compensated_sum.h"
-#include "index/geo_point.h"
+#include "values/geo_point.h"
 
 namespace diagon {
 namespace {

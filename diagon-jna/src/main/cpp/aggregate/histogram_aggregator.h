@@ -13,7 +13,7 @@
 #include "base/error.h"
 #include "columns/code_kernels.h"
 #include "columns/sorted_values.h"
-#include "index/value_range.h"
+#include "mapping/value_range.h"
 
 namespace diagon {
 

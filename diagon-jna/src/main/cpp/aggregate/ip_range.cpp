@@ -4,7 +4,7 @@
 #include "aggregate/fixed_buckets.h"
 #include "aggregate/values_source.h"
 #include "base/error.h"
-#include "index/ip.h"
+#include "values/ip.h"
 
 namespace diagon {
 namespace {

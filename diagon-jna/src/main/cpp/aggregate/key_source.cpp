@@ -10,9 +10,9 @@
 #include "base/error.h"
 #include "columns/global_ordinals.h"
 #include "columns/zone_map.h"
-#include "index/geo_point.h"
-#include "index/ip.h"
-#include "index/number.h"
+#include "values/geo_point.h"
+#include "values/ip.h"
+#include "values/number.h"
 
 namespace diagon {
 namespace {

@@ -3,7 +3,7 @@
 
 #include "aggregate/aggregator.h"
 #include "base/error.h"
-#include "index/schema.h"
+#include "mapping/schema.h"
 
 namespace diagon {
 namespace {

@@ -1,5 +1,5 @@
 #include "aggregate/aggregator.h"
-#include "index/schema.h"
+#include "mapping/schema.h"
 #include "query/profiler.h"
 
 namespace diagon {

@@ -7,8 +7,8 @@
 #include "base/error.h"
 #include "columns/code_kernels.h"
 #include "columns/sorted_values.h"
-#include "index/date.h"
-#include "index/geo_point.h"
+#include "values/date.h"
+#include "values/geo_point.h"
 
 namespace diagon {
 namespace {

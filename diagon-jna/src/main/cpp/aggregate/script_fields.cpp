@@ -1,6 +1,6 @@
 #include <algorithm>
 #include "aggregate/aggregator.h"
-#include "script/scripted_snapshot.h"
+#include "query/script/scripted_snapshot.h"
 
 namespace diagon {
 namespace {

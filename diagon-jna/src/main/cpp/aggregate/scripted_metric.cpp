@@ -1,6 +1,6 @@
 #include "aggregate/aggregator.h"
 #include "query/hit_scores.h"
-#include "script/script.h"
+#include "query/script/script.h"
 
 namespace diagon {
 namespace {

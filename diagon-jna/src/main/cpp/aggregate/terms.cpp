@@ -16,10 +16,10 @@
 #include "aggregate/values_source.h"
 #include "base/error.h"
 #include "base/hash.h"
-#include "index/ip.h"
-#include "index/number.h"
-#include "index/number_encoding.h"
+#include "mapping/number_encoding.h"
 #include "query/automata/regexp.h"
+#include "values/ip.h"
+#include "values/number.h"
 
 namespace diagon {
 namespace {

@@ -1,10 +1,10 @@
 #include "aggregate/values_source.h"
 
 #include "base/error.h"
-#include "index/geo_point.h"
-#include "index/ip.h"
-#include "index/number.h"
-#include "index/number_encoding.h"
+#include "mapping/number_encoding.h"
+#include "values/geo_point.h"
+#include "values/ip.h"
+#include "values/number.h"
 
 namespace diagon {
 

@@ -8,7 +8,7 @@
 #include <vector>
 
 #include "columns/column.h"
-#include "index/schema.h"
+#include "mapping/schema.h"
 #include "query/context.h"
 #include "query/scorers/column_scorer.h"
 

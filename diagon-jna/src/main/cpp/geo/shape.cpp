@@ -5,7 +5,7 @@
 #include <numbers>
 
 #include "base/error.h"
-#include "index/geo_point.h"
+#include "values/geo_point.h"
 
 namespace diagon {
 namespace {

@@ -5,7 +5,7 @@
 #include <string>
 #include <vector>
 
-#include "index/schema.h"
+#include "mapping/schema.h"
 #include "query/context.h"
 #include "query/scorer.h"
 #include "query/similarity.h"

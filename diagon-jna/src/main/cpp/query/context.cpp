@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <string>
 
-#include "index/schema.h"
+#include "mapping/schema.h"
 
 namespace diagon {
 namespace {

@@ -12,7 +12,7 @@
 #include "base/error.h"
 #include "base/memory.h"
 #include "diagon/v1/search.pb.h"
-#include "index/segment_reader.h"
+#include "segment/segment_reader.h"
 
 namespace diagon {
 

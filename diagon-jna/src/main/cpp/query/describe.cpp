@@ -1,5 +1,5 @@
-#include "index/number.h"
 #include "query/explain.h"
+#include "values/number.h"
 
 namespace diagon {
 namespace {

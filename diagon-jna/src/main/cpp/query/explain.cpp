@@ -2,8 +2,8 @@
 
 #include <array>
 
-#include "index/number.h"
 #include "postings/norm.h"
+#include "values/number.h"
 
 namespace diagon {
 

@@ -4,7 +4,7 @@
 
 #include "geo/shape.h"
 #include "geo/stored_shape.h"
-#include "index/geo_point.h"
+#include "values/geo_point.h"
 
 namespace diagon {
 

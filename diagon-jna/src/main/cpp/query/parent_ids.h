@@ -4,8 +4,8 @@
 
 #include "columns/column.h"
 #include "columns/global_ordinals.h"
-#include "index/schema.h"
-#include "index/segment_reader.h"
+#include "mapping/schema.h"
+#include "segment/segment_reader.h"
 
 namespace diagon {
 

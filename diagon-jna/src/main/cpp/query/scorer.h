@@ -7,7 +7,7 @@
 #include <string>
 
 #include "base/bit_set.h"
-#include "index/segment_reader.h"
+#include "segment/segment_reader.h"
 
 namespace diagon {
 

@@ -5,7 +5,7 @@
 #include <memory>
 #include <optional>
 
-#include "index/schema.h"
+#include "mapping/schema.h"
 #include "query/feature_function.h"
 
 namespace diagon {

@@ -4,7 +4,7 @@
 #include <unordered_map>
 #include <vector>
 
-#include "index/schema.h"
+#include "mapping/schema.h"
 #include "search/top_field_collector.h"
 
 namespace diagon {

@@ -4,9 +4,9 @@
 #include <vector>
 
 #include "geo/shape.h"
-#include "index/geo_point.h"
 #include "search/field_comparator.h"
 #include "search/sort_values.h"
+#include "values/geo_point.h"
 
 namespace diagon {
 namespace {

@@ -7,18 +7,18 @@
 #include <string>
 #include <vector>
 
-#include "index/schema.h"
-#include "index/source_filter.h"
+#include "mapping/schema.h"
+#include "mapping/source_filter.h"
 #include "query/clauses/clauses.h"
 #include "query/compiler.h"
 #include "query/context.h"
+#include "query/nested_objects.h"
 #include "query/profiler.h"
 #include "query/scorer.h"
-#include "script/script.h"
+#include "query/script/script.h"
 #include "search/field_comparator.h"
 #include "search/highlight/field_highlighter.h"
 #include "search/inner_hits.h"
-#include "search/nested_objects.h"
 #include "search/percolated_hits.h"
 #include "search/score_explainer.h"
 #include "search/source_fields.h"

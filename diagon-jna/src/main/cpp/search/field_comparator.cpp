@@ -3,7 +3,7 @@
 #include <algorithm>
 
 #include "columns/column.h"
-#include "index/number.h"
+#include "values/number.h"
 
 namespace diagon {
 namespace {

@@ -8,7 +8,7 @@
 #include <string>
 
 #include "columns/zone_map.h"
-#include "index/schema.h"
+#include "mapping/schema.h"
 #include "query/context.h"
 
 namespace diagon {

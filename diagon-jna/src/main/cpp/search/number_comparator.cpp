@@ -3,13 +3,13 @@
 #include <limits>
 #include <vector>
 
-#include "index/number.h"
-#include "index/number_encoding.h"
-#include "index/time_zone.h"
-#include "index/value_range.h"
+#include "mapping/number_encoding.h"
+#include "mapping/value_range.h"
 #include "query/scorers/column_scorer.h"
 #include "search/field_comparator.h"
 #include "search/sort_values.h"
+#include "values/number.h"
+#include "values/time_zone.h"
 
 namespace diagon {
 namespace {

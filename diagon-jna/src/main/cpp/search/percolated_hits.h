@@ -3,7 +3,7 @@
 #include <string>
 #include <vector>
 
-#include "index/schema.h"
+#include "mapping/schema.h"
 #include "query/percolate/documents.h"
 
 namespace diagon {

@@ -1,6 +1,6 @@
 #include <cmath>
 #include "query/compiler.h"
-#include "script/scripted_snapshot.h"
+#include "query/script/scripted_snapshot.h"
 #include "search/field_comparator.h"
 
 namespace diagon {

@@ -11,13 +11,13 @@
 #include "query/knn_search.h"
 #include "query/percolate/documents.h"
 #include "query/profiler.h"
-#include "script/script.h"
+#include "query/script/script.h"
 #include "search/fetcher.h"
 #include "search/hybrid.h"
 #include "search/searcher.h"
+#include "search/security/restricted_snapshot.h"
 #include "search/suggest/completion_suggester.h"
 #include "search/suggest/spelling.h"
-#include "security/restricted_snapshot.h"
 
 namespace diagon {
 namespace {

@@ -8,7 +8,7 @@
 #include <string>
 #include <string_view>
 
-#include "index/segment_reader.h"
+#include "segment/segment_reader.h"
 
 namespace diagon {
 

@@ -2,9 +2,9 @@
 
 #include <algorithm>
 
-#include "aggregate/top_hits.h"
 #include "query/clauses/clauses.h"
 #include "query/compiler.h"
+#include "search/top_hits.h"
 
 namespace diagon {
 namespace {

@@ -6,7 +6,7 @@
 #include <vector>
 
 #include "base/bit_set.h"
-#include "index/schema.h"
+#include "mapping/schema.h"
 #include "query/context.h"
 #include "query/scorer.h"
 

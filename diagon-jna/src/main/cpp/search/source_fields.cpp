@@ -5,7 +5,7 @@
 #include <unordered_map>
 
 #include "base/error.h"
-#include "index/value_parser.h"
+#include "mapping/value_parser.h"
 #include "search/field_comparator.h"
 
 namespace diagon {

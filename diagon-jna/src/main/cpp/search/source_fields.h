@@ -7,7 +7,7 @@
 #include <string_view>
 #include <vector>
 
-#include "index/schema.h"
+#include "mapping/schema.h"
 #include "query/context.h"
 
 namespace diagon {

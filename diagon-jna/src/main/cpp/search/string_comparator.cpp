@@ -2,10 +2,10 @@
 #include <numeric>
 #include <vector>
 
-#include "index/ip.h"
-#include "index/number.h"
 #include "search/field_comparator.h"
 #include "search/sort_values.h"
+#include "values/ip.h"
+#include "values/number.h"
 
 namespace diagon {
 namespace {

@@ -4,7 +4,7 @@
 
 #include <random>
 
-#include "index/geo_point.h"
+#include "values/geo_point.h"
 
 namespace diagon {
 namespace {

@@ -5,7 +5,7 @@
 
 #include "analysis/analyzer.h"
 #include "base/error.h"
-#include "index/analyze.h"
+#include "mapping/analyze.h"
 
 namespace diagon {
 namespace {

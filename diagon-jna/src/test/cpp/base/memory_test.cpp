@@ -3,8 +3,8 @@
 #include <gtest/gtest.h>
 
 #include "base/error.h"
-#include "index/shard.h"
 #include "query/context.h"
+#include "shard/shard.h"
 #include "store/temporary_directory.h"
 
 namespace diagon {

@@ -5,8 +5,8 @@
 #include <random>
 #include <set>
 
-#include "index/geo_point.h"
 #include "search/search_fixture.h"
+#include "values/geo_point.h"
 
 namespace diagon {
 namespace {

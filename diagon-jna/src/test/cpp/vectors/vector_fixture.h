@@ -8,8 +8,8 @@
 #include <set>
 
 #include "diagon/v1/search.pb.h"
-#include "index/shard.h"
 #include "search/search.h"
+#include "shard/shard.h"
 #include "store/temporary_directory.h"
 
 namespace diagon {

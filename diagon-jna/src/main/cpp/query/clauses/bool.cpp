@@ -3,7 +3,7 @@
 #include <string_view>
 
 #include "base/error.h"
-#include "index/field_names.h"
+#include "mapping/field_names.h"
 #include "query/clauses/clauses.h"
 #include "query/compiler.h"
 #include "query/explain.h"

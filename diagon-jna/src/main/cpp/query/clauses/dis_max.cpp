@@ -1,9 +1,9 @@
 #include <algorithm>
 
-#include "index/number.h"
 #include "query/clauses/clauses.h"
 #include "query/explain.h"
 #include "query/scorers/dis_max.h"
+#include "values/number.h"
 
 namespace diagon {
 namespace {

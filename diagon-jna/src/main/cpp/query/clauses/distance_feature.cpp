@@ -3,12 +3,12 @@
 #include <limits>
 
 #include "columns/zone_map.h"
-#include "index/geo_point.h"
-#include "index/number.h"
-#include "index/value_range.h"
+#include "mapping/value_range.h"
 #include "query/clauses/clauses.h"
 #include "query/explain.h"
 #include "query/scorers/column_scorer.h"
+#include "values/geo_point.h"
+#include "values/number.h"
 
 namespace diagon {
 namespace {

@@ -1,11 +1,11 @@
 #include <algorithm>
 #include <cmath>
 
-#include "index/ip.h"
-#include "index/number.h"
-#include "index/number_encoding.h"
+#include "mapping/number_encoding.h"
 #include "query/clauses/clauses.h"
 #include "query/scorers/column_scorer.h"
+#include "values/ip.h"
+#include "values/number.h"
 
 namespace diagon {
 

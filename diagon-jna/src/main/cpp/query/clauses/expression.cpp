@@ -7,9 +7,9 @@
 
 #include "base/error.h"
 #include "diagon/v1/query.pb.h"
-#include "index/schema.h"
-#include "index/segment_reader.h"
+#include "mapping/schema.h"
 #include "query/clauses/clauses.h"
+#include "segment/segment_reader.h"
 
 namespace diagon {
 namespace {

@@ -2,13 +2,13 @@
 #include <cmath>
 #include <limits>
 #include <optional>
-#include "index/number.h"
 #include "query/clauses/clauses.h"
 #include "query/clauses/score_function.h"
 #include "query/explain.h"
 #include "query/scorers/batch.h"
 #include "query/scorers/two_phase_scorer.h"
-#include "script/script.h"
+#include "query/script/script.h"
+#include "values/number.h"
 
 namespace diagon {
 namespace {

@@ -2,9 +2,9 @@
 #include <map>
 
 #include "base/utf8.h"
-#include "index/number.h"
 #include "query/automata/fuzzy_terms_enum.h"
 #include "query/clauses/clauses.h"
+#include "values/number.h"
 
 namespace diagon {
 

@@ -5,10 +5,10 @@
 #include <vector>
 
 #include "geo/shape.h"
-#include "index/geo_point.h"
 #include "query/clauses/clauses.h"
 #include "query/geo_relation.h"
 #include "query/scorers/column_scorer.h"
+#include "values/geo_point.h"
 
 namespace diagon {
 namespace {

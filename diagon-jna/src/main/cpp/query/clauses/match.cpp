@@ -1,8 +1,8 @@
 #include <algorithm>
 #include <cmath>
 
-#include "index/number.h"
 #include "query/clauses/clauses.h"
+#include "values/number.h"
 
 namespace diagon {
 

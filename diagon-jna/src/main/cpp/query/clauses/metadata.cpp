@@ -1,9 +1,9 @@
 #include <algorithm>
 
-#include "index/number.h"
-#include "index/value_range.h"
+#include "mapping/value_range.h"
 #include "query/clauses/clauses.h"
 #include "query/scorers/window_scorer.h"
+#include "values/number.h"
 
 namespace diagon {
 namespace {

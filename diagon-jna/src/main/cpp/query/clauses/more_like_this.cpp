@@ -3,9 +3,9 @@
 #include <map>
 #include <set>
 
-#include "index/document_parser.h"
-#include "index/number.h"
+#include "mapping/document_parser.h"
 #include "query/clauses/clauses.h"
+#include "values/number.h"
 
 namespace diagon {
 namespace {

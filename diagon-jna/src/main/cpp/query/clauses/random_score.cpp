@@ -4,8 +4,8 @@
 
 #include "base/hash.h"
 #include "diagon/v1/query.pb.h"
-#include "index/number.h"
 #include "query/clauses/score_function.h"
+#include "values/number.h"
 
 namespace diagon {
 namespace {

@@ -1,7 +1,7 @@
-#include "index/number.h"
-#include "index/value_range.h"
+#include "mapping/value_range.h"
 #include "query/clauses/clauses.h"
 #include "query/scorers/column_scorer.h"
+#include "values/number.h"
 
 namespace diagon {
 namespace {

@@ -1,7 +1,7 @@
 #include <cmath>
 
-#include "index/number.h"
 #include "query/clauses/clauses.h"
+#include "values/number.h"
 
 namespace diagon {
 namespace {

@@ -11,10 +11,10 @@
 
 #include "columns/column.h"
 #include "diagon/v1/query.pb.h"
-#include "index/geo_point.h"
-#include "index/number.h"
 #include "query/compiler.h"
 #include "query/scorers/column_scorer.h"
+#include "values/geo_point.h"
+#include "values/number.h"
 
 namespace diagon {
 namespace {

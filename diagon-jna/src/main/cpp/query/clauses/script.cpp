@@ -1,4 +1,4 @@
-#include "script/script.h"
+#include "query/script/script.h"
 #include <array>
 #include "query/clauses/clauses.h"
 #include "query/scorers/batch.h"

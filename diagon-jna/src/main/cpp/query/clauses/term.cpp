@@ -1,11 +1,11 @@
 #include <algorithm>
 
-#include "index/number.h"
 #include "query/clauses/clauses.h"
 #include "query/explain.h"
 #include "query/roaring_bitmap.h"
 #include "query/scorers/column_scorer.h"
 #include "query/scorers/term_scorer.h"
+#include "values/number.h"
 
 namespace diagon {
 namespace {

@@ -6,13 +6,13 @@
 #include <vector>
 
 #include "base/error.h"
-#include "index/number.h"
 #include "query/clauses/clauses.h"
 #include "query/compiler.h"
 #include "query/scorers/batch.h"
 #include "query/scorers/score_windows.h"
 #include "query/scorers/window_scorer.h"
-#include "script/script.h"
+#include "query/script/script.h"
+#include "values/number.h"
 
 namespace diagon {
 namespace {

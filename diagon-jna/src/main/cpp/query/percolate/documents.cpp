@@ -3,9 +3,9 @@
 #include <algorithm>
 #include <array>
 
-#include "index/write_buffer.h"
 #include "query/compiler.h"
 #include "query/percolate/needed_terms.h"
+#include "segment/write_buffer.h"
 
 namespace diagon {
 namespace {

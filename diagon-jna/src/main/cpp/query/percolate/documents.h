@@ -6,8 +6,8 @@
 #include <unordered_map>
 #include <vector>
 
-#include "index/segment.h"
 #include "query/context.h"
+#include "segment/segment.h"
 
 namespace diagon {
 

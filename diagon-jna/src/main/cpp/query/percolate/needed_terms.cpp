@@ -5,10 +5,10 @@
 #include <algorithm>
 #include <cstring>
 
-#include "index/number.h"
-#include "index/segment.h"
-#include "index/value_range.h"
+#include "mapping/value_range.h"
 #include "query/clauses/clauses.h"
+#include "segment/segment.h"
+#include "values/number.h"
 
 namespace diagon {
 namespace {

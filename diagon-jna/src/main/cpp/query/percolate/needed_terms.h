@@ -5,9 +5,9 @@
 #include <string_view>
 #include <vector>
 
-#include "index/document_parser.h"
-#include "index/segment_fields.h"
+#include "mapping/document_parser.h"
 #include "query/compiler.h"
+#include "segment/segment_fields.h"
 
 namespace diagon {
 

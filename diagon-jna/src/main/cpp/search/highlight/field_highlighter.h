@@ -4,8 +4,8 @@
 #include <string_view>
 #include <vector>
 
-#include "index/schema.h"
-#include "index/source_values.h"
+#include "mapping/schema.h"
+#include "mapping/source_values.h"
 #include "query/context.h"
 #include "search/highlight/highlighter.h"
 

@@ -6,8 +6,8 @@
 #include <vector>
 
 #include "base/utf8.h"
-#include "index/completion.h"
-#include "index/schema.h"
+#include "mapping/completion.h"
+#include "mapping/schema.h"
 #include "query/automata/regexp.h"
 
 namespace diagon {

@@ -8,7 +8,7 @@
 #include <vector>
 
 #include "base/error.h"
-#include "index/completion.h"
+#include "mapping/completion.h"
 #include "search/fetcher.h"
 #include "search/suggest/completion_matcher.h"
 #include "search/suggest/context_filters.h"

@@ -3,9 +3,9 @@
 #include <algorithm>
 
 #include "base/error.h"
-#include "index/completion.h"
-#include "index/completion_contexts.h"
-#include "index/geohash.h"
+#include "mapping/completion.h"
+#include "mapping/completion_contexts.h"
+#include "values/geohash.h"
 
 namespace diagon {
 

@@ -7,7 +7,7 @@
 #include <vector>
 
 #include "diagon/v1/search.pb.h"
-#include "index/schema.h"
+#include "mapping/schema.h"
 
 namespace diagon {
 

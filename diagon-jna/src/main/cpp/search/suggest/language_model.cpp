@@ -2,7 +2,7 @@
 
 #include <cmath>
 
-#include "index/schema.h"
+#include "mapping/schema.h"
 
 namespace diagon {
 namespace {

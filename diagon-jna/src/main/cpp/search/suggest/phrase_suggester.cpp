@@ -8,7 +8,7 @@
 #include "analysis/analyzer.h"
 #include "base/error.h"
 #include "base/utf8.h"
-#include "index/schema.h"
+#include "mapping/schema.h"
 #include "search/suggest/language_model.h"
 #include "search/suggest/similar_terms.h"
 #include "search/suggest/spelling.h"

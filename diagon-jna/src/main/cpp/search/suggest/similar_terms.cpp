@@ -8,7 +8,7 @@
 
 #include "base/error.h"
 #include "base/utf8.h"
-#include "index/schema.h"
+#include "mapping/schema.h"
 #include "query/automata/fuzzy_terms_enum.h"
 #include "search/suggest/string_distance.h"
 

@@ -1,6 +1,6 @@
 #include "analysis/analyzer.h"
 #include "base/utf8.h"
-#include "index/schema.h"
+#include "mapping/schema.h"
 #include "search/suggest/similar_terms.h"
 #include "search/suggest/spelling.h"
 

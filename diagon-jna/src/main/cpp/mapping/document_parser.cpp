@@ -1,0 +1,401 @@
+#include "mapping/document_parser.h"
+
+#include <algorithm>
+#include <cmath>
+#include <optional>
+#include <utility>
+#include <vector>
+
+#include "base/error.h"
+#include "mapping/field_names.h"
+#include "mapping/join.h"
+#include "mapping/value_parser.h"
+#include "values/geohash.h"
+
+namespace diagon {
+namespace {
+
+using simdjson::dom::element;
+using simdjson::dom::element_type;
+
+// Parses one document.
+class DocumentWalker {
+ public:
+  DocumentWalker(const Schema& schema, std::string_view id, const ParseOptions& options, FieldSink& sink,
+                 v1::IndexMapping& missing)
+      : schema_(schema),
+        id_(id),
+        options_(options),
+        sink_(sink),
+        values_(sink),
+        missing_(schema, options.limits, missing) {}
+
+  void constants() {
+    for (const FieldDef* field : schema_.constants()) values_.add_null(*field);
+  }
+
+  // `path` has its old value again when this returns.
+  void object(const simdjson::dom::object& value, std::string& path, size_t depth) {
+    if (depth > options_.limits.depth) throw too_deep("field");
+    if (!options_.acknowledged) reject_duplicate_names(value);
+    for (auto [key, child] : value) {
+      size_t length = path.size();
+      try {
+        std::string_view name = checked_name(key);
+        if (path.empty() && name == "_doc_count") {
+          doc_count(child);
+          continue;
+        }
+        if (path.empty() && name.front() == '_') reject_metadata(name, child);
+        if (length > 0) path += '.';
+        path += name;
+        if (name.find('.') != std::string_view::npos) check_parents(path);
+        member(path, child, depth, 0);
+      } catch (const Error&) {
+        if (!options_.acknowledged) throw;
+      }
+      path.resize(length);
+    }
+  }
+
+ private:
+  // A repeated name is an error, because it is not clear which value counts.
+  void reject_duplicate_names(const simdjson::dom::object& value) const {
+    std::vector<std::string_view> names;
+    names.reserve(value.size());
+    for (auto [key, child] : value) names.push_back(key);
+    std::sort(names.begin(), names.end());
+    auto repeated = std::adjacent_find(names.begin(), names.end());
+    if (repeated == names.end()) return;
+    throw failed_to_parse(ErrorCode::kJsonParse, "Duplicate field '" + std::string(*repeated) + "'");
+  }
+
+  Error malformed_value(const std::string& field, const std::string& type, const element& value) const {
+    return Error(ErrorCode::kMapperParsing, "failed to parse field [" + field + "] of type [" + type +
+                                                "] in document with id '" + std::string(id_) +
+                                                "'. Preview of field's value: '" + ValueParser::preview(value) + "'");
+  }
+
+  void reject_metadata(std::string_view name, const element& value) const {
+    if (!is_metadata(name)) return;
+    const std::string field(name);
+    throw Error(ErrorCode::kMapperParsing, malformed_value(field, field, value).what(),
+                Error(ErrorCode::kMapperParsing, "Field [" + field +
+                                                     "] is a metadata field and cannot be added inside a document. Use "
+                                                     "the index API request parameters."));
+  }
+
+  void doc_count(const element& value) {
+    std::optional<Number> number;
+    if (value.is_number()) number = parse_number(simdjson::minify(value));
+    int64_t count = 0;
+    if (number && number->kind == Number::Kind::kLong)
+      count = number->integer;
+    else if (number && number->real == std::trunc(number->real) && number->real < 0x1p63)
+      count = to_long(number->real);
+    if (count > 0) {
+      sink_.doc_count(count);
+      return;
+    }
+    throw Error(ErrorCode::kMapperParsing, malformed_value("_doc_count", "_doc_count", value).what(),
+                Error(ErrorCode::kIllegalArgument, std::string("Field [_doc_count] must be a positive integer.")));
+  }
+
+  Error too_deep(const char* what) const {
+    return failed_to_parse(ErrorCode::kParsing, std::string("The depth of the ") + what +
+                                                    " has exceeded the allowed limit of [" +
+                                                    std::to_string(options_.limits.depth) +
+                                                    "]. This limit can be set by changing the "
+                                                    "[index.mapping.depth.limit] index level setting.");
+  }
+
+  static bool is_empty_array(const element& value) {
+    return value.is_array() && value.get_array().value_unsafe().size() == 0;
+  }
+
+  void member(std::string& path, const element& value, size_t depth, size_t arrays) {
+    const FieldDef* field = schema_.find(path);
+    if (field != nullptr && field->name == path) {
+      values(*field, value);
+      if (field->type == v1::GEO_POINT && !field->multi_fields.empty()) add_geohashes(*field, value);
+      return;
+    }
+    if (field != nullptr && !is_empty_array(value))
+      throw failed_to_parse(ErrorCode::kIllegalArgument, "Cannot write to a field alias [" + path + "].");
+    const ObjectDef* known = schema_.object(path);
+    if (known == nullptr) {
+      unmapped(path, value, depth, arrays);
+    } else if (!known->enabled || value.is_null()) {
+      return;
+    } else if (value.is_array()) {
+      each(path, value, depth, arrays);
+    } else if (value.is_object()) {
+      if (known->nested != nullptr && known->nested->path == path)
+        nested_object(*known->nested, value, path, depth);
+      else
+        object(value.get_object().value_unsafe(), path, depth + 1);
+    } else {
+      throw Error(ErrorCode::kMapperParsing, "object mapping for [" + path + "] tried to parse field [" + path +
+                                                 "] as object, but found a concrete value");
+    }
+  }
+
+  void nested_object(const NestedDef& nested, const element& value, std::string& path, size_t depth) {
+    if (nested_documents_++ == options_.max_nested)
+      throw Error(ErrorCode::kMapperParsing, "The number of nested documents has exceeded the allowed limit of [" +
+                                                 std::to_string(options_.max_nested) +
+                                                 "]. This limit can be set by changing the "
+                                                 "[index.mapping.nested_objects.limit] index level setting.");
+    struct Scope {
+      FieldSink& sink;
+      ~Scope() { sink.end_nested(); }
+    } scope{sink_};
+    sink_.begin_nested(nested);
+    object(value.get_object().value_unsafe(), path, depth + 1);
+  }
+
+  void each(std::string& path, const element& value, size_t depth, size_t arrays) {
+    if (arrays == options_.limits.depth) throw too_deep("nested array field");
+    // A named variable, because the loop does not keep a temporary alive.
+    const simdjson::dom::array items = value.get_array().value_unsafe();
+    for (element item : items) member(path, item, depth, arrays + 1);
+  }
+
+  // Handles a path that is not in the mapping. The `dynamic` setting of the innermost mapped object above it applies.
+  void unmapped(std::string& path, const element& value, size_t depth, size_t arrays) {
+    std::string_view owner = path;
+    const ObjectDef* object_above = nullptr;
+    while (object_above == nullptr) {
+      size_t dot = owner.rfind('.');
+      owner = owner.substr(0, dot == std::string_view::npos ? 0 : dot);
+      object_above = schema_.object(owner);
+    }
+    const v1::Dynamic dynamic = object_above->dynamic;
+    if (!object_above->enabled || dynamic == v1::DYNAMIC_FALSE || options_.leave_unmapped) return;
+    if (dynamic == v1::DYNAMIC_STRICT) reject_strict("strict", path, owner);
+    if (value.is_array()) {
+      each(path, value, depth, arrays);
+      return;
+    }
+    check_blank(path);
+    bool needs_template = dynamic == v1::DYNAMIC_STRICT_ALLOW_TEMPLATES || dynamic == v1::DYNAMIC_FALSE_ALLOW_TEMPLATES;
+    if (needs_template && !missing_.has_template(path, value)) {
+      if (dynamic == v1::DYNAMIC_STRICT_ALLOW_TEMPLATES) reject_strict("strict_allow_templates", path, owner);
+      return;
+    }
+    missing_.infer(path, value);
+    if (value.is_object()) object(value.get_object().value_unsafe(), path, depth + 1);
+  }
+
+  // Throws if a parent of the path is a field, because fields cannot contain fields.
+  void check_parents(const std::string& path) const {
+    for (size_t dot = path.find('.'); dot != std::string::npos; dot = path.find('.', dot + 1)) {
+      std::string above = path.substr(0, dot);
+      const FieldDef* field = schema_.find(above);
+      if (field == nullptr) continue;
+      throw Error(ErrorCode::kMapperParsing, "Could not dynamically add mapping for field [" + path +
+                                                 "]. Existing mapping for [" + above +
+                                                 "] must be of type object but found [" +
+                                                 (field->name == above ? field->type_name() : "alias") + "].");
+    }
+  }
+
+  [[noreturn]] static void reject_strict(const char* dynamic, const std::string& path, std::string_view within) {
+    size_t begin = within.empty() ? 0 : within.size() + 1;
+    throw Error(ErrorCode::kStrictDynamicMapping,
+                std::string("mapping set to ") + dynamic + ", dynamic introduction of [" +
+                    path.substr(begin, path.find('.', begin) - begin) + "] within [" +
+                    (within.empty() ? "_doc" : std::string(within)) + "] is not allowed");
+  }
+
+  // Adds all values in the object, at any depth.
+  void flat_object(const FieldDef& field, const element& value, const std::string& path) {
+    if (value.is_null()) return;
+    if (value.is_array()) {
+      const simdjson::dom::array items = value.get_array().value_unsafe();
+      for (element item : items) flat_object(field, item, path);
+    } else if (value.is_object()) {
+      const simdjson::dom::object members = value.get_object().value_unsafe();
+      for (auto [name, member] : members)
+        flat_object(field, member, path.empty() ? std::string(name) : path + "." + std::string(name));
+    } else if (path.empty()) {
+      throw Error(
+          ErrorCode::kMapperParsing, malformed_value(field.name, field.type_name(), value).what(),
+          Error(ErrorCode::kParsing, "a flat_object must be an object, but was " + ValueParser::preview(value)));
+    } else {
+      values_.add_flat(field, path, value);
+    }
+  }
+
+  // Takes the next query of the field, which the coordinator has parsed. Arrays are transparent.
+  void percolator_query(const FieldDef& field, const element& value) {
+    if (options_.index_query == nullptr) return;
+    if (value.is_array()) {
+      const simdjson::dom::array items = value.get_array().value_unsafe();
+      for (element item : items) percolator_query(field, item);
+      return;
+    }
+    const auto& queries = *options_.percolator_queries;
+    while (next_query_ < queries.size() && queries[next_query_].field() != field.name) ++next_query_;
+    try {
+      if (next_query_ == queries.size())
+        throw Error(ErrorCode::kIllegalState,
+                    "the coordinator did not know yet that [" + field.name + "] is a percolator field, try again");
+      options_.index_query(schema_, field, queries[next_query_++].query(), sink_);
+    } catch (const Error& error) {
+      if (!options_.acknowledged) throw Error(ErrorCode::kMapperParsing, "failed to parse", error);
+      sink_.ignored(field);
+    }
+  }
+
+  // An object with a number for each feature, or an array of such objects.
+  void features(const FieldDef& field, const element& value) {
+    if (value.is_array()) {
+      const simdjson::dom::array items = value.get_array().value_unsafe();
+      for (element item : items) features(field, item);
+      return;
+    }
+    try {
+      if (!options_.acknowledged && value.is_object()) reject_duplicate_names(value.get_object().value_unsafe());
+      values_.add(field, value);
+    } catch (const Error& error) {
+      throw Error(ErrorCode::kMapperParsing, "failed to parse", error);
+    }
+  }
+
+  void values(const FieldDef& field, const element& value) {
+    if (field.type == v1::PERCOLATOR) {
+      percolator_query(field, value);
+      return;
+    }
+    if (field.type == v1::RANK_FEATURES) {
+      features(field, value);
+      return;
+    }
+    if (field.vector) {
+      single(field, value);
+      return;
+    }
+    if (field.type == v1::FLAT_OBJECT) {
+      flat_object(field, value, "");
+      return;
+    }
+    if (value.is_array() && !(field.type == v1::GEO_POINT && ValueParser::is_position(value))) {
+      const simdjson::dom::array items = value.get_array().value_unsafe();
+      for (element item : items) values(field, item);
+      return;
+    }
+    bool takes_object = field.type == v1::GEO_POINT || field.type == v1::GEO_SHAPE || field.type == v1::COMPLETION;
+    if (value.is_object() && !takes_object && !field.is_range() && field.join == nullptr)
+      throw malformed_value(field.name, field.type_name(), value);
+    single(field, value);
+    if (field.type == v1::GEO_SHAPE) return;  // its multi-fields have no values
+    if (field.type != v1::GEO_POINT) {        // see add_geohashes
+      for (const FieldDef* sub : field.multi_fields) single(*sub, value);
+    }
+    for (const std::string& target : field.copy_to) copy(target, value);
+  }
+
+  // As in OpenSearch, the value of the multi-fields of a geo_point is its geohash, or a list of several in brackets.
+  void add_geohashes(const FieldDef& field, const element& value) {
+    std::string hashes = ValueParser::geohashes(value, field.ignore_z_value);
+    if (hashes.empty()) return;
+    if (hashes.size() > kMaxGeohash) hashes = "[" + hashes + "]";
+    simdjson::dom::parser parser;
+    const element text = parser.parse("\"" + hashes + "\"");
+    for (const FieldDef* sub : field.multi_fields) single(*sub, text);
+  }
+
+  static void check_constant(const FieldDef& field, const element& value) {
+    const std::string& constant = field.null_value->string_value();
+    std::string text = value.is_string() ? std::string(value.get_string().value_unsafe()) : simdjson::minify(value);
+    if (value.is_null() || text == constant) return;
+    throw Error(ErrorCode::kIllegalArgument,
+                "constant keyword field [" + field.name + "] must have a value of [" + constant + "]");
+  }
+
+  void copy(const std::string& target, const element& value) {
+    const FieldDef* field = schema_.find(target);
+    if (field != nullptr && field->name == target) {
+      single(*field, value);
+      return;
+    }
+    if (field != nullptr)
+      throw failed_to_parse(ErrorCode::kIllegalArgument, "Cannot copy to a field alias [" + target + "].");
+    if (schema_.object(target) != nullptr)
+      throw Error(ErrorCode::kIllegalArgument, "Cannot copy to field [" + target + "] since it is mapped as an object");
+    std::string path(checked_name(target));
+    reject_metadata(path, value);
+    check_parents(path);
+    unmapped(path, value, 1, 0);
+  }
+
+  void join(const FieldDef& field, const element& value) {
+    if (&field != field.join->field)
+      throw Error(ErrorCode::kMapperParsing, "Field [" + field.name + "] is defined more than once");
+    if (std::exchange(has_join_value_, true))
+      throw Error(ErrorCode::kIllegalArgument,
+                  "DocValuesField \"" + field.name +
+                      "\" appears more than once in this document (only one value is allowed per field)");
+    try {
+      add_join_value(*field.join, value, id_, options_.has_routing, sink_);
+    } catch (const Error& error) {
+      throw failed_to_parse(error.code(), error.what());
+    }
+  }
+
+  void single(const FieldDef& field, const element& value) {
+    if (field.join != nullptr) {
+      join(field, value);
+      return;
+    }
+    try {
+      if (field.constant) {
+        check_constant(field, value);
+      } else if (!value.is_null()) {
+        values_.add(field, value);
+      } else if (field.null_value) {
+        values_.add_null(field);
+      }
+    } catch (const Error& error) {
+      if (field.ignore_malformed) {
+        sink_.ignored(field);
+        return;
+      }
+      if (field.type == v1::GEO_SHAPE)
+        throw Error(ErrorCode::kMapperParsing, "failed to parse field [" + field.name + "] of type [geo_shape]", error);
+      throw Error(ErrorCode::kMapperParsing, malformed_value(field.name, field.type_name(), value).what(), error);
+    }
+  }
+
+  const Schema& schema_;
+  std::string_view id_;
+  const ParseOptions& options_;
+  FieldSink& sink_;
+  ValueParser values_;
+  MissingFields missing_;
+  size_t nested_documents_ = 0;
+  bool has_join_value_ = false;
+  int next_query_ = 0;  // in options_.percolator_queries
+};
+
+}  // namespace
+
+void DocumentParser::parse(const Schema& schema, std::string_view id, std::string_view source,
+                           const ParseOptions& options, FieldSink& sink, v1::IndexMapping& missing) {
+  padded_.reserve(source.size() + simdjson::SIMDJSON_PADDING);
+  padded_.assign(source);
+  element document;
+  auto error = parser_.parse(padded_.data(), padded_.size(), false).get(document);
+  if (error) {
+    throw Error(ErrorCode::kMapperParsing, std::string("failed to parse: ") + simdjson::error_message(error));
+  }
+  if (!document.is_object()) throw Error(ErrorCode::kMapperParsing, "failed to parse: a document has to be an object");
+  std::string path;
+  if (!schema.object("")->enabled) return;
+  DocumentWalker walker(schema, id, options, sink, missing);
+  walker.object(document.get_object().value_unsafe(), path, 1);
+  walker.constants();
+}
+
+}  // namespace diagon

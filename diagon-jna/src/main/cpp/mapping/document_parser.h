@@ -1,0 +1,73 @@
+#pragma once
+
+#include <simdjson.h>
+
+#include <cstdint>
+#include <functional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "diagon/v1/mapping.pb.h"
+#include "diagon/v1/write.pb.h"
+#include "mapping/dynamic_mapping.h"
+#include "mapping/schema.h"
+#include "values/number.h"
+
+namespace diagon {
+
+// Receives the field values of a document, one call for each value, in the order of the document.
+class FieldSink {
+ public:
+  virtual ~FieldSink() = default;
+  virtual void text(const FieldDef& field, std::string_view value) = 0;
+  virtual void term(const FieldDef& field,
+                    std::string_view value) = 0;                  // keyword, ip, knn_vector: the bytes as indexed
+  virtual void number(const FieldDef& field, int64_t value) = 0;  // the value as the column stores it
+  // Returns false if the document already has this feature. frequency: see FeatureFunction.
+  virtual bool feature(const FieldDef& field, std::string_view name, uint32_t frequency) = 0;
+  virtual void doc_count(int64_t count) = 0;  // how many documents this one stands for in aggregations
+  // An input of a completion field with contexts. Each is the number of its definition and its value, see Completion.
+  virtual void completion(const FieldDef& field, const std::vector<std::string>& contexts, std::string_view term) = 0;
+  virtual void ignored(const FieldDef& field) = 0;  // the value is malformed
+  // The values between these calls belong to a nested document. It may have nested documents itself.
+  virtual void begin_nested(const NestedDef& nested) = 0;
+  virtual void end_nested() = 0;
+};
+
+// The maximum length of a term.
+constexpr size_t kMaxTermBytes = 32766;
+[[noreturn]] void fail_immense_term(const FieldDef& field);
+
+// Passes the serialized query of a percolator field to the sink. Fails if the query is invalid. It compiles the query,
+// so the caller of a write provides it.
+using QueryIndexer = void (*)(const Schema& schema, const FieldDef& field, const std::string& query, FieldSink& sink);
+
+struct ParseOptions {
+  MappingLimits limits;
+  size_t max_nested = SIZE_MAX;  // nested documents in one document
+  // The document was accepted before, by the primary or before a restart, maybe with another mapping. It is never
+  // rejected. Values that do not fit the current mapping are not indexed.
+  bool acknowledged = false;
+  // Ignore unmapped fields, instead of asking for their mapping.
+  bool leave_unmapped = false;
+  bool has_routing = false;            // the children of a join field need it
+  QueryIndexer index_query = nullptr;  // null: percolator fields are not indexed
+  // With index_query: the queries of percolator fields, in the order of the document.
+  const google::protobuf::RepeatedPtrField<v1::PercolatorQuery>* percolator_queries = nullptr;
+};
+
+// Parses documents according to a schema. Reuses the memory of the JSON parser. Not thread-safe.
+class DocumentParser {
+ public:
+  // Passes every value to the sink. Unmapped fields are added to `missing` instead; if there are any, the caller must
+  // discard the document. Throws kMapperParsing or kStrictDynamicMapping.
+  void parse(const Schema& schema, std::string_view id, std::string_view source, const ParseOptions& options,
+             FieldSink& sink, v1::IndexMapping& missing);
+
+ private:
+  simdjson::dom::parser parser_;
+  std::string padded_;
+};
+
+}  // namespace diagon

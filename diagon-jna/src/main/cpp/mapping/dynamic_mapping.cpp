@@ -1,0 +1,185 @@
+#include "mapping/dynamic_mapping.h"
+
+#include <algorithm>
+#include <string_view>
+
+#include "analysis/components.h"
+#include "base/error.h"
+#include "mapping/schema.h"
+#include "values/date.h"
+#include "values/number.h"
+
+namespace diagon {
+namespace {
+
+using simdjson::dom::element;
+using simdjson::dom::element_type;
+
+bool is_date(const v1::IndexMapping& mapping, std::string_view text, std::string& format) {
+  if (mapping.has_date_detection() && !mapping.date_detection()) return false;
+  std::vector<std::string> formats(mapping.dynamic_date_formats().begin(), mapping.dynamic_date_formats().end());
+  if (formats.empty()) formats = {"strict_date_optional_time", "yyyy/MM/dd HH:mm:ss||yyyy/MM/dd||epoch_millis"};
+  // A plain number is not a date.
+  if (text.size() < 5 || text.find_first_of("-/:") == std::string_view::npos ||
+      !std::isdigit(static_cast<unsigned char>(text[0])))
+    return false;
+  for (const auto& one : formats) {
+    if (!DateFormat(one).parse(text, ZoneRules(), false)) continue;
+    format = one == "strict_date_optional_time" ? "" : one;
+    return true;
+  }
+  return false;
+}
+
+// Returns the type of the value as match_mapping_type names it.
+std::string json_type(const v1::IndexMapping& mapping, const element& value, std::string& date_format) {
+  switch (value.type()) {
+    case element_type::BOOL: return "boolean";
+    case element_type::INT64:
+    case element_type::UINT64: return "long";
+    case element_type::DOUBLE: return "double";
+    case element_type::OBJECT: return "object";
+    case element_type::STRING: break;
+    default: return "";
+  }
+  std::string_view text = value.get_string().value_unsafe();
+  if (is_date(mapping, text, date_format)) return "date";
+  if (mapping.numeric_detection()) {
+    if (auto number = parse_number(text)) return number->kind == Number::Kind::kDouble ? "double" : "long";
+  }
+  return "string";
+}
+
+bool matches_any(const google::protobuf::RepeatedPtrField<std::string>& patterns, const std::string& text, bool regex) {
+  for (const auto& pattern : patterns) {
+    if (regex ? matches_pattern(pattern, text) : matches_wildcard(pattern, text)) return true;
+  }
+  return false;
+}
+
+const v1::DynamicTemplate* find_template(const v1::IndexMapping& mapping, const std::string& path,
+                                         const std::string& type) {
+  std::string name = path.substr(path.rfind('.') + 1);
+  for (const auto& one : mapping.dynamic_templates()) {
+    if (!one.match_mapping_type().empty() && one.match_mapping_type() != "*" && one.match_mapping_type() != type)
+      continue;
+    if (!one.match().empty() && !matches_any(one.match(), name, one.regex())) continue;
+    if (matches_any(one.unmatch(), name, one.regex())) continue;
+    if (!one.path_match().empty() && !matches_any(one.path_match(), path, one.regex())) continue;
+    if (matches_any(one.path_unmatch(), path, one.regex())) continue;
+    return &one;
+  }
+  return nullptr;
+}
+
+void set_default_type(v1::FieldMapping& field, const std::string& type, const std::string& date_format) {
+  if (type == "boolean")
+    field.set_type(v1::BOOLEAN);
+  else if (type == "long")
+    field.set_type(v1::LONG);
+  else if (type == "double")
+    field.set_type(v1::FLOAT);
+  else if (type == "object")
+    field.set_type(v1::OBJECT);
+  else if (type == "date") {
+    field.set_type(v1::DATE);
+    if (!date_format.empty()) field.set_format(date_format);
+  } else
+    field.set_type(v1::TEXT);
+}
+
+void add_keyword(v1::FieldMapping& field) {
+  v1::FieldMapping* keyword = field.add_fields();
+  keyword->set_name("keyword");
+  keyword->set_type(v1::KEYWORD);
+  keyword->set_ignore_above(256);
+}
+
+void substitute(std::string& text, const std::string& name, const std::string& type) {
+  for (const auto& [key, value] : {std::pair<std::string, std::string>{"{name}", name}, {"{dynamic_type}", type}}) {
+    for (size_t at = 0; (at = text.find(key, at)) != std::string::npos; at += value.size())
+      text.replace(at, key.size(), value);
+  }
+}
+
+[[noreturn]] void conflict(std::string_view path) {
+  throw Error(ErrorCode::kIllegalArgument,
+              "can't merge a non object mapping [" + std::string(path) + "] with an object mapping");
+}
+
+}  // namespace
+
+MissingFields::MissingFields(const Schema& schema, MappingLimits limits, v1::IndexMapping& missing)
+    : schema_(schema), limits_(limits), missing_(missing), fields_(schema.fields().size() + schema.object_count()) {}
+
+void MissingFields::count(size_t fields) {
+  fields_ += fields;
+  if (fields_ > limits_.fields)
+    throw Error(ErrorCode::kIllegalArgument,
+                "Limit of total fields [" + std::to_string(limits_.fields) + "] has been exceeded");
+}
+
+// Returns the mapping of the path. Adds it, and the objects above it, if it is missing.
+v1::FieldMapping& MissingFields::place(std::string_view path, size_t depth) {
+  auto [at, added] = places_.try_emplace(std::string(path), nullptr);
+  if (!added) return *at->second;
+  size_t dot = path.rfind('.');
+  auto* siblings = missing_.mutable_properties();
+  if (dot != std::string_view::npos) {
+    v1::FieldMapping& parent = place(path.substr(0, dot), depth - 1);
+    if (parent.type() == v1::FIELD_TYPE_UNSPECIFIED) parent.set_type(v1::OBJECT);
+    if (!is_object(parent.type())) conflict(path.substr(0, dot));
+    siblings = parent.mutable_properties();
+  }
+  if (schema_.object(path) == nullptr) count(1);
+  v1::FieldMapping* field = siblings->Add();
+  field->set_name(std::string(path.substr(dot == std::string_view::npos ? 0 : dot + 1)));
+  places_[std::string(path)] = field;
+  return *field;
+}
+
+// Whether a template of the object above has defined the field.
+bool MissingFields::is_defined(const std::string& path) const {
+  size_t dot = path.rfind('.');
+  auto parent = dot == std::string::npos ? places_.end() : places_.find(path.substr(0, dot));
+  return parent != places_.end() &&
+         std::any_of(parent->second->properties().begin(), parent->second->properties().end(),
+                     [&](const v1::FieldMapping& child) { return child.name() == path.substr(dot + 1); });
+}
+
+bool MissingFields::has_template(const std::string& path, const element& value) const {
+  std::string date_format;
+  std::string type = json_type(schema_.mapping(), value, date_format);
+  return type.empty() || is_defined(path) || find_template(schema_.mapping(), path, type) != nullptr;
+}
+
+void MissingFields::infer(const std::string& path, const element& value) {
+  const v1::IndexMapping& mapping = schema_.mapping();
+  std::string date_format;
+  std::string type = json_type(mapping, value, date_format);
+  if (type.empty()) return;
+  size_t depth = 1 + static_cast<size_t>(std::count(path.begin(), path.end(), '.'));
+  if (depth > limits_.depth)
+    throw Error(ErrorCode::kIllegalArgument, "Limit of mapping depth [" + std::to_string(limits_.depth) +
+                                                 "] has been exceeded due to object field [" +
+                                                 path.substr(0, path.rfind('.')) + "]");
+  if (is_defined(path) && !places_.contains(path)) return;
+  v1::FieldMapping& field = place(path, depth);
+  if (field.type() != v1::FIELD_TYPE_UNSPECIFIED) {  // another value of the document has added the field
+    if (is_object(field.type()) != (type == "object")) conflict(path);
+    return;
+  }
+  std::string name = field.name();
+  if (const v1::DynamicTemplate* chosen = find_template(mapping, path, type)) {
+    field = chosen->mapping();
+    field.set_name(name);
+    substitute(*field.mutable_analyzer(), name, type);
+    if (chosen->type_from_value()) set_default_type(field, type, date_format);
+  } else {
+    set_default_type(field, type, date_format);
+    if (type == "string") add_keyword(field);
+  }
+  count(static_cast<size_t>(field.fields_size()));
+}
+
+}  // namespace diagon

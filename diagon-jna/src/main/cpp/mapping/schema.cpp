@@ -1,0 +1,356 @@
+#include "mapping/schema.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "analysis/components.h"
+#include "base/error.h"
+
+namespace diagon {
+namespace {
+
+std::string joined(const std::string& prefix, const std::string& name) {
+  return prefix.empty() ? name : prefix + "." + name;
+}
+
+v1::FieldType bound_type(v1::FieldType range) {
+  switch (range) {
+    case v1::INTEGER_RANGE: return v1::INTEGER;
+    case v1::LONG_RANGE: return v1::LONG;
+    case v1::FLOAT_RANGE: return v1::FLOAT;
+    case v1::DOUBLE_RANGE: return v1::DOUBLE;
+    case v1::DATE_RANGE: return v1::DATE;
+    default: return v1::IP;
+  }
+}
+
+// Some types only differ from another one by how they read values.
+v1::FieldType basic_type(v1::FieldType type) {
+  switch (type) {
+    case v1::JOIN:
+    case v1::CONSTANT_KEYWORD: return v1::KEYWORD;
+    case v1::TOKEN_COUNT: return v1::INTEGER;
+    case v1::SEMANTIC:
+    case v1::SEARCH_AS_YOU_TYPE: return v1::TEXT;
+    default: return type;
+  }
+}
+
+// Throws if a context of places is taken from a field that has none.
+void check_contexts(const Schema& schema, const FieldDef& field) {
+  for (const auto& context : field.contexts) {
+    if (!context.geo() || context.path().empty()) continue;
+    const FieldDef* source = schema.find(context.path());
+    if (source != nullptr && source->type == v1::GEO_POINT) continue;
+    throw Error(ErrorCode::kParsing,
+                "field [" + context.path() + "] referenced in context [" + context.name() + "] " +
+                    (source == nullptr ? "is not defined in the mapping"
+                                       : "must be mapped to geo_point, found [" + source->type_name() + "]"));
+  }
+}
+
+// Names with {name} or {dynamic_type} are only known when a document arrives.
+bool is_known(const std::string& name) { return !name.empty() && name.find('{') == std::string::npos; }
+
+void check_template(const v1::DynamicTemplate& given, const AnalyzerRegistry& analyzers) {
+  if (given.regex()) {
+    for (const auto* patterns : {&given.match(), &given.unmatch(), &given.path_match(), &given.path_unmatch()}) {
+      for (const std::string& pattern : *patterns) matches_pattern(pattern, "");
+    }
+  }
+  const v1::FieldMapping& mapping = given.mapping();
+  if (is_known(mapping.analyzer())) analyzers.analyzer(mapping.analyzer());
+  if (is_known(mapping.search_analyzer())) analyzers.analyzer(mapping.search_analyzer());
+  if (is_known(mapping.normalizer())) analyzers.normalizer(mapping.normalizer());
+  if (is_known(mapping.format())) DateFormat{mapping.format()};
+}
+
+}  // namespace
+
+Schema::Schema(v1::IndexMapping mapping, std::shared_ptr<const AnalyzerRegistry> analyzers, Bm25Parameters bm25)
+    : mapping_(std::move(mapping)), analyzers_(std::move(analyzers)), bm25_(bm25) {
+  ObjectDef root;
+  if (mapping_.dynamic() != v1::DYNAMIC_UNSPECIFIED) root.dynamic = mapping_.dynamic();
+  root.enabled = !mapping_.has_enabled() || mapping_.enabled();
+  objects_[""] = root;
+  add_object(mapping_.properties(), "", root);
+  for (const auto& [name, field] : fields_) by_name_[name] = &field;
+  for (const auto& [name, target] : aliases_) {
+    if (auto found = fields_.find(target); found != fields_.end()) by_name_.try_emplace(name, &found->second);
+  }
+  find_stored_paths();
+}
+
+void Schema::find_stored_paths() {
+  bool is_complete = !mapping_.has_source_filter() && (!mapping_.has_source_enabled() || mapping_.source_enabled());
+  if (is_complete) return;
+  for (const auto& [path, field] : fields_) {
+    bool stored = field.stored;
+    for (const FieldDef* sub : field.multi_fields) stored |= sub->stored;
+    for (const std::string& target : field.copy_to) {
+      const FieldDef* copy = find(target);
+      stored |= copy != nullptr && copy->stored;
+    }
+    if (!stored) continue;
+    if (!stored_paths_) stored_paths_.emplace();
+    stored_paths_->add_includes(path);
+  }
+}
+
+void Schema::add_object(const google::protobuf::RepeatedPtrField<v1::FieldMapping>& properties,
+                        const std::string& prefix, const ObjectDef& parent) {
+  for (const auto& child : properties) {
+    std::string name = joined(prefix, child.name());
+    if (is_object(child.type())) {
+      ObjectDef object = parent;
+      if (child.type() == v1::NESTED) object.nested = add_nested(child, name, parent.nested);
+      if (child.dynamic() != v1::DYNAMIC_UNSPECIFIED) object.dynamic = child.dynamic();
+      object.enabled = parent.enabled && (!child.has_enabled() || child.enabled());
+      objects_[name] = object;
+      add_object(child.properties(), name, object);
+    } else if (child.type() == v1::ALIAS) {
+      aliases_[name] = child.alias_path();
+    } else {
+      add_field(child, name, parent.nested);
+    }
+  }
+}
+
+const NestedDef* Schema::add_nested(const v1::FieldMapping& mapping, const std::string& path, const NestedDef* outer) {
+  NestedDef& nested = nested_[path];
+  nested = {path, static_cast<uint32_t>(nested_.size()), outer, mapping.include_in_parent(), mapping.include_in_root()};
+  return &nested;
+}
+
+const Analyzer* Schema::shingled(const Analyzer* analyzer, uint32_t size) {
+  shingle_analyzers_.push_back(analyzer->with(make_shingle_filter(size)));
+  return shingle_analyzers_.back().get();
+}
+
+const FieldDef* Schema::add_field(const v1::FieldMapping& mapping, const std::string& name, const NestedDef* nested) {
+  auto [at, added] = fields_.try_emplace(name);
+  FieldDef& field = at->second;
+  if (added) field.number = static_cast<uint32_t>(fields_.size() - 1);
+  field.name = name;
+  field.nested = nested;
+  field.type = basic_type(mapping.type());
+  field.indexed = field.type != v1::BINARY && (!mapping.has_index() || mapping.index());
+  field.stored = mapping.store();
+  bool by_default = field.type != v1::BINARY && field.type != v1::WILDCARD && field.type != v1::COMPLETION &&
+                    field.type != v1::FLAT_OBJECT && field.type != v1::PERCOLATOR && !field.is_feature();
+  field.doc_values = !field.is_text() && (mapping.has_doc_values() ? mapping.doc_values() : by_default);
+  field.norms = mapping.has_norms() ? mapping.norms() : field.type == v1::TEXT;
+  field.ignore_malformed = mapping.ignore_malformed();
+  field.ignore_z_value = !mapping.has_ignore_z_value() || mapping.ignore_z_value();
+  field.coerce = mapping.has_coerce() ? mapping.coerce() : field.type != v1::GEO_SHAPE;
+  field.clockwise = mapping.clockwise();
+  auto points_only = mapping.other_parameters().find("points_only");  // JSON
+  field.points_only = points_only != mapping.other_parameters().end() && points_only->second == "true";
+  auto similarity = mapping.other_parameters().find("similarity");
+  field.boolean_similarity = similarity != mapping.other_parameters().end() && similarity->second == "\"boolean\"";
+  field.positive_score_impact = !mapping.has_positive_score_impact() || mapping.positive_score_impact();
+  field.ignore_above = mapping.ignore_above();
+  if (mapping.has_position_increment_gap()) field.position_increment_gap = mapping.position_increment_gap();
+  if (mapping.scaling_factor() > 0) field.scaling_factor = mapping.scaling_factor();
+  if (mapping.has_null_value()) field.null_value = mapping.null_value();
+  field.copy_to.assign(mapping.copy_to().begin(), mapping.copy_to().end());
+  const std::string& options = mapping.index_options();
+  if (field.type == v1::COMPLETION) {
+    field.analyzer = analyzers_->analyzer(mapping.analyzer().empty() ? "simple" : mapping.analyzer());
+    field.search_analyzer =
+        mapping.search_analyzer().empty() ? field.analyzer : analyzers_->analyzer(mapping.search_analyzer());
+    field.preserve_separators = !mapping.has_preserve_separators() || mapping.preserve_separators();
+    if (mapping.has_max_input_length()) field.max_input_length = mapping.max_input_length();
+    field.contexts.assign(mapping.contexts().begin(), mapping.contexts().end());
+  } else if (field.is_text()) {
+    auto fielddata = mapping.other_parameters().find("fielddata");  // JSON
+    field.fielddata = fielddata != mapping.other_parameters().end() && fielddata->second == "true";
+    field.analyzer = analyzers_->analyzer(mapping.analyzer().empty() ? "default" : mapping.analyzer());
+    const Analyzer* standard = mapping.analyzer().empty() ? analyzers_->find("default_search") : nullptr;
+    field.search_analyzer = !mapping.search_analyzer().empty() ? analyzers_->analyzer(mapping.search_analyzer())
+                            : standard != nullptr              ? standard
+                                                               : field.analyzer;
+    // The parameter is a string in JSON, with its quotes.
+    auto quote = mapping.other_parameters().find("search_quote_analyzer");
+    field.quote_analyzer =
+        quote == mapping.other_parameters().end() || quote->second.size() < 2
+            ? field.search_analyzer
+            : analyzers_->analyzer(std::string_view(quote->second).substr(1, quote->second.size() - 2));
+    if (!mapping.has_position_increment_gap()) field.position_increment_gap = field.analyzer->position_increment_gap();
+    if (mapping.shingle_size() > 1) {
+      field.analyzer = shingled(field.analyzer, mapping.shingle_size());
+      field.search_analyzer = shingled(field.search_analyzer, mapping.shingle_size());
+      field.quote_analyzer = field.search_analyzer;
+    }
+    field.freqs = options != "docs";
+    field.positions = options.empty() || options == "positions" || options == "offsets";
+    field.offsets = options == "offsets";
+    auto vectors = mapping.other_parameters().find("term_vector");  // JSON
+    field.term_vectors =
+        vectors != mapping.other_parameters().end() && vectors->second.starts_with("\"with_positions_offsets");
+  } else if (field.is_keyword()) {
+    if (!mapping.normalizer().empty()) field.normalizer = analyzers_->normalizer(mapping.normalizer());
+    field.freqs = options == "freqs" || field.norms;
+  } else if (field.is_date() || field.type == v1::DATE_RANGE) {
+    const char* standard = field.type == v1::DATE_NANOS ? "strict_date_optional_time_nanos||epoch_millis"
+                                                        : "strict_date_optional_time||epoch_millis";
+    field.format = std::make_shared<const DateFormat>(mapping.format().empty() ? standard : mapping.format());
+  }
+  if (field.is_feature()) field.freqs = true;
+  if (field.type == v1::KNN_VECTOR) {
+    field.indexed = field.doc_values = false;
+    field.vector = VectorType::of(mapping.vector());
+    field.ef_search = mapping.vector().ef_search();
+    field.positive_product = mapping.vector().positive_product();
+  }
+  if (field.type == v1::FLAT_OBJECT) {
+    v1::FieldMapping paths;
+    paths.set_type(v1::KEYWORD);
+    paths.set_doc_values(false);
+    field.paths = add_field(paths, name + ".paths.", nested);  // the names of users do not end with a dot
+  }
+  if (field.type == v1::PERCOLATOR) {
+    v1::FieldMapping hidden;
+    hidden.set_doc_values(false);
+    hidden.set_type(v1::KEYWORD);
+    field.query_terms = add_field(hidden, name + ".terms.", nested);
+    hidden.set_type(v1::INTEGER);
+    field.term_count = add_field(hidden, name + ".count.", nested);
+  }
+  if (field.type == v1::DATE_NANOS) {
+    v1::FieldMapping millis;
+    millis.set_type(v1::DATE);
+    millis.set_format(field.format->pattern());
+    millis.set_doc_values(field.doc_values);
+    field.millis = add_field(millis, name + ".millis.", nested);
+  }
+  if (field.is_range()) {
+    auto bound = std::make_shared<FieldDef>();
+    bound->name = name;
+    bound->type = bound_type(field.type);
+    bound->coerce = field.coerce;
+    bound->format = field.format;
+    field.bound = std::move(bound);
+  }
+  if (mapping.type() == v1::TOKEN_COUNT) {
+    field.counts_tokens = true;
+    field.counts_gaps = !mapping.has_enable_position_increments() || mapping.enable_position_increments();
+    field.analyzer = analyzers_->analyzer(mapping.analyzer());
+  }
+  if (mapping.type() == v1::CONSTANT_KEYWORD) {
+    field.constant = true;
+    if (added && nested == nullptr) constants_.push_back(&field);
+  }
+  if (mapping.type() == v1::JOIN) add_join(mapping, field);
+  for (const auto& sub : mapping.fields())
+    field.multi_fields.push_back(add_field(sub, name + "." + sub.name(), nested));
+  return &field;
+}
+
+void Schema::add_join(const v1::FieldMapping& mapping, FieldDef& field) {
+  if (join_ != nullptr) throw Error(ErrorCode::kMapperParsing, "an index can have only one join field");
+  join_ = std::make_unique<JoinDef>();
+  join_->field = &field;
+  field.join = join_.get();
+  v1::FieldMapping keyword;
+  keyword.set_type(v1::KEYWORD);
+  for (const auto& relation : mapping.relations()) {
+    const FieldDef* parent_id = add_field(keyword, field.name + "#" + relation.parent(), field.nested);
+    fields_.at(parent_id->name).join = join_.get();
+    join_->relations.push_back(
+        {relation.parent(), {relation.children().begin(), relation.children().end()}, parent_id});
+  }
+}
+
+const FieldDef* Schema::find(std::string_view name) const {
+  auto found = by_name_.find(name);
+  return found == by_name_.end() ? nullptr : found->second;
+}
+
+std::optional<FieldDef> Schema::find_in_flat_object(std::string_view name) const {
+  for (size_t dot = name.rfind('.'); dot != std::string_view::npos && dot > 0; dot = name.rfind('.', dot - 1)) {
+    const FieldDef* object = find(name.substr(0, dot));
+    if (object == nullptr) continue;
+    if (object->paths == nullptr) return std::nullopt;
+    FieldDef field = *object->paths;
+    field.path = std::string(name.substr(dot + 1)) + "=";
+    return field;
+  }
+  return std::nullopt;
+}
+
+FieldDef Schema::unmapped_text(const std::string& name) const {
+  FieldDef field;
+  field.name = name;
+  field.type = v1::TEXT;
+  field.doc_values = false;
+  field.norms = field.freqs = field.positions = true;
+  field.analyzer = analyzers_->analyzer("default");
+  const Analyzer* search = analyzers_->find("default_search");
+  field.search_analyzer = field.quote_analyzer = search == nullptr ? field.analyzer : search;
+  return field;
+}
+
+std::vector<const FieldDef*> Schema::expand(std::string_view pattern) const {
+  std::vector<const FieldDef*> found;
+  if (pattern.find('*') == std::string_view::npos) {
+    if (const FieldDef* field = find(pattern)) found.push_back(field);
+    return found;
+  }
+  for (const auto& [name, field] : fields_) {
+    if (name.back() != '.' && matches_wildcard(pattern, name)) found.push_back(&field);
+  }
+  for (const auto& [name, target] : aliases_) {
+    if (!matches_wildcard(pattern, name) || matches_wildcard(pattern, target)) continue;
+    if (const FieldDef* field = find(name)) found.push_back(field);
+  }
+  return found;
+}
+
+const ObjectDef* Schema::object(std::string_view path) const {
+  auto found = objects_.find(path);
+  return found == objects_.end() ? nullptr : &found->second;
+}
+
+bool matches_wildcard(std::string_view pattern, std::string_view text) noexcept {
+  size_t p = 0, t = 0, star = std::string_view::npos, mark = 0;
+  while (t < text.size()) {
+    if (p < pattern.size() && pattern[p] == '*') {
+      star = p++;
+      mark = t;
+    } else if (p < pattern.size() && pattern[p] == text[t]) {
+      ++p;
+      ++t;
+    } else if (star != std::string_view::npos) {
+      p = star + 1;
+      t = ++mark;
+    } else {
+      return false;
+    }
+  }
+  while (p < pattern.size() && pattern[p] == '*') ++p;
+  return p == pattern.size();
+}
+
+std::shared_ptr<const Schema> schema_of(const v1::ShardConfig& config) {
+  Bm25Parameters bm25;
+  if (config.has_similarity_k1()) bm25.k1 = config.similarity_k1();
+  if (config.has_similarity_b()) bm25.b = config.similarity_b();
+  return std::make_shared<const Schema>(config.mapping(), std::make_shared<const AnalyzerRegistry>(config.analysis()),
+                                        bm25);
+}
+
+void check_definition(const v1::ShardConfig& config) {
+  auto schema = schema_of(config);
+  for (const auto& [name, field] : schema->fields()) check_contexts(*schema, field);
+  for (const std::string& format : config.mapping().dynamic_date_formats()) DateFormat{format};
+  for (const auto& given : config.mapping().dynamic_templates()) {
+    try {
+      check_template(given, schema->analyzers());
+    } catch (const Error& error) {
+      throw Error(ErrorCode::kMapperParsing, "dynamic template [" + given.name() + "] has invalid content", error);
+    }
+  }
+}
+
+}  // namespace diagon

@@ -1,0 +1,215 @@
+#pragma once
+
+#include <cstdint>
+#include <functional>
+#include <map>
+#include <memory>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <unordered_map>
+#include <vector>
+
+#include "analysis/analyzer.h"
+#include "columns/column.h"
+#include "diagon/v1/mapping.pb.h"
+#include "diagon/v1/shard.pb.h"
+#include "values/date.h"
+#include "vectors/vector_space.h"
+
+namespace diagon {
+
+// An object of type nested. Each of its values is a document of its own, so that a nested query matches the fields of
+// one value together.
+struct NestedDef {
+  std::string path;
+  uint32_t number = 0;               // from 1; 0 stands for the documents themselves
+  const NestedDef* outer = nullptr;  // the innermost nested object around this one, if any
+  // Index the fields also in the document around this one, or in the whole document.
+  bool include_in_parent = false;
+  bool include_in_root = false;
+
+  // Whether this object is the other one or is in it; null: the document, which all are in.
+  bool is_within(const NestedDef* other) const noexcept {
+    const NestedDef* at = this;
+    while (at != nullptr && at != other) at = at->outer;
+    return at == other;
+  }
+};
+
+struct FieldDef;
+
+// A field of type join, which says for each document which kind of parent or child it is.
+struct JoinDef {
+  struct Relation {
+    std::string parent;
+    std::vector<std::string> children;
+    // A keyword field. Children have the id of their parent there, and parents their own id.
+    const FieldDef* parent_id;
+  };
+  const FieldDef* field = nullptr;
+  std::vector<Relation> relations;
+
+  // Return null if the kind of documents is not a parent or not a child.
+  const Relation* of_parent(std::string_view kind) const noexcept;
+  const Relation* of_child(std::string_view kind) const noexcept;
+};
+
+// A field of the mapping, with the defaults of its type filled in.
+struct FieldDef {
+  std::string name;                   // full path
+  uint32_t number = 0;                // index of the field in the schema
+  const NestedDef* nested = nullptr;  // the innermost nested object with the field, if any
+  v1::FieldType type = v1::FIELD_TYPE_UNSPECIFIED;
+  bool indexed = true;
+  bool stored = false;
+  bool doc_values = true;  // the column is available to aggregations and sorts
+  bool norms = false;
+  bool freqs = false;
+  bool positions = false;
+  bool offsets = false;       // text: in the postings, according to the mapping. Highlighting then accepts long texts.
+  bool term_vectors = false;  // text: with positions and offsets, according to the mapping
+  bool ignore_malformed = false;
+  bool ignore_z_value = true;                   // geo_point, geo_shape: points may have a height
+  bool clockwise = false;                       // geo_shape: the direction of outer rings
+  bool points_only = false;                     // geo_shape
+  bool fielddata = false;                       // text: aggregations and sorts may read the tokens
+  bool preserve_separators = true;              // completion
+  uint32_t max_input_length = 50;               // completion: characters
+  std::vector<v1::CompletionContext> contexts;  // completion
+  bool constant = false;                        // keyword: every document has the null_value
+  bool counts_tokens = false;  // integer: the value is the number of tokens that the analyzer makes of the text
+  bool counts_gaps = true;     // and of positions without a token
+  bool coerce = true;
+  bool positive_score_impact = true;  // rank_feature
+  bool boolean_similarity = false;    // text, keyword: every match scores the boost
+  uint32_t ignore_above = 0;          // characters; 0: no limit
+  uint32_t position_increment_gap = 100;
+  double scaling_factor = 1;
+  std::optional<v1::Value> null_value;
+  std::vector<std::string> copy_to;
+  const Analyzer* analyzer = nullptr;         // text, completion
+  const Analyzer* search_analyzer = nullptr;  // text, completion
+  const Analyzer* quote_analyzer = nullptr;   // text: for phrase queries
+  const Analyzer* normalizer = nullptr;       // keyword; null: none
+  std::shared_ptr<const DateFormat> format;   // date, date_nanos, date_range
+  std::vector<const FieldDef*> multi_fields;
+  const FieldDef* paths = nullptr;        // flat_object: a hidden field with the terms "path=value"
+  std::string path;                       // "path=" if the field stands for one path of a flat_object
+  const FieldDef* query_terms = nullptr;  // percolator: hidden fields with the terms
+  const FieldDef* term_count = nullptr;   // and the count of NeededTerms
+  const FieldDef* millis = nullptr;       // date_nanos: a hidden date field with the same values, for aggregations
+  std::shared_ptr<const FieldDef> bound;  // range types: a field with the type of the bounds
+  const JoinDef* join = nullptr;          // join, and its fields for the ids of parents
+  std::optional<VectorType> vector;       // knn_vector
+  uint32_t ef_search = 0;                 // knn_vector; 0: that of the index
+  bool positive_product = false;          // knn_vector, see VectorMapping
+
+  bool is_text() const noexcept { return type == v1::TEXT || type == v1::MATCH_ONLY_TEXT; }
+  bool is_keyword() const noexcept { return type == v1::KEYWORD || type == v1::WILDCARD || type == v1::FLAT_OBJECT; }
+  // Whether every matching term scores 1. Its frequencies do not count.
+  bool has_constant_score() const noexcept {
+    return type == v1::MATCH_ONLY_TEXT || type == v1::WILDCARD || boolean_similarity;
+  }
+  bool is_numeric() const noexcept { return type >= v1::LONG && type <= v1::SCALED_FLOAT; }
+  bool is_date() const noexcept { return type == v1::DATE || type == v1::DATE_NANOS; }
+  bool is_feature() const noexcept { return type == v1::RANK_FEATURE || type == v1::RANK_FEATURES; }
+  bool is_range() const noexcept { return type >= v1::INTEGER_RANGE && type <= v1::IP_RANGE; }
+  // Whether the field has terms: text, keyword, ip, completion and features.
+  bool has_terms() const noexcept {
+    return indexed && (is_text() || is_keyword() || type == v1::IP || type == v1::COMPLETION || is_feature());
+  }
+  // Whether segments have a column for the field.
+  bool has_column() const noexcept { return !is_text() && (doc_values || (indexed && !has_terms())); }
+  Column::Kind column_kind() const noexcept;
+  std::string type_name() const;
+  v1::ValueFormat value_format() const;
+};
+
+struct ObjectDef {
+  v1::Dynamic dynamic = v1::DYNAMIC_TRUE;
+  bool enabled = true;
+  const NestedDef* nested = nullptr;  // the innermost nested object that this object is or is part of, if any
+};
+
+// The settings index.similarity.default.*.
+struct Bm25Parameters {
+  float k1 = 1.2f;
+  float b = 0.75f;
+  bool operator==(const Bm25Parameters&) const = default;
+};
+
+// Convert between types and their names, such as KEYWORD and "keyword". An unknown name gives nothing.
+std::optional<v1::FieldType> field_type_of(std::string_view name);
+const char* name_of(v1::FieldType type);
+inline bool is_object(v1::FieldType type) noexcept { return type == v1::OBJECT || type == v1::NESTED; }
+
+// The fields of an index by full path. Immutable and thread-safe.
+class Schema {
+ public:
+  Schema(v1::IndexMapping mapping, std::shared_ptr<const AnalyzerRegistry> analyzers, Bm25Parameters bm25 = {});
+
+  // Follows aliases. Returns null if there is no such field.
+  const FieldDef* find(std::string_view name) const;
+  // Returns the field that stands for a path in a flat_object, such as labels.env; nothing if there is no such object.
+  std::optional<FieldDef> find_in_flat_object(std::string_view name) const;
+  // Returns the definition that an unmapped field has in queries of percolator fields with
+  // index.percolator.map_unmapped_fields_as_text.
+  FieldDef unmapped_text(const std::string& name) const;
+  // Returns the fields whose names match a pattern with *.
+  std::vector<const FieldDef*> expand(std::string_view pattern) const;
+  // The paths of fields by the names of their aliases.
+  const std::map<std::string, std::string, std::less<>>& aliases() const noexcept { return aliases_; }
+  // Returns null if there is no such object. The path "" is the root.
+  const ObjectDef* object(std::string_view path) const;
+  const std::map<std::string, FieldDef, std::less<>>& fields() const noexcept { return fields_; }
+  // The nested objects by path.
+  const std::map<std::string, NestedDef, std::less<>>& nested() const noexcept { return nested_; }
+  // The fields that have the same value in every document.
+  const std::vector<const FieldDef*>& constants() const noexcept { return constants_; }
+  // Null if the mapping has no join field.
+  const JoinDef* join() const noexcept { return join_.get(); }
+  size_t object_count() const noexcept { return objects_.size() - 1; }  // without the root
+  const v1::IndexMapping& mapping() const noexcept { return mapping_; }
+  // The paths of documents that are stored outside of the source, because fields are mapped with "store" and the
+  // mapping disables or filters the source.
+  const std::optional<v1::SourceFilter>& stored_paths() const noexcept { return stored_paths_; }
+  const Bm25Parameters& bm25() const noexcept { return bm25_; }
+  const AnalyzerRegistry& analyzers() const noexcept { return *analyzers_; }
+  const std::shared_ptr<const AnalyzerRegistry>& shared_analyzers() const noexcept { return analyzers_; }
+
+ private:
+  void add_object(const google::protobuf::RepeatedPtrField<v1::FieldMapping>& properties, const std::string& prefix,
+                  const ObjectDef& parent);
+  const NestedDef* add_nested(const v1::FieldMapping& mapping, const std::string& path, const NestedDef* outer);
+  // The analyzer with shingles of this size as tokens.
+  const Analyzer* shingled(const Analyzer* analyzer, uint32_t size);
+  const FieldDef* add_field(const v1::FieldMapping& mapping, const std::string& name, const NestedDef* nested);
+  void find_stored_paths();
+  void add_join(const v1::FieldMapping& mapping, FieldDef& field);
+
+  v1::IndexMapping mapping_;
+  std::shared_ptr<const AnalyzerRegistry> analyzers_;
+  Bm25Parameters bm25_;
+  std::optional<v1::SourceFilter> stored_paths_;
+  std::map<std::string, FieldDef, std::less<>> fields_;
+  std::vector<const FieldDef*> constants_;
+  std::unique_ptr<JoinDef> join_;
+  std::vector<std::shared_ptr<const Analyzer>> shingle_analyzers_;
+  std::map<std::string, ObjectDef, std::less<>> objects_;
+  std::map<std::string, NestedDef, std::less<>> nested_;
+  std::map<std::string, std::string, std::less<>> aliases_;
+  std::unordered_map<std::string_view, const FieldDef*> by_name_;  // fields and aliases
+};
+
+// Returns whether the text matches a pattern in which * stands for any sequence of characters.
+bool matches_wildcard(std::string_view pattern, std::string_view text) noexcept;
+
+// Creates the schema of a shard. Throws if the definition has anything that the engine does not support.
+std::shared_ptr<const Schema> schema_of(const v1::ShardConfig& config);
+
+// Checks the definition of an index before it is stored. Throws if a shard with this definition would not open. Also
+// checks what would only fail later: dynamic templates, dynamic date formats and the limits of config.analysis.
+void check_definition(const v1::ShardConfig& config);
+
+}  // namespace diagon

@@ -1,0 +1,111 @@
+#include "mapping/source_filter.h"
+
+#include <simdjson.h>
+
+#include <algorithm>
+
+#include "mapping/schema.h"
+
+namespace diagon {
+namespace {
+
+using simdjson::dom::element;
+
+class Filter {
+ public:
+  Filter(const v1::SourceFilter& filter, bool keeps_places) : filter_(filter), keeps_places_(keeps_places) {}
+
+  // Appends the part of the object at the path that is kept; empty: the document.
+  void part(const simdjson::dom::object& members, const std::string& path, std::string& out) const {
+    bool included = filter_.includes().empty();
+    for (size_t end = 0; end != std::string::npos && !path.empty();) {
+      end = path.find('.', end + 1);
+      const std::string outer = path.substr(0, end);
+      included |= matches(filter_.includes(), outer);
+      if (!matches(filter_.excludes(), outer)) continue;
+      out = "{}";
+      return;
+    }
+    object(members, path, included, out);
+  }
+
+  // Appends the members that are kept, without those that are empty because of the filter. `included`: an include
+  // pattern matches the object itself.
+  void object(const simdjson::dom::object& members, const std::string& path, bool included, std::string& out) const {
+    out += '{';
+    const size_t begin = out.size();
+    for (auto [name, value] : members) {
+      std::string full = path.empty() ? std::string(name) : path + "." + std::string(name);
+      if (matches(filter_.excludes(), full)) continue;
+      std::string kept;
+      if (!add(value, full, included || matches(filter_.includes(), full), kept)) continue;
+      if (out.size() > begin) out += ',';
+      append_member_name(name, out);
+      out += kept;
+    }
+    out += '}';
+  }
+
+ private:
+  using Patterns = google::protobuf::RepeatedPtrField<std::string>;
+
+  static bool matches(const Patterns& patterns, const std::string& path) {
+    return std::any_of(patterns.begin(), patterns.end(),
+                       [&](const std::string& pattern) { return matches_wildcard(pattern, path); });
+  }
+
+  // Returns whether anything is kept.
+  bool add(const element& value, const std::string& path, bool included, std::string& out) const {
+    if (value.is_object()) {
+      object(value.get_object().value_unsafe(), path, included, out);
+      return included || out != "{}";
+    }
+    if (value.is_array()) {
+      const simdjson::dom::array items = value.get_array().value_unsafe();
+      out += '[';
+      for (element item : items) {
+        std::string kept;
+        if (!add(item, path, included, kept) && !(keeps_places_ && item.is_object())) continue;
+        // As in OpenSearch, an array loses the objects and arrays that the filter has emptied.
+        if (!keeps_places_ && (kept == "{}" || kept == "[]") && simdjson::minify(item) != kept) continue;
+        if (out.size() > 1) out += ',';
+        out += kept;
+      }
+      out += ']';
+      return included || out != "[]";
+    }
+    if (included) out += simdjson::minify(value);
+    return included;
+  }
+
+  const v1::SourceFilter& filter_;
+  const bool keeps_places_;
+};
+
+}  // namespace
+
+void append_member_name(std::string_view name, std::string& out) {
+  out += '"';
+  for (char c : name) {
+    if (static_cast<unsigned char>(c) < 0x20) {
+      constexpr char kHex[] = "0123456789abcdef";
+      out += {'\\', 'u', '0', '0', kHex[c >> 4], kHex[c & 15]};
+      continue;
+    }
+    if (c == '"' || c == '\\') out += '\\';
+    out += c;
+  }
+  out += "\":";
+}
+
+std::string filter_source(std::string_view source, const v1::SourceFilter& filter, const std::string& path,
+                          bool keeps_places) {
+  simdjson::dom::parser parser;
+  simdjson::padded_string padded(source);
+  std::string kept;
+  const element document = parser.parse(padded);
+  Filter(filter, keeps_places).part(document.get_object().value_unsafe(), path, kept);
+  return kept;
+}
+
+}  // namespace diagon

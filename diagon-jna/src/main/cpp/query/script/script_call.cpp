@@ -1,0 +1,88 @@
+#include "query/script/script_call.h"
+#include <numeric>
+#include "columns/column.h"
+#include "query/nested_objects.h"
+
+namespace diagon {
+
+ScriptCall::ScriptCall(const QueryContext& context, size_t segment, std::span<const uint32_t> docs)
+    : diagon_script_call{}, context_(context), segment_(segment), docs_(docs) {
+  count = static_cast<int64_t>(docs.size());
+}
+
+void ScriptCall::Values::add(std::string_view text) {
+  values.push_back(reinterpret_cast<int64_t>(text.data()));
+  values.push_back(static_cast<int64_t>(text.size()));
+}
+
+diagon_script_column ScriptCall::read(const std::string& name, uint32_t from, uint32_t length) {
+  if (from >= docs_.size() || length > docs_.size() - from)
+    throw Error(ErrorCode::kIllegalArgument, "no such document in the block [" + std::to_string(from) + "]");
+  auto docs = docs_.subspan(from, length);
+  if (name == "_source") {
+    source_ = {};
+    for (uint32_t doc : docs) source_.add_copy(source_of(doc));
+    return {v1::ValueFormat::STRING, nullptr, source_.values.data()};
+  }
+  if (name == "_id" || name == "_index" || name == "_seq_no" || name == "_doc") {
+    Values& out = columns_.emplace_back();
+    auto kind = read_metadata(name, docs, out);
+    return {kind, nullptr, out.values.data()};
+  }
+  const FieldDef* field = context_.schema().find(name);
+  if (field == nullptr) return {};
+  require_doc_values(context_, *field);
+  if (field->is_range() || field->type == v1::GEO_SHAPE || field->type == v1::FLAT_OBJECT)
+    throw Error(ErrorCode::kIllegalArgument, "scripts can not read fields of type [" + field->type_name() + "]");
+  Values& out = columns_.emplace_back();
+  read_column(context_.snapshot.segment(segment_).column(field->name), docs, out);
+  return {field->value_format().kind(), out.offsets.empty() ? nullptr : out.offsets.data(), out.values.data()};
+}
+
+v1::ValueFormat::Kind ScriptCall::read_metadata(const std::string& field, std::span<const uint32_t> docs,
+                                                Values& out) const {
+  const SegmentReader& reader = context_.snapshot.segment(segment_);
+  if (field == "_id" || field == "_index") {
+    for (uint32_t doc : docs) out.add_copy(field == "_id" ? reader.id_of(doc) : context_.snapshot.name().index);
+    return v1::ValueFormat::STRING;
+  }
+  for (uint32_t doc : docs)
+    out.values.push_back(field == "_doc" ? context_.snapshot.base_of(segment_) + doc : reader.seq_no_of(doc));
+  return v1::ValueFormat::LONG;
+}
+
+void ScriptCall::read_column(const Column* column, std::span<const uint32_t> docs, Values& out) {
+  if (column == nullptr || column->multi_valued() || column->present != nullptr) {
+    out.offsets.resize(docs.size() + 1);
+    each_value(
+        column, docs, [&](size_t i, int64_t) { ++out.offsets[i + 1]; }, [](size_t) {});
+    std::partial_sum(out.offsets.begin(), out.offsets.end(), out.offsets.begin());
+  }
+  if (column == nullptr) return;
+  size_t total = out.offsets.empty() ? docs.size() : out.offsets.back();
+  context_.memory->reserve(total * 2 * sizeof(int64_t), "script");
+  reserved_ += total * 2 * sizeof(int64_t);
+  if (column->kind == Column::Kind::kOrdinal) {
+    each_value(
+        column, docs, [&](size_t, int64_t value) { out.add(column->term(static_cast<uint32_t>(value))); },
+        [](size_t) {});
+    return;
+  }
+  out.values.resize(total);
+  int64_t* next = out.values.data();
+  each_value(
+      column, docs, [&](size_t, int64_t value) { *next++ = value; }, [](size_t) {});
+  if (column->kind != Column::Kind::kDouble) return;
+  for (int64_t& value : out.values) value ^= (value >> 63) & INT64_MAX;  // from_sortable, as vector instructions
+}
+
+std::string ScriptCall::source_of(uint32_t doc) const {
+  std::string source = context_.snapshot.segment(segment_).document(doc, true).source;
+  if (context_.nested == nullptr) return source;
+  NestedObjects objects(context_);
+  v1::FetchedDocument identity;
+  objects.identify(segment_, doc, identity);
+  return objects.with_path(objects.read(source, identity));
+}
+
+}  // namespace diagon

@@ -1,0 +1,193 @@
+#include "query/script/scripted_snapshot.h"
+#include <bit>
+#include <map>
+#include <numeric>
+#include "columns/column_writer.h"
+#include "mapping/schema.h"
+#include "query/hit_scores.h"
+
+namespace diagon {
+namespace {
+
+constexpr uint64_t kValueBytes = 32, kTermBytes = 96;  // while a column is built
+
+FieldDef definition_of(const v1::ScriptField& script) {
+  FieldDef field;
+  field.name = script.name();
+  field.indexed = false;
+  switch (script.script().value_type()) {
+    case v1::ValueFormat::STRING: field.type = v1::KEYWORD; break;
+    case v1::ValueFormat::LONG: field.type = v1::LONG; break;
+    case v1::ValueFormat::BOOLEAN: field.type = v1::BOOLEAN; break;
+    case v1::ValueFormat::DATE:
+      field.type = v1::DATE;
+      field.format = std::make_shared<DateFormat>("strict_date_optional_time||epoch_millis");
+      break;
+    default: field.type = v1::DOUBLE;
+  }
+  return field;
+}
+
+// Numbers in the layout for several values, which needs neither sorted values nor zones. To write these would take
+// longer than most scripts.
+class NumberColumn final : public Column {
+ public:
+  // values: ascending by document and value; not empty.
+  NumberColumn(Kind its_kind, uint32_t documents, const std::vector<std::pair<uint32_t, int64_t>>& values)
+      : offsets_(documents + size_t{1}) {
+    min = max = values.front().second;
+    for (auto [doc, value] : values) {
+      docs_with_value += offsets_[doc + 1]++ == 0;
+      min = std::min(min, value);
+      max = std::max(max, value);
+    }
+    std::partial_sum(offsets_.begin(), offsets_.end(), offsets_.begin());
+    base = min;
+    codes_.reserve(values.size());
+    for (const auto& each : values) codes_.push_back(static_cast<uint64_t>(each.second) - static_cast<uint64_t>(base));
+    kind = its_kind;
+    max_doc = documents;
+    value_count = values.size();
+    offsets = offsets_.data();
+    codes = reinterpret_cast<const std::byte*>(codes_.data());
+  }
+
+ private:
+  std::vector<uint32_t> offsets_;
+  std::vector<uint64_t> codes_;
+};
+
+struct OwnedColumn {
+  std::shared_ptr<const SectionFile> file;  // of a column of texts
+  std::unique_ptr<const Column> column;     // null: there is no value
+};
+
+// Collects the results of a script for one segment.
+class ColumnBuilder {
+ public:
+  ColumnBuilder(const FieldDef& field, MemoryBudget& memory) : field_(field), memory_(memory) {}
+  ~ColumnBuilder() { memory_.release(reserved_); }
+
+  void add(std::span<const uint32_t> docs, const v1::ScriptValues& values) {
+    const int size = field_.is_keyword() ? values.texts_size() : values.numbers_size();
+    reserve(static_cast<uint64_t>(size) * kValueBytes);
+    for (int i = 0, next = 0; i < values.counts_size() && static_cast<size_t>(i) < docs.size(); ++i) {
+      for (uint32_t left = values.counts(i); left > 0 && next < size; --left, ++next) {
+        if (field_.is_keyword())
+          add(docs[i], values.texts(next));
+        else
+          numbers_.emplace_back(docs[i], field_.type == v1::DOUBLE
+                                             ? to_sortable(std::bit_cast<double>(values.numbers(next)))
+                                             : values.numbers(next));
+      }
+    }
+  }
+
+  OwnedColumn finish(uint32_t max_doc) {
+    memory_.reserve(reserved_ / 2 + uint64_t{max_doc} * sizeof(uint32_t), "script");
+    if (!numbers_.empty()) {
+      if (!std::is_sorted(numbers_.begin(), numbers_.end())) std::sort(numbers_.begin(), numbers_.end());
+      return {nullptr, std::make_unique<NumberColumn>(field_.column_kind(), max_doc, numbers_)};
+    }
+    ColumnWriter writer(Column::Kind::kOrdinal);
+    std::vector<std::string_view> dictionary;
+    for (auto& [term, ordinal] : terms_) {
+      ordinal = static_cast<int64_t>(dictionary.size());
+      dictionary.push_back(term);
+    }
+    for (auto [doc, ordinal] : ordinals_) writer.add(doc, *ordinal);
+    SectionWriter out;
+    writer.finish(field_.name, max_doc, dictionary, out);
+    auto file = SectionFile::of_bytes(out.finish(), "script field");
+    return {file, open_column(*file, field_.name, max_doc)};
+  }
+
+ private:
+  void add(uint32_t doc, const std::string& term) {
+    auto [at, added] = terms_.try_emplace(term);
+    if (added) reserve(kTermBytes + term.size());
+    ordinals_.emplace_back(doc, &at->second);
+  }
+  void reserve(uint64_t bytes) {
+    memory_.reserve(bytes, "script");
+    reserved_ += bytes;
+  }
+
+  const FieldDef& field_;
+  MemoryBudget& memory_;
+  std::vector<std::pair<uint32_t, int64_t>> numbers_;
+  std::map<std::string, int64_t> terms_;  // with their ordinals, which are known at the end
+  std::vector<std::pair<uint32_t, const int64_t*>> ordinals_;
+  uint64_t reserved_ = 0;
+};
+
+}  // namespace
+
+class ScriptedSnapshot::Reader final : public SegmentReader {
+ public:
+  explicit Reader(const SegmentReader& plain) : plain_(plain) {}
+
+  void add(const std::string& field, OwnedColumn column) { columns_[field] = std::move(column); }
+  const Column* column(std::string_view field) const override {
+    auto own = columns_.find(field);
+    return own != columns_.end() ? own->second.column.get() : plain_.column(field);
+  }
+
+  uint32_t max_doc() const override { return plain_.max_doc(); }
+  uint32_t live_doc_count() const override { return plain_.live_doc_count(); }
+  uint32_t counted_docs() const override { return plain_.counted_docs(); }
+  const BitSet* live_docs() const override { return plain_.live_docs(); }
+  const InvertedField* inverted(std::string_view field) const override { return plain_.inverted(field); }
+  const VectorField* vectors(std::string_view field) const override { return plain_.vectors(field); }
+  void load_fielddata(const std::string& field) const override { plain_.load_fielddata(field); }
+  std::optional<uint32_t> find_id(std::string_view id) const override { return plain_.find_id(id); }
+  std::string id_of(uint32_t doc) const override { return plain_.id_of(doc); }
+  int64_t seq_no_of(uint32_t doc) const override { return plain_.seq_no_of(doc); }
+  StoredDocument document(uint32_t doc, bool with_source) const override { return plain_.document(doc, with_source); }
+  std::span<const uint32_t> parents() const override { return plain_.parents(); }
+
+ private:
+  const SegmentReader& plain_;
+  std::map<std::string, OwnedColumn, std::less<>> columns_;
+};
+
+ScriptedSnapshot::ScriptedSnapshot(const QueryContext& context)
+    : plain_(context.snapshot), context_{*this,          context.now_millis, context.statistics, context.max_buckets,
+                                         context.memory, context.deadline,   context.nested,     context.query} {
+  for (size_t i = 0; i < plain_.segment_count(); ++i) segments_.push_back(std::make_unique<Reader>(plain_.segment(i)));
+}
+
+ScriptedSnapshot::~ScriptedSnapshot() = default;
+
+const FieldDef& ScriptedSnapshot::add(const v1::ScriptField& spec, const Script& script,
+                                      const std::vector<std::vector<uint32_t>>& docs, const QueryContext* hits) {
+  auto field = std::make_shared<FieldDef>(definition_of(spec));
+  field->nested = context_.nested;
+  context_.request_fields[field->name] = field;
+  HitScores scores(context_, script.needs_scores() ? hits : nullptr);
+  for (size_t segment = 0; segment < docs.size(); ++segment) {
+    if (docs[segment].empty()) continue;
+    ColumnBuilder column(*field, *context_.memory);
+    scores.begin_segment(segment);
+    for (std::span<const uint32_t> left = docs[segment]; !left.empty();) {
+      auto block = left.first(std::min<size_t>(left.size(), DIAGON_SCRIPT_BLOCK));
+      column.add(block, script.values(segment, block, scores.of(block)));
+      left = left.subspan(block.size());
+    }
+    segments_[segment]->add(field->name, column.finish(segments_[segment]->max_doc()));
+  }
+  return *field;
+}
+
+const SegmentReader& ScriptedSnapshot::segment(size_t i) const { return *segments_[i]; }
+
+const GlobalOrdinals& ScriptedSnapshot::ordinals(std::string_view field) const {
+  if (!context_.request_fields.contains(std::string(field))) return plain_.ordinals(field);
+  return ordinals_.get(field, [this](std::string_view name) {
+    std::vector<const Column*> columns;
+    for (const auto& segment : segments_) columns.push_back(segment->column(name));
+    return columns;
+  });
+}
+
+}  // namespace diagon

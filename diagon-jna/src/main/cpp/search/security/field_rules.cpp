@@ -1,0 +1,142 @@
+#include "search/security/field_rules.h"
+
+#include <simdjson.h>
+#include <sodium.h>
+
+#include <algorithm>
+#include <array>
+
+#include "base/error.h"
+#include "mapping/schema.h"
+#include "mapping/source_filter.h"
+
+namespace diagon {
+namespace {
+
+// Whether a pattern matches the path or an object around it. The rules of a semantic field also cover its embeddings.
+bool covers(const google::protobuf::RepeatedPtrField<std::string>& patterns, std::string_view path) {
+  for (size_t end = 0; end != std::string_view::npos;) {
+    end = path.find('.', end + 1);
+    constexpr std::string_view kSuffix = "_semantic_info";
+    const std::string_view name = path.substr(0, end);
+    const std::string_view text = name.ends_with(kSuffix) ? name.substr(0, name.size() - kSuffix.size()) : name;
+    for (const std::string& pattern : patterns) {
+      if (matches_wildcard(pattern, name) || (text.size() < name.size() && matches_wildcard(pattern, text)))
+        return true;
+    }
+  }
+  return false;
+}
+
+const unsigned char* bytes_of(std::string_view text) { return reinterpret_cast<const unsigned char*>(text.data()); }
+
+}  // namespace
+
+// Each method appends a value, and returns whether it is visible or contains a visible one.
+class FieldRules::SourceWriter {
+ public:
+  SourceWriter(const FieldRules& rules, std::string& out) : rules_(rules), out_(out) {}
+
+  bool write(simdjson::dom::element value, const std::string& path) {
+    const bool visible = rules_.is_in_source(path);
+    if (value.is_object())
+      return write_object(value.get_object().value_unsafe(), path + ".") || visible || rules_.mapped_.contains(path);
+    if (value.is_array()) return write_array(value.get_array().value_unsafe(), path) || visible;
+    if (!visible) return false;
+    if (value.is_null() || !rules_.is_masked(path))
+      out_ += simdjson::minify(value);
+    else if (value.is_string())
+      out_ += '"' + rules_.mask(value.get_string().value_unsafe()) + '"';
+    else
+      out_ += '"' + rules_.mask(simdjson::minify(value)) + '"';
+    return true;
+  }
+
+  bool write_object(simdjson::dom::object members, const std::string& prefix) {
+    out_ += '{';
+    bool any = false;
+    for (auto [name, value] : members) {
+      const size_t before = out_.size();
+      if (any) out_ += ',';
+      append_member_name(name, out_);
+      // The document parser ignores dots at the end of a name.
+      if (write(value, prefix + std::string(name.substr(0, name.find_last_not_of('.') + 1))))
+        any = true;
+      else
+        out_.resize(before);
+    }
+    out_ += '}';
+    return any;
+  }
+
+ private:
+  bool write_array(simdjson::dom::array items, const std::string& path) {
+    out_ += '[';
+    bool any = false;
+    for (simdjson::dom::element item : items) {
+      const size_t before = out_.size();
+      if (any) out_ += ',';
+      if (write(item, path))
+        any = true;
+      else
+        out_.resize(before);
+    }
+    out_ += ']';
+    return any;
+  }
+
+  const FieldRules& rules_;
+  std::string& out_;
+};
+
+FieldRules::FieldRules(v1::FieldRestriction rules)
+    : rules_(std::move(rules)), mapped_(rules_.mapped().begin(), rules_.mapped().end()) {
+  if (sodium_init() < 0) throw Error(ErrorCode::kInternal, "libsodium cannot start");
+}
+
+v1::IndexMapping FieldRules::restrict_mapping(v1::IndexMapping mapping) const {
+  prune(*mapping.mutable_properties(), "");
+  return mapping;
+}
+
+void FieldRules::prune(google::protobuf::RepeatedPtrField<v1::FieldMapping>& fields, const std::string& prefix) const {
+  fields.erase(std::remove_if(fields.begin(), fields.end(),
+                              [&](const v1::FieldMapping& field) { return !mapped_.contains(prefix + field.name()); }),
+               fields.end());
+  for (v1::FieldMapping& field : fields) {
+    prune(*field.mutable_properties(), prefix + field.name() + ".");
+    prune(*field.mutable_fields(), prefix + field.name() + ".");
+    auto& targets = *field.mutable_copy_to();
+    targets.erase(std::remove_if(targets.begin(), targets.end(),
+                                 [&](const std::string& target) { return !mapped_.contains(target); }),
+                  targets.end());
+  }
+}
+
+std::string FieldRules::restrict_source(std::string_view source) const {
+  std::string visible;
+  if (source.empty()) return visible;
+  simdjson::dom::parser parser;
+  const simdjson::padded_string padded(source);
+  SourceWriter(*this, visible).write_object(parser.parse(padded).get_object(), "");
+  return visible;
+}
+
+bool FieldRules::is_in_source(std::string_view path) const {
+  return std::all_of(rules_.source().begin(), rules_.source().end(), [path](const v1::SourceFilter& filter) {
+    return (filter.includes().empty() || covers(filter.includes(), path)) && !covers(filter.excludes(), path);
+  });
+}
+
+bool FieldRules::is_masked(std::string_view path) const { return covers(rules_.masked(), path); }
+
+std::string FieldRules::mask(std::string_view value) const {
+  std::array<unsigned char, crypto_generichash_BYTES> hash;
+  const std::string& key = rules_.masking_key();
+  if (crypto_generichash(hash.data(), hash.size(), bytes_of(value), value.size(), bytes_of(key), key.size()) != 0)
+    throw Error(ErrorCode::kIllegalArgument, "masking key is too long");
+  std::array<char, 2 * crypto_generichash_BYTES + 1> digits;
+  return sodium_bin2hex(digits.data(), digits.size(), hash.data(), hash.size());
+}
+
+}  // namespace diagon

@@ -1,0 +1,136 @@
+#include "search/security/restricted_snapshot.h"
+
+#include <algorithm>
+#include <deque>
+
+#include "mapping/schema.h"
+#include "query/compiler.h"
+#include "search/security/restricted_segment.h"
+#include "segment/segment.h"
+#include "shard/shard.h"
+
+namespace diagon {
+namespace {
+
+// A view takes two bits per document. To build it again costs about as much as a search with its query.
+constexpr size_t kCachedViews = 64;
+
+// The documents of a shard, or the nested documents at one path.
+class RestrictedSnapshot final : public Snapshot {
+ public:
+  RestrictedSnapshot(const Snapshot& all, const v1::ReadRestriction& restriction) : all_(all), root_(*this) {
+    if (restriction.has_fields()) {
+      const Schema& whole = all.schema();
+      rules_ = std::make_unique<FieldRules>(restriction.fields());
+      schema_ =
+          std::make_unique<Schema>(rules_->restrict_mapping(whole.mapping()), whole.shared_analyzers(), whole.bm25());
+    }
+    MemoryBudget memory;
+    const Deadline never;  // a must_not clause that stops early would show too much
+    const QueryContext context{all, restriction.now_millis(), nullptr, 0, &memory, &never};
+    auto weight = restriction.has_documents() ? compile(restriction.documents(), context, false) : nullptr;
+    for (size_t i = 0; i < all.segment_count(); ++i)
+      add_segment(weight ? matching_docs(*weight, all.segment(i), i) : BitSet(all.segment(i).max_doc(), true));
+    for (const auto& [path, definition] : schema().nested()) {  // outer paths come first
+      const RestrictedSnapshot& outer = definition.outer == nullptr ? *this : *nested_.at(definition.outer->path);
+      nested_[path] = std::make_unique<RestrictedSnapshot>(*all.nested(path), outer);
+    }
+  }
+
+  // A nested document is visible if its parent is.
+  RestrictedSnapshot(const Snapshot& all, const RestrictedSnapshot& outer) : all_(all), root_(outer.root_) {
+    for (size_t i = 0; i < all.segment_count(); ++i) {
+      const auto parents = all.segment(i).parents();
+      BitSet visible(all.segment(i).max_doc());
+      for (uint32_t doc = 0; doc < visible.size(); ++doc) {
+        if (outer.segments_[i].visible().get(parents[doc])) visible.set(doc);
+      }
+      add_segment(std::move(visible));
+    }
+  }
+
+  uint64_t generation() const override { return all_.generation(); }
+  size_t segment_count() const override { return segments_.size(); }
+  const SegmentReader& segment(size_t i) const override { return segments_[i]; }
+  uint32_t base_of(size_t i) const override { return all_.base_of(i); }
+  const Schema& schema() const override { return root_.schema_ ? *root_.schema_ : all_.schema(); }
+  const ShardName& name() const override { return all_.name(); }
+
+  const GlobalOrdinals& ordinals(std::string_view field) const override {
+    if (!root_.rules_ || (schema().find(field) != nullptr && !root_.rules_->is_masked(field)))
+      return all_.ordinals(field);
+    return ordinals_.get(field, [this](std::string_view name) {
+      std::vector<const Column*> columns;
+      for (const auto& segment : segments_) columns.push_back(segment.column(name));
+      return columns;
+    });
+  }
+
+  const Snapshot* nested(std::string_view path) const override {
+    if (path.empty()) return &root_;
+    auto found = root_.nested_.find(path);
+    return found == root_.nested_.end() ? nullptr : found->second.get();
+  }
+
+ private:
+  void add_segment(BitSet visible) {
+    segments_.emplace_back(all_.segment(segments_.size()), std::move(visible), schema(), root_.rules_.get());
+  }
+
+  const Snapshot& all_;
+  const RestrictedSnapshot& root_;
+  // Only the root has these three. The first two are null if all fields are visible.
+  std::unique_ptr<const FieldRules> rules_;
+  std::unique_ptr<const Schema> schema_;
+  std::map<std::string, std::unique_ptr<const RestrictedSnapshot>, std::less<>> nested_;
+  std::deque<RestrictedSegment> segments_;
+  GlobalOrdinalsCache ordinals_;
+};
+
+std::optional<StoredDocument> find_document(const Snapshot& view, const v1::GetRequest::Document& wanted) {
+  for (size_t i = 0; i < view.segment_count(); ++i) {
+    const SegmentReader& segment = view.segment(i);
+    auto doc = segment.find_id(wanted.id());
+    if (doc && (segment.live_docs() == nullptr || segment.live_docs()->get(*doc)))
+      return segment.document(*doc, wanted.source());
+  }
+  return std::nullopt;
+}
+
+}  // namespace
+
+std::shared_ptr<const Snapshot> restrict_snapshot(const Snapshot& shard, const std::string& restriction) {
+  if (restriction.empty()) return {std::shared_ptr<const Snapshot>(), &shard};  // not owned
+  auto& [mutex, views] = dynamic_cast<const ShardSnapshot&>(shard).views();
+  std::unique_lock lock(mutex);
+  auto found = std::find_if(views.begin(), views.end(), [&](const auto& view) { return view.first == restriction; });
+  if (found != views.end()) {
+    views.splice(views.begin(), views, found);
+    return found->second;
+  }
+  lock.unlock();  // other users do not wait, but two requests may build the same view
+  v1::ReadRestriction parsed;
+  if (!parsed.ParseFromString(restriction)) throw Error(ErrorCode::kIllegalArgument, "read restriction is malformed");
+  auto view = std::make_shared<const RestrictedSnapshot>(shard, parsed);
+  lock.lock();
+  views.emplace_front(restriction, view);
+  if (views.size() > kCachedViews) views.pop_back();
+  return view;
+}
+
+v1::GetResponse get_restricted(Shard& shard, const v1::GetRequest& request) {
+  v1::GetResponse response;
+  response.set_busy(request.no_wait());  // building the view may take long
+  if (response.busy()) return response;
+  if (request.refresh()) shard.refresh();
+  const auto snapshot = shard.snapshot();
+  const auto view = restrict_snapshot(*snapshot, request.restriction());
+  for (const auto& wanted : request.documents()) {
+    auto& answer = *response.add_documents();
+    answer.set_id(wanted.id());
+    if (auto found = find_document(*view, wanted)) answer_get(wanted, *found, answer);
+  }
+  return response;
+}
+
+}  // namespace diagon

@@ -1,0 +1,135 @@
+#include "segment/segment.h"
+
+#include <algorithm>
+
+#include "base/error.h"
+#include "mapping/schema.h"
+
+namespace diagon {
+
+SegmentCore::SegmentCore(std::string name, std::shared_ptr<const SectionFile> file)
+    : name_(std::move(name)),
+      file_(std::move(file)),
+      stored_(std::make_unique<StoredFieldsReader>(*file_)),
+      fields_(*file_, stored_->max_doc()),
+      nested_(open_nested_documents(*file_)) {}
+
+void SegmentCore::verify() const {
+  fields_.verify();
+  for (const NestedDocuments& documents : nested_) {
+    documents.fields.verify();
+    const NestedDocuments* outer = find_outer(nested_, documents.path);
+    uint32_t parents = outer == nullptr ? max_doc() : outer->fields.max_doc();
+    if (!std::is_sorted(documents.parents.begin(), documents.parents.end()) ||
+        (!documents.parents.empty() && documents.parents.back() >= parents))
+      throw Error(ErrorCode::kCorruptIndex, "nested documents have no valid parents [" + documents.path + "]");
+  }
+}
+
+const NestedDocuments* SegmentCore::nested(std::string_view path) const {
+  auto found = std::find_if(nested_.begin(), nested_.end(),
+                            [path](const NestedDocuments& documents) { return documents.path == path; });
+  return found == nested_.end() ? nullptr : &*found;
+}
+
+std::vector<const VectorField*> SegmentCore::vectors() const {
+  std::vector<const VectorField*> all;
+  for (const auto& [name, field] : fields_.all_vectors()) all.push_back(field.get());
+  for (const NestedDocuments& documents : nested_) {
+    for (const auto& [name, field] : documents.fields.all_vectors()) all.push_back(field.get());
+  }
+  return all;
+}
+
+Segment::Segment(std::shared_ptr<const SegmentCore> core, std::shared_ptr<const BitSet> live)
+    : core_(std::move(core)), live_(std::move(live)), live_count_(live_ ? live_->count() : core_->max_doc()) {}
+
+std::optional<uint32_t> Segment::find_id(std::string_view id) const {
+  uint32_t doc = core_->stored().find(id);
+  if (doc == core_->max_doc()) return std::nullopt;
+  return doc;
+}
+
+std::optional<uint32_t> Segment::find_live(std::string_view id) const {
+  auto doc = find_id(id);
+  if (doc && live_ != nullptr && !live_->get(*doc)) return std::nullopt;
+  return doc;
+}
+
+StoredDocument Segment::document(uint32_t doc, bool with_source) const {
+  const StoredFieldsReader& stored = core_->stored();
+  StoredDocument document;
+  document.id = stored.id(doc);
+  document.routing = stored.routing(doc);
+  document.version = stored.version(doc);
+  document.seq_no = stored.seq_no(doc);
+  document.primary_term = stored.term(doc);
+  if (with_source) {
+    document.source = stored.source(doc);
+    split_stored_fields(document.source, document.stored_fields);
+  }
+  return document;
+}
+
+namespace {
+
+template <typename Segments>
+std::vector<uint32_t> bases_of(const Segments& segments) {
+  std::vector<uint32_t> bases;
+  uint32_t base = 0;
+  for (const auto& segment : segments) {
+    bases.push_back(base);
+    base += segment.max_doc();
+  }
+  return bases;
+}
+
+template <typename Segments>
+const GlobalOrdinals& ordinals_of(const GlobalOrdinalsCache& cache, const Segments& segments, std::string_view field) {
+  return cache.get(field, [&segments](std::string_view name) {
+    std::vector<const Column*> columns;
+    for (const auto& segment : segments) columns.push_back(segment.column(name));
+    return columns;
+  });
+}
+
+}  // namespace
+
+NestedSegment::NestedSegment(const NestedDocuments* documents, const SegmentReader& outer)
+    : parents_(documents == nullptr ? std::span<const uint32_t>() : documents->parents),
+      fields_(documents == nullptr ? &kNoFields : &documents->fields),
+      outer_(outer) {}
+
+NestedSnapshot::NestedSnapshot(const std::string& path, const std::vector<Segment>& segments, const Snapshot& outer)
+    : outer_(outer) {
+  for (size_t i = 0; i < segments.size(); ++i)
+    segments_.emplace_back(segments[i].core()->nested(path), outer.segment(i));
+  bases_ = bases_of(segments_);
+}
+
+const GlobalOrdinals& NestedSnapshot::ordinals(std::string_view field) const {
+  return ordinals_of(ordinals_, segments_, field);
+}
+
+ShardSnapshot::ShardSnapshot(uint64_t generation, std::vector<Segment> segments, std::shared_ptr<const Schema> schema,
+                             ShardName name)
+    : generation_(generation),
+      segments_(std::move(segments)),
+      bases_(bases_of(segments_)),
+      schema_(std::move(schema)),
+      name_(std::move(name)) {
+  for (const auto& [path, definition] : schema_->nested())  // in ascending order, so outer paths come first
+    nested_.try_emplace(path, path, segments_, *nested(definition.outer == nullptr ? "" : definition.outer->path));
+}
+
+const GlobalOrdinals& ShardSnapshot::ordinals(std::string_view field) const {
+  return ordinals_of(ordinals_, segments_, field);
+}
+
+const Snapshot* ShardSnapshot::nested(std::string_view path) const {
+  if (path.empty()) return this;
+  auto found = nested_.find(path);
+  return found == nested_.end() ? nullptr : &found->second;
+}
+
+}  // namespace diagon

@@ -1,0 +1,168 @@
+#pragma once
+
+#include <atomic>
+#include <list>
+#include <map>
+#include <memory>
+#include <mutex>
+#include <optional>
+#include <span>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "columns/global_ordinals.h"
+#include "segment/segment_fields.h"
+#include "segment/segment_reader.h"
+#include "segment/stored_fields.h"
+#include "store/section_file.h"
+
+namespace diagon {
+
+// The immutable part of a segment: its open file. All snapshots share it.
+class SegmentCore {
+ public:
+  // `name` is unique in the shard, and also names the file.
+  SegmentCore(std::string name, std::shared_ptr<const SectionFile> file);
+
+  // Checks what the constructor does not. Throws kCorruptIndex if readers cannot rely on the data, even if the checksum
+  // is right.
+  void verify() const;
+
+  const std::string& name() const noexcept { return name_; }
+  const SectionFile& file() const noexcept { return *file_; }
+  uint32_t max_doc() const noexcept { return fields_.max_doc(); }
+  // Whether a commit has the segment, so that its file is synced.
+  bool committed() const noexcept { return committed_; }
+  void mark_committed() const noexcept { committed_ = true; }
+  const StoredFieldsReader& stored() const noexcept { return *stored_; }
+  const SegmentFields& fields() const noexcept { return fields_; }
+  // In ascending order of paths.
+  const std::vector<NestedDocuments>& nested() const noexcept { return nested_; }
+  // Null if no document of the segment has an object at the path.
+  const NestedDocuments* nested(std::string_view path) const;
+  // Of all fields, including nested ones.
+  std::vector<const VectorField*> vectors() const;
+
+ private:
+  std::string name_;
+  std::shared_ptr<const SectionFile> file_;
+  std::unique_ptr<StoredFieldsReader> stored_;
+  SegmentFields fields_;
+  std::vector<NestedDocuments> nested_;
+  mutable std::atomic<bool> committed_{false};
+};
+
+// A segment with the deletions of one point in time.
+class Segment final : public SegmentReader {
+ public:
+  // `live` is null if no document is deleted.
+  Segment(std::shared_ptr<const SegmentCore> core, std::shared_ptr<const BitSet> live);
+
+  const std::shared_ptr<const SegmentCore>& core() const noexcept { return core_; }
+  // Call after clearing a document in the live bits, which only their owner may do.
+  void count_deletion() noexcept { --live_count_; }
+
+  uint32_t max_doc() const override { return core_->max_doc(); }
+  uint32_t live_doc_count() const override { return live_count_; }
+  const BitSet* live_docs() const override { return live_.get(); }
+  const InvertedField* inverted(std::string_view field) const override { return core_->fields().inverted(field); }
+  const Column* column(std::string_view field) const override { return core_->fields().column(field); }
+  const VectorField* vectors(std::string_view field) const override { return core_->fields().vectors(field); }
+  void load_fielddata(const std::string& field) const override { core_->fields().load_fielddata(field); }
+  std::optional<uint32_t> find_id(std::string_view id) const override;
+  std::optional<uint32_t> find_live(std::string_view id) const;
+  std::string id_of(uint32_t doc) const override { return std::string(core_->stored().id(doc)); }
+  int64_t seq_no_of(uint32_t doc) const override { return core_->stored().seq_no(doc); }
+  StoredDocument document(uint32_t doc, bool with_source) const override;
+
+ private:
+  std::shared_ptr<const SegmentCore> core_;
+  std::shared_ptr<const BitSet> live_;
+  uint32_t live_count_;
+};
+
+// The nested documents at one path of a segment, as a segment without deletions: a nested document is deleted with its
+// parent.
+class NestedSegment final : public SegmentReader {
+ public:
+  // documents: null if there are none. outer: the segment with their parents.
+  NestedSegment(const NestedDocuments* documents, const SegmentReader& outer);
+
+  uint32_t max_doc() const override { return fields_->max_doc(); }
+  uint32_t live_doc_count() const override { return fields_->max_doc(); }
+  const BitSet* live_docs() const override { return nullptr; }
+  const InvertedField* inverted(std::string_view field) const override { return fields_->inverted(field); }
+  const Column* column(std::string_view field) const override { return fields_->column(field); }
+  const VectorField* vectors(std::string_view field) const override { return fields_->vectors(field); }
+  void load_fielddata(const std::string& field) const override { fields_->load_fielddata(field); }
+  std::optional<uint32_t> find_id(std::string_view) const override { return std::nullopt; }
+  // Of the parent.
+  std::string id_of(uint32_t doc) const override { return outer_.id_of(parents_[doc]); }
+  int64_t seq_no_of(uint32_t doc) const override { return outer_.seq_no_of(parents_[doc]); }
+  StoredDocument document(uint32_t doc, bool source) const override { return outer_.document(parents_[doc], source); }
+  std::span<const uint32_t> parents() const override { return parents_; }
+
+ private:
+  std::span<const uint32_t> parents_;
+  const SegmentFields* fields_;
+  const SegmentReader& outer_;
+};
+
+// The nested documents at one path of a shard.
+class NestedSnapshot final : public Snapshot {
+ public:
+  NestedSnapshot(const std::string& path, const std::vector<Segment>& segments, const Snapshot& outer);
+
+  uint64_t generation() const override { return outer_.generation(); }
+  size_t segment_count() const override { return segments_.size(); }
+  const SegmentReader& segment(size_t i) const override { return segments_[i]; }
+  uint32_t base_of(size_t i) const override { return bases_[i]; }
+  const Schema& schema() const override { return outer_.schema(); }
+  const ShardName& name() const override { return outer_.name(); }
+  const GlobalOrdinals& ordinals(std::string_view field) const override;
+  const Snapshot* nested(std::string_view path) const override { return outer_.nested(path); }
+
+ private:
+  const Snapshot& outer_;
+  std::vector<NestedSegment> segments_;
+  std::vector<uint32_t> bases_;
+  GlobalOrdinalsCache ordinals_;
+};
+
+class ShardSnapshot final : public Snapshot {
+ public:
+  ShardSnapshot(uint64_t generation, std::vector<Segment> segments, std::shared_ptr<const Schema> schema,
+                ShardName name = {});
+  ShardSnapshot(const ShardSnapshot&) = delete;
+
+  uint64_t generation() const override { return generation_; }
+  size_t segment_count() const override { return segments_.size(); }
+  const SegmentReader& segment(size_t i) const override { return segments_[i]; }
+  uint32_t base_of(size_t i) const override { return bases_[i]; }
+  const Schema& schema() const override { return *schema_; }
+  const ShardName& name() const override { return name_; }
+  const GlobalOrdinals& ordinals(std::string_view field) const override;
+  const Snapshot* nested(std::string_view path) const override;
+  const std::vector<Segment>& segments() const noexcept { return segments_; }
+
+  // The views of users with a read restriction, the most recently used first. See
+  // search/security/restricted_snapshot.h.
+  struct Views {
+    std::mutex mutex;
+    std::list<std::pair<std::string, std::shared_ptr<const Snapshot>>> by_restriction;
+  };
+  Views& views() const noexcept { return views_; }
+
+ private:
+  uint64_t generation_;
+  std::vector<Segment> segments_;
+  std::vector<uint32_t> bases_;
+  std::shared_ptr<const Schema> schema_;
+  ShardName name_;
+  std::map<std::string, NestedSnapshot, std::less<>> nested_;  // by path
+  GlobalOrdinalsCache ordinals_;
+  mutable Views views_;
+};
+
+}  // namespace diagon

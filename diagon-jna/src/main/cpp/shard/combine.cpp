@@ -1,0 +1,70 @@
+#include "shard/combine.h"
+
+#include <algorithm>
+#include <bit>
+
+#include "base/utf8.h"
+#include "shard/commit.h"
+#include "store/directory.h"
+
+namespace diagon {
+namespace {
+
+uint32_t mix(uint32_t block) { return std::rotl(block * 0xcc9e2d51u, 15) * 0x1b873593u; }
+
+std::shared_ptr<const BitSet> routed_documents(const Segment& segment, const v1::CombineRequest& request) {
+  auto live = segment.live_docs() == nullptr ? std::make_shared<BitSet>(segment.max_doc(), true)
+                                             : std::make_shared<BitSet>(*segment.live_docs());
+  const StoredFieldsReader& stored = segment.core()->stored();
+  const int64_t slots = request.routing_shards();
+  for (uint32_t doc = 0; slots > 0 && doc < segment.max_doc(); ++doc) {
+    std::string_view routing = stored.routing(doc).empty() ? stored.id(doc) : stored.routing(doc);
+    int64_t slot = (routing_hash(routing) % slots + slots) % slots;
+    if (slot < request.first_slot() || slot >= request.end_slot()) live->clear(doc);
+  }
+  return live;
+}
+
+}  // namespace
+
+int32_t routing_hash(std::string_view utf8) {
+  uint32_t hash = 0, units = 0, block = 0;
+  auto add = [&](uint32_t unit) {
+    block |= unit << (units % 2 * 16);
+    if (++units % 2 != 0) return;
+    hash = std::rotl(hash ^ mix(block), 13) * 5 + 0xe6546b64u;
+    block = 0;
+  };
+  for (size_t at = 0; at < utf8.size();) {
+    char32_t c;
+    at = decode_utf8(utf8, at, c);
+    if (c > 0xFFFF) add(0xD800 + ((c - 0x10000) >> 10));
+    add(c > 0xFFFF ? 0xDC00 + (c & 0x3FF) : c);
+  }
+  hash ^= mix(block) ^ (2 * units);
+  hash = (hash ^ hash >> 16) * 0x85ebca6bu;
+  hash = (hash ^ hash >> 13) * 0xc2b2ae35u;
+  return static_cast<int32_t>(hash ^ hash >> 16);
+}
+
+void combine(const v1::CombineRequest& request) {
+  create_directories(request.directory());
+  Commit combined;
+  combined.generation = 1;
+  for (const std::string& directory : request.source_directories()) {
+    Commit source = read_commit(directory, true);
+    combined.checkpoint = combined.max_seq_no = std::max(combined.max_seq_no, source.max_seq_no);
+    combined.tombstones.merge(source.tombstones);
+    for (const Segment& segment : source.segments) {
+      auto live = routed_documents(segment, request);
+      if (live->count() == 0) continue;
+      std::string name = segment_name(combined.next_segment++), path = segment_path(request.directory(), name);
+      link_file(segment_path(directory, segment.core()->name()), path);
+      combined.segments.emplace_back(std::make_shared<const SegmentCore>(name, SectionFile::map(path)),
+                                     live->count() == live->size() ? nullptr : live);
+    }
+  }
+  write_commit(request.directory(), combined);
+}
+
+}  // namespace diagon

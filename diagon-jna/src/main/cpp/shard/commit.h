@@ -1,0 +1,92 @@
+#pragma once
+
+#include <cstdint>
+#include <map>
+#include <memory>
+#include <optional>
+#include <set>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "segment/segment.h"
+
+namespace diagon {
+
+// The last deletion of a document id. It keeps the version of the id, and prevents operations that arrive late from
+// restoring the document.
+struct Tombstone {
+  int64_t seq_no = 0;
+  int64_t version = 0;
+  int64_t primary_term = 0;
+  int64_t millis = 0;  // time of the deletion
+};
+
+// The files of a shard. All of them are section files, see store/section_file.h.
+//
+//   commit                    the last commit point
+//   <name>.seg                a segment; written once. Names are "s" and an ascending number of ten digits
+//   <name>.<generation>.live  the live documents of a segment in the commit of this generation. Missing if all are live
+//   <name>.merging, *.tmp     unfinished files
+//
+// A refresh writes a segment without fsync. A commit makes everything durable in this order: it syncs the segments that
+// the previous commit did not have, writes and syncs the live documents, syncs the directory, and finally replaces
+// `commit` atomically (temporary file, fsync, rename, fsync of the directory). A crash at any point leaves either the
+// old commit or the new one, with all of its files complete. Opening a shard removes every file that the commit does
+// not name.
+//
+// The sections of `commit`:
+//
+//   head                 i64: generation, number of the next segment, checkpoint, highest sequence number
+//   segment/<name>       u64: generation of the .live file; 0 if there is none
+//   tombstones           a Tombstone for each deleted id
+//   tombstone_id_ends    u64: the end of each id in tombstone_ids
+//   tombstone_ids        the ids, one after the other
+//
+// A .live file has one section, `live`: u64 words with one bit per document, which is set if the document is live.
+//
+// The sections of a segment:
+//
+//   s/…            stored fields, see segment/stored_fields.h
+//   i/<field>/…    the inverted index of a field, see postings/format.h
+//   c/<field>/…    the doc values of a field, see columns/column_writer.h
+//
+// The name of a field may contain '/'. The part of a section name after the last '/' never does. The documents of a
+// segment are in the order of their arrival, unless the index is sorted (index.sort.*) or a forced merge has reordered
+// them (index.reorder).
+//
+// Opening a shard verifies the checksums of all files, and also that their content is consistent. Searches therefore
+// never read out of bounds, even if a file was made up with a valid checksum.
+struct Commit {
+  uint64_t generation = 0;
+  uint64_t next_segment = 0;
+  int64_t checkpoint = -1;  // every operation up to this sequence number is in the commit
+  int64_t max_seq_no = -1;
+  std::vector<Segment> segments;
+  std::map<std::string, Tombstone, std::less<>> tombstones;
+};
+
+std::string segment_name(uint64_t number);
+uint64_t segment_number(const std::string& name);
+std::string segment_path(const std::string& directory, const std::string& name);
+// The file that a merge writes until it is finished.
+std::string merging_path(const std::string& directory, const std::string& name);
+
+// Reads the commit point of a directory, and removes the files that it does not name. Returns an empty commit if there
+// is none and `required` is false. Throws kCorruptIndex if the commit point, or a file that it names, is missing or
+// damaged. The segments of a remote commit are sparse files, see SectionFile::map_remote.
+Commit read_commit(const std::string& directory, bool required, bool remote = false);
+
+// The names of the files of the last commit. Reads only the commit point.
+std::vector<std::string> commit_files(const std::string& directory);
+
+// Makes the commit durable. A crash at any point leaves either the old commit or the new one.
+void write_commit(const std::string& directory, const Commit& commit);
+
+// Removes the files of segments that are neither in the last commit nor in `segments`.
+void remove_unused(const std::string& directory, const Commit& commit, const std::vector<Segment>& segments);
+
+// Reads every file of the last commit and verifies its checksum and its content.
+void verify_commit(const std::string& directory, bool required);
+
+}  // namespace diagon
