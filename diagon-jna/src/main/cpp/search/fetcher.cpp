@@ -9,6 +9,7 @@
 
 #include "mapping/schema.h"
 #include "mapping/source_filter.h"
+#include "query/children.h"
 #include "query/clauses/clauses.h"
 #include "query/compiler.h"
 #include "query/context.h"
@@ -171,37 +172,13 @@ NamedQueries::NamedQueries(const QueryContext& context, const v1::FetchSpec& spe
 // Queries within a nested query match nested documents, so they are not named in hits.
 void NamedQueries::find(const QueryContext& context, const v1::Query& query, std::vector<const v1::Query*>& named) {
   if (!query.name().empty()) named.push_back(&query);
-  auto all = [&](const auto& queries) {
-    for (const auto& inner : queries) find(context, inner, named);
-  };
-  switch (query.kind_case()) {
-    case v1::Query::kBool: {
-      const size_t outer = named.size();
-      all(query.bool_().must());
-      all(query.bool_().should());
-      all(query.bool_().filter());
-      all(query.bool_().must_not());
-      Compiler compiler(context, false);
-      if (named.size() > outer && requires_match_none(compiler, query.bool_())) named.resize(outer);
-      break;
-    }
-    case v1::Query::kDisMax: all(query.dis_max().queries()); break;
-    case v1::Query::kConstantScore: find(context, query.constant_score().filter(), named); break;
-    case v1::Query::kBoosting:
-      find(context, query.boosting().positive(), named);
-      find(context, query.boosting().negative(), named);
-      break;
-    case v1::Query::kSpan: all(query.span().clauses()); break;
-    case v1::Query::kHasChild: find(context, query.has_child().query(), named); break;
-    case v1::Query::kHasParent: find(context, query.has_parent().query(), named); break;
-    case v1::Query::kFunctionScore:
-      if (query.function_score().has_query()) find(context, query.function_score().query(), named);
-      for (const auto& function : query.function_score().functions()) {
-        if (function.has_filter()) find(context, function.filter(), named);
-      }
-      break;
-    default: break;
-  }
+  const size_t outer = named.size();
+  for_each_child(query, [&](const v1::Query& child, ChildRole role) {
+    if (role != ChildRole::kNested && role != ChildRole::kKnnFilter) find(context, child, named);
+  });
+  if (!query.has_bool_() || named.size() == outer) return;
+  Compiler compiler(context, false);
+  if (requires_match_none(compiler, query.bool_())) named.resize(outer);
 }
 
 void NamedQueries::add(size_t segment, uint32_t doc, v1::FetchedDocument& out) const {

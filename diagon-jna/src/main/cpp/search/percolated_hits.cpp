@@ -1,5 +1,6 @@
 #include "search/percolated_hits.h"
 
+#include "query/children.h"
 #include "search/highlight/field_highlighter.h"
 
 namespace diagon {
@@ -10,25 +11,13 @@ PercolatedHits::PercolatedHits(const QueryContext& context, const v1::FetchSpec&
 
 // Finds the percolate queries that hits may match, in the order of the query.
 void PercolatedHits::add_percolations(const QueryContext& context, const v1::Query& query) {
-  auto all = [&](const auto& queries) {
-    for (const auto& inner : queries) add_percolations(context, inner);
-  };
-  switch (query.kind_case()) {
-    case v1::Query::kPercolate:
-      percolations_.push_back({&query.percolate(), &percolator_field(context, query.percolate()),
-                               &PercolatedDocuments::of(context, query.percolate())});
-      break;
-    case v1::Query::kBool:
-      all(query.bool_().must());
-      all(query.bool_().should());
-      all(query.bool_().filter());
-      break;
-    case v1::Query::kDisMax: all(query.dis_max().queries()); break;
-    case v1::Query::kConstantScore: add_percolations(context, query.constant_score().filter()); break;
-    case v1::Query::kBoosting: add_percolations(context, query.boosting().positive()); break;
-    case v1::Query::kFunctionScore: add_percolations(context, query.function_score().query()); break;
-    default: break;
+  if (query.has_percolate()) {
+    percolations_.push_back({&query.percolate(), &percolator_field(context, query.percolate()),
+                             &PercolatedDocuments::of(context, query.percolate())});
   }
+  for_each_child(query, [&](const v1::Query& child, ChildRole role) {
+    if (role == ChildRole::kClause) add_percolations(context, child);
+  });
 }
 
 void PercolatedHits::add(const SegmentReader& segment, uint32_t doc, v1::FetchedDocument& out) const {

@@ -4,6 +4,7 @@
 
 #include "base/error.h"
 #include "base/utf8.h"
+#include "query/children.h"
 #include "query/compiler.h"
 
 namespace diagon {
@@ -11,30 +12,12 @@ namespace {
 
 // Removes the clauses that hits do not match.
 void drop_must_not(v1::Query& query) {
-  switch (query.kind_case()) {
-    case v1::Query::kBool:
-      query.mutable_bool_()->clear_must_not();
-      for (auto& clause : *query.mutable_bool_()->mutable_must()) drop_must_not(clause);
-      for (auto& clause : *query.mutable_bool_()->mutable_should()) drop_must_not(clause);
-      for (auto& clause : *query.mutable_bool_()->mutable_filter()) drop_must_not(clause);
-      return;
-    case v1::Query::kDisMax:
-      for (auto& clause : *query.mutable_dis_max()->mutable_queries()) drop_must_not(clause);
-      return;
-    case v1::Query::kNested: drop_must_not(*query.mutable_nested()->mutable_query()); return;
-    case v1::Query::kConstantScore: drop_must_not(*query.mutable_constant_score()->mutable_filter()); return;
-    case v1::Query::kBoosting: {
-      v1::Query positive = query.boosting().positive();
-      query = std::move(positive);
-      drop_must_not(query);
-      return;
-    }
-    case v1::Query::kFunctionScore:
-      query.mutable_function_score()->clear_functions();
-      if (query.function_score().has_query()) drop_must_not(*query.mutable_function_score()->mutable_query());
-      return;
-    default: return;
-  }
+  while (query.has_boosting()) query = v1::Query(query.boosting().positive());
+  if (query.has_bool_()) query.mutable_bool_()->clear_must_not();
+  if (query.has_function_score()) query.mutable_function_score()->clear_functions();
+  for_each_mutable_child(query, [](v1::Query& child, ChildRole role) {
+    if (role == ChildRole::kClause || role == ChildRole::kNested) drop_must_not(child);
+  });
 }
 
 // Collects the terms and phrases that a query searches for in some fields, or in all fields.
