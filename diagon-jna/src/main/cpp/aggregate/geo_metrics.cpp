@@ -12,7 +12,7 @@ namespace {
 
 constexpr double kInfinity = std::numeric_limits<double>::infinity();
 
-struct Extent {
+struct CoordinateRange {
   double least = kInfinity, greatest = -kInfinity;
 
   void add(double value) noexcept {
@@ -21,9 +21,9 @@ struct Extent {
   }
 };
 
-struct Bounds {
+struct GeoBounds {
   static constexpr const char* kName = "geo_bounds";
-  Extent latitudes, west, east;
+  CoordinateRange latitudes, west, east;
 
   void add(GeoPoint point) noexcept {
     latitudes.add(point.latitude);
@@ -98,7 +98,7 @@ class GeoMetricAggregator final : public Aggregator {
 }  // namespace
 
 std::unique_ptr<Aggregator> make_geo_bounds(const v1::ValueSource& source, const AggregationContext& context) {
-  return std::make_unique<GeoMetricAggregator<Bounds>>(source, context);
+  return std::make_unique<GeoMetricAggregator<GeoBounds>>(source, context);
 }
 
 std::unique_ptr<Aggregator> make_geo_centroid(const v1::ValueSource& source, const AggregationContext& context) {

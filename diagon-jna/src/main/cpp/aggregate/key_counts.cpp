@@ -10,7 +10,7 @@ namespace diagon {
 namespace {
 
 // Up to this range numeric keys are always counted in an array.
-constexpr uint64_t kAlwaysDense = 1 << 16;
+constexpr uint64_t kAlwaysDenseKeys = 1 << 16;
 
 }  // namespace
 
@@ -49,7 +49,7 @@ void BucketKeys::find_range(const ValuesSource& source, const QueryContext& cont
   }
   if (missing_) take(*missing_, *missing_);
   uint64_t spread = static_cast<uint64_t>(max) - static_cast<uint64_t>(min);
-  if (!any || spread >= std::max(kAlwaysDense, docs)) return;
+  if (!any || spread >= std::max(kAlwaysDenseKeys, docs)) return;
   first_ = min;
   size_ = spread + 1;
 }

@@ -20,7 +20,7 @@ namespace {
 using Place = KeySource::Place;
 
 // The lowest and the highest value of all segments, and the one that stands for no value. Nothing if there are none.
-std::optional<std::pair<int64_t, int64_t>> range_of(const ValuesSource& source, const QueryContext& context) {
+std::optional<std::pair<int64_t, int64_t>> value_bounds(const ValuesSource& source, const QueryContext& context) {
   std::optional<std::pair<int64_t, int64_t>> range;
   auto less = [&](int64_t a, int64_t b) {
     return source.kind() == Column::Kind::kUnsigned ? static_cast<uint64_t>(a) < static_cast<uint64_t>(b) : a < b;
@@ -120,7 +120,7 @@ class Numbers {
 
   Numbers(const ValuesSource& source, const QueryContext& context)
       : kind_(source.kind()), is_boolean_(source.field() != nullptr && source.field()->type == v1::BOOLEAN) {
-    if (auto range = range_of(source, context)) codes_ = {rank(range->first), rank(range->second)};
+    if (auto range = value_bounds(source, context)) codes_ = {rank(range->first), rank(range->second)};
   }
   uint64_t max_code() const { return codes_.max_code(); }
   void begin_segment(size_t) {}
@@ -170,15 +170,15 @@ class Numbers {
 };
 
 // Multiples of the interval, as sortable doubles.
-class Intervals {
+class KeyIntervals {
  public:
   static constexpr bool ascends = true;
 
-  Intervals(const ValuesSource& source, const QueryContext& context, double interval)
+  KeyIntervals(const ValuesSource& source, const QueryContext& context, double interval)
       : kind_(source.kind()), interval_(interval) {
     if (!(interval > 0))
       throw Error(ErrorCode::kIllegalArgument, "[interval] must be greater than 0 for [histogram] source");
-    if (auto range = range_of(source, context)) codes_ = {round(range->first), round(range->second)};
+    if (auto range = value_bounds(source, context)) codes_ = {round(range->first), round(range->second)};
   }
   uint64_t max_code() const { return codes_.max_code(); }
   void begin_segment(size_t) {}
@@ -211,7 +211,7 @@ class Dates {
       : kind_(source.kind()), zone_(zone_of(spec)), rounding_(spec) {
     if (source.field() != nullptr && source.field()->type == v1::DATE && !spec.source().format().empty())
       format_.emplace(spec.source().format());
-    auto range = range_of(source, context);
+    auto range = value_bounds(source, context);
     if (!range) return;
     // The longest interval is a year, if not fixed.
     int64_t margin = zone_.is_utc() ? 0 : std::max(spec.fixed_millis(), 366 * kDayMillis) + kDayMillis;
@@ -411,8 +411,8 @@ std::unique_ptr<KeySource> make_key_source(const v1::KeySource& spec, const char
                                 : reader<Numbers>(std::move(source), context);
     }
     case v1::KeySource::kHistogram:
-      return reader<Intervals>(numbers(spec.histogram().source(), context, "histogram"), context,
-                               spec.histogram().interval());
+      return reader<KeyIntervals>(numbers(spec.histogram().source(), context, "histogram"), context,
+                                  spec.histogram().interval());
     case v1::KeySource::kDateHistogram:
       return reader<Dates>(numbers(spec.date_histogram().source(), context, "date_histogram"), context,
                            spec.date_histogram());

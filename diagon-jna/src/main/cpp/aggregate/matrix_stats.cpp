@@ -10,8 +10,6 @@
 namespace diagon {
 namespace {
 
-constexpr double kNone = std::numeric_limits<double>::quiet_NaN();
-
 // Moments of one field: sums of the differences from the mean, to the powers 2 to 4 (Pébay, "Formulas for Robust,
 // One-Pass Parallel Computation of Covariances and Arbitrary-Order Statistical Moments", 2008).
 struct Moments {
@@ -86,7 +84,7 @@ class MatrixStatsAggregator final : public Aggregator {
   void read(size_t field, std::span<const uint32_t> docs) {
     const ValuesSource& source = sources_[field];
     std::vector<double>& values = values_[field];
-    values.assign(docs.size(), kNone);
+    values.assign(docs.size(), kNoValue);
     size_t current = SIZE_MAX;
     auto finish = [&] {
       if (current != SIZE_MAX) values[current] = combined();

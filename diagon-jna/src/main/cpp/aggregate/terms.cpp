@@ -69,7 +69,7 @@ void add(const v1::Value& value, const ValuesSource& source, std::set<std::strin
   }
 }
 
-std::unique_ptr<Regexp> compile(const std::string& pattern, const QueryContext& context) {
+std::unique_ptr<Regexp> compile_term_pattern(const std::string& pattern, const QueryContext& context) {
   if (pattern.empty()) return nullptr;
   RegexpOptions options;
   options.memory = context.memory;
@@ -94,8 +94,8 @@ IncludeExclude::IncludeExclude(const v1::Aggregation& aggregation, const ValuesS
   has_include_ = spec.include_values_size() > 0;
   for (const auto& value : spec.include_values()) add(value, source, include_);
   for (const auto& value : spec.exclude_values()) add(value, source, exclude_);
-  include_regexp_ = compile(spec.include_regexp(), context);
-  exclude_regexp_ = compile(spec.exclude_regexp(), context);
+  include_regexp_ = compile_term_pattern(spec.include_regexp(), context);
+  exclude_regexp_ = compile_term_pattern(spec.exclude_regexp(), context);
 }
 
 bool IncludeExclude::accepts(const std::string& key) const {
@@ -111,7 +111,7 @@ bool IncludeExclude::accepts(int64_t key) const {
   return accepts(number_key(key));
 }
 
-const char* name_of(const v1::TermsAggregation& spec) {
+const char* aggregation_type(const v1::TermsAggregation& spec) {
   if (spec.significant_text()) return "significant_text";
   return spec.has_significance() ? "significant_terms" : spec.max_doc_count() != 0 ? "rare_terms" : "terms";
 }
@@ -121,7 +121,8 @@ class TermsAggregator final : public Aggregator {
   TermsAggregator(const v1::Aggregation& aggregation, const AggregationContext& context)
       : context_(context),
         spec_(aggregation.terms()),
-        source_(spec_.source(), context, name_of(spec_), spec_.significant_text() ? Accepts::kTokens : Accepts::kKeys),
+        source_(spec_.source(), context, aggregation_type(spec_),
+                spec_.significant_text() ? Accepts::kTokens : Accepts::kKeys),
         filter_(aggregation, source_, context),
         keys_(source_, context),
         buckets_(context),

@@ -2,6 +2,7 @@
 
 #include <cmath>
 #include <cstdint>
+#include <limits>
 #include <optional>
 #include <span>
 #include <string>
@@ -13,6 +14,9 @@
 #include "query/scorers/column_scorer.h"
 
 namespace diagon {
+
+// Stands for a document without a value in a list of numbers.
+inline constexpr double kNoValue = std::numeric_limits<double>::quiet_NaN();
 
 // The types of fields that an aggregation accepts.
 enum class Accepts : uint8_t {

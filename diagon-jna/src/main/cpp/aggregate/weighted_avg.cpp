@@ -22,8 +22,7 @@ class WeightedAverageAggregator final : public Aggregator {
   }
 
   void collect(std::span<const uint32_t> docs, const uint32_t* owners) override {
-    constexpr double kNone = std::numeric_limits<double>::quiet_NaN();
-    weight_of_.assign(docs.size(), kNone);
+    weight_of_.assign(docs.size(), kNoValue);
     auto set_weight = [&](size_t i, int64_t weight) {
       if (!std::isnan(weight_of_[i])) {
         throw Error(ErrorCode::kIllegalArgument,

@@ -228,7 +228,7 @@ class NgramFilter final : public TokenFilter {
   bool edge_, preserve_;
 };
 
-std::shared_ptr<const TokenFilter> make_ngram(bool edge, const ComponentParameters& parameters) {
+std::shared_ptr<const TokenFilter> make_ngram_filter(bool edge, const ComponentParameters& parameters) {
   auto min = parameters.number("min_gram", 1), max = parameters.number("max_gram", 2);
   if (min < 1 || max < min) {
     throw Error(ErrorCode::kIllegalArgument, "min_gram and max_gram must be positive and in order, got [" +
@@ -310,8 +310,8 @@ std::shared_ptr<const TokenFilter> make_filter(const std::string& type, const Co
       text.resize(std::min({text.find('\''), text.find("\u2019"), text.size()}));
     });
   }
-  if (type == "ngram" || type == "nGram") return make_ngram(false, parameters);
-  if (type == "edge_ngram" || type == "edgeNGram") return make_ngram(true, parameters);
+  if (type == "ngram" || type == "nGram") return make_ngram_filter(false, parameters);
+  if (type == "edge_ngram" || type == "edgeNGram") return make_ngram_filter(true, parameters);
   if (type == "shingle") return make_shingle_filter(parameters);
   if (type == "pattern_replace") return make_pattern_replace_filter(parameters);
   if (type == "pattern_capture") return make_pattern_capture_filter(parameters);

@@ -136,7 +136,7 @@ bool is_hiragana(const Reader& c) {
   char32_t x = c.character();
   return in(x, 0x3041, 0x3094) || x == 0x309D || x == 0x309E;
 }
-bool is_letter(const Reader& c) {
+bool at_letter(const Reader& c) {
   return c.is(U_GC_L_MASK | U_GC_MC_MASK) && !is_kanji(c) && !is_katakana(c) && !is_hiragana(c) &&
          !is_kana_mark(c.character());
 }
@@ -161,17 +161,17 @@ void skip_run(Reader& c, bool (*belongs)(const Reader&), bool (*joins)(const Rea
 
 // Skips words and numbers that follow each other without a space, as in "4x4".
 void skip_words(Reader& c) {
-  if (is_letter(c)) {
-    skip_run(c, is_letter, joins_letters);
+  if (at_letter(c)) {
+    skip_run(c, at_letter, joins_letters);
     if (is_danda(c)) c.next();
   }
   while (is_digit(c)) {
     skip_run(c, is_digit, joins_digits);
-    if (!is_letter(c)) {
+    if (!at_letter(c)) {
       if (c.is_one_of(U"%&\u00A2\u066A\u2030\u2031")) c.next();
       return;
     }
-    skip_run(c, is_letter, joins_letters);
+    skip_run(c, at_letter, joins_letters);
     if (is_danda(c)) c.next();
   }
 }
@@ -181,7 +181,7 @@ void skip_words(Reader& c) {
 size_t next_word(std::string_view text, size_t start) {
   Reader c(text, start, U_GC_CF_MASK);
   if (c.done()) return text.size();
-  if (is_letter(c) || is_digit(c)) {
+  if (at_letter(c) || is_digit(c)) {
     skip_words(c);
     return c.at();
   }

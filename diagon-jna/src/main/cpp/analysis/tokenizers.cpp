@@ -248,7 +248,7 @@ size_t max_token_length(const ComponentParameters& parameters) {
   return static_cast<size_t>(longest);
 }
 
-std::shared_ptr<const Tokenizer> make_ngram(bool edge, const ComponentParameters& parameters) {
+std::shared_ptr<const Tokenizer> make_ngram_tokenizer(bool edge, const ComponentParameters& parameters) {
   auto min = parameters.number("min_gram", 1), max = parameters.number("max_gram", 2);
   if (min < 1 || max < min) {
     throw Error(ErrorCode::kIllegalArgument, "min_gram and max_gram must be positive and in order, got [" +
@@ -271,8 +271,8 @@ std::shared_ptr<const Tokenizer> make_tokenizer(const std::string& type, const C
   if (type == "whitespace") return std::make_shared<CharTokenizer>(is_not_white, false, max_token_length(parameters));
   if (type == "letter") return std::make_shared<CharTokenizer>(is_letter, false, kMaxTokenLength);
   if (type == "lowercase") return std::make_shared<CharTokenizer>(is_letter, true, kMaxTokenLength);
-  if (type == "ngram" || type == "nGram") return make_ngram(false, parameters);
-  if (type == "edge_ngram" || type == "edgeNGram") return make_ngram(true, parameters);
+  if (type == "ngram" || type == "nGram") return make_ngram_tokenizer(false, parameters);
+  if (type == "edge_ngram" || type == "edgeNGram") return make_ngram_tokenizer(true, parameters);
   if (type == "pattern") return make_pattern_tokenizer(parameters);
   if (type == "char_group")
     return std::make_shared<CharGroupTokenizer>(CharacterSet::of_group(parameters.list("tokenize_on_chars")),

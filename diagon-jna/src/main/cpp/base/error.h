@@ -48,4 +48,8 @@ class Error final : public std::runtime_error {
   std::shared_ptr<const Error> cause_;
 };
 
+[[noreturn]] inline void reject_argument(const std::string& reason) {
+  throw Error(ErrorCode::kIllegalArgument, reason);
+}
+
 }  // namespace diagon

@@ -8,9 +8,9 @@
 namespace diagon {
 namespace {
 
-constexpr size_t kPadding = 8;
+constexpr size_t kPaddingBytes = 8;
 // Wider values may span more than eight bytes.
-constexpr uint32_t kMaxBits = 56;
+constexpr uint32_t kMaxCodeBits = 56;
 
 void append_bits(std::span<const uint64_t> codes, uint32_t bits, std::string& bytes) {
   unsigned __int128 pending = 0;
@@ -53,11 +53,11 @@ void sort_codes(std::vector<uint64_t>& codes) {
 
 SortedValues::SortedValues(const SectionFile& file, const std::string& prefix, uint64_t size, uint64_t greatest)
     : blocks_(file.array<SortedBlock>(prefix + "sorted_blocks")), bytes_(file.section(prefix + "sorted")), size_(size) {
-  bool fits = blocks_.size() == (size + kBlock - 1) / kBlock && bytes_.size() >= kPadding;
+  bool fits = blocks_.size() == (size + kBlock - 1) / kBlock && bytes_.size() >= kPaddingBytes;
   for (uint64_t b = 0; fits && b < blocks_.size(); ++b) {
     uint64_t values = std::min(kBlock, size - b * kBlock), bits = blocks_[b].bits;
-    fits = (bits <= kMaxBits || bits == 64) && blocks_[b].begin <= bytes_.size() - kPadding &&
-           (values * bits + 7) / 8 <= bytes_.size() - kPadding - blocks_[b].begin;
+    fits = (bits <= kMaxCodeBits || bits == 64) && blocks_[b].begin <= bytes_.size() - kPaddingBytes &&
+           (values * bits + 7) / 8 <= bytes_.size() - kPaddingBytes - blocks_[b].begin;
   }
   if (!fits || !ascends_to(greatest))
     throw Error(ErrorCode::kCorruptIndex, "sorted values are inconsistent [" + prefix + "]");
@@ -119,11 +119,11 @@ void write_sorted_values(std::vector<uint64_t>& codes, const std::string& prefix
   for (size_t from = 0; from < codes.size(); from += SortedValues::kBlock) {
     std::span<const uint64_t> block(codes.data() + from, std::min<size_t>(SortedValues::kBlock, codes.size() - from));
     auto bits = static_cast<uint32_t>(std::bit_width(block.back() - block.front()));
-    if (bits > kMaxBits) bits = 64;
+    if (bits > kMaxCodeBits) bits = 64;
     blocks.push_back({block.front(), bytes.size(), bits});
     append_bits(block, bits, bytes);
   }
-  bytes.append(kPadding, 0);
+  bytes.append(kPaddingBytes, 0);
   out.add_array(prefix + "sorted_blocks", blocks);
   out.add(prefix + "sorted", bytes);
 }

@@ -16,14 +16,12 @@ constexpr double kDateLine = 180;
 // The longest edge. It crosses the date line a few times only.
 constexpr double kMaxDegrees = 3600;
 
-[[noreturn]] void fail(const std::string& reason) { throw Error(ErrorCode::kIllegalArgument, reason); }
-
 std::string shown(Vertex v, const char* separator) { return format_degrees(v.x) + separator + format_degrees(v.y); }
 
 void check_degrees(const LineString& line) {
   for (Vertex v : line) {
     if (!(std::abs(v.x) <= kMaxDegrees && std::abs(v.y) <= kMaxDegrees))
-      fail("coordinates must be between [-3600] and [3600], but were [" + shown(v, ", ") + "]");
+      reject_argument("coordinates must be between [-3600] and [3600], but were [" + shown(v, ", ") + "]");
   }
 }
 
@@ -34,7 +32,8 @@ bool is_clockwise(const LineString& ring) {
     if (ring[i].y < ring[low].y || (ring[i].y == ring[low].y && ring[i].x < ring[low].x)) low = i;
   }
   int direction = turn(ring[(low + count - 1) % count], ring[low], ring[(low + 1) % count]);
-  if (direction == 0) fail("Cannot determine orientation: edges adjacent to (" + shown(ring[low], ",") + ") coincide");
+  if (direction == 0)
+    reject_argument("Cannot determine orientation: edges adjacent to (" + shown(ring[low], ",") + ") coincide");
   return direction < 0;
 }
 
@@ -42,7 +41,8 @@ void check_duplicates(const LineString& ring, bool parentheses) {
   for (size_t i = 1; i + 1 < ring.size(); ++i) {
     if (ring[i] != ring[i - 1]) continue;
     std::string point = "POINT (" + shown(ring[i], " ") + ")";
-    fail("Provided shape has duplicate consecutive coordinates at: " + (parentheses ? "(" + point + ")" : point));
+    reject_argument("Provided shape has duplicate consecutive coordinates at: " +
+                    (parentheses ? "(" + point + ")" : point));
   }
 }
 
@@ -59,16 +59,16 @@ void check_touching(const LineString& ring) {
     if (ring[order[i - 1]] == ring[order[i]] && order[i] < second) first = order[i - 1], second = order[i];
   }
   if (second == count) return;
-  if (second != count - 1) fail("Self-intersection at or near point [" + shown(ring[second], ",") + "]");
-  if (second - first < 3 || count - (second - first) < 3) fail("at least 4 polygon points required");
+  if (second != count - 1) reject_argument("Self-intersection at or near point [" + shown(ring[second], ",") + "]");
+  if (second - first < 3 || count - (second - first) < 3) reject_argument("at least 4 polygon points required");
 }
 
 void check_holes(const std::vector<LineString>& rings, const Extent& extent) {
   // Each hole is searched in the outer ring. Far more than real polygons need would take too long.
   constexpr size_t kMaxComparisons = 2'000'000'000;
   if (rings.size() > kMaxComparisons / rings[0].size())
-    fail("a polygon with [" + std::to_string(rings[0].size()) + "] points has too many holes [" +
-         std::to_string(rings.size() - 1) + "]");
+    reject_argument("a polygon with [" + std::to_string(rings[0].size()) + "] points has too many holes [" +
+                    std::to_string(rings.size() - 1) + "]");
   auto less = [](Vertex a, Vertex b) { return a.x != b.x ? a.x < b.x : a.y < b.y; };
   LineString outer = rings[0];
   std::sort(outer.begin(), outer.end(), less);
@@ -77,8 +77,9 @@ void check_holes(const std::vector<LineString>& rings, const Extent& extent) {
     auto is_shared = [&](Vertex v) { return std::binary_search(outer.begin(), outer.end(), v, less); };
     auto shared = std::find_if(hole.begin(), hole.end(), is_shared);
     if (std::any_of(shared, hole.end(), [&](Vertex v) { return v != *shared && is_shared(v); }))
-      fail("Invalid polygon, interior cannot share more than one point with the exterior");
-    if (hole[0].x < extent.west || hole[0].x > extent.east) fail("Invalid shape: Hole is not within polygon");
+      reject_argument("Invalid polygon, interior cannot share more than one point with the exterior");
+    if (hole[0].x < extent.west || hole[0].x > extent.east)
+      reject_argument("Invalid shape: Hole is not within polygon");
   }
 }
 
@@ -190,7 +191,7 @@ void split_polygon(std::vector<LineString> rings, bool clockwise, std::vector<Sh
   if (rings.empty()) return;
   for (const LineString& ring : rings) {
     check_degrees(ring);
-    if (ring.size() < 4) fail("at least 4 polygon points required");
+    if (ring.size() < 4) reject_argument("at least 4 polygon points required");
   }
   bool crosses = false;
   Extent extent;

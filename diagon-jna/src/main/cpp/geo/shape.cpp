@@ -12,8 +12,6 @@ namespace {
 
 using Geometry = v1::Geometry;
 
-[[noreturn]] void fail(const std::string& reason) { throw Error(ErrorCode::kIllegalArgument, reason); }
-
 LineString vertices_of(const Geometry& shape) {
   LineString vertices;
   for (int i = 0; i + 1 < shape.coordinates_size(); i += 2)
@@ -29,8 +27,8 @@ std::vector<LineString> rings_of(const Geometry& polygon) {
 
 void check(const char* what, double value, double most) {
   if (!(std::abs(value) <= most))
-    fail(std::string("invalid ") + what + " " + format_degrees(value) + "; must be between " + format_degrees(-most) +
-         " and " + format_degrees(most));
+    reject_argument(std::string("invalid ") + what + " " + format_degrees(value) + "; must be between " +
+                    format_degrees(-most) + " and " + format_degrees(most));
 }
 
 const LineString& checked(const LineString& vertices) {
@@ -56,12 +54,12 @@ void check_area(const ShapePart& polygon) {
   const LineString& outer = polygon.lines[0];
   bool has_area = false;
   for (size_t i = 2; i < outer.size(); ++i) has_area |= turn(outer[0], outer[i - 1], outer[i]) != 0;
-  if (!has_area) fail("at least three non-collinear points required");
+  if (!has_area) reject_argument("at least three non-collinear points required");
   EdgeTree area({outer}), all(polygon.lines);
   for (size_t hole = 1; hole < polygon.lines.size(); ++hole) {
     if (!area.encloses(polygon.lines[hole][0]))
-      fail("Illegal hole detected: [" + format_degrees(polygon.lines[hole][0].x) + ", " +
-           format_degrees(polygon.lines[hole][0].y) + "]");
+      reject_argument("Illegal hole detected: [" + format_degrees(polygon.lines[hole][0].x) + ", " +
+                      format_degrees(polygon.lines[hole][0].y) + "]");
   }
   // A shape with many long edges would take too long. It is not checked to the end.
   size_t comparisons = 100'000'000;
@@ -74,14 +72,14 @@ void check_area(const ShapePart& polygon) {
         crosses = cross(edge, other);
         return crosses || --comparisons == 0;
       });
-      if (crosses) fail("Unable to Tessellate shape. Possible malformed shape detected.");
+      if (crosses) reject_argument("Unable to Tessellate shape. Possible malformed shape detected.");
     }
   }
 }
 
 void add_envelope(const Geometry& shape, bool value, std::vector<ShapePart>& parts) {
   LineString corners = vertices_of(shape);
-  if (corners.size() != 2) fail("an envelope has two corners");
+  if (corners.size() != 2) reject_argument("an envelope has two corners");
   double west = corners[0].x, north = corners[0].y, east = corners[1].x, south = corners[1].y;
   checked(corners);
   auto add = [&](double from, double to) {
@@ -116,8 +114,9 @@ void add_parts(const Geometry& shape, bool value, bool clockwise, std::vector<Sh
       break;
     case Geometry::ENVELOPE: add_envelope(shape, value, parts); break;
     case Geometry::CIRCLE:
-      if (value) fail("circle geometry is not supported");
-      if (shape.coordinates_size() != 2 || !(shape.radius_meters() >= 0)) fail("a circle has a center and a radius");
+      if (value) reject_argument("circle geometry is not supported");
+      if (shape.coordinates_size() != 2 || !(shape.radius_meters() >= 0))
+        reject_argument("a circle has a center and a radius");
       parts.push_back({ShapePart::Kind::kCircle, {checked(vertices_of(shape))}, shape.radius_meters()});
       break;
     default:

@@ -35,7 +35,7 @@ T read(std::string_view value, size_t at) noexcept {
 }
 
 // Puts a zero bit between the lower 16 bits.
-uint32_t spread(uint32_t bits) noexcept {
+uint32_t spread_16_bits(uint32_t bits) noexcept {
   bits = (bits | bits << 8) & 0x00FF00FF;
   bits = (bits | bits << 4) & 0x0F0F0F0F;
   bits = (bits | bits << 2) & 0x33333333;
@@ -54,7 +54,8 @@ std::string key_of(const StoredExtent& extent) {
   // The middle as an unsigned number, the upper 16 bits.
   auto middle = [](int32_t low, uint32_t size) { return (static_cast<uint32_t>(low) + size / 2 + 0x80000000u) >> 16; };
   std::string key(1, static_cast<char>(std::bit_width(std::max(width, height)) / 3));
-  append(key, __builtin_bswap32(spread(middle(extent.west, width)) | spread(middle(extent.south, height)) << 1));
+  append(key, __builtin_bswap32(spread_16_bits(middle(extent.west, width)) |
+                                spread_16_bits(middle(extent.south, height)) << 1));
   return key;
 }
 

@@ -102,7 +102,7 @@ void substitute(std::string& text, const std::string& name, const std::string& t
   }
 }
 
-[[noreturn]] void conflict(std::string_view path) {
+[[noreturn]] void fail_mapping_conflict(std::string_view path) {
   throw Error(ErrorCode::kIllegalArgument,
               "can't merge a non object mapping [" + std::string(path) + "] with an object mapping");
 }
@@ -128,7 +128,7 @@ v1::FieldMapping& MissingFields::place(std::string_view path, size_t depth) {
   if (dot != std::string_view::npos) {
     v1::FieldMapping& parent = place(path.substr(0, dot), depth - 1);
     if (parent.type() == v1::FIELD_TYPE_UNSPECIFIED) parent.set_type(v1::OBJECT);
-    if (!is_object(parent.type())) conflict(path.substr(0, dot));
+    if (!is_object(parent.type())) fail_mapping_conflict(path.substr(0, dot));
     siblings = parent.mutable_properties();
   }
   if (schema_.object(path) == nullptr) count(1);
@@ -166,7 +166,7 @@ void MissingFields::infer(const std::string& path, const element& value) {
   if (is_defined(path) && !places_.contains(path)) return;
   v1::FieldMapping& field = place(path, depth);
   if (field.type() != v1::FIELD_TYPE_UNSPECIFIED) {  // another value of the document has added the field
-    if (is_object(field.type()) != (type == "object")) conflict(path);
+    if (is_object(field.type()) != (type == "object")) fail_mapping_conflict(path);
     return;
   }
   std::string name = field.name();

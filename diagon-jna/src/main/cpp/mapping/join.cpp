@@ -30,7 +30,7 @@ void read_member(std::string_view member, const element& value, const std::strin
   }
 }
 
-JoinValue read(const element& value, const std::string& field) {
+JoinValue read_join_value(const element& value, const std::string& field) {
   JoinValue read;
   if (value.is_string()) {
     read.name = value.get_string().value_unsafe();
@@ -47,7 +47,7 @@ JoinValue read(const element& value, const std::string& field) {
 
 void add_join_value(const JoinDef& join, const element& value, std::string_view id, bool has_routing, FieldSink& sink) {
   const FieldDef& field = *join.field;
-  auto [name, parent] = read(value, field.name);
+  auto [name, parent] = read_join_value(value, field.name);
   const JoinDef::Relation* as_parent = name ? join.of_parent(*name) : nullptr;
   const JoinDef::Relation* as_child = name ? join.of_child(*name) : nullptr;
   if (as_parent == nullptr && as_child == nullptr)

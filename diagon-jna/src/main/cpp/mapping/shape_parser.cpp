@@ -12,7 +12,7 @@ namespace {
 
 using v1::Geometry;
 
-constexpr int kMaxDepth = 10;  // of collections in collections
+constexpr int kMaxShapeDepth = 10;  // of collections in collections
 
 Error parsing(const std::string& reason) { return Error(ErrorCode::kParsing, reason); }
 Error illegal(const std::string& reason) { return Error(ErrorCode::kIllegalArgument, reason); }
@@ -34,8 +34,8 @@ bool find_type(std::string_view name, Geometry& shape) {
 }
 
 void check_depth(int depth) {
-  if (depth > kMaxDepth)
-    throw illegal("geometry collections are nested more than [" + std::to_string(kMaxDepth) + "] levels deep");
+  if (depth > kMaxShapeDepth)
+    throw illegal("geometry collections are nested more than [" + std::to_string(kMaxShapeDepth) + "] levels deep");
 }
 
 const simdjson::dom::array elements(const simdjson::dom::element& value) {

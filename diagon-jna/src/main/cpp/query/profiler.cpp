@@ -5,8 +5,6 @@
 namespace diagon {
 namespace {
 
-using Part = v1::ProfiledPart;
-
 // The names are those of OpenSearch, whose scorers move from document to document. Here next_doc reads a batch or a
 // window of documents, and match applies a clause to those that another clause has found.
 enum QueryStep : int {
@@ -32,7 +30,7 @@ constexpr std::initializer_list<const char*> kQuerySteps = {"create_weight",
 
 class ProfiledScorer final : public Scorer {
  public:
-  ProfiledScorer(std::unique_ptr<Scorer> scorer, Part& part) : scorer_(std::move(scorer)), part_(part) {}
+  ProfiledScorer(std::unique_ptr<Scorer> scorer, v1::ProfiledPart& part) : scorer_(std::move(scorer)), part_(part) {}
 
   uint32_t advance(uint32_t target) override {
     return measure(kAdvance, [&] { return scorer_->advance(target); });
@@ -75,12 +73,12 @@ class ProfiledScorer final : public Scorer {
   }
 
   std::unique_ptr<Scorer> scorer_;
-  Part& part_;
+  v1::ProfiledPart& part_;
 };
 
 class ProfiledWeight final : public Weight {
  public:
-  ProfiledWeight(std::unique_ptr<Weight> weight, Part& part) : weight_(std::move(weight)), part_(part) {}
+  ProfiledWeight(std::unique_ptr<Weight> weight, v1::ProfiledPart& part) : weight_(std::move(weight)), part_(part) {}
 
   std::unique_ptr<Scorer> scorer(size_t segment) const override {
     StepTimer timer(*part_.mutable_steps(kBuildScorer));
@@ -100,12 +98,12 @@ class ProfiledWeight final : public Weight {
 
  private:
   std::unique_ptr<Weight> weight_;
-  Part& part_;
+  v1::ProfiledPart& part_;
 };
 
-Part& add(google::protobuf::RepeatedPtrField<Part>& parts, int kind, const std::string& description,
-          std::initializer_list<const char*> steps) {
-  Part& part = *parts.Add();
+v1::ProfiledPart& add_part(google::protobuf::RepeatedPtrField<v1::ProfiledPart>& parts, int kind,
+                           const std::string& description, std::initializer_list<const char*> steps) {
+  v1::ProfiledPart& part = *parts.Add();
   part.set_kind(static_cast<uint32_t>(kind));
   part.set_description(description);
   for (const char* step : steps) part.add_steps()->set_name(step);
@@ -114,22 +112,23 @@ Part& add(google::protobuf::RepeatedPtrField<Part>& parts, int kind, const std::
 
 }  // namespace
 
-Part& Profiler::add_query(const v1::Query& query) {
-  return add(*queries_, query.kind_case(), describe(query), kQuerySteps);
+v1::ProfiledPart& Profiler::add_query(const v1::Query& query) {
+  return add_part(*queries_, query.kind_case(), describe(query), kQuerySteps);
 }
 
-std::unique_ptr<Weight> Profiler::profiled(std::unique_ptr<Weight> weight, Part& part) {
+std::unique_ptr<Weight> Profiler::profiled(std::unique_ptr<Weight> weight, v1::ProfiledPart& part) {
   return std::make_unique<ProfiledWeight>(std::move(weight), part);
 }
 
-Part& Profiler::add_aggregation(int kind, const std::string& name, std::initializer_list<const char*> steps) {
-  return add(*aggregations_, kind, name, steps);
+v1::ProfiledPart& Profiler::add_aggregation(int kind, const std::string& name,
+                                            std::initializer_list<const char*> steps) {
+  return add_part(*aggregations_, kind, name, steps);
 }
 
 uint64_t Profiler::measured() const {
   uint64_t nanos = 0;
   for (const auto* parts : {&profile_.queries(), &profile_.aggregations()}) {
-    for (const Part& part : *parts) {
+    for (const v1::ProfiledPart& part : *parts) {
       for (const auto& step : part.steps()) nanos += step.nanos();
     }
   }

@@ -11,7 +11,7 @@
 namespace diagon {
 namespace {
 
-constexpr double kNoValue = std::numeric_limits<double>::infinity();
+constexpr double kNoDistance = std::numeric_limits<double>::infinity();
 
 // Orders documents by the distances of their points from one or more origins.
 class DistanceComparator final : public FieldComparator {
@@ -84,7 +84,7 @@ class DistanceComparator final : public FieldComparator {
       switch (value.kind_case()) {
         case v1::SortValue::kDoubleValue: return key(value.double_value());
         case v1::SortValue::kLongValue: return key(static_cast<double>(value.long_value()));
-        default: return key(kNoValue);
+        default: return key(kNoDistance);
       }
     }
 
@@ -94,12 +94,12 @@ class DistanceComparator final : public FieldComparator {
     const DistanceComparator& order_;
     const Column* column_;
     std::unique_ptr<const NestedValues> nested_;
-    int64_t max_key_ = to_sortable(kNoValue);
+    int64_t max_key_ = to_sortable(kNoDistance);
     std::optional<GeoBox> near_;
   };
 
   double pick(std::vector<double>& distances) const {
-    if (distances.empty()) return kNoValue;
+    if (distances.empty()) return kNoDistance;
     size_t count = distances.size();
     switch (mode_) {
       case v1::SortField::MAX: return *std::max_element(distances.begin(), distances.end());

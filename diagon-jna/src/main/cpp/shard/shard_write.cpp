@@ -10,10 +10,10 @@ std::string quoted(std::string_view id, const std::string& rest) {
   return "[" + std::string(id) + "]: version conflict, " + rest;
 }
 
-void describe(const Error& error, v1::Failure& failure) {
+void describe_failure(const Error& error, v1::Failure& failure) {
   failure.set_code(static_cast<int32_t>(error.code()));
   failure.set_reason(error.what());
-  if (error.cause() != nullptr) describe(*error.cause(), *failure.mutable_caused_by());
+  if (error.cause() != nullptr) describe_failure(*error.cause(), *failure.mutable_caused_by());
 }
 
 ParseOptions options_of(const v1::WriteBatch& batch, const v1::WriteOperation& operation) {
@@ -55,7 +55,7 @@ v1::WriteBatchResult Shard::write(v1::WriteBatch batch, QueryIndexer index_query
     } catch (const Error& error) {
       if (error.code() == ErrorCode::kIo || error.code() == ErrorCode::kCorruptIndex) throw;
       result.set_outcome(v1::WriteResult::FAILED);
-      describe(error, *result.mutable_failure());
+      describe_failure(error, *result.mutable_failure());
     }
     *results.add_results() = std::move(result);
     try {

@@ -17,8 +17,6 @@ constexpr float kMaxFloat = std::numeric_limits<float>::max();
 constexpr auto kSquaredDifference = [](auto x, auto y) { return (x - y) * (x - y); };
 constexpr auto kDifference = [](auto x, auto y) { return x > y ? x - y : y - x; };
 
-[[noreturn]] void reject(const std::string& reason) { throw Error(ErrorCode::kIllegalArgument, reason); }
-
 }  // namespace
 
 VectorType VectorType::of(const v1::VectorMapping& mapping) {
@@ -37,19 +35,19 @@ bool VectorType::is_valid() const noexcept {
 std::string encode_vector(const VectorType& type, std::span<const float> values) {
   for (float value : values) {
     if (!std::isfinite(value))
-      reject(std::string("KNN vector values cannot be ") + (std::isnan(value) ? "NaN" : "infinity"));
+      reject_argument(std::string("KNN vector values cannot be ") + (std::isnan(value) ? "NaN" : "infinity"));
   }
   if (type.space == v1::COSINESIMIL && std::ranges::all_of(values, [](float value) { return value == 0; }))
-    reject("zero vector is not supported when space type is [cosinesimil]");
+    reject_argument("zero vector is not supported when space type is [cosinesimil]");
   if (type.data_type == v1::VectorMapping::FLOAT)
     return {reinterpret_cast<const char*>(values.data()), values.size_bytes()};
   std::string bytes;
   for (float value : values) {
     if (value != std::trunc(value) || value < -128 || value > 127) {
-      reject(std::string("[data_type] field was set as [") + (type.is_binary() ? "binary" : "byte") +
-             "] in index mapping. But, KNN vector values are " +
-             (value != std::trunc(value) ? "floats instead of byte integers"
-                                         : "not within in the byte range [-128, 127]"));
+      reject_argument(std::string("[data_type] field was set as [") + (type.is_binary() ? "binary" : "byte") +
+                      "] in index mapping. But, KNN vector values are " +
+                      (value != std::trunc(value) ? "floats instead of byte integers"
+                                                  : "not within in the byte range [-128, 127]"));
     }
     bytes += static_cast<char>(static_cast<int8_t>(value));
   }
@@ -66,8 +64,8 @@ void decode_vector(const VectorType& type, const char* stored, float* out) noexc
 VectorScorer::VectorScorer(const VectorType& type, std::span<const float> query)
     : type_(type), query_(query.begin(), query.end()) {
   if (query.size() != type.values()) {
-    reject("Query vector has invalid dimension: " + std::to_string(query.size() * (type.is_binary() ? 8 : 1)) +
-           ". Dimension should be: " + std::to_string(type.dimension));
+    reject_argument("Query vector has invalid dimension: " + std::to_string(query.size() * (type.is_binary() ? 8 : 1)) +
+                    ". Dimension should be: " + std::to_string(type.dimension));
   }
   encoded_ = encode_vector(type, query);
   query_norm_ = dot_product(query.data(), query.data(), query.size());

@@ -3,6 +3,7 @@
 #include <cstring>
 #include <string>
 
+#include "abi/arguments.h"
 #include "base/error.h"
 #include "diagon/diagon.h"
 #include "diagon/v1/shard.pb.h"
@@ -11,9 +12,6 @@
 
 namespace diagon {
 namespace {
-
-const uint8_t* bytes(const std::string& text) { return reinterpret_cast<const uint8_t*>(text.data()); }
-int64_t length(const std::string& text) { return static_cast<int64_t>(text.size()); }
 
 std::string last_error() {
   std::string message(256, '\0');

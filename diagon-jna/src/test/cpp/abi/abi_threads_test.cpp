@@ -6,6 +6,7 @@
 #include <thread>
 #include <vector>
 
+#include "abi/arguments.h"
 #include "base/error.h"
 #include "diagon/diagon.h"
 #include "diagon/v1/search.pb.h"
@@ -18,10 +19,7 @@ namespace {
 
 constexpr int kIds = 200;
 
-const uint8_t* bytes(const std::string& text) { return reinterpret_cast<const uint8_t*>(text.data()); }
-int64_t length(const std::string& text) { return static_cast<int64_t>(text.size()); }
-
-v1::ShardConfig config() {
+v1::ShardConfig threads_config() {
   v1::ShardConfig config;
   auto& mapping = *config.mutable_mapping();
   mapping.set_version(1);
@@ -33,7 +31,7 @@ v1::ShardConfig config() {
 }
 
 diagon_shard open_shard(const std::string& path) {
-  std::string asked = config().SerializeAsString();
+  std::string asked = threads_config().SerializeAsString();
   diagon_shard shard = 0;
   EXPECT_EQ(diagon_shard_open(bytes(path), length(path), bytes(asked), length(asked), &shard), DIAGON_OK);
   return shard;
@@ -123,7 +121,7 @@ TEST(AbiThreadsTest, AllFunctionsAreThreadSafeEvenAfterTheShardIsClosed) {
   repeat([&, result = int64_t{0}]() mutable { return diagon_shard_flush(shard, &result); });
   repeat([&] { return diagon_shard_verify(shard); });
   repeat([&, version = 1]() mutable {
-    auto mapping = config().mapping();
+    auto mapping = threads_config().mapping();
     mapping.set_version(++version);
     std::string request = mapping.SerializeAsString();
     return diagon_shard_apply_mapping(shard, bytes(request), length(request));

@@ -5,6 +5,7 @@
 
 #include "base/error.h"
 #include "search/search_fixture.h"
+#include "suite.h"
 
 namespace diagon {
 namespace {
@@ -144,13 +145,11 @@ class AggregationPathsTest : public ::testing::Test {
     EXPECT_EQ(a.SerializeAsString(), b.SerializeAsString());
   }
 
-  unsigned seed_ = std::random_device{}();
-  std::mt19937 random_{seed_};
+  std::mt19937 random_{test_seed()};
   SearchFixture fixture_;
 };
 
 TEST_F(AggregationPathsTest, AllWaysToCollectAgree) {
-  SCOPED_TRACE("seed " + std::to_string(seed_));
   fill(pick(3) == 0);
   for (int round = 0; round < 150; ++round) {
     v1::ShardSearchRequest whole;
@@ -198,7 +197,6 @@ TEST_F(AggregationPathsTest, AllWaysToCollectAgree) {
 // Matches arrive as bit sets if they are many, as lists if they are few or have to be checked one by one, and in a pass
 // of their own if only the top hits are scored.
 TEST_F(AggregationPathsTest, AllWaysToMatchAgree) {
-  SCOPED_TRACE("seed " + std::to_string(seed_));
   fill(pick(3) == 0);
   for (int round = 0; round < 150; ++round) {
     SCOPED_TRACE("round " + std::to_string(round));

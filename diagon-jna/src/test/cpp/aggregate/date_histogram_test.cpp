@@ -4,12 +4,13 @@
 
 #include "aggregate/intervals.h"
 #include "search/search_fixture.h"
+#include "suite.h"
 
 namespace diagon {
 namespace {
 
 TEST(CalendarIntervalsTest, FindsTheIntervalOfEachValue) {
-  std::mt19937_64 random(42);
+  std::mt19937_64 random(test_seed(42));
   for (int round = 0; round < 200; ++round) {
     std::vector<int64_t> starts{-static_cast<int64_t>(random() % 5000)};
     for (size_t n = random() % 60; n > 0; --n)
@@ -65,7 +66,7 @@ class DateHistogramTest : public ::testing::Test {
     return response.aggregations(0).SerializeAsString();
   }
 
-  std::mt19937_64 random_{42};
+  std::mt19937_64 random_{test_seed(42)};
   SearchFixture fixture_;
 };
 

@@ -4,6 +4,7 @@
 
 #include <random>
 
+#include "suite.h"
 #include "values/geo_point.h"
 
 namespace diagon {
@@ -15,7 +16,7 @@ TEST(GeoCells, TilesAreDividedIntoFour) {
   grid.set_tiles(true);
   grid.set_precision(20);
   GeoCells small(grid);
-  std::mt19937 random(42);
+  std::mt19937 random(test_seed(42));
   std::uniform_real_distribution<double> latitude(-90, 90), longitude(-180, 180);
   constexpr int64_t kCoordinate = (int64_t{1} << kMaxZoom) - 1;
   for (uint32_t zoom = 0; zoom <= 12; ++zoom) {

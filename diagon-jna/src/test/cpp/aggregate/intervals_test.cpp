@@ -4,13 +4,13 @@
 
 #include <random>
 
+#include "suite.h"
+
 namespace diagon {
 namespace {
 
 TEST(IntervalsTest, DivisorIsExact) {
-  unsigned seed = std::random_device{}();
-  SCOPED_TRACE("seed " + std::to_string(seed));
-  std::mt19937_64 random(seed);
+  std::mt19937_64 random(test_seed());
   for (int round = 0; round < 20'000; ++round) {
     uint64_t divisor = (random() >> random() % 64) | (round % 3 == 0 ? 0 : 1);
     if (divisor == 0) divisor = 86'400'000;

@@ -41,7 +41,7 @@ std::string failure(const std::function<void()>& call) {
   return "";
 }
 
-std::string by_tokenizer(const Component& component, const std::string& text) {
+std::string tokenizer_failure(const Component& component, const std::string& text) {
   return failure([&] {
     v1::AnalysisSettings settings;
     fill(settings.add_tokenizers(), component);
@@ -50,7 +50,8 @@ std::string by_tokenizer(const Component& component, const std::string& text) {
   });
 }
 
-std::string by_filter(const Component& component, const std::string& text, const std::string& tokenizer = "keyword") {
+std::string filter_failure(const Component& component, const std::string& text,
+                           const std::string& tokenizer = "keyword") {
   return failure([&] {
     v1::AnalysisSettings settings;
     fill(settings.add_token_filters(), component);
@@ -73,23 +74,23 @@ bool exceeds(const std::string& message) {
 }
 
 TEST(AnalysisLimitsTest, TokenizersWithOverlappingTokensAreLimited) {
-  EXPECT_TRUE(exceeds(by_tokenizer({"path_hierarchy", {}}, repeated("/a", 20'000))));
-  EXPECT_TRUE(exceeds(by_tokenizer({"path_hierarchy", {{"reverse", {"true"}}}}, repeated("/a", 20'000))));
-  EXPECT_TRUE(exceeds(by_tokenizer({"ngram", {{"max_gram", {"100000"}}}}, std::string(20'000, 'x'))));
-  EXPECT_TRUE(exceeds(by_tokenizer({"edge_ngram", {{"max_gram", {"100000"}}}}, std::string(40'000, 'x'))));
-  EXPECT_TRUE(exceeds(by_tokenizer({"whitespace", {}}, repeated("a ", 5'000'000))));
+  EXPECT_TRUE(exceeds(tokenizer_failure({"path_hierarchy", {}}, repeated("/a", 20'000))));
+  EXPECT_TRUE(exceeds(tokenizer_failure({"path_hierarchy", {{"reverse", {"true"}}}}, repeated("/a", 20'000))));
+  EXPECT_TRUE(exceeds(tokenizer_failure({"ngram", {{"max_gram", {"100000"}}}}, std::string(20'000, 'x'))));
+  EXPECT_TRUE(exceeds(tokenizer_failure({"edge_ngram", {{"max_gram", {"100000"}}}}, std::string(40'000, 'x'))));
+  EXPECT_TRUE(exceeds(tokenizer_failure({"whitespace", {}}, repeated("a ", 5'000'000))));
 }
 
 TEST(AnalysisLimitsTest, TokenFiltersThatMultiplyTokensAreLimited) {
-  EXPECT_TRUE(exceeds(by_filter({"ngram", {{"max_gram", {"100000"}}}}, std::string(20'000, 'x'))));
-  EXPECT_TRUE(exceeds(by_filter({"edge_ngram", {{"max_gram", {"100000"}}}}, std::string(40'000, 'x'))));
+  EXPECT_TRUE(exceeds(filter_failure({"ngram", {{"max_gram", {"100000"}}}}, std::string(20'000, 'x'))));
+  EXPECT_TRUE(exceeds(filter_failure({"edge_ngram", {{"max_gram", {"100000"}}}}, std::string(40'000, 'x'))));
   EXPECT_TRUE(
-      exceeds(by_filter({"shingle", {{"max_shingle_size", {"100"}}}}, repeated("word ", 50'000), "whitespace")));
+      exceeds(filter_failure({"shingle", {{"max_shingle_size", {"100"}}}}, repeated("word ", 50'000), "whitespace")));
   std::string words;
   for (int i = 0; i < 300; ++i) words += (i == 0 ? "w" : ", w") + std::to_string(i);
-  EXPECT_TRUE(exceeds(by_filter({"synonym", {{"synonyms", {words}}}}, repeated("w1 ", 15'000), "whitespace")));
-  EXPECT_TRUE(exceeds(by_filter({"pattern_replace", {{"pattern", {"a"}}, {"replacement", {std::string(1 << 20, 'b')}}}},
-                                std::string(100, 'a'))));
+  EXPECT_TRUE(exceeds(filter_failure({"synonym", {{"synonyms", {words}}}}, repeated("w1 ", 15'000), "whitespace")));
+  EXPECT_TRUE(exceeds(filter_failure(
+      {"pattern_replace", {{"pattern", {"a"}}, {"replacement", {std::string(1 << 20, 'b')}}}}, std::string(100, 'a'))));
 }
 
 TEST(AnalysisLimitsTest, CharacterFiltersThatExpandTheTextAreLimited) {
@@ -106,26 +107,26 @@ TEST(AnalysisLimitsTest, AnalysisTakesLinearTime) {
   List rules;
   for (int i = 0; i < 10'000; ++i) rules.push_back("x" + std::to_string(i) + " => y");
   EXPECT_EQ(by_char_filter({"mapping", {{"mappings", rules}}}, std::string(1'000'000, 'a')), "");
-  EXPECT_EQ(by_filter({"porter_stem", {}}, std::string(32'000, 'y') + "bly"), "");
-  EXPECT_EQ(by_filter({"porter_stem", {}}, std::string(5'000'000, 'y') + "bly"), "");
+  EXPECT_EQ(filter_failure({"porter_stem", {}}, std::string(32'000, 'y') + "bly"), "");
+  EXPECT_EQ(filter_failure({"porter_stem", {}}, std::string(5'000'000, 'y') + "bly"), "");
 }
 
 TEST(AnalysisLimitsTest, PatternsWithTooMuchBacktrackingFail) {
   const std::string text = std::string(40, 'a') + "!";
   const std::string expected = "the pattern [(a+)+b] takes too long for a text";
-  EXPECT_EQ(by_tokenizer({"pattern", {{"pattern", {"(a+)+b"}}}}, text), expected);
-  EXPECT_EQ(by_filter({"pattern_replace", {{"pattern", {"(a+)+b"}}}}, text), expected);
+  EXPECT_EQ(tokenizer_failure({"pattern", {{"pattern", {"(a+)+b"}}}}, text), expected);
+  EXPECT_EQ(filter_failure({"pattern_replace", {{"pattern", {"(a+)+b"}}}}, text), expected);
   EXPECT_EQ(by_char_filter({"pattern_replace", {{"pattern", {"(a+)+b"}}}}, text), expected);
   // A reasonable pattern does not reach the limit, even in a long text.
-  EXPECT_EQ(by_tokenizer({"pattern", {{"pattern", {"(\\s|,)+"}}}}, repeated("some words, ", 200'000)), "");
+  EXPECT_EQ(tokenizer_failure({"pattern", {{"pattern", {"(\\s|,)+"}}}}, repeated("some words, ", 200'000)), "");
 }
 
 TEST(AnalysisLimitsTest, EquivalentSynonymsAreLimited) {
   std::string words;
   for (int i = 0; i < 10'000; ++i) words += (i == 0 ? "w" : ", w") + std::to_string(i);
-  EXPECT_EQ(by_filter({"synonym", {{"synonyms", {words}}}}, "w1"),
+  EXPECT_EQ(filter_failure({"synonym", {{"synonyms", {words}}}}, "w1"),
             "synonym rules make more than [500000] pairs of words");
-  EXPECT_EQ(by_filter({"synonym", {{"synonyms", {repeated("w ", 300'000) + "=> x"}}}}, "w", "whitespace"),
+  EXPECT_EQ(filter_failure({"synonym", {{"synonyms", {repeated("w ", 300'000) + "=> x"}}}}, "w", "whitespace"),
             "a synonym has more than [1000] words");
 }
 

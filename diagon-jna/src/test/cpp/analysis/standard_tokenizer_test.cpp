@@ -6,6 +6,8 @@
 
 #include <random>
 
+#include "suite.h"
+
 namespace diagon {
 namespace {
 
@@ -59,9 +61,7 @@ TEST(StandardTokenizerTest, SplitsLongWords) {
 }
 
 TEST(StandardTokenizerTest, TheAsciiPathProducesTheSameTokens) {
-  unsigned seed = std::random_device{}();
-  SCOPED_TRACE("seed " + std::to_string(seed));
-  std::mt19937 random(seed);
+  std::mt19937 random(test_seed());
   std::vector<std::string> alphabet{"a", "B", "z",  "0",  "9", "_", ".",      ",",      ":",  ";",  "'",
                                     "-", " ", "\n", "\"", "/", "ä", "\u0301", "\u200d", "我", "カ", "’"};
   for (int round = 0; round < 20000; ++round) {
@@ -87,9 +87,7 @@ TEST(StandardTokenizerTest, TheAsciiPathProducesTheSameTokens) {
 
 // Except for the colon, which ICU no longer treats as part of a word, and scripts that ICU splits by a dictionary.
 TEST(StandardTokenizerTest, AgreesWithTheWordBoundariesOfUnicode) {
-  unsigned seed = std::random_device{}();
-  SCOPED_TRACE("seed " + std::to_string(seed));
-  std::mt19937 random(seed);
+  std::mt19937 random(test_seed());
   std::vector<std::string> alphabet{"a", "B", "7",       "0", "_",      ".",      ",",      ";",      "'",     "-",
                                     " ", "ä", "e\u0301", "ß", "\u0436", "\u0661", "\u00b7", "\u2019", "\u00ad"};
   UErrorCode error = U_ZERO_ERROR;

@@ -6,6 +6,8 @@
 #include <string>
 #include <vector>
 
+#include "suite.h"
+
 namespace diagon {
 namespace {
 
@@ -63,7 +65,7 @@ class CodeKernelsTest : public ::testing::Test {
     }
   }
 
-  std::mt19937_64 random_{1};
+  std::mt19937_64 random_{test_seed(1)};
 };
 
 TEST_F(CodeKernelsTest, SelectMatchesTheScalarKernel) {

@@ -9,23 +9,11 @@
 #include "base/error.h"
 #include "columns/column.h"
 #include "columns/column_writer.h"
+#include "columns/stored_column.h"
+#include "suite.h"
 
 namespace diagon {
 namespace {
-
-struct Stored {
-  std::shared_ptr<const SectionFile> file;
-  std::unique_ptr<const Column> column;
-};
-
-Stored store(ColumnWriter& writer, uint32_t max_doc, const std::vector<std::string_view>& dictionary = {}) {
-  SectionWriter out;
-  writer.finish("f", max_doc, dictionary, out);
-  Stored stored;
-  stored.file = SectionFile::of_bytes(out.finish(), "test");
-  stored.column = open_column(*stored.file, "f", max_doc);
-  return stored;
-}
 
 TEST(ColumnTest, TheWidthOfCodesDependsOnTheRangeOfValues) {
   for (auto [spread, width] : {std::pair<uint64_t, int>{255, 1},
@@ -56,7 +44,7 @@ TEST(ColumnTest, TheWidthOfCodesDependsOnTheRangeOfValues) {
 }
 
 TEST(ColumnTest, ValuesOfADocumentAreSorted) {
-  std::mt19937 random(3);
+  std::mt19937 random(test_seed(3));
   ColumnWriter writer(Column::Kind::kLong);
   std::vector<std::vector<int64_t>> model(100);
   for (uint32_t doc = 0; doc < model.size(); ++doc) {

@@ -7,31 +7,21 @@
 
 #include "columns/column.h"
 #include "columns/column_writer.h"
+#include "columns/stored_column.h"
+#include "suite.h"
 
 namespace diagon {
 namespace {
 
-struct Stored {
-  std::shared_ptr<const SectionFile> file;
-  std::unique_ptr<const Column> column;
-};
-
-Stored store(const std::set<std::string>& terms) {
+Stored store_terms(const std::set<std::string>& terms) {
   ColumnWriter writer(Column::Kind::kOrdinal);
   std::vector<std::string_view> dictionary(terms.begin(), terms.end());
   for (uint32_t i = 0; i < dictionary.size(); ++i) writer.add(i, i);
-  SectionWriter out;
-  writer.finish("f", static_cast<uint32_t>(dictionary.size()), dictionary, out);
-  Stored stored;
-  stored.file = SectionFile::of_bytes(out.finish(), "test");
-  stored.column = open_column(*stored.file, "f", static_cast<uint32_t>(dictionary.size()));
-  return stored;
+  return store(writer, static_cast<uint32_t>(dictionary.size()), dictionary);
 }
 
 TEST(GlobalOrdinalsTest, NumberTheTermsOfAllSegmentsInOrder) {
-  unsigned seed = std::random_device{}();
-  SCOPED_TRACE("seed " + std::to_string(seed));
-  std::mt19937 random(seed);
+  std::mt19937 random(test_seed());
   for (size_t segments = 0; segments < 6; ++segments) {
     std::vector<Stored> stored;
     std::vector<const Column*> columns;
@@ -45,7 +35,7 @@ TEST(GlobalOrdinalsTest, NumberTheTermsOfAllSegmentsInOrder) {
         terms.insert(term);
       }
       all.insert(terms.begin(), terms.end());
-      stored.push_back(store(terms));
+      stored.push_back(store_terms(terms));
       columns.push_back(stored.back().column.get());
     }
     GlobalOrdinals ordinals(columns);
@@ -68,7 +58,7 @@ TEST(GlobalOrdinalsTest, NumberTheTermsOfAllSegmentsInOrder) {
 }
 
 TEST(GlobalOrdinalsTest, SegmentsWithUnchangedOrdinalsNeedNoMap) {
-  Stored all = store({"a", "b", "c"}), first = store({"a", "b"}), last = store({"b", "c"});
+  Stored all = store_terms({"a", "b", "c"}), first = store_terms({"a", "b"}), last = store_terms({"b", "c"});
   GlobalOrdinals ordinals({all.column.get(), first.column.get(), nullptr, last.column.get()});
   EXPECT_EQ(ordinals.of_segment(0), nullptr);
   EXPECT_EQ(ordinals.of_segment(1), nullptr);

@@ -5,6 +5,7 @@
 #include <random>
 
 #include "base/error.h"
+#include "suite.h"
 
 namespace diagon {
 namespace {
@@ -16,9 +17,7 @@ std::shared_ptr<const SectionFile> stored(std::vector<uint64_t> codes) {
 }
 
 TEST(SortedValuesTest, PlacesMatchASortedList) {
-  unsigned seed = std::random_device{}();
-  SCOPED_TRACE("seed " + std::to_string(seed));
-  std::mt19937_64 random(seed);
+  std::mt19937_64 random(test_seed());
   for (uint32_t bits : {0u, 1u, 7u, 20u, 36u, 56u, 57u, 63u, 64u}) {
     for (size_t size : {1u, 2u, 127u, 128u, 129u, 1000u, 5000u}) {
       SCOPED_TRACE(std::to_string(size) + " of " + std::to_string(bits) + " bits");

@@ -9,14 +9,13 @@
 #include "base/error.h"
 #include "columns/column.h"
 #include "columns/column_writer.h"
+#include "suite.h"
 
 namespace diagon {
 namespace {
 
 TEST(ZoneMapTest, ZonesHaveTheMinimumAndMaximumOfTheirDocuments) {
-  unsigned seed = std::random_device{}();
-  SCOPED_TRACE("seed " + std::to_string(seed));
-  std::mt19937_64 random(seed);
+  std::mt19937_64 random(test_seed());
   for (uint64_t spread : {uint64_t{200}, uint64_t{60'000}, uint64_t{4'000'000'000}, uint64_t{1} << 40}) {
     for (uint32_t docs : {1u, 127u, 128u, 129u, 1000u}) {
       ColumnWriter writer(Column::Kind::kLong);

@@ -7,6 +7,7 @@
 #include "base/error.h"
 #include "geo/stored_shape.h"
 #include "query/geo_relation.h"
+#include "suite.h"
 
 namespace diagon {
 namespace {
@@ -85,7 +86,7 @@ TEST(ShapeTest, ShapesWithoutAClearAreaAreRejected) {
 
 TEST(ShapeTest, DamagedValuesAreDecodedAsFarAsTheyGo) {
   std::string value = encode_shape(parts_of_value(polygon({box(0, 0, 9, 9), box(2, 2, 3, 3)}), false));
-  std::mt19937 random(1);
+  std::mt19937 random(test_seed(1));
   StoredShape shape;
   for (size_t size = 0; size < value.size(); ++size) {
     std::string damaged = value.substr(0, size);
@@ -97,7 +98,7 @@ TEST(ShapeTest, DamagedValuesAreDecodedAsFarAsTheyGo) {
 
 // Points on a grid tell how the areas relate.
 TEST(ShapeTest, RelationsAreThoseOfAllPoints) {
-  std::mt19937 random(2);
+  std::mt19937 random(test_seed(2));
   auto draw = [&random] {
     double west = random() % 20, south = random() % 20;
     return box(west, south, west + 1 + random() % 12, south + 1 + random() % 12);

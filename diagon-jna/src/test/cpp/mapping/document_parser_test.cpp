@@ -14,7 +14,7 @@ v1::FieldMapping& add(v1::IndexMapping& mapping, const char* name, v1::FieldType
   return *field;
 }
 
-v1::ShardConfig config() {
+v1::ShardConfig parser_config() {
   v1::ShardConfig config;
   v1::IndexMapping& mapping = *config.mutable_mapping();
   mapping.set_version(1);
@@ -91,7 +91,7 @@ class DocumentParserTest : public ::testing::Test {
   }
 
   TemporaryDirectory directory_;
-  Shard shard_{directory_.path(), config()};
+  Shard shard_{directory_.path(), parser_config()};
 };
 
 TEST_F(DocumentParserTest, NumbersKeepEveryBit) {

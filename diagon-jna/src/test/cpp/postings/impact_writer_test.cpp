@@ -2,15 +2,16 @@
 
 #include <gtest/gtest.h>
 
-#include <iostream>
 #include <random>
 #include <utility>
 #include <vector>
 
+#include "suite.h"
+
 namespace diagon {
 namespace {
 
-using Postings = std::vector<std::pair<uint8_t, uint8_t>>;  // frequency and norm
+using FrequenciesAndNorms = std::vector<std::pair<uint8_t, uint8_t>>;  // frequency and norm
 
 std::vector<Impact> best_of(const CompetitiveImpacts& pairs, uint32_t most) {
   std::vector<Impact> best(256);
@@ -18,7 +19,7 @@ std::vector<Impact> best_of(const CompetitiveImpacts& pairs, uint32_t most) {
   return best;
 }
 
-void expect_bound(const std::vector<Impact>& impacts, const Postings& postings) {
+void expect_bound(const std::vector<Impact>& impacts, const FrequenciesAndNorms& postings) {
   for (auto [freq, norm] : postings) {
     bool bound = false;
     for (const Impact& impact : impacts) bound |= impact.freq >= freq && impact.norm <= norm;
@@ -26,7 +27,7 @@ void expect_bound(const std::vector<Impact>& impacts, const Postings& postings) 
   }
 }
 
-size_t of_a_posting(const std::vector<Impact>& impacts, const Postings& postings) {
+size_t of_a_posting(const std::vector<Impact>& impacts, const FrequenciesAndNorms& postings) {
   size_t count = 0;
   for (const Impact& impact : impacts)
     count += std::find(postings.begin(), postings.end(), std::pair(impact.freq, impact.norm)) != postings.end();
@@ -34,18 +35,16 @@ size_t of_a_posting(const std::vector<Impact>& impacts, const Postings& postings
 }
 
 TEST(CompetitiveImpactsTest, EveryPostingHasAnImpactAtLeastAsGood) {
-  unsigned seed = std::random_device{}();
-  std::cout << "seed " << seed << "\n";
-  std::mt19937 random(seed);
+  std::mt19937 random(test_seed());
   CompetitiveImpacts block, group;
-  Postings all;
+  FrequenciesAndNorms all;
   for (int round = 0; round < 300; ++round) {
     if (round % 10 == 0) {
       group.clear();
       all.clear();
     }
     block.clear();
-    Postings postings;
+    FrequenciesAndNorms postings;
     unsigned freqs = 1 + random() % 255, norms = 1 + random() % 256;
     for (int i = 0; i < 128; ++i) {
       auto freq = static_cast<uint8_t>(1 + random() % freqs), norm = static_cast<uint8_t>(random() % norms);
@@ -68,7 +67,8 @@ TEST(CompetitiveImpactsTest, EveryPostingHasAnImpactAtLeastAsGood) {
 
 TEST(CompetitiveImpactsTest, DominatedImpactsAreLeftOut) {
   CompetitiveImpacts pairs;
-  for (auto [freq, norm] : Postings{{1, 9}, {2, 5}, {2, 7}, {3, 5}, {255, 255}, {1, 0}}) pairs.add(freq, norm);
+  for (auto [freq, norm] : FrequenciesAndNorms{{1, 9}, {2, 5}, {2, 7}, {3, 5}, {255, 255}, {1, 0}})
+    pairs.add(freq, norm);
   std::vector<std::pair<int, int>> found;
   for (const Impact& impact : best_of(pairs, 4)) found.emplace_back(impact.freq, impact.norm);
   EXPECT_EQ(found, (std::vector<std::pair<int, int>>{{255, 255}, {3, 5}, {1, 0}}));

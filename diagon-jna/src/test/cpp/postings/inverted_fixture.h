@@ -2,7 +2,6 @@
 
 #include <gtest/gtest.h>
 
-#include <iostream>
 #include <map>
 #include <memory>
 #include <random>
@@ -11,6 +10,7 @@
 
 #include "postings/inverted_writer.h"
 #include "postings/postings.h"
+#include "suite.h"
 
 namespace diagon {
 
@@ -21,10 +21,7 @@ class InvertedTest : public ::testing::Test {
   static constexpr uint32_t kDocs = 20'000;
 
   void SetUp() override {
-    unsigned seed = std::random_device{}();
-    random_.seed(seed);
-    RecordProperty("seed", static_cast<int>(seed));
-    std::cout << "seed " << seed << "\n";
+    random_.seed(test_seed());
     for (uint32_t gap : {1u, 2u, 3u, 8u, 40u, 300u, 9'000u}) {
       Postings postings;
       for (uint32_t doc = random_() % gap; doc < kDocs; doc += 1 + random_() % (gap * 2 - 1)) {

@@ -4,12 +4,12 @@
 
 #include <algorithm>
 #include <bit>
-#include <iostream>
 #include <random>
 #include <vector>
 
 #include "postings/norm.h"
 #include "postings/packing.h"
+#include "suite.h"
 
 namespace diagon {
 namespace {
@@ -29,7 +29,7 @@ TEST(NormTest, LengthsAreExactUpToThirtyNineAndMonotonic) {
 }
 
 TEST(PackingTest, ValuesOfAnyWidthRoundTrip) {
-  std::mt19937 random(1);
+  std::mt19937 random(test_seed(1));
   for (uint32_t bits = 0; bits <= 32; ++bits) {
     for (uint32_t count : {1u, 31u, 127u, 128u}) {
       std::vector<uint32_t> values(count), words;
@@ -43,7 +43,7 @@ TEST(PackingTest, ValuesOfAnyWidthRoundTrip) {
 }
 
 TEST(KernelsTest, MatchTheScalarKernels) {
-  std::mt19937 random(1);
+  std::mt19937 random(test_seed(1));
   for (uint32_t bits = 0; bits <= 32; ++bits) {
     std::vector<uint32_t> values(kPostingsBlock), words;
     for (auto& value : values) value = bits == 0 ? 0 : static_cast<uint32_t>(random()) >> (32 - bits);
@@ -77,7 +77,7 @@ TEST(KernelsTest, MatchTheScalarKernels) {
 }
 
 TEST(KernelsTest, PositionKernelsMatchTheScalarKernels) {
-  std::mt19937_64 random(1);
+  std::mt19937_64 random(test_seed(1));
   auto below = [&](uint32_t limit) { return static_cast<uint32_t>(random() % limit); };
   for (int round = 0; round < 200; ++round) {
     std::vector<uint32_t> freqs(kPostingsBlock), one(2 * kPostingsBlock), other(one), starts(one), other_starts(one);
@@ -134,7 +134,7 @@ TEST(KernelsTest, PositionKernelsMatchTheScalarKernels) {
 template <typename T>
 void compare_ranges(void (*one)(const T*, T, T, uint32_t, uint64_t*),
                     void (*other)(const T*, T, T, uint32_t, uint64_t*)) {
-  std::mt19937_64 random(1);
+  std::mt19937_64 random(test_seed(1));
   for (uint32_t count : {1u, 63u, 64u, 200u}) {
     std::vector<T> codes(count);
     for (T& code : codes) code = static_cast<T>(random());
@@ -154,7 +154,7 @@ TEST(KernelsTest, RangeKernelsMatchTheScalarKernels) {
 }
 
 TEST(KernelsTest, BitKernelsMatchTheScalarKernels) {
-  std::mt19937_64 random(1);
+  std::mt19937_64 random(test_seed(1));
   for (int round = 0; round < 50; ++round) {
     uint64_t chosen[2] = {random(), random()}, words[6], out[6], other[6];
     uint32_t left = kPostingsBlock;

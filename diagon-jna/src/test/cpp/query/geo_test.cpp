@@ -6,6 +6,7 @@
 #include <set>
 
 #include "search/search_fixture.h"
+#include "suite.h"
 #include "values/geo_point.h"
 
 namespace diagon {
@@ -53,8 +54,7 @@ class GeoTest : public testing::Test {
     return ids;
   }
 
-  unsigned seed_ = std::random_device{}();
-  std::mt19937 random_{seed_};
+  std::mt19937 random_{test_seed()};
   SearchFixture fixture_;
   std::map<std::string, std::vector<GeoPoint>> points_;
 };
@@ -62,7 +62,6 @@ class GeoTest : public testing::Test {
 double normalized(double longitude) { return std::remainder(longitude, 360); }
 
 TEST_F(GeoTest, BoxesContainThePointsBetweenTheirSides) {
-  SCOPED_TRACE("seed " + std::to_string(seed_));
   for (int round = 0; round < kRounds; ++round) {
     v1::GeoQuery query;
     double a = between(-90, 90), b = between(-90, 90), west = between(-180, 180), east = between(-180, 180);
@@ -79,7 +78,6 @@ TEST_F(GeoTest, BoxesContainThePointsBetweenTheirSides) {
 }
 
 TEST_F(GeoTest, CirclesContainThePointsWithinTheirRadius) {
-  SCOPED_TRACE("seed " + std::to_string(seed_));
   // The chord between two points, from their positions in space.
   auto chord = [](GeoPoint a, GeoPoint b) {
     auto at = [](GeoPoint p) {
@@ -103,7 +101,6 @@ TEST_F(GeoTest, CirclesContainThePointsWithinTheirRadius) {
 }
 
 TEST_F(GeoTest, TrianglesContainThePointsOnTheInnerSideOfAllEdges) {
-  SCOPED_TRACE("seed " + std::to_string(seed_));
   for (int round = 0; round < kRounds; ++round) {
     // Longitudes relative to a meridian, so that many triangles cross the date line.
     double meridian = between(-180, 180);
@@ -131,7 +128,6 @@ TEST_F(GeoTest, TrianglesContainThePointsOnTheInnerSideOfAllEdges) {
 }
 
 TEST_F(GeoTest, SortsByTheNearestPoint) {
-  SCOPED_TRACE("seed " + std::to_string(seed_));
   GeoPoint origin{between(-90, 90), between(-180, 180)};
   v1::ShardSearchRequest request;
   request.set_size(kDocuments);

@@ -4,6 +4,7 @@
 
 #include "base/error.h"
 #include "search/search_fixture.h"
+#include "suite.h"
 
 namespace diagon {
 namespace {
@@ -101,7 +102,7 @@ void JoinTest::check() const {
 }
 
 void JoinTest::find_in_random_documents() {
-  std::mt19937 random(17);
+  std::mt19937 random(test_seed(17));
   for (int i = 0; i < 3000; ++i) {
     std::string number = std::to_string(random() % 300), parent = std::to_string(random() % 300);
     int value = static_cast<int>(random() % 100);

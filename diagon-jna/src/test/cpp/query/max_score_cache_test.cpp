@@ -3,11 +3,11 @@
 #include <gtest/gtest.h>
 
 #include <algorithm>
-#include <iostream>
 #include <random>
 #include <vector>
 
 #include "postings/norm.h"
+#include "suite.h"
 
 namespace diagon {
 namespace {
@@ -21,9 +21,7 @@ TEST(ImpactFreqTest, RoundsUpByAtMostAnEighth) {
 }
 
 TEST(MaxScoreCacheTest, NoPostingBelowTheMinCompetitiveFreqIsCompetitive) {
-  unsigned seed = std::random_device{}();
-  std::cout << "seed " << seed << "\n";
-  std::mt19937 random(seed);
+  std::mt19937 random(test_seed());
   auto pick = [&](uint32_t limit) { return static_cast<uint32_t>(random() % limit); };
   Bm25 similarity(1000, 100'000);
   for (int round = 0; round < 20'000; ++round) {

@@ -5,6 +5,7 @@
 
 #include "base/error.h"
 #include "search/search_fixture.h"
+#include "suite.h"
 
 namespace diagon {
 namespace {
@@ -109,7 +110,7 @@ void NestedTest::check() const {
 }
 
 void NestedTest::find_in_random_documents() {
-  std::mt19937 random(17);
+  std::mt19937 random(test_seed(17));
   auto word = [&] { return std::string(1, static_cast<char>('a' + random() % 5)); };
   for (int i = 0; i < 6000; ++i) {
     Comments comments(random() % 4);

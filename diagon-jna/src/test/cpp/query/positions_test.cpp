@@ -2,6 +2,7 @@
 #include <random>
 
 #include "search/search_fixture.h"
+#include "suite.h"
 
 namespace diagon {
 namespace {
@@ -9,9 +10,7 @@ namespace {
 class PositionQueriesTest : public ::testing::Test {
  protected:
   void SetUp() override {
-    unsigned seed = std::random_device{}();
-    std::cout << "seed " << seed << "\n";
-    random_.seed(seed);
+    random_.seed(test_seed());
     for (int i = 0; i < 1500; ++i) {
       std::vector<std::string> words;
       for (int n = 1 + pick(30); n > 0; --n) words.push_back(word());

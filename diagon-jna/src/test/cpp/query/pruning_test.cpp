@@ -6,6 +6,7 @@
 
 #include "postings/norm.h"
 #include "search/search_fixture.h"
+#include "suite.h"
 
 namespace diagon {
 namespace {
@@ -17,9 +18,7 @@ class PruningTest : public ::testing::Test {
   static constexpr int kWords = 60;
 
   void SetUp() override {
-    unsigned seed = std::random_device{}();
-    std::cout << "seed " << seed << "\n";
-    random_.seed(seed);
+    random_.seed(test_seed());
     v1::WriteBatch batch;
     batch.set_primary_term(1);
     for (int i = 0; i < kDocs; ++i) {

@@ -3,6 +3,7 @@
 #include <set>
 
 #include "search/search_fixture.h"
+#include "suite.h"
 
 namespace diagon {
 namespace {
@@ -21,9 +22,7 @@ bool relates(v1::RangeQuery::Relation relation, Span value, Span wanted) {
 
 // Compares range queries on range fields with the ranges of each document.
 TEST(RangeFieldTest, FindsTheRangesThatRelateToThatOfTheQuery) {
-  unsigned seed = std::random_device{}();
-  SCOPED_TRACE("seed " + std::to_string(seed));
-  std::mt19937 random(seed);
+  std::mt19937 random(test_seed());
   auto pick = [&](int low, int high) { return std::uniform_int_distribution<int>(low, high)(random); };
   SearchFixture fixture;
   std::map<std::string, std::vector<Span>> documents;

@@ -4,6 +4,7 @@
 
 #include "query/feature_function.h"
 #include "search/search_fixture.h"
+#include "suite.h"
 
 namespace diagon {
 namespace {
@@ -12,7 +13,7 @@ namespace {
 class RankFeatureTest : public ::testing::Test {
  protected:
   void index(uint32_t count) {
-    std::mt19937 random(7);
+    std::mt19937 random(test_seed(7));
     for (uint32_t i = 0; i < count; ++i) {
       values.push_back(1 + static_cast<float>(random() % 100'000) / 8);
       const char* body = i % 3 == 0 ? "fox" : "dog";

@@ -1,10 +1,11 @@
 #include <gtest/gtest.h>
 
-#include <iostream>
 #include <map>
 #include <random>
 
 #include "query/scorers/score_windows.h"
+
+#include "suite.h"
 
 namespace diagon {
 namespace {
@@ -28,11 +29,7 @@ class ListScorer final : public Scorer {
 // Compares both kinds of score windows with a map.
 class ScoreWindowsTest : public testing::Test {
  protected:
-  void SetUp() override {
-    unsigned seed = std::random_device{}();
-    std::cout << "seed " << seed << "\n";
-    random_.seed(seed);
-  }
+  void SetUp() override { random_.seed(test_seed()); }
   uint32_t pick(uint32_t limit) { return static_cast<uint32_t>(random_() % limit); }
 
   void compare(const std::vector<Scores>& clauses, uint32_t from, uint32_t to, double least,

@@ -3,6 +3,7 @@
 
 #include "base/error.h"
 #include "search/search_fixture.h"
+#include "suite.h"
 
 namespace diagon {
 namespace {
@@ -24,7 +25,7 @@ class CollapseTest : public ::testing::Test {
     fixture_.shard().refresh();
   }
 
-  std::mt19937 random_{7};
+  std::mt19937 random_{test_seed(7)};
   SearchFixture fixture_;
   std::map<std::string, std::string> tags_;  // by id
 };

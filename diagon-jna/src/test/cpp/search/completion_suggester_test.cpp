@@ -4,6 +4,7 @@
 
 #include "base/error.h"
 #include "search/search_fixture.h"
+#include "suite.h"
 
 namespace diagon {
 namespace {
@@ -71,7 +72,7 @@ size_t distance(const std::string& a, const std::string& b) {
 }
 
 TEST_F(SuggesterTest, FindsEveryInputThatBeginsWithinTheEdits) {
-  std::mt19937 random(3);
+  std::mt19937 random(test_seed(3));
   auto word = [&](size_t length) {
     std::string letters(length, ' ');
     for (char& letter : letters) letter = static_cast<char>('a' + random() % 3);

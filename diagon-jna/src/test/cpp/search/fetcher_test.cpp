@@ -5,8 +5,8 @@
 namespace diagon {
 namespace {
 
-struct Documents : SearchFixture {
-  Documents(size_t count, size_t bytes) {
+struct FetchedShard : SearchFixture {
+  FetchedShard(size_t count, size_t bytes) {
     for (size_t i = 0; i < count; ++i) index(std::to_string(i), R"({"body":")" + std::string(bytes, ' ') + R"("})");
     shard().refresh();
   }
@@ -27,19 +27,19 @@ struct Documents : SearchFixture {
 };
 
 TEST(FetcherTest, StopsAfterTheDocumentThatReachesTheLimit) {
-  Documents documents(8, kMaxFetchedBytes * 2 / 5);
+  FetchedShard documents(8, kMaxFetchedBytes * 2 / 5);
   EXPECT_EQ(documents.fetch({0, 1, 2, 3, 4, 5, 6, 7}), 3);
   EXPECT_EQ(documents.fetch({3, 4, 5, 6, 7}), 3);
   EXPECT_EQ(documents.fetch({6, 7}), 2);
 }
 
 TEST(FetcherTest, ReturnsADocumentAboveTheLimitAlone) {
-  Documents documents(2, kMaxFetchedBytes * 2);
+  FetchedShard documents(2, kMaxFetchedBytes * 2);
   EXPECT_EQ(documents.fetch({0, 1}), 1);
 }
 
 TEST(FetcherTest, SearchOmitsFetchedDocumentsAboveTheLimit) {
-  Documents documents(8, kMaxFetchedBytes * 2 / 5);
+  FetchedShard documents(8, kMaxFetchedBytes * 2 / 5);
   auto response = documents.search_with_documents(8);
   EXPECT_EQ(response.top_hits().docs_size(), 8);
   EXPECT_FALSE(response.has_fetched());

@@ -2,6 +2,7 @@
 #include <random>
 
 #include "search/search_fixture.h"
+#include "suite.h"
 
 namespace diagon {
 namespace {
@@ -34,7 +35,7 @@ class InnerHitsTest : public ::testing::Test {
     return found;
   }
 
-  std::mt19937 random_{3};
+  std::mt19937 random_{test_seed(3)};
   SearchFixture fixture_;
   std::map<std::string, std::vector<int>> stars_;  // by id
 };

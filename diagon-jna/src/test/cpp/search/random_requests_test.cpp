@@ -1,7 +1,6 @@
 #include <gtest/gtest.h>
 
 #include <algorithm>
-#include <iostream>
 #include <random>
 
 #include "base/error.h"
@@ -9,15 +8,14 @@
 #include "request_generator.h"
 #include "search/search.h"
 #include "shards.h"
+#include "suite.h"
 
 namespace diagon {
 namespace {
 
 // Any request gets a response, or an error that blames the request.
 TEST(RandomRequestsTest, EveryRequestGetsAResponseOrARequestError) {
-  unsigned first = std::random_device{}();
-  // Printed first, because a process that crashes prints nothing.
-  std::cout << "seeds from " << first << std::endl;
+  unsigned first = test_seed();
   auto shards = fuzz::every_shard();
   for (unsigned round = 0; round < 20000; ++round) {
     unsigned seed = first + round;
@@ -46,8 +44,7 @@ TEST(RandomRequestsTest, EveryRequestGetsAResponseOrARequestError) {
 
 // Percolate queries rely on it: they only run stored queries whose terms a document has.
 TEST(RandomRequestsTest, EveryMatchHasTheTermsThatItsQueryNeeds) {
-  unsigned first = std::random_device{}();
-  std::cout << "seeds from " << first << std::endl;
+  unsigned first = test_seed();
   for (unsigned document = 0; document < 24; ++document) {
     fuzz::TemporaryShard shard(fuzz::every_field());
     shard.add(document, document + 1, fuzz::any_document);

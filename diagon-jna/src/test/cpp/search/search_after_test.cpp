@@ -3,6 +3,7 @@
 #include <random>
 
 #include "search/search_fixture.h"
+#include "suite.h"
 
 namespace diagon {
 namespace {
@@ -23,13 +24,11 @@ class SearchAfterTest : public testing::Test {
     }
   }
 
-  unsigned seed_ = std::random_device{}();
-  std::mt19937 random_{seed_};
+  std::mt19937 random_{test_seed()};
   SearchFixture fixture_;
 };
 
 TEST_F(SearchAfterTest, PagesContainEveryHitForAnyMissingValue) {
-  SCOPED_TRACE("seed " + std::to_string(seed_));
   int id = 0;
   for (int segment = 0; segment < 6; ++segment) {
     bool with_tags = pick(4) != 0;

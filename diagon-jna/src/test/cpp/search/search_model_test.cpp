@@ -4,6 +4,7 @@
 #include <set>
 
 #include "search/search_fixture.h"
+#include "suite.h"
 
 namespace diagon {
 namespace {
@@ -276,9 +277,7 @@ class Model {
 };
 
 TEST(SearchModelTest, RandomQueriesAgreeWithTheModel) {
-  unsigned seed = std::random_device{}();
-  SCOPED_TRACE("seed " + std::to_string(seed));
-  Model model(seed);
+  Model model(test_seed());
   for (int round = 0; round < 400; ++round) {
     v1::ShardSearchRequest request;
     *request.mutable_query() = model.query(2);
@@ -319,9 +318,7 @@ TEST(SearchModelTest, RandomQueriesAgreeWithTheModel) {
 }
 
 TEST(SearchModelTest, SortedPagesContainAllHitsInOrder) {
-  unsigned seed = std::random_device{}();
-  SCOPED_TRACE("seed " + std::to_string(seed));
-  Model model(seed);
+  Model model(test_seed());
   for (int i = 0; i < 50; ++i) model.fixture().remove("d" + std::to_string(model.pick(300)));
   model.fixture().shard().refresh();
   for (int round = 0; round < 60; ++round) {
@@ -353,9 +350,7 @@ TEST(SearchModelTest, SortedPagesContainAllHitsInOrder) {
 }
 
 TEST(SearchModelTest, NumbersSortByValueAndMissingValuesFirstOrLast) {
-  unsigned seed = std::random_device{}();
-  SCOPED_TRACE("seed " + std::to_string(seed));
-  Model model(seed);
+  Model model(test_seed());
   for (bool descending : {false, true}) {
     for (bool first : {false, true}) {
       std::vector<std::pair<double, size_t>> wanted;

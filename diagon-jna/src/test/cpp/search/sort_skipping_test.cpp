@@ -3,6 +3,7 @@
 #include <random>
 
 #include "search/search_fixture.h"
+#include "suite.h"
 
 namespace diagon {
 namespace {
@@ -35,13 +36,11 @@ class SortSkippingTest : public ::testing::Test {
     fixture_.shard().refresh();
   }
 
-  unsigned seed_ = std::random_device{}();
-  std::mt19937 random_{seed_};
+  std::mt19937 random_{test_seed()};
   SearchFixture fixture_;
 };
 
 TEST_F(SortSkippingTest, ReturnsTheHitsOfASearchWithoutSkipping) {
-  SCOPED_TRACE("seed " + std::to_string(seed_));
   fill();
   for (int round = 0; round < 200; ++round) {
     SCOPED_TRACE("round " + std::to_string(round));

@@ -5,12 +5,13 @@
 #include <random>
 
 #include "search/search_fixture.h"
+#include "suite.h"
 
 namespace diagon {
 namespace {
 
 TEST(TopScoreCollectorTest, KeepsTheTopHitsForAnySize) {
-  std::mt19937 random(42);
+  std::mt19937 random(test_seed(42));
   for (uint32_t size : {1u, 2u, 10u, 256u, 257u, 1000u}) {
     for (uint32_t documents : {0u, 1u, 255u, 256u, 1000u, 20'000u}) {
       TopScoreCollector queue(size);

@@ -8,6 +8,7 @@
 
 #include "shard/shard.h"
 #include "store/temporary_directory.h"
+#include "suite.h"
 
 namespace diagon {
 namespace {
@@ -17,7 +18,7 @@ struct Values {
   std::vector<std::string> tags;
 };
 
-v1::ShardConfig config() {
+v1::ShardConfig sorted_config() {
   v1::ShardConfig config;
   auto* mapping = config.mutable_mapping();
   mapping->set_version(1);
@@ -66,11 +67,9 @@ int compared(const Values& a, const Values& b, const v1::ShardConfig& config) {
 }
 
 TEST(IndexSortTest, EverySegmentIsSortedBySettings) {
-  unsigned seed = std::random_device{}();
-  SCOPED_TRACE("seed " + std::to_string(seed));
-  std::mt19937 random(seed);
+  std::mt19937 random(test_seed());
   for (int round = 0; round < 12; ++round) {
-    v1::ShardConfig config = diagon::config();
+    v1::ShardConfig config = sorted_config();
     for (const char* name : {"number", "tag"}) {
       auto* field = config.add_index_sort();
       field->set_field(name);
@@ -122,7 +121,7 @@ TEST(IndexSortTest, EverySegmentIsSortedBySettings) {
 }
 
 TEST(IndexSortTest, AnIndexSortOnAMissingFieldKeepsTheOrder) {
-  v1::ShardConfig config = diagon::config();
+  v1::ShardConfig config = sorted_config();
   config.add_index_sort()->set_field("number");
   TemporaryDirectory directory;
   Shard shard(directory.path(), config);
@@ -140,13 +139,13 @@ TEST(IndexSortTest, AnIndexSortOnAMissingFieldKeepsTheOrder) {
 }
 
 TEST(DocReorderTest, SimilarDocumentsBecomeNeighbours) {
-  v1::ShardConfig config = diagon::config();
+  v1::ShardConfig config = sorted_config();
   config.set_reorder(true);
   TemporaryDirectory directory;
   Shard shard(directory.path(), config);
   // Documents of four subjects, each with its own words, in turn.
   constexpr uint32_t kDocs = 1024, kSubjects = 4;
-  std::mt19937 random(5);
+  std::mt19937 random(test_seed(5));
   v1::WriteBatch batch;
   for (uint32_t doc = 0; doc < kDocs; ++doc) {
     std::string text;

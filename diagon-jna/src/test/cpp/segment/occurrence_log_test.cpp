@@ -3,18 +3,17 @@
 #include <gtest/gtest.h>
 
 #include <algorithm>
-#include <iostream>
 #include <map>
 #include <numeric>
 #include <random>
+
+#include "suite.h"
 
 namespace diagon {
 namespace {
 
 TEST(OccurrenceLogTest, ByTermSortsByTermThenDocumentAndPosition) {
-  unsigned seed = std::random_device{}();
-  std::cout << "seed " << seed << "\n";
-  std::mt19937 random(seed);
+  std::mt19937 random(test_seed());
   constexpr uint32_t kTerms = 500;
   OccurrenceLog log;
   EXPECT_TRUE(log.empty());

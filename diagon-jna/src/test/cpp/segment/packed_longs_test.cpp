@@ -2,16 +2,15 @@
 
 #include <gtest/gtest.h>
 
-#include <iostream>
 #include <random>
+
+#include "suite.h"
 
 namespace diagon {
 namespace {
 
 TEST(PackedLongsTest, IntegersOfAnyWidthRoundTrip) {
-  unsigned seed = std::random_device{}();
-  std::cout << "seed " << seed << "\n";
-  std::mt19937_64 random(seed);
+  std::mt19937_64 random(test_seed());
   for (uint32_t bits = 0; bits <= 64; ++bits) {
     std::vector<int64_t> numbers(1 + random() % 300);
     auto base = static_cast<int64_t>(bits == 64 ? 0 : random() >> 2);

@@ -3,10 +3,11 @@
 #include <gtest/gtest.h>
 
 #include <algorithm>
-#include <iostream>
 #include <map>
 #include <random>
 #include <string>
+
+#include "suite.h"
 
 namespace diagon {
 namespace {
@@ -21,9 +22,7 @@ std::string some_term(std::mt19937& random) {
 }
 
 TEST(TermTableTest, TermsAreNumberedAsTheyComeAndSortedByTheirBytes) {
-  unsigned seed = std::random_device{}();
-  std::cout << "seed " << seed << "\n";
-  std::mt19937 random(seed);
+  std::mt19937 random(test_seed());
   TermTable table;
   std::map<std::string, uint32_t> model;
   for (int i = 0; i < 20'000; ++i) {

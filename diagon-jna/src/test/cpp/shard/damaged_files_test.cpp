@@ -21,7 +21,7 @@ const std::vector<std::pair<const char*, v1::FieldType>> kFields{
     {"big", v1::UNSIGNED_LONG}, {"price", v1::DOUBLE}, {"flag", v1::BOOLEAN},
     {"when", v1::DATE},         {"address", v1::IP},   {"unlisted", v1::KEYWORD}};
 
-v1::ShardConfig config() {
+v1::ShardConfig damaged_config() {
   v1::ShardConfig config;
   config.mutable_mapping()->set_version(1);
   for (const auto& [name, type] : kFields) {
@@ -95,7 +95,7 @@ ErrorCode refusal(const std::string& directory) {
 TEST(DamagedFilesTest, AnyFlippedByteAndAnyTruncationIsCorrupt) {
   TemporaryDirectory directory;
   {
-    Shard shard(directory.path(), config());
+    Shard shard(directory.path(), damaged_config());
     write(shard, 0, 3, source);
     write(shard, 3, 2, source);
     write(shard, 1, 1, source, true);
@@ -202,7 +202,7 @@ class Reading {
 // Changes each byte of a segment and corrects the checksum, so that only the content is wrong.
 void read_flipped(int documents, std::string (*source_of)(int)) {
   TemporaryDirectory directory;
-  Shard shard(directory.path(), config());
+  Shard shard(directory.path(), damaged_config());
   write(shard, 0, documents, source_of);
   const std::string whole(shard.snapshot()->segments()[0].core()->file().bytes());
   Reading reading(shard.schema());

@@ -6,75 +6,38 @@
 #include <random>
 
 #include "base/error.h"
+#include "shard/random_writes.h"
 #include "shard/shard.h"
 #include "store/temporary_directory.h"
+#include "suite.h"
 
 namespace diagon {
 namespace {
 
 namespace fs = std::filesystem;
-using Documents = std::map<std::string, std::string>;
 
-v1::ShardConfig config() {
-  v1::ShardConfig config;
-  config.mutable_mapping()->set_version(1);
-  auto* field = config.mutable_mapping()->add_properties();
-  field->set_name("n");
-  field->set_type(v1::LONG);
-  return config;
-}
-
-void write(Shard& shard, Documents& model, std::mt19937& random, int count) {
-  v1::WriteBatch batch;
-  batch.set_primary_term(1);
-  for (int i = 0; i < count; ++i) {
-    auto* operation = batch.add_operations();
-    operation->set_id(std::to_string(random() % 60));
-    if (random() % 4 == 0) {
-      operation->set_type(v1::WriteOperation::DELETE);
-      model.erase(operation->id());
-    } else {
-      operation->set_source("{\"n\":" + std::to_string(random() % 100000) + "}");
-      model[operation->id()] = operation->source();
-    }
-  }
-  ASSERT_EQ(shard.write(batch).results_size(), count);
-}
-
-Documents documents(const std::string& directory) {
-  Shard shard(directory, config());
-  Documents found;
-  auto snapshot = shard.snapshot();
-  for (const Segment& segment : snapshot->segments()) {
-    for (uint32_t doc = 0; doc < segment.max_doc(); ++doc) {
-      if (segment.live_docs() != nullptr && !segment.live_docs()->get(doc)) continue;
-      StoredDocument document = segment.document(doc, true);
-      found[document.id] = document.source;
-    }
-  }
-  return found;
+Documents documents_in(const std::string& directory) {
+  return live_documents(*Shard(directory, random_writes_config()).snapshot());
 }
 
 // A power failure during a commit leaves all old files complete, any part of the new files, and either the old commit
 // or the new one.
 TEST(ShardCrashTest, APowerFailureAtAnyPointOfACommitLeavesTheLastOne) {
-  unsigned seed = std::random_device{}();
-  SCOPED_TRACE("seed " + std::to_string(seed));
-  std::mt19937 random(seed);
+  std::mt19937 random(test_seed());
   for (int round = 0; round < 12; ++round) {
     TemporaryDirectory directory, before, crashed;
     Documents model, committed;
     {
-      Shard shard(directory.path(), config());
+      Shard shard(directory.path(), random_writes_config());
       for (int i = 0; i < 12; ++i) {
-        write(shard, model, random, 10);
+        write_randomly(shard, model, random, 10);
         shard.refresh();
       }
       shard.flush();
       committed = model;
       fs::copy(directory.path(), before.path(), fs::copy_options::recursive);
       for (int i = 0; i < 3; ++i) {
-        write(shard, model, random, 10);
+        write_randomly(shard, model, random, 10);
         shard.refresh();
       }
       shard.merge();
@@ -89,29 +52,29 @@ TEST(ShardCrashTest, APowerFailureAtAnyPointOfACommitLeavesTheLastOne) {
       fs::copy_file(entry.path(), target);
       fs::resize_file(target, random() % (fs::file_size(target) + 1));
     }
-    EXPECT_EQ(documents(crashed.path()), committed);
+    EXPECT_EQ(documents_in(crashed.path()), committed);
     for (const auto& entry : fs::directory_iterator(crashed.path())) {
       EXPECT_TRUE(fs::exists(before.path() + "/" + entry.path().filename().string())) << "left over: " << entry.path();
     }
-    EXPECT_EQ(documents(directory.path()), model);
+    EXPECT_EQ(documents_in(directory.path()), model);
   }
 }
 
 TEST(ShardCrashTest, UncommittedDocumentsAndTheirFilesAreRemoved) {
   TemporaryDirectory directory;
-  std::mt19937 random(11);
+  std::mt19937 random(test_seed(11));
   Documents model, committed;
   {
-    Shard shard(directory.path(), config());
-    write(shard, model, random, 30);
+    Shard shard(directory.path(), random_writes_config());
+    write_randomly(shard, model, random, 30);
     shard.flush();
     committed = model;
-    write(shard, model, random, 30);
+    write_randomly(shard, model, random, 30);
     shard.refresh();
     shard.force_merge(1, false);
   }
   size_t files = 0;
-  EXPECT_EQ(documents(directory.path()), committed);
+  EXPECT_EQ(documents_in(directory.path()), committed);
   for (const auto& entry : fs::directory_iterator(directory.path()))
     files += entry.path().extension() == ".seg" ? 1 : 0;
   EXPECT_EQ(files, 1u);
@@ -119,11 +82,11 @@ TEST(ShardCrashTest, UncommittedDocumentsAndTheirFilesAreRemoved) {
 
 TEST(ShardCrashTest, AMissingOrTruncatedSegmentIsCorrupt) {
   TemporaryDirectory directory;
-  std::mt19937 random(5);
+  std::mt19937 random(test_seed(5));
   Documents model;
   {
-    Shard shard(directory.path(), config());
-    write(shard, model, random, 30);
+    Shard shard(directory.path(), random_writes_config());
+    write_randomly(shard, model, random, 30);
     shard.flush();
   }
   for (const auto& entry : fs::directory_iterator(directory.path())) {
@@ -135,12 +98,12 @@ TEST(ShardCrashTest, AMissingOrTruncatedSegmentIsCorrupt) {
     }
     for (size_t size : {size_t{0}, size_t{1}, size_t{31}, size_t{32}, whole.size() / 2, whole.size() - 1}) {
       fs::resize_file(entry.path(), size);
-      EXPECT_THROW(documents(directory.path()), Error) << size;
+      EXPECT_THROW(documents_in(directory.path()), Error) << size;
       std::ofstream(entry.path(), std::ios::binary) << whole;
     }
     fs::remove(entry.path());
     try {
-      documents(directory.path());
+      documents_in(directory.path());
       ADD_FAILURE() << "opened without a segment";
     } catch (const Error& error) {
       EXPECT_EQ(error.code(), ErrorCode::kCorruptIndex) << error.what();
@@ -150,15 +113,15 @@ TEST(ShardCrashTest, AMissingOrTruncatedSegmentIsCorrupt) {
 
 TEST(ShardCrashTest, AMissingCommitIsCorruptIfThereWasOne) {
   TemporaryDirectory directory;
-  std::mt19937 random(6);
+  std::mt19937 random(test_seed(6));
   Documents model;
-  auto committed = config();
+  auto committed = random_writes_config();
   committed.set_committed(true);
   EXPECT_THROW(Shard(directory.path(), committed), Error);
   {
-    Shard shard(directory.path(), config());
+    Shard shard(directory.path(), random_writes_config());
     shard.verify();
-    write(shard, model, random, 30);
+    write_randomly(shard, model, random, 30);
     shard.flush();
   }
   EXPECT_EQ(Shard(directory.path(), committed).stats().docs(), model.size());
@@ -175,11 +138,11 @@ TEST(ShardCrashTest, AMissingCommitIsCorruptIfThereWasOne) {
 
 TEST(ShardCrashTest, ASegmentThatIsDamagedWhileOpenIsNotMerged) {
   TemporaryDirectory directory;
-  std::mt19937 random(7);
+  std::mt19937 random(test_seed(7));
   Documents model;
-  Shard shard(directory.path(), config());
+  Shard shard(directory.path(), random_writes_config());
   for (int i = 0; i < 2; ++i) {
-    write(shard, model, random, 30);
+    write_randomly(shard, model, random, 30);
     shard.flush();
   }
   shard.verify();
@@ -226,16 +189,16 @@ TEST(ShardCrashTest, ReplayedOperationsAreAppliedOnce) {
     return shard.write(batch);
   };
   {
-    Shard shard(directory.path(), config());
+    Shard shard(directory.path(), random_writes_config());
     replay(shard, {0, 1, 3, 5, 4});
     EXPECT_EQ(shard.flush(), 1);
   }
-  EXPECT_EQ(documents(directory.path()), (Documents{{"a", "{\"n\":4}"}}));
-  Shard shard(directory.path(), config());
+  EXPECT_EQ(documents_in(directory.path()), (Documents{{"a", "{\"n\":4}"}}));
+  Shard shard(directory.path(), random_writes_config());
   auto results = replay(shard, {0, 1, 2, 3, 4, 5});
   for (const auto& result : results.results()) EXPECT_EQ(result.outcome(), v1::WriteResult::NOOP);
   EXPECT_EQ(shard.flush(), 5);
-  EXPECT_EQ(documents(directory.path()), (Documents{{"a", "{\"n\":4}"}}));
+  EXPECT_EQ(documents_in(directory.path()), (Documents{{"a", "{\"n\":4}"}}));
 }
 
 }  // namespace

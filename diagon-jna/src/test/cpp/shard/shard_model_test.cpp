@@ -7,6 +7,7 @@
 #include "base/error.h"
 #include "shard/shard.h"
 #include "store/temporary_directory.h"
+#include "suite.h"
 
 namespace diagon {
 namespace {
@@ -14,7 +15,7 @@ namespace {
 // The order of documents: by arrival, sorted by a number and a keyword, or reordered by terms.
 enum class Layout { kArrival, kSorted, kReordered };
 
-v1::ShardConfig config(Layout layout = Layout::kArrival) {
+v1::ShardConfig model_config(Layout layout = Layout::kArrival) {
   v1::ShardConfig config;
   config.set_reorder(layout == Layout::kReordered);
   if (layout == Layout::kSorted) {
@@ -73,11 +74,9 @@ v1::WriteOperation random_operation(std::mt19937& random, int& next) {
 class ShardLayoutTest : public testing::TestWithParam<Layout> {};
 
 TEST_P(ShardLayoutTest, RandomWritesRefreshesCommitsMergesAndReopensMatchTheModel) {
-  unsigned seed = std::random_device{}();
-  SCOPED_TRACE("seed " + std::to_string(seed));
-  std::mt19937 random(seed);
+  std::mt19937 random(test_seed());
   TemporaryDirectory directory;
-  auto shard = std::make_unique<Shard>(directory.path(), config(GetParam()));
+  auto shard = std::make_unique<Shard>(directory.path(), model_config(GetParam()));
   std::map<std::string, Expected> model, committed;
   int next = 0;
   for (int round = 0; round < 400; ++round) {
@@ -120,7 +119,7 @@ TEST_P(ShardLayoutTest, RandomWritesRefreshesCommitsMergesAndReopensMatchTheMode
         break;
       case 6:  // a reopened shard has exactly the documents of the last commit
         shard.reset();
-        shard = std::make_unique<Shard>(directory.path(), config(GetParam()));
+        shard = std::make_unique<Shard>(directory.path(), model_config(GetParam()));
         model = committed;
         break;
       default: {
@@ -142,8 +141,8 @@ TEST_P(ShardLayoutTest, RandomWritesRefreshesCommitsMergesAndReopensMatchTheMode
 
 TEST_P(ShardLayoutTest, PostingsAndColumnsAgreeWithTheSources) {
   TemporaryDirectory directory;
-  Shard shard(directory.path(), config(GetParam()));
-  std::mt19937 random(7);
+  Shard shard(directory.path(), model_config(GetParam()));
+  std::mt19937 random(test_seed(7));
   int next = 0;
   for (int round = 0; round < 30; ++round) {
     v1::WriteBatch batch;
@@ -189,9 +188,9 @@ INSTANTIATE_TEST_SUITE_P(All, ShardLayoutTest, testing::Values(Layout::kArrival,
 TEST(ShardModelTest, DamagedFilesAreReportedAsCorrupt) {
   TemporaryDirectory directory;
   {
-    Shard shard(directory.path(), config());
+    Shard shard(directory.path(), model_config());
     v1::WriteBatch batch;
-    std::mt19937 random(3);
+    std::mt19937 random(test_seed(3));
     int next = 0;
     for (int i = 0; i < 20; ++i) *batch.add_operations() = random_operation(random, next);
     shard.write(batch);
@@ -210,7 +209,7 @@ TEST(ShardModelTest, DamagedFilesAreReportedAsCorrupt) {
       };
       flip();
       try {
-        Shard shard(directory.path(), config());
+        Shard shard(directory.path(), model_config());
         ADD_FAILURE() << "opened with byte " << at << " of " << entry.path() << " flipped";
       } catch (const Error& error) {
         EXPECT_EQ(error.code(), ErrorCode::kCorruptIndex) << error.what();
@@ -218,13 +217,13 @@ TEST(ShardModelTest, DamagedFilesAreReportedAsCorrupt) {
       flip();
     }
   }
-  Shard shard(directory.path(), config());
+  Shard shard(directory.path(), model_config());
   EXPECT_GT(shard.stats().docs(), 0u);
 }
 
 TEST(ShardModelTest, VersionConflictsReportTheCurrentVersion) {
   TemporaryDirectory directory;
-  Shard shard(directory.path(), config());
+  Shard shard(directory.path(), model_config());
   v1::WriteBatch batch;
   batch.set_primary_term(4);
   auto* first = batch.add_operations();
@@ -254,7 +253,7 @@ TEST(ShardModelTest, VersionConflictsReportTheCurrentVersion) {
 
 TEST(ShardModelTest, UnmappedFieldsStopTheBatchAndReturnTheirInferredTypes) {
   TemporaryDirectory directory;
-  Shard shard(directory.path(), config());
+  Shard shard(directory.path(), model_config());
   v1::WriteBatch batch;
   for (const char* source : {R"({"title":"a"})", R"({"day":"2020-01-02","n":1,"x":1.5,"s":"t","o":{"b":true}})"}) {
     auto* operation = batch.add_operations();

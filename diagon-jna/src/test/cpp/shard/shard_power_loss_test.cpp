@@ -4,60 +4,18 @@
 #include <random>
 
 #include "base/error.h"
+#include "shard/random_writes.h"
 #include "shard/shard.h"
 #include "store/recorded_disk.h"
 #include "store/temporary_directory.h"
+#include "suite.h"
 
 namespace diagon {
 namespace {
 
-using Documents = std::map<std::string, std::string>;
-
-v1::ShardConfig config() {
-  v1::ShardConfig config;
-  config.mutable_mapping()->set_version(1);
-  for (auto [name, type] : {std::pair{"n", v1::LONG}, std::pair{"t", v1::TEXT}, std::pair{"k", v1::KEYWORD}}) {
-    auto* field = config.mutable_mapping()->add_properties();
-    field->set_name(name);
-    field->set_type(type);
-    field->set_index(true);
-    field->set_doc_values(true);
-  }
-  return config;
-}
-
-void write(Shard& shard, Documents& model, std::mt19937& random, int count) {
-  v1::WriteBatch batch;
-  batch.set_primary_term(1);
-  for (int i = 0; i < count; ++i) {
-    auto* operation = batch.add_operations();
-    operation->set_id(std::to_string(random() % 60));
-    if (random() % 4 == 0) {
-      operation->set_type(v1::WriteOperation::DELETE);
-      model.erase(operation->id());
-    } else {
-      std::string n = std::to_string(random() % 100000);
-      operation->set_source("{\"n\":" + n + ",\"t\":\"text of " + n + "\",\"k\":\"" + n + "\"}");
-      model[operation->id()] = operation->source();
-    }
-  }
-  auto results = shard.write(batch);
-  ASSERT_EQ(results.results_size(), count);
-  for (const auto& result : results.results()) ASSERT_FALSE(result.has_failure()) << result.failure().reason();
-}
-
-Documents documents(Shard& shard) {
-  Documents found;
+Documents refreshed_documents(Shard& shard) {
   shard.refresh();
-  auto snapshot = shard.snapshot();
-  for (const Segment& segment : snapshot->segments()) {
-    for (uint32_t doc = 0; doc < segment.max_doc(); ++doc) {
-      if (segment.live_docs() != nullptr && !segment.live_docs()->get(doc)) continue;
-      StoredDocument document = segment.document(doc, true);
-      EXPECT_TRUE(found.emplace(document.id, document.source).second) << "twice: " << document.id;
-    }
-  }
-  return found;
+  return live_documents(*shard.snapshot());
 }
 
 // A commit with its documents, and the number of system calls before and after it.
@@ -80,32 +38,29 @@ void expect_committed(const RecordedDisk& disk, const std::vector<Committed>& co
   }
   Documents found;
   try {
-    Shard shard(left.path(), config());
-    found = documents(shard);
+    Shard shard(left.path(), random_writes_config());
+    found = refreshed_documents(shard);
     EXPECT_TRUE(found == last->documents || (under_way != nullptr && found == under_way->documents))
         << "cut at call " << cut << ": " << found.size() << " documents instead of " << last->documents.size();
     shard.verify();
     // Later writes are as safe as on a disk without a failure.
-    write(shard, found, random, 20);
+    write_randomly(shard, found, random, 20);
     shard.flush();
   } catch (const Error& error) {
     ADD_FAILURE() << "cut at call " << cut << ": " << error.what();
     return;
   }
-  Shard again(left.path(), config());
-  EXPECT_EQ(documents(again), found);
+  Shard again(left.path(), random_writes_config());
+  EXPECT_EQ(refreshed_documents(again), found);
 }
 
 class ShardPowerLossTest : public ::testing::Test {
  protected:
   static constexpr int kCuts = 100;
-  const unsigned seed_ = std::random_device{}();
-  std::mt19937 random_{seed_};
+  std::mt19937 random_{test_seed()};
   TemporaryDirectory directory_;
   Documents model_;
   std::vector<Committed> commits_{{0, 0, {}}};
-
-  void SetUp() override { std::printf("seed %u\n", seed_); }
 
   void commit(Shard& shard, const RecordedDisk& disk) {
     size_t begin = disk.calls();
@@ -120,22 +75,22 @@ class ShardPowerLossTest : public ::testing::Test {
 
 TEST_F(ShardPowerLossTest, APowerLossAtAnyPointOfAFlushKeepsEveryCommit) {
   RecordedDisk disk(directory_.path());
-  Shard shard(directory_.path(), config());
+  Shard shard(directory_.path(), random_writes_config());
   for (int i = 0; i < 15; ++i) {
-    write(shard, model_, random_, 15);
+    write_randomly(shard, model_, random_, 15);
     if (random_() % 2 == 0) shard.refresh();
     commit(shard, disk);
   }
-  ASSERT_EQ(documents(shard), model_);
+  ASSERT_EQ(refreshed_documents(shard), model_);
   expect_nothing_lost(disk);
 }
 
 TEST_F(ShardPowerLossTest, APowerLossAtAnyPointOfAMergeKeepsEveryCommit) {
   RecordedDisk disk(directory_.path());
-  Shard shard(directory_.path(), config());
+  Shard shard(directory_.path(), random_writes_config());
   for (int i = 0; i < 8; ++i) {
     for (int refreshes = 0; refreshes < 12; ++refreshes) {
-      write(shard, model_, random_, 8);
+      write_randomly(shard, model_, random_, 8);
       shard.refresh();
       if (random_() % 4 == 0) commit(shard, disk);
     }
@@ -143,7 +98,7 @@ TEST_F(ShardPowerLossTest, APowerLossAtAnyPointOfAMergeKeepsEveryCommit) {
     if (random_() % 2 == 0) shard.force_merge(1, false);
     if (random_() % 2 == 0) commit(shard, disk);
   }
-  ASSERT_EQ(documents(shard), model_);
+  ASSERT_EQ(refreshed_documents(shard), model_);
   expect_nothing_lost(disk);
 }
 
@@ -153,11 +108,11 @@ TEST_F(ShardPowerLossTest, AFullDiskFailsWritesAndLosesNothing) {
     RecordedDisk disk(directory.path());
     Documents model, committed;
     {
-      Shard shard(directory.path(), config());
-      write(shard, model, random_, 30);
+      Shard shard(directory.path(), random_writes_config());
+      write_randomly(shard, model, random_, 30);
       shard.flush();
       committed = model;
-      write(shard, model, random_, 30);
+      write_randomly(shard, model, random_, 30);
       disk.fill_after(random_() % 4000);
       bool flushed = true;
       try {
@@ -171,16 +126,16 @@ TEST_F(ShardPowerLossTest, AFullDiskFailsWritesAndLosesNothing) {
       std::filesystem::copy(directory.path(), copy.path(), std::filesystem::copy_options::recursive);
       disk.make_room();
       {
-        Shard other(copy.path(), config());
-        Documents found = documents(other);
+        Shard other(copy.path(), random_writes_config());
+        Documents found = refreshed_documents(other);
         EXPECT_TRUE(found == model || (!flushed && found == committed));
       }
-      EXPECT_EQ(documents(shard), model) << "round " << round;
-      write(shard, model, random_, 10);
+      EXPECT_EQ(refreshed_documents(shard), model) << "round " << round;
+      write_randomly(shard, model, random_, 10);
       shard.flush();
     }
-    Shard shard(directory.path(), config());
-    EXPECT_EQ(documents(shard), model);
+    Shard shard(directory.path(), random_writes_config());
+    EXPECT_EQ(refreshed_documents(shard), model);
   }
 }
 

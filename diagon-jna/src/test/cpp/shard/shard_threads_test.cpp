@@ -6,13 +6,14 @@
 #include <thread>
 
 #include "base/error.h"
+#include "shard/random_writes.h"
 #include "shard/shard.h"
 #include "store/temporary_directory.h"
 
 namespace diagon {
 namespace {
 
-v1::ShardConfig config() {
+v1::ShardConfig tag_config() {
   v1::ShardConfig config;
   config.mutable_mapping()->set_version(1);
   auto* field = config.mutable_mapping()->add_properties();
@@ -21,22 +22,10 @@ v1::ShardConfig config() {
   return config;
 }
 
-std::map<std::string, std::string> documents(const ShardSnapshot& snapshot) {
-  std::map<std::string, std::string> found;
-  for (const Segment& segment : snapshot.segments()) {
-    for (uint32_t doc = 0; doc < segment.max_doc(); ++doc) {
-      if (segment.live_docs() != nullptr && !segment.live_docs()->get(doc)) continue;
-      StoredDocument document = segment.document(doc, true);
-      EXPECT_TRUE(found.emplace(document.id, document.source).second) << "twice: " << document.id;
-    }
-  }
-  return found;
-}
-
 TEST(ShardThreadsTest, SearchersSeeEachDocumentOnceDuringUpdatesCommitsAndMerges) {
   constexpr int kIds = 50;
   TemporaryDirectory directory;
-  auto shard = std::make_unique<Shard>(directory.path(), config());
+  auto shard = std::make_unique<Shard>(directory.path(), tag_config());
   std::map<std::string, std::string> model;
   std::atomic<bool> done = false;
   auto write_all = [&](int round) {
@@ -68,7 +57,7 @@ TEST(ShardThreadsTest, SearchersSeeEachDocumentOnceDuringUpdatesCommitsAndMerges
     while (!done) {
       auto snapshot = shard->snapshot();
       // A refresh publishes whole batches, so every document is there exactly once.
-      EXPECT_EQ(documents(*snapshot).size(), static_cast<size_t>(kIds));
+      EXPECT_EQ(live_documents(*snapshot).size(), static_cast<size_t>(kIds));
       shard->stats();
       v1::GetRequest get;
       get.add_documents()->set_id("7");
@@ -79,12 +68,12 @@ TEST(ShardThreadsTest, SearchersSeeEachDocumentOnceDuringUpdatesCommitsAndMerges
   done = true;
   for (auto& thread : threads) thread.join();
   shard->refresh();
-  EXPECT_EQ(documents(*shard->snapshot()), model);
+  EXPECT_EQ(live_documents(*shard->snapshot()), model);
   shard->flush();
   shard->close();
   EXPECT_THROW(shard->refresh(), Error);
-  shard = std::make_unique<Shard>(directory.path(), config());
-  EXPECT_EQ(documents(*shard->snapshot()), model);
+  shard = std::make_unique<Shard>(directory.path(), tag_config());
+  EXPECT_EQ(live_documents(*shard->snapshot()), model);
 }
 
 }  // namespace

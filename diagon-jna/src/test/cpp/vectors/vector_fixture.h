@@ -11,6 +11,7 @@
 #include "search/search.h"
 #include "shard/shard.h"
 #include "store/temporary_directory.h"
+#include "suite.h"
 
 namespace diagon {
 
@@ -157,7 +158,7 @@ class VectorShard {
   }
   // The share of the ten best scores that searches reach. The queries are the same in each call.
   double recall(uint32_t ef_search, uint32_t max_n = 100, int queries = 100) {
-    const std::mt19937 outer = std::exchange(random_, std::mt19937(7));
+    const std::mt19937 outer = std::exchange(random_, std::mt19937(test_seed(7)));
     double found = 0;
     for (int i = 0; i < queries; ++i) {
       const Vector vector = random_vector();
@@ -182,7 +183,7 @@ class VectorShard {
   std::unique_ptr<Shard> shard_;
   v1::WriteBatch batch_;
   std::map<uint32_t, Vector> model_;
-  std::mt19937 random_{42};
+  std::mt19937 random_{test_seed(42)};
 };
 
 }  // namespace diagon

@@ -142,6 +142,9 @@ uint32_t edits_of(const v1::Fuzziness& fuzziness, const std::string& term);
 // Fails with kIllegalState if the field was indexed without positions.
 void require_positions(const FieldDef& field);
 // Fails with kIllegalArgument: Cannot search on field [x] since it is not indexed.
+[[noreturn]] inline void reject_query(const std::string& reason) {
+  throw Error(ErrorCode::kQueryShard, "failed to create query: " + reason);
+}
 [[noreturn]] void fail_not_indexed(const FieldDef& field);
 bool boolean_of(const v1::Value& value);
 // The 16 bytes of an IPv4 or IPv6 address.

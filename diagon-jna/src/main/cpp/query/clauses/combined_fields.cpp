@@ -109,22 +109,18 @@ class CombinedFieldsWeight final : public Weight {
   uint64_t doc_freq_;
 };
 
-[[noreturn]] void reject(const std::string& reason) {
-  throw Error(ErrorCode::kQueryShard, "failed to create query: " + reason);
-}
-
 std::vector<WeightedField> find_fields(const Compiler& compiler, const v1::CombinedFieldsQuery& query) {
   std::vector<WeightedField> fields;
   for (const auto& given : query.fields()) {
     float weight = given.has_boost() ? given.boost() : 1;
     for (const FieldDef* field : compiler.context().schema().expand(given.field())) {
       if (field->type != v1::TEXT)
-        reject("Field [" + field->name + "] of type [" + field->type_name() +
-               "] does not support [combined_fields] queries");
+        reject_query("Field [" + field->name + "] of type [" + field->type_name() +
+                     "] does not support [combined_fields] queries");
       if (!field->indexed) fail_not_indexed(*field);
-      if (!(weight >= 1)) reject("weight must be greater or equal to 1");
+      if (!(weight >= 1)) reject_query("weight must be greater or equal to 1");
       if (field->search_analyzer != (fields.empty() ? field : fields[0].field)->search_analyzer)
-        reject("All fields in [combined_fields] query must have the same search analyzer");
+        reject_query("All fields in [combined_fields] query must have the same search analyzer");
       fields.push_back({field, weight});
     }
   }

@@ -16,7 +16,7 @@ namespace {
 
 // The values of an expression for a block of documents. known[i] is false if document i has no value in a field that is
 // needed.
-struct Block {
+struct ExpressionBlock {
   static constexpr uint32_t kSize = 256;
   double values[kSize];
   bool known[kSize];
@@ -27,7 +27,7 @@ class ExpressionNode {
  public:
   virtual ~ExpressionNode() = default;
   // Evaluates the documents [from, from + count) of the segment.
-  virtual void evaluate(size_t segment, uint32_t from, uint32_t count, Block& out) const = 0;
+  virtual void evaluate(size_t segment, uint32_t from, uint32_t count, ExpressionBlock& out) const = 0;
 };
 
 using Op = v1::Expression;
@@ -38,7 +38,7 @@ bool truth(double value) { return value != 0 && !std::isnan(value); }
 class ConstantNode final : public ExpressionNode {
  public:
   explicit ConstantNode(double value) : value_(value) {}
-  void evaluate(size_t, uint32_t, uint32_t count, Block& out) const override {
+  void evaluate(size_t, uint32_t, uint32_t count, ExpressionBlock& out) const override {
     std::fill_n(out.values, count, value_);
     std::fill_n(out.known, count, true);
   }
@@ -51,7 +51,7 @@ class FieldNode final : public ExpressionNode {
  public:
   FieldNode(const Snapshot& snapshot, std::string name) : snapshot_(snapshot), name_(std::move(name)) {}
 
-  void evaluate(size_t segment, uint32_t from, uint32_t count, Block& out) const override {
+  void evaluate(size_t segment, uint32_t from, uint32_t count, ExpressionBlock& out) const override {
     const Column* column = snapshot_.segment(segment).column(name_);
     if (column == nullptr || column->kind == Column::Kind::kOrdinal) {
       std::fill_n(out.known, count, false);
@@ -84,7 +84,7 @@ class TextNode final : public ExpressionNode {
   TextNode(const Snapshot& snapshot, std::string name, std::string text, bool equal)
       : snapshot_(snapshot), name_(std::move(name)), text_(std::move(text)), equal_(equal) {}
 
-  void evaluate(size_t segment, uint32_t from, uint32_t count, Block& out) const override {
+  void evaluate(size_t segment, uint32_t from, uint32_t count, ExpressionBlock& out) const override {
     const Column* column = snapshot_.segment(segment).column(name_);
     if (column == nullptr) {
       std::fill_n(out.known, count, false);
@@ -113,9 +113,9 @@ class AndOrNode final : public ExpressionNode {
   AndOrNode(NodePtr left, NodePtr right, bool either)
       : left_(std::move(left)), right_(std::move(right)), either_(either) {}
 
-  void evaluate(size_t segment, uint32_t from, uint32_t count, Block& out) const override {
+  void evaluate(size_t segment, uint32_t from, uint32_t count, ExpressionBlock& out) const override {
     left_->evaluate(segment, from, count, out);
-    auto right = std::make_unique<Block>();
+    auto right = std::make_unique<ExpressionBlock>();
     right_->evaluate(segment, from, count, *right);
     for (uint32_t i = 0; i < count; ++i) {
       if (!out.known[i]) continue;
@@ -139,8 +139,8 @@ class TernaryNode final : public ExpressionNode {
   TernaryNode(NodePtr condition, NodePtr then, NodePtr otherwise)
       : condition_(std::move(condition)), then_(std::move(then)), otherwise_(std::move(otherwise)) {}
 
-  void evaluate(size_t segment, uint32_t from, uint32_t count, Block& out) const override {
-    auto condition = std::make_unique<Block>(), then = std::make_unique<Block>();
+  void evaluate(size_t segment, uint32_t from, uint32_t count, ExpressionBlock& out) const override {
+    auto condition = std::make_unique<ExpressionBlock>(), then = std::make_unique<ExpressionBlock>();
     condition_->evaluate(segment, from, count, *condition);
     then_->evaluate(segment, from, count, *then);
     otherwise_->evaluate(segment, from, count, out);
@@ -162,7 +162,7 @@ template <typename F>
 class UnaryNode final : public ExpressionNode {
  public:
   UnaryNode(NodePtr operand, F f) : operand_(std::move(operand)), f_(f) {}
-  void evaluate(size_t segment, uint32_t from, uint32_t count, Block& out) const override {
+  void evaluate(size_t segment, uint32_t from, uint32_t count, ExpressionBlock& out) const override {
     operand_->evaluate(segment, from, count, out);
     for (uint32_t i = 0; i < count; ++i) {
       if (out.known[i]) out.values[i] = f_(out.values[i]);
@@ -178,9 +178,9 @@ template <typename F>
 class BinaryNode final : public ExpressionNode {
  public:
   BinaryNode(NodePtr left, NodePtr right, F f) : left_(std::move(left)), right_(std::move(right)), f_(f) {}
-  void evaluate(size_t segment, uint32_t from, uint32_t count, Block& out) const override {
+  void evaluate(size_t segment, uint32_t from, uint32_t count, ExpressionBlock& out) const override {
     left_->evaluate(segment, from, count, out);
-    Block right;
+    ExpressionBlock right;
     right_->evaluate(segment, from, count, right);
     for (uint32_t i = 0; i < count; ++i) {
       out.known[i] = out.known[i] && right.known[i];
@@ -304,12 +304,12 @@ std::unique_ptr<ExpressionNode> compile_expression(const v1::Expression& express
 class ExpressionScorer final : public WindowScorer {
  public:
   ExpressionScorer(std::shared_ptr<const ExpressionNode> expression, size_t segment, uint32_t max_doc)
-      : WindowScorer(max_doc, max_doc, Block::kSize), expression_(std::move(expression)), segment_(segment) {}
+      : WindowScorer(max_doc, max_doc, ExpressionBlock::kSize), expression_(std::move(expression)), segment_(segment) {}
 
  protected:
   void evaluate(uint32_t from, uint32_t to, uint64_t* words) override {
-    for (uint32_t at = from; at < to; at += Block::kSize) {
-      uint32_t count = std::min(Block::kSize, to - at);
+    for (uint32_t at = from; at < to; at += ExpressionBlock::kSize) {
+      uint32_t count = std::min(ExpressionBlock::kSize, to - at);
       expression_->evaluate(segment_, at, count, block_);
       for (uint32_t i = 0; i < count; ++i) {
         bool match = block_.known[i] && block_.values[i] != 0 && !std::isnan(block_.values[i]);
@@ -321,7 +321,7 @@ class ExpressionScorer final : public WindowScorer {
  private:
   std::shared_ptr<const ExpressionNode> expression_;
   size_t segment_;
-  Block block_;
+  ExpressionBlock block_;
 };
 
 }  // namespace

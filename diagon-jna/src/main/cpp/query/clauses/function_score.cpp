@@ -13,7 +13,7 @@
 namespace diagon {
 namespace {
 
-std::string name_of(const v1::ScoreFunction& function) {
+std::string function_name(const v1::ScoreFunction& function) {
   switch (function.kind_case()) {
     case v1::ScoreFunction::kFieldValueFactor:
       return "field_value_factor of [" + function.field_value_factor().field() + "]";
@@ -259,7 +259,7 @@ WeightPtr compile_function_score(Compiler& compiler, const v1::FunctionScoreQuer
     functions.has_udf |= spec.script().has_udf();
     if (query.script_score()) function.weight = boost;
     if (spec.has_weight()) function.weight = static_cast<double>(spec.weight());
-    if (compiler.context().explains) function.name = name_of(spec);
+    if (compiler.context().explains) function.name = function_name(spec);
     functions.functions.push_back(std::move(function));
   }
   // Only now, so that invalid functions fail in every context.

@@ -13,7 +13,7 @@
 namespace diagon {
 namespace {
 
-GeoPoint point_of(const v1::GeoPoint& point) { return {point.latitude(), point.longitude()}; }
+GeoPoint geo_point_of(const v1::GeoPoint& point) { return {point.latitude(), point.longitude()}; }
 
 // Documents with a point in the box that is accepted: bool accept(GeoPoint).
 template <typename Accept>
@@ -36,7 +36,7 @@ WeightPtr region_weight(Compiler& compiler, const FieldDef& field, const GeoBox&
 }
 
 WeightPtr circle_weight(Compiler& compiler, const FieldDef& field, const v1::GeoQuery::Circle& circle) {
-  GeoPoint center = point_of(circle.center());
+  GeoPoint center = geo_point_of(circle.center());
   Extent extent = extent_of_circle({center.longitude, center.latitude}, circle.radius_meters());
   GeoBox box(extent.south, extent.west, extent.north, extent.east);
   double half_chord = std::sin(std::min(circle.radius_meters() / kEarthRadiusMeters, std::numbers::pi) / 2);
@@ -49,7 +49,7 @@ WeightPtr circle_weight(Compiler& compiler, const FieldDef& field, const v1::Geo
 class Ring {
  public:
   explicit Ring(const v1::GeoQuery::Ring& ring) {
-    for (const auto& point : ring.points()) points_.push_back(point_of(point));
+    for (const auto& point : ring.points()) points_.push_back(geo_point_of(point));
     for (size_t i = 1; i < points_.size(); ++i)
       crosses_date_line_ |= std::abs(points_[i].longitude - points_[i - 1].longitude) > 180;
     for (GeoPoint& point : points_) {

@@ -11,13 +11,13 @@
 namespace diagon {
 namespace {
 
-using Query = v1::GeoShapeQuery;
+using ShapeQuery = v1::GeoShapeQuery;
 
 // The documents of one segment whose shape has a relation to the regions. A disjoint shape is one that does not
 // intersect them.
 class ShapeMatcher {
  public:
-  ShapeMatcher(const Column& column, const std::vector<Region>& regions, Query::Relation relation,
+  ShapeMatcher(const Column& column, const std::vector<Region>& regions, ShapeQuery::Relation relation,
                const Deadline* deadline)
       : column_(column), index_(ShapeIndex::of(column)), regions_(regions), relation_(relation), deadline_(deadline) {
     for (const Region& region : regions) {
@@ -45,7 +45,7 @@ class ShapeMatcher {
 
  private:
   bool may_match(const StoredExtent& extent, bool is_block) const {
-    if (relation_ == Query::CONTAINS)
+    if (relation_ == ShapeQuery::CONTAINS)
       return std::all_of(extents_.begin(), extents_.end(), [&](const StoredExtent& region) {
         return is_block ? extent.overlaps(region) : contains(extent, region);
       });
@@ -62,7 +62,7 @@ class ShapeMatcher {
 
   // Whether a region contains the box, so that all shapes in it match.
   bool is_covered(const StoredExtent& extent) const {
-    if (relation_ == Query::CONTAINS) return false;
+    if (relation_ == ShapeQuery::CONTAINS) return false;
     for (size_t i = 0; i < regions_.size(); ++i) {
       if (extents_[i].contains(extent) && regions_[i].contains(extent.decoded())) return true;
     }
@@ -76,8 +76,8 @@ class ShapeMatcher {
     shape_.decode(value);
     work_ += shape_.vertices().size() * edges_ / 16 + 1;
     switch (relation_) {
-      case Query::WITHIN: return is_within(shape_, regions_);
-      case Query::CONTAINS:
+      case ShapeQuery::WITHIN: return is_within(shape_, regions_);
+      case ShapeQuery::CONTAINS:
         return std::all_of(regions_.begin(), regions_.end(),
                            [this](const Region& region) { return covers(shape_, region); });
       default:
@@ -96,7 +96,7 @@ class ShapeMatcher {
   const Column& column_;
   const ShapeIndex& index_;
   const std::vector<Region>& regions_;
-  Query::Relation relation_;
+  ShapeQuery::Relation relation_;
   const Deadline* deadline_;
   std::vector<StoredExtent> extents_;  // of the regions
   uint64_t edges_ = 0;                 // of the regions
@@ -105,10 +105,10 @@ class ShapeMatcher {
   StoredShape shape_;
 };
 
-std::vector<Region> regions_of(const std::vector<ShapePart>& parts, Query::Relation relation) {
+std::vector<Region> regions_of(const std::vector<ShapePart>& parts, ShapeQuery::Relation relation) {
   std::vector<Region> regions;
   for (const ShapePart& part : parts) {
-    if (part.kind == ShapePart::Kind::kLine && relation == Query::WITHIN)
+    if (part.kind == ShapePart::Kind::kLine && relation == ShapeQuery::WITHIN)
       throw Error(ErrorCode::kIllegalArgument,
                   std::string("LatLonShapeQuery does not support WITHIN queries with line geometries"));
     regions.emplace_back(part);
@@ -119,7 +119,7 @@ std::vector<Region> regions_of(const std::vector<ShapePart>& parts, Query::Relat
 }  // namespace
 
 WeightPtr shape_weight(Compiler& compiler, const FieldDef& field, const std::vector<ShapePart>& parts,
-                       Query::Relation relation) {
+                       ShapeQuery::Relation relation) {
   if (parts.empty()) return match_none_weight();
   auto regions = std::make_shared<const std::vector<Region>>(regions_of(parts, relation));
   return filter_weight(
@@ -127,7 +127,7 @@ WeightPtr shape_weight(Compiler& compiler, const FieldDef& field, const std::vec
         const Column* column = context.snapshot.segment(segment).column(name);
         if (column == nullptr || column->kind != Column::Kind::kOrdinal) return nullptr;
         BitSet docs = ShapeMatcher(*column, *regions, relation, context.deadline).match();
-        if (relation == Query::DISJOINT) {
+        if (relation == ShapeQuery::DISJOINT) {
           for (uint32_t doc = 0; doc < column->max_doc; doc += 64) {
             uint64_t present = 0;
             for (uint32_t i = 0; i < 64 && doc + i < column->max_doc; ++i)
@@ -140,7 +140,7 @@ WeightPtr shape_weight(Compiler& compiler, const FieldDef& field, const std::vec
       });
 }
 
-WeightPtr compile_geo_shape(Compiler& compiler, const Query& query, float boost) {
+WeightPtr compile_geo_shape(Compiler& compiler, const ShapeQuery& query, float boost) {
   const FieldDef* field = compiler.field(query.field());
   if (field == nullptr) {
     if (query.ignore_unmapped()) return match_none_weight();
@@ -149,10 +149,10 @@ WeightPtr compile_geo_shape(Compiler& compiler, const Query& query, float boost)
   if (field->type != v1::GEO_SHAPE && field->type != v1::GEO_POINT)
     throw Error(ErrorCode::kQueryShard, "Field [" + query.field() + "] is of unsupported type [" + field->type_name() +
                                             "] for [geo_shape] query");
-  if (field->type == v1::GEO_POINT && query.relation() != Query::INTERSECTS)
-    throw Error(ErrorCode::kQueryShard, std::string(query.relation() == Query::DISJOINT ? "DISJOINT"
-                                                    : query.relation() == Query::WITHIN ? "WITHIN"
-                                                                                        : "CONTAINS") +
+  if (field->type == v1::GEO_POINT && query.relation() != ShapeQuery::INTERSECTS)
+    throw Error(ErrorCode::kQueryShard, std::string(query.relation() == ShapeQuery::DISJOINT ? "DISJOINT"
+                                                    : query.relation() == ShapeQuery::WITHIN ? "WITHIN"
+                                                                                             : "CONTAINS") +
                                             " query relation not supported for Field [" + query.field() + "].");
   try {
     return constant_score_weight(field->type == v1::GEO_POINT

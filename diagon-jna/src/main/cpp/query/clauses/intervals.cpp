@@ -13,13 +13,9 @@ namespace {
 using Filter = v1::IntervalsRule::Filter;
 constexpr uint32_t kDefaultExpansions = 128;
 
-[[noreturn]] void fail(const std::string& reason) {
-  throw Error(ErrorCode::kQueryShard, "failed to create query: " + reason);
-}
-
 void require_intervals(const FieldDef& field) {
   if (!field.indexed || !field.positions)
-    fail("Cannot create intervals over field [" + field.name + "] with no positions indexed");
+    reject_query("Cannot create intervals over field [" + field.name + "] with no positions indexed");
 }
 
 class RuleCompiler {
@@ -88,8 +84,8 @@ class RuleCompiler {
 
   static void require_text(const FieldDef& field) {
     if (!field.is_text()) {
-      fail("Can only use interval queries on text fields - not on [" + field.name + "] which is of type [" +
-           field.type_name() + "]");
+      reject_query("Can only use interval queries on text fields - not on [" + field.name + "] which is of type [" +
+                   field.type_name() + "]");
     }
     require_intervals(field);
   }
@@ -131,7 +127,7 @@ class RuleCompiler {
   std::string normalize(const std::string& text, const std::string& analyzer, const FieldDef& field) const {
     const Analyzer* chosen =
         analyzer.empty() ? field.search_analyzer : compiler_.context().schema().analyzers().find(analyzer);
-    if (chosen == nullptr) fail("analyzer [" + analyzer + "] not found");
+    if (chosen == nullptr) reject_query("analyzer [" + analyzer + "] not found");
     TokenStream tokens;
     chosen->analyze("QX", tokens);
     return tokens.size() > 0 && tokens[0].text.starts_with('q') ? fold_case(text) : text;
@@ -154,8 +150,8 @@ class RuleCompiler {
   PositionClause expansion(const v1::IntervalsRule& rule, const FieldDef& field, const std::string& pattern,
                            uint32_t max_expansions, Expand expand) {
     if (max_expansions > kMaxClauses) {
-      fail("maxExpansions [" + std::to_string(max_expansions) +
-           "] cannot be greater than BooleanQuery.getMaxClauseCount [" + std::to_string(kMaxClauses) + "]");
+      reject_query("maxExpansions [" + std::to_string(max_expansions) +
+                   "] cannot be greater than BooleanQuery.getMaxClauseCount [" + std::to_string(kMaxClauses) + "]");
     }
     uint32_t limit = max_expansions == 0 ? kDefaultExpansions : max_expansions;
     auto limited = [limit, pattern, expand](const InvertedField& inverted, const PositionTerms::Found& found) {

@@ -65,10 +65,6 @@ class KnnScoreFunction final : public ScoreFunction {
   mutable VectorScorer scorer_;
 };
 
-[[noreturn]] void reject(const std::string& reason) {
-  throw Error(ErrorCode::kQueryShard, "failed to create query: " + reason);
-}
-
 VectorScorer scorer_of(const VectorType& type, const google::protobuf::RepeatedField<float>& vector) {
   return as_part_of_query([&] { return VectorScorer(type, {vector.data(), static_cast<size_t>(vector.size())}); });
 }
@@ -77,14 +73,16 @@ KnnOptions options_of(const v1::KnnQuery& query, const FieldDef& field) {
   KnnOptions options;
   const uint32_t space = field.vector->space;
   if (query.has_max_distance()) {
-    if (space != v1::INNERPRODUCT && query.max_distance() < 0) reject("[knn] requires distance to be non-negative");
+    if (space != v1::INNERPRODUCT && query.max_distance() < 0)
+      reject_query("[knn] requires distance to be non-negative");
     options.min_score = score_at_distance(
         space, space == v1::INNERPRODUCT && field.positive_product ? -query.max_distance() : query.max_distance());
   } else if (query.has_min_score()) {
-    if (space != v1::INNERPRODUCT && query.min_score() > 1) reject("[knn] requires score to be in the range [0, 1]");
+    if (space != v1::INNERPRODUCT && query.min_score() > 1)
+      reject_query("[knn] requires score to be in the range [0, 1]");
     options.min_score = query.min_score();
   } else if ((options.k = query.k()) == 0 || options.k > kMaxK) {
-    reject("[knn] requires k to be in the range (0, " + std::to_string(kMaxK) + "]");
+    reject_query("[knn] requires k to be in the range (0, " + std::to_string(kMaxK) + "]");
   }
   uint32_t ef_search = kDefaultEfSearch;
   for (uint32_t given : {query.index_ef_search(), field.ef_search, query.ef_search()}) {
@@ -120,7 +118,7 @@ KnnMatches run(Compiler& compiler, const v1::KnnQuery& query, const FieldDef& fi
 WeightPtr compile_knn(Compiler& compiler, const v1::KnnQuery& query, float boost) {
   const FieldDef* field = compiler.field(query.field());
   if (field == nullptr && query.ignore_unmapped()) return match_none_weight();
-  if (field == nullptr || !field->vector) reject("Field '" + query.field() + "' is not knn_vector type.");
+  if (field == nullptr || !field->vector) reject_query("Field '" + query.field() + "' is not knn_vector type.");
   if (compiler.visitor() != nullptr) return match_all_weight(compiler.snapshot(), boost);  // it has no terms
   const QueryContext& context = compiler.context();
   std::shared_ptr<const KnnMatches> own;
@@ -133,11 +131,12 @@ WeightPtr compile_knn(Compiler& compiler, const v1::KnnQuery& query, float boost
 std::unique_ptr<ScoreFunction> make_knn_score(const Compiler& compiler, const v1::KnnScore& spec) {
   const FieldDef* field = compiler.field(spec.field());
   if (field == nullptr || !field->vector)
-    reject("Incompatible field_type for knn_score. The field type must be knn_vector.");
+    reject_query("Incompatible field_type for knn_score. The field type must be knn_vector.");
   VectorType type = *field->vector;
   type.space = static_cast<uint32_t>(spec.space_type());
   if (!type.is_valid())
-    reject("Incompatible field_type for knn_score. Binary vectors need the hamming space, and only they have it.");
+    reject_query(
+        "Incompatible field_type for knn_score. Binary vectors need the hamming space, and only they have it.");
   return std::make_unique<KnnScoreFunction>(compiler.snapshot(), *field, scorer_of(type, spec.vector()));
 }
 

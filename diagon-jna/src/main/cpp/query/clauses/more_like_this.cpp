@@ -10,7 +10,7 @@
 namespace diagon {
 namespace {
 
-using Query = v1::MoreLikeThisQuery;
+using LikeQuery = v1::MoreLikeThisQuery;
 using Fields = std::vector<const FieldDef*>;
 using Frequencies = std::map<std::string, uint32_t>;  // by term
 
@@ -24,7 +24,7 @@ bool is_supported(const FieldDef& field) {
 }
 
 template <typename Names>
-Fields find_fields(const Schema& schema, const Names& names) {
+Fields like_fields(const Schema& schema, const Names& names) {
   Fields fields;
   for (const std::string& name : names) {
     for (const FieldDef* field : schema.expand(name)) fields.push_back(field);
@@ -42,12 +42,12 @@ void count_tokens(const Analyzer& analyzer, std::string_view text, size_t limit,
 // Counts the terms of a document by field.
 class DocumentTerms final : public FieldSink {
  public:
-  DocumentTerms(const Schema& schema, const Query& query, const Query::Document& document)
+  DocumentTerms(const Schema& schema, const LikeQuery& query, const LikeQuery::Document& document)
       : schema_(schema), document_(document) {
     static const std::vector<std::string> kAll{"*"};
-    Fields fields = !document.fields().empty()                         ? find_fields(schema, document.fields())
-                    : document.is_indexed() && !query.fields().empty() ? find_fields(schema, query.fields())
-                                                                       : find_fields(schema, kAll);
+    Fields fields = !document.fields().empty()                         ? like_fields(schema, document.fields())
+                    : document.is_indexed() && !query.fields().empty() ? like_fields(schema, query.fields())
+                                                                       : like_fields(schema, kAll);
     wanted_.insert(fields.begin(), fields.end());
     for (const auto& [name, field] : schema.fields()) {
       for (const std::string& target : field.copy_to) {
@@ -85,7 +85,7 @@ class DocumentTerms final : public FieldSink {
   }
 
   const Schema& schema_;
-  const Query::Document& document_;
+  const LikeQuery::Document& document_;
   std::set<const FieldDef*> wanted_;
   FieldFrequencies found_;
   uint32_t nested_ = 0;
@@ -94,7 +94,7 @@ class DocumentTerms final : public FieldSink {
 // Selects the terms with the highest tf-idf and searches for them. The rules are those of Lucene's MoreLikeThis.
 class TermSelector {
  public:
-  TermSelector(Compiler& compiler, const Query& query, float boost)
+  TermSelector(Compiler& compiler, const LikeQuery& query, float boost)
       : compiler_(compiler),
         query_(query),
         boost_(boost),
@@ -181,7 +181,7 @@ class TermSelector {
   }
 
   Compiler& compiler_;
-  const Query& query_;
+  const LikeQuery& query_;
   float boost_;
   std::set<std::string> stop_words_;
   uint64_t documents_ = 0;
@@ -190,7 +190,7 @@ class TermSelector {
 };
 
 template <typename Texts>
-Frequencies terms_of(const Compiler& compiler, const Query& query, const FieldDef* field, const Texts& texts) {
+Frequencies terms_of(const Compiler& compiler, const LikeQuery& query, const FieldDef* field, const Texts& texts) {
   constexpr size_t kMaxTokens = 5000;  // of each text
   const AnalyzerRegistry& analyzers = compiler.context().schema().analyzers();
   const Analyzer* analyzer = query.analyzer().empty() ? nullptr : analyzers.find(query.analyzer());
@@ -205,7 +205,7 @@ Frequencies terms_of(const Compiler& compiler, const Query& query, const FieldDe
   return terms;
 }
 
-void check_fields(const Schema& schema, const Query& query) {
+void check_fields(const Schema& schema, const LikeQuery& query) {
   if (query.fields().empty() && query.like_texts_size() + query.unlike_texts_size() > 0) {
     throw Error(ErrorCode::kQueryShard,
                 "failed to create query: [more_like_this] query cannot infer the field to analyze the free text, you "
@@ -222,12 +222,12 @@ void check_fields(const Schema& schema, const Query& query) {
 
 }  // namespace
 
-WeightPtr compile_more_like_this(Compiler& compiler, const Query& query, float boost) {
+WeightPtr compile_more_like_this(Compiler& compiler, const LikeQuery& query, float boost) {
   const Schema& schema = compiler.context().schema();
   check_fields(schema, query);
   if (!(query.boost_terms() >= 0))
     throw Error(ErrorCode::kIllegalArgument, "boost must be a positive float, got " + float_text(query.boost_terms()));
-  Fields fields = find_fields(schema, query.fields());
+  Fields fields = like_fields(schema, query.fields());
   if (fields.empty() && !query.fields().empty()) return match_none_weight();
   const FieldDef* first = fields.empty() ? nullptr : fields.front();  // texts are analyzed for this field
   TermSelector selector(compiler, query, boost);

@@ -6,23 +6,20 @@
 namespace diagon {
 namespace {
 
-[[noreturn]] void reject(const std::string& reason) {
-  throw Error(ErrorCode::kQueryShard, "failed to create query: " + reason);
-}
-
 void require_positive(const char* name, float value) {
-  if (!(value > 0) || !std::isfinite(value)) reject(name + std::string(" must be > 0, got: ") + float_text(value));
+  if (!(value > 0) || !std::isfinite(value))
+    reject_query(name + std::string(" must be > 0, got: ") + float_text(value));
 }
 
 void check(const v1::RankFeatureQuery& query, const FieldDef& field) {
   switch (query.function()) {
     case v1::RankFeatureQuery::LOG:
       if (!field.positive_score_impact)
-        reject(
+        reject_query(
             "Cannot use the [log] function with a field that has a negative score impact as it would trigger negative "
             "scores");
       if (!(query.scaling_factor() >= 1) || !std::isfinite(query.scaling_factor()))
-        reject("scalingFactor must be >= 1, got: " + float_text(query.scaling_factor()));
+        reject_query("scalingFactor must be >= 1, got: " + float_text(query.scaling_factor()));
       break;
     case v1::RankFeatureQuery::SIGMOID:
       require_positive("pivot", query.pivot());
@@ -56,8 +53,9 @@ WeightPtr compile_rank_feature(Compiler& compiler, const v1::RankFeatureQuery& q
   std::string feature;
   if (field != nullptr) {
     if (field->type != v1::RANK_FEATURE)
-      reject("[rank_feature] query only works on [rank_feature] fields and features of [rank_features] fields, not [" +
-             field->type_name() + "]");
+      reject_query(
+          "[rank_feature] query only works on [rank_feature] fields and features of [rank_features] fields, not [" +
+          field->type_name() + "]");
     feature = field->name;
   } else {
     size_t dot = name.rfind('.');

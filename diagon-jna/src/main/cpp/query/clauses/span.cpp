@@ -7,12 +7,6 @@
 namespace diagon {
 namespace {
 
-using Op = PositionOperator;
-
-[[noreturn]] void fail(const std::string& reason) {
-  throw Error(ErrorCode::kQueryShard, "failed to create query: " + reason);
-}
-
 // Collects the terms that a query expands to.
 class ExpansionCollector final : public QueryVisitor {
  public:
@@ -62,16 +56,17 @@ class SpanCompiler {
         for (const auto& one : query.clauses()) spans.push_back(compile(one.span()));
         if (spans.empty()) break;
         require_same_field(spans, "Clauses must have same field.");
-        return join(Op::kSpanOr, spans, 0, 0);
+        return join(PositionOperator::kSpanOr, spans, 0, 0);
       }
-      case v1::SpanQuery::FIRST: return join(Op::kSpanFirst, {compile(clause(query, 0).span())}, query.end(), 0);
+      case v1::SpanQuery::FIRST:
+        return join(PositionOperator::kSpanFirst, {compile(clause(query, 0).span())}, query.end(), 0);
       case v1::SpanQuery::NOT: {
         Span include = compile(clause(query, 0).span());
         ++excluded_;
         Span exclude = compile(clause(query, 1).span());
         --excluded_;
         require_same_field({include, exclude}, "Clauses must have same field.");
-        Span result = join(Op::kSpanNot, {include, exclude}, query.pre(), query.post());
+        Span result = join(PositionOperator::kSpanNot, {include, exclude}, query.pre(), query.post());
         result.clause.documents = include.clause.documents;
         return result;
       }
@@ -79,7 +74,9 @@ class SpanCompiler {
       case v1::SpanQuery::WITHIN: {
         std::vector<Span> spans{compile(clause(query, 0).span()), compile(clause(query, 1).span())};
         require_same_field(spans, "big and little not same field");
-        return join(query.type() == v1::SpanQuery::WITHIN ? Op::kSpanWithin : Op::kSpanContaining, spans, 0, 0);
+        return join(
+            query.type() == v1::SpanQuery::WITHIN ? PositionOperator::kSpanWithin : PositionOperator::kSpanContaining,
+            spans, 0, 0);
       }
       case v1::SpanQuery::FIELD_MASKING: {
         Span masked = compile(clause(query, 0).span());
@@ -99,18 +96,18 @@ class SpanCompiler {
 
   static void require_same_field(const std::vector<Span>& spans, const std::string& otherwise) {
     for (const Span& span : spans) {
-      if (span.field != spans[0].field) fail(otherwise);
+      if (span.field != spans[0].field) reject_query(otherwise);
     }
   }
 
-  Span join(Op op, const std::vector<Span>& spans, int32_t a, int32_t b) {
+  Span join(PositionOperator op, const std::vector<Span>& spans, int32_t a, int32_t b) {
     std::vector<PositionClause> clauses;
     std::vector<uint32_t> sources;
     for (const Span& span : spans) {
       clauses.push_back(span.clause);
       sources.push_back(span.clause.source);
     }
-    uint32_t documents = op == Op::kSpanOr ? query_.any_of(clauses) : query_.all_of(clauses);
+    uint32_t documents = op == PositionOperator::kSpanOr ? query_.any_of(clauses) : query_.all_of(clauses);
     return {{query_.sources().add(op, std::move(sources), a, b), documents}, spans[0].field, spans[0].field};
   }
 
@@ -120,32 +117,35 @@ class SpanCompiler {
       if (one.span().type() != v1::SpanQuery::GAP) {
         spans.push_back(compile(one.span()));
         if (spans.back().field != spans[0].field)
-          fail("Cannot add clause for field " + spans.back().field + " to SpanNearQuery for field " + spans[0].field);
+          reject_query("Cannot add clause for field " + spans.back().field + " to SpanNearQuery for field " +
+                       spans[0].field);
         continue;
       }
-      if (!query.in_order()) fail("Gaps can only be added to ordered near queries");
-      if (spans.empty()) fail("[span_near] cannot begin with a [span_gap]");
-      if (one.span().gap() < 0) fail("[span_gap] cannot be negative");
-      if (one.span().field() != spans[0].field) fail("[span_near] clauses must have same field");
+      if (!query.in_order()) reject_query("Gaps can only be added to ordered near queries");
+      if (spans.empty()) reject_query("[span_near] cannot begin with a [span_gap]");
+      if (one.span().gap() < 0) reject_query("[span_gap] cannot be negative");
+      if (one.span().field() != spans[0].field) reject_query("[span_near] clauses must have same field");
       uint32_t& before = spans.back().clause.source;
-      before = query_.sources().add(Op::kSpanGap, {before}, one.span().gap());
+      before = query_.sources().add(PositionOperator::kSpanGap, {before}, one.span().gap());
     }
     if (spans.empty()) throw Error(ErrorCode::kParsing, "span_near must include [clauses]");
     if (query.clauses_size() == 1) return spans[0];
-    return join(query.in_order() ? Op::kSpanNearInOrder : Op::kSpanNear, spans, query.slop(), 0);
+    return join(query.in_order() ? PositionOperator::kSpanNearInOrder : PositionOperator::kSpanNear, spans,
+                query.slop(), 0);
   }
 
   Span terms(const std::string& name, const FieldDef* field, const std::string& key, std::vector<std::string> texts) {
     if (field != nullptr && excluded_ == 0) scored_terms_[field].insert(texts.begin(), texts.end());
     std::string indexed = field == nullptr ? name : field->name;
-    return {query_.add(Op::kSpanTerms, {key, indexed, std::move(texts), {}}), name, name};
+    return {query_.add(PositionOperator::kSpanTerms, {key, indexed, std::move(texts), {}}), name, name};
   }
 
   Span term(const v1::TermQuery& query) {
     const FieldDef* field = compiler_.field(query.field());
     if (field == nullptr) return terms(query.field(), nullptr, "", {});
     if (!field->is_text() && !field->is_keyword())
-      fail("Cannot extract a term from a query on [" + field->name + "] which is of type [" + field->type_name() + "]");
+      reject_query("Cannot extract a term from a query on [" + field->name + "] which is of type [" +
+                   field->type_name() + "]");
     if (!field->has_terms()) fail_not_indexed(*field);
     std::string text = term_of(*field, query.value());
     return terms(query.field(), field, text, {text});
@@ -161,8 +161,8 @@ class SpanCompiler {
     const FieldDef* field = compiler_.field(name);
     if (field == nullptr) return terms(name, nullptr, "", {});
     if (query.has_prefix() && !field->is_text()) {
-      fail("Can only use span prefix queries on text fields - not on [" + field->name + "] which is of type [" +
-           field->type_name() + "]");
+      reject_query("Can only use span prefix queries on text fields - not on [" + field->name + "] which is of type [" +
+                   field->type_name() + "]");
     }
     ExpansionCollector expansion;
     if (query.has_range())
@@ -179,7 +179,8 @@ class SpanCompiler {
 
   std::vector<std::string> terms_in_range(const FieldDef& field, const v1::RangeQuery& query) {
     if (!field.is_text() && !field.is_keyword())
-      fail("unsupported inner query, should be a multi term query but was a range of [" + field.type_name() + "]");
+      reject_query("unsupported inner query, should be a multi term query but was a range of [" + field.type_name() +
+                   "]");
     if (!field.has_terms()) fail_not_indexed(field);
     std::string low = query.has_from() ? term_of(field, query.from()) : "";
     std::string high = query.has_to() ? term_of(field, query.to()) : "";

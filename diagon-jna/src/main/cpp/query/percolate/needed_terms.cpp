@@ -27,7 +27,7 @@ uint64_t hash_of_block(uint64_t field, uint64_t block, uint32_t level) {
 uint64_t hash_of_field(std::string_view name) { return XXH3_64bits(name.data(), name.size()); }
 
 // Maps column values to unsigned integers of the same order.
-uint64_t ordered(Column::Kind kind, int64_t value) {
+uint64_t in_unsigned_order(Column::Kind kind, int64_t value) {
   return static_cast<uint64_t>(value) ^ (kind == Column::Kind::kUnsigned ? 0 : uint64_t{1} << 63);
 }
 
@@ -50,7 +50,7 @@ bool join(const Clauses& clauses, std::vector<uint64_t>& terms) {
   return terms.size() == size;
 }
 
-NeededTerms all_of(const Clauses& clauses) {
+NeededTerms all_clauses(const Clauses& clauses) {
   NeededTerms result;
   for (const NeededTerms& clause : clauses) {
     std::vector<uint64_t> both = result.terms;
@@ -62,7 +62,7 @@ NeededTerms all_of(const Clauses& clauses) {
 }
 
 // At least `needed` clauses match.
-NeededTerms any_of(Clauses clauses, size_t needed = 1) {
+NeededTerms any_clause(Clauses clauses, size_t needed = 1) {
   needed = std::min(needed, clauses.size());
   size_t unknown = std::erase_if(clauses, [](const NeededTerms& clause) { return clause.count == 0; });
   if (clauses.empty()) return unknown == 0 ? impossible() : NeededTerms{};
@@ -91,7 +91,7 @@ class TermExtractor {
       case v1::Query::kRange: return range(field(query.range()), query.range());
       case v1::Query::kBool: return boolean(query.bool_());
       case v1::Query::kConstantScore: return of(query.constant_score().filter());
-      case v1::Query::kDisMax: return any_of(all(query.dis_max().queries()));
+      case v1::Query::kDisMax: return any_clause(all(query.dis_max().queries()));
       case v1::Query::kBoosting: return of(query.boosting().positive());
       case v1::Query::kFunctionScore:
         return query.function_score().has_query() ? of(query.function_score().query()) : NeededTerms{};
@@ -122,7 +122,7 @@ class TermExtractor {
 
   // The blocks of 2^n values that a range consists of.
   static NeededTerms any_block(const FieldDef& field, int64_t from, int64_t to) {
-    uint64_t low = ordered(field.column_kind(), from), high = ordered(field.column_kind(), to);
+    uint64_t low = in_unsigned_order(field.column_kind(), from), high = in_unsigned_order(field.column_kind(), to);
     NeededTerms result{{}, 1};
     uint64_t name = hash_of_field(field.name);
     for (uint32_t level = 0; low <= high; ++level, low >>= 1, high >>= 1) {
@@ -160,7 +160,7 @@ class TermExtractor {
     const FieldDef* searched = field(query);
     Clauses clauses;
     for (const auto& one : query.values()) clauses.push_back(value(searched, one));
-    return any_of(std::move(clauses));
+    return any_clause(std::move(clauses));
   }
 
   NeededTerms range(const FieldDef* field, const v1::RangeQuery& query) {
@@ -179,12 +179,12 @@ class TermExtractor {
     if (text.terms.empty()) return {};
     Clauses positions;
     for (const auto& terms : text.terms) positions.push_back(any_term(*field, terms));
-    if (!text.parts.empty() || query.has_cutoff_frequency()) return any_of(std::move(positions));
-    if (query.operator_() == v1::AND) return all_of(positions);
+    if (!text.parts.empty() || query.has_cutoff_frequency()) return any_clause(std::move(positions));
+    if (query.operator_() == v1::AND) return all_clauses(positions);
     int count = static_cast<int>(positions.size()), minimum = 1;
     if (!query.minimum_should_match().empty())
       minimum = std::max(resolve_minimum_should_match(query.minimum_should_match(), count), 1);
-    return any_of(std::move(positions), static_cast<size_t>(minimum));
+    return any_clause(std::move(positions), static_cast<size_t>(minimum));
   }
 
   NeededTerms phrase(const FieldDef* field, const v1::MatchPhraseQuery& query) {
@@ -196,7 +196,7 @@ class TermExtractor {
     if (query.last_token_is_prefix() && !text.terms.empty()) text.terms.pop_back();
     Clauses positions;
     for (const auto& terms : text.terms) positions.push_back(any_term(*field, terms));
-    return text.parts.empty() ? all_of(positions) : any_of(std::move(positions));
+    return text.parts.empty() ? all_clauses(positions) : any_clause(std::move(positions));
   }
 
   // Each match needs a term in one of the fields.
@@ -216,7 +216,7 @@ class TermExtractor {
       if (searched == nullptr || !searched->is_text()) return {};
       clauses.push_back(match(searched, each));
     }
-    return clauses.empty() ? NeededTerms{} : any_of(std::move(clauses));
+    return clauses.empty() ? NeededTerms{} : any_clause(std::move(clauses));
   }
 
   NeededTerms boolean(const v1::BoolQuery& query) {
@@ -226,8 +226,8 @@ class TermExtractor {
     if (!query.minimum_should_match().empty())
       minimum = std::max(resolve_minimum_should_match(query.minimum_should_match(), query.should_size()), minimum);
     if (query.should_size() > 0 && minimum > 0)
-      required.push_back(any_of(all(query.should()), static_cast<size_t>(minimum)));
-    return all_of(required);
+      required.push_back(any_clause(all(query.should()), static_cast<size_t>(minimum)));
+    return all_clauses(required);
   }
 
   Compiler& compiler_;
@@ -250,7 +250,7 @@ void add_terms(const SegmentFields& documents, std::vector<uint64_t>& terms) {
       uint64_t from = column->multi_valued() ? column->offsets[doc] : doc;
       uint64_t to = column->multi_valued() ? column->offsets[doc + 1] : doc + uint64_t{1};
       for (; from < to; ++from) {
-        uint64_t block = ordered(column->kind, column->value_at(from));
+        uint64_t block = in_unsigned_order(column->kind, column->value_at(from));
         for (uint32_t level = 0; level < 64; ++level, block >>= 1) terms.push_back(hash_of_block(hash, block, level));
         terms.push_back(hash_of_block(hash, 0, 64));
       }

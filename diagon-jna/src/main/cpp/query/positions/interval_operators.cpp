@@ -7,8 +7,6 @@
 namespace diagon {
 namespace {
 
-using Inputs = std::span<const Intervals* const>;
-
 constexpr int32_t kLastPosition = std::numeric_limits<int32_t>::max() - 1;
 
 int32_t length_of(const Interval& interval) noexcept { return interval.end - interval.start + 1; }
@@ -18,7 +16,7 @@ void add(int32_t start, int32_t end, int32_t gaps, Intervals& out) {
 }
 
 // All intervals that contain no other one.
-void any_of(Inputs inputs, Intervals& out) {
+void any_of(IntervalInputs inputs, Intervals& out) {
   for (const Intervals* input : inputs) out.insert(out.end(), input->begin(), input->end());
   std::stable_sort(out.begin(), out.end(), [](const Interval& a, const Interval& b) {
     return a.end != b.end ? a.end < b.end : a.start > b.start;
@@ -33,7 +31,7 @@ void any_of(Inputs inputs, Intervals& out) {
 }
 
 // Moves the inputs behind the first one forward until each begins after the end of the one before it.
-bool follow(Inputs inputs, std::vector<size_t>& at) {
+bool follow(IntervalInputs inputs, std::vector<size_t>& at) {
   for (size_t i = 1; i < inputs.size(); ++i) {
     int32_t end = (*inputs[i - 1])[at[i - 1]].end;
     while (at[i] < inputs[i]->size() && (*inputs[i])[at[i]].start <= end) ++at[i];
@@ -42,10 +40,10 @@ bool follow(Inputs inputs, std::vector<size_t>& at) {
   return true;
 }
 
-void ordered(Inputs inputs, Intervals& out) {
+void ordered(IntervalInputs inputs, Intervals& out) {
   std::vector<size_t> at(inputs.size());
   const Intervals& first = *inputs.front();
-  Inputs others = inputs.first(inputs.size() - 1);
+  IntervalInputs others = inputs.first(inputs.size() - 1);
   while (at[0] < first.size() && follow(inputs, at)) {
     const Interval& last = (*inputs.back())[at.back()];
     Interval best;
@@ -59,7 +57,7 @@ void ordered(Inputs inputs, Intervals& out) {
   }
 }
 
-void unordered(Inputs inputs, Intervals& out) {
+void unordered(IntervalInputs inputs, Intervals& out) {
   struct Cursor {
     const Interval* at;
     const Interval* end;
@@ -103,7 +101,7 @@ void unordered(Inputs inputs, Intervals& out) {
   }
 }
 
-void phrase(Inputs inputs, Intervals& out) {
+void phrase(IntervalInputs inputs, Intervals& out) {
   std::vector<size_t> at(inputs.size());
   for (const Interval& first : *inputs[0]) {
     int32_t end = first.end;
@@ -130,7 +128,7 @@ void repeat(const Intervals& input, size_t times, Intervals& out) {
 // Filters intervals by those of the reference. `is_behind` says whether a reference interval is too early for an
 // interval, and for all later ones. After the last reference interval, the rest is accepted or not.
 template <typename IsBehind, typename Accepts>
-void filter(Inputs inputs, bool accepts_rest, IsBehind is_behind, Accepts accepts, Intervals& out) {
+void filter(IntervalInputs inputs, bool accepts_rest, IsBehind is_behind, Accepts accepts, Intervals& out) {
   const Intervals& reference = *inputs[1];
   size_t at = 0;
   for (const Interval& interval : *inputs[0]) {
@@ -147,7 +145,7 @@ bool starts_and_ends_before(const Interval& a, const Interval& b) { return a.sta
 
 }  // namespace
 
-void combine_intervals(const PositionSource& source, Inputs inputs, Intervals& out) {
+void combine_intervals(const PositionSource& source, IntervalInputs inputs, Intervals& out) {
   switch (source.op) {
     case PositionOperator::kAnyOf: return any_of(inputs, out);
     case PositionOperator::kOrdered: return ordered(inputs, out);

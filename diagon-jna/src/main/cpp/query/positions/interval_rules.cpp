@@ -9,7 +9,6 @@
 
 namespace diagon {
 
-using Op = PositionOperator;
 using Ids = IntervalRules::Ids;
 
 int32_t IntervalRules::min_extent(uint32_t source) {
@@ -22,13 +21,15 @@ int32_t IntervalRules::min_extent(uint32_t source) {
       least = std::min<int64_t>(least, min_extents_[input]);
     }
     int64_t extent = next.inputs.empty() ? 0 : min_extents_[next.inputs[0]];
-    if (next.op == Op::kTerms || next.op == Op::kPreceding || next.op == Op::kFollowing)
+    if (next.op == PositionOperator::kTerms || next.op == PositionOperator::kPreceding ||
+        next.op == PositionOperator::kFollowing)
       extent = 1;
-    else if (next.op == Op::kAnyOf)
+    else if (next.op == PositionOperator::kAnyOf)
       extent = least;
-    else if (next.op == Op::kOrdered || next.op == Op::kUnordered || next.op == Op::kPhrase)
+    else if (next.op == PositionOperator::kOrdered || next.op == PositionOperator::kUnordered ||
+             next.op == PositionOperator::kPhrase)
       extent = sum;
-    else if (next.op == Op::kExtend)
+    else if (next.op == PositionOperator::kExtend)
       extent += int64_t{next.a} + next.b;
     min_extents_.push_back(static_cast<int32_t>(std::min(extent, kMax)));
   }
@@ -43,24 +44,24 @@ Ids IntervalRules::disjuncts(uint32_t source) {
     return result;
   };
   switch (of.op) {
-    case Op::kNothing: return {};
-    case Op::kAnyOf: return of.inputs;
-    case Op::kOrdered:
-    case Op::kUnordered:
-    case Op::kOverlapping: {
+    case PositionOperator::kNothing: return {};
+    case PositionOperator::kAnyOf: return of.inputs;
+    case PositionOperator::kOrdered:
+    case PositionOperator::kUnordered:
+    case PositionOperator::kOverlapping: {
       Ids result;
       for (Ids& choice : choices(of.inputs)) result.push_back(sources_.add(of.op, std::move(choice)));
       return result;
     }
-    case Op::kExtend:
-    case Op::kFixedField: {
+    case PositionOperator::kExtend:
+    case PositionOperator::kFixedField: {
       Ids parts = disjuncts(of.inputs[0]);
       if (parts.size() < 2) return {source};
       return each(parts, [&](uint32_t part) { return sources_.add(of.op, {part}, of.a, of.b); });
     }
-    case Op::kContaining:
+    case PositionOperator::kContaining:
       return each(split(of.inputs[0]), [&](uint32_t big) { return sources_.add(of.op, {big, of.inputs[1]}); });
-    case Op::kContainedBy:
+    case PositionOperator::kContainedBy:
       return each(split(of.inputs[1]), [&](uint32_t big) { return sources_.add(of.op, {of.inputs[0], big}); });
     default: return {source};
   }
@@ -92,10 +93,10 @@ std::vector<Ids> IntervalRules::choices(const Ids& inputs) {
 }
 
 uint32_t IntervalRules::any_of(const Ids& inputs) {
-  Ids parts = flatten(inputs, Op::kAnyOf);
+  Ids parts = flatten(inputs, PositionOperator::kAnyOf);
   std::sort(parts.begin(), parts.end());
   parts.erase(std::unique(parts.begin(), parts.end()), parts.end());
-  return parts.size() == 1 ? parts[0] : sources_.add(Op::kAnyOf, std::move(parts));
+  return parts.size() == 1 ? parts[0] : sources_.add(PositionOperator::kAnyOf, std::move(parts));
 }
 
 uint32_t IntervalRules::any_of_each(const Ids& parts, const std::function<uint32_t(uint32_t)>& make) {
@@ -117,12 +118,13 @@ Ids IntervalRules::flatten(const Ids& inputs, PositionOperator op) const {
 }
 
 uint32_t IntervalRules::repeat(uint32_t source, size_t times) {
-  return times == 1 ? source : sources_.add(Op::kRepeat, {source}, static_cast<int32_t>(times));
+  return times == 1 ? source : sources_.add(PositionOperator::kRepeat, {source}, static_cast<int32_t>(times));
 }
 
 uint32_t IntervalRules::phrase(const Ids& inputs) {
   Ids parts;
-  for (const Ids& choice : choices(inputs)) parts.push_back(sources_.add(Op::kPhrase, flatten(choice, Op::kPhrase)));
+  for (const Ids& choice : choices(inputs))
+    parts.push_back(sources_.add(PositionOperator::kPhrase, flatten(choice, PositionOperator::kPhrase)));
   return any_of(parts);
 }
 
@@ -133,7 +135,7 @@ uint32_t IntervalRules::ordered(const Ids& inputs) {
     for (next = i + 1; next < inputs.size() && inputs[next] == inputs[i];) ++next;
     result.push_back(repeat(inputs[i], next - i));
   }
-  return result.size() == 1 ? result[0] : sources_.add(Op::kOrdered, std::move(result));
+  return result.size() == 1 ? result[0] : sources_.add(PositionOperator::kOrdered, std::move(result));
 }
 
 uint32_t IntervalRules::unordered(const Ids& inputs) {
@@ -141,12 +143,13 @@ uint32_t IntervalRules::unordered(const Ids& inputs) {
   for (uint32_t input : inputs) ++counts[input];
   Ids result;
   for (auto [input, count] : counts) result.push_back(repeat(input, count));
-  return result.size() == 1 ? result[0] : sources_.add(Op::kUnordered, std::move(result));
+  return result.size() == 1 ? result[0] : sources_.add(PositionOperator::kUnordered, std::move(result));
 }
 
 uint32_t IntervalRules::max_gaps(uint32_t source, int32_t limit) {
   if (limit == -1) return source;
-  return any_of_each(disjuncts(source), [&](uint32_t part) { return sources_.add(Op::kMaxGaps, {part}, limit); });
+  return any_of_each(disjuncts(source),
+                     [&](uint32_t part) { return sources_.add(PositionOperator::kMaxGaps, {part}, limit); });
 }
 
 namespace {
@@ -165,7 +168,7 @@ void require_shallow(const PositionSources& sources, uint32_t source) {
 }  // namespace
 
 uint32_t IntervalRules::all_of(Ids inputs, int32_t limit, v1::IntervalsRule::Mode mode) {
-  if (inputs.empty()) return sources_.add(Op::kNothing, {});
+  if (inputs.empty()) return sources_.add(PositionOperator::kNothing, {});
   if (inputs.size() == 1) return inputs[0];
   if (mode == v1::IntervalsRule::ORDERED) return limit == 0 ? phrase(inputs) : max_gaps(ordered(inputs), limit);
   if (mode == v1::IntervalsRule::UNORDERED) return max_gaps(unordered(inputs), limit);
@@ -177,31 +180,31 @@ uint32_t IntervalRules::all_of(Ids inputs, int32_t limit, v1::IntervalsRule::Mod
 }
 
 uint32_t IntervalRules::extend(uint32_t source, int32_t before, int32_t after) {
-  return before == 0 && after == 0 ? source : sources_.add(Op::kExtend, {source}, before, after);
+  return before == 0 && after == 0 ? source : sources_.add(PositionOperator::kExtend, {source}, before, after);
 }
 
 uint32_t IntervalRules::filter(uint32_t source, v1::IntervalsRule::Filter::Type type, uint32_t reference) {
   constexpr int32_t kAll = std::numeric_limits<int32_t>::max();
   using Filter = v1::IntervalsRule::Filter;
-  auto with_reference = [&](Op op) {
+  auto with_reference = [&](PositionOperator op) {
     return any_of_each(split(reference), [&](uint32_t part) { return sources_.add(op, {source, part}); });
   };
-  auto with_source = [&](Op op) {
+  auto with_source = [&](PositionOperator op) {
     return any_of_each(split(source), [&](uint32_t part) { return sources_.add(op, {part, reference}); });
   };
   switch (type) {
     case Filter::BEFORE:
-      reference = extend(sources_.add(Op::kPreceding, {reference}), kAll, 0);
-      return with_reference(Op::kContainedBy);
+      reference = extend(sources_.add(PositionOperator::kPreceding, {reference}), kAll, 0);
+      return with_reference(PositionOperator::kContainedBy);
     case Filter::AFTER:
-      reference = extend(sources_.add(Op::kFollowing, {reference}), 0, kAll);
-      return with_reference(Op::kContainedBy);
-    case Filter::CONTAINED_BY: return with_reference(Op::kContainedBy);
-    case Filter::NOT_CONTAINED_BY: return with_reference(Op::kNotContainedBy);
-    case Filter::CONTAINING: return with_source(Op::kContaining);
-    case Filter::NOT_CONTAINING: return with_source(Op::kNotContaining);
-    case Filter::OVERLAPPING: return sources_.add(Op::kOverlapping, {source, reference});
-    default: return sources_.add(Op::kNotOverlapping, {source, reference});
+      reference = extend(sources_.add(PositionOperator::kFollowing, {reference}), 0, kAll);
+      return with_reference(PositionOperator::kContainedBy);
+    case Filter::CONTAINED_BY: return with_reference(PositionOperator::kContainedBy);
+    case Filter::NOT_CONTAINED_BY: return with_reference(PositionOperator::kNotContainedBy);
+    case Filter::CONTAINING: return with_source(PositionOperator::kContaining);
+    case Filter::NOT_CONTAINING: return with_source(PositionOperator::kNotContaining);
+    case Filter::OVERLAPPING: return sources_.add(PositionOperator::kOverlapping, {source, reference});
+    default: return sources_.add(PositionOperator::kNotOverlapping, {source, reference});
   }
 }
 

@@ -18,11 +18,12 @@ struct Interval {
 
 // Ascending.
 using Intervals = std::vector<Interval>;
+using IntervalInputs = std::span<const Intervals* const>;
 
 // Computes the intervals of a source in one document. inputs[i]: those of its inputs. `out` is empty.
 // Results are those of Lucene's intervals, including the gaps.
-void combine_intervals(const PositionSource& source, std::span<const Intervals* const> inputs, Intervals& out);
+void combine_intervals(const PositionSource& source, IntervalInputs inputs, Intervals& out);
 // The same for spans.
-void combine_spans(const PositionSource& source, std::span<const Intervals* const> inputs, Intervals& out);
+void combine_spans(const PositionSource& source, IntervalInputs inputs, Intervals& out);
 
 }  // namespace diagon

@@ -7,14 +7,12 @@
 namespace diagon {
 namespace {
 
-using Inputs = std::span<const Intervals* const>;
-
 bool starts_before(const Interval& a, const Interval& b) noexcept {
   return a.start != b.start ? a.start < b.start : a.end < b.end;
 }
 
 // Spans that do not overlap, in the order of the inputs. The width is the number of positions between them.
-void near_in_order(Inputs inputs, int32_t slop, Intervals& out) {
+void near_in_order(IntervalInputs inputs, int32_t slop, Intervals& out) {
   std::vector<size_t> at(inputs.size());
   for (const Interval& first : *inputs[0]) {
     int32_t end = first.end;
@@ -31,7 +29,7 @@ void near_in_order(Inputs inputs, int32_t slop, Intervals& out) {
 }
 
 // Spans in any order, which may overlap. The width is the whole length.
-void near(Inputs inputs, int32_t slop, Intervals& out) {
+void near(IntervalInputs inputs, int32_t slop, Intervals& out) {
   struct Cursor {
     const Interval* at;
     const Interval* end;
@@ -87,7 +85,7 @@ void within(const Intervals& big, const Intervals& little, Intervals& out) {
 
 }  // namespace
 
-void combine_spans(const PositionSource& source, Inputs inputs, Intervals& out) {
+void combine_spans(const PositionSource& source, IntervalInputs inputs, Intervals& out) {
   switch (source.op) {
     case PositionOperator::kSpanGap:
       out = *inputs[0];

@@ -41,7 +41,7 @@ class ExistsScorer final : public WindowScorer {
 
 // Batches with few documents, or with documents far apart, are compared one by one instead of as a window.
 constexpr uint32_t kFew = 64;
-constexpr uint64_t kSparse = 32;
+constexpr uint64_t kFarApart = 32;
 
 // A range of column codes, for columns with at most one value per document.
 class RangeScorer final : public WindowScorer {
@@ -51,7 +51,7 @@ class RangeScorer final : public WindowScorer {
 
   uint32_t apply(Occur occur, uint32_t* docs, double* scores, uint32_t count) override {
     if (occur == Occur::kShould || count == 0) return count;
-    if (count > kFew && docs[count - 1] - docs[0] < uint64_t{count} * kSparse)
+    if (count > kFew && docs[count - 1] - docs[0] < uint64_t{count} * kFarApart)
       return WindowScorer::apply(occur, docs, scores, count);
     return with_codes(column_, [&](const auto* codes) {
       uint32_t kept = 0;

@@ -14,7 +14,7 @@
 namespace diagon {
 namespace {
 
-struct Fragment {
+struct PlainFragment {
   std::string text;
   float score = 0;
 };
@@ -50,7 +50,7 @@ class FragmentBuilder {
                   const HighlightOptions& options)
       : text_(text), tokens_(tokens), options_(options), matches_(term_matches(tokens, terms)), lengths_(text) {}
 
-  std::vector<Fragment> fragments() {
+  std::vector<PlainFragment> fragments() {
     fragments_.emplace_back();
     for (size_t i = 0; i < tokens_.size(); ++i) {
       const Token& token = tokens_[i];
@@ -111,7 +111,7 @@ class FragmentBuilder {
   const HighlightOptions& options_;
   std::unordered_map<std::string, TermMatches> matches_;
   Utf16Offsets lengths_;
-  std::vector<Fragment> fragments_;
+  std::vector<PlainFragment> fragments_;
   std::unordered_set<std::string> counted_;  // terms that the current fragment contains
   TokenGroup group_;
   uint32_t position_ = UINT32_MAX;  // before the first token
@@ -135,10 +135,10 @@ std::vector<std::string> highlight_plain(const std::vector<std::string>& values,
                                          const std::vector<HighlightSource>& sources, const HighlightOptions& options) {
   const auto& [source_analyzer, terms] = sources.front();
   const Analyzer& analyzer = *source_analyzer;
-  std::vector<Fragment> found;
+  std::vector<PlainFragment> found;
   TokenStream tokens;
   bool whole = options.number_of_fragments == 0;
-  auto better = [](const Fragment& a, const Fragment& b) { return a.score > b.score; };
+  auto better = [](const PlainFragment& a, const PlainFragment& b) { return a.score > b.score; };
   for (std::string value : values) {
     if (terms.empty()) break;
     if (value.size() > options.max_analyzed) value.resize(Utf16Offsets(value).byte_at(options.max_analyzed));
@@ -151,7 +151,7 @@ std::vector<std::string> highlight_plain(const std::vector<std::string>& values,
   if (options.order_by_score) std::stable_sort(found.begin(), found.end(), better);
   if (!whole && found.size() > options.number_of_fragments) found.resize(options.number_of_fragments);
   std::vector<std::string> result;
-  for (Fragment& fragment : found) result.push_back(std::move(fragment.text));
+  for (PlainFragment& fragment : found) result.push_back(std::move(fragment.text));
   if (result.empty() && options.no_match_size > 0 && !values.empty()) {
     analyzer.analyze(values[0], tokens);
     size_t end = no_match_end(values[0], tokens, options.no_match_size);

@@ -16,12 +16,12 @@ namespace diagon {
 namespace {
 
 // A token that matches. Offsets are in UTF-16 units of its value.
-struct Match {
+struct TokenMatch {
   uint32_t start, end;
   std::string term;       // all terms of one prefix or pattern have the same name
   const uint32_t* count;  // how often the analyzer that found it finds the term in all values
 
-  bool operator<(const Match& other) const {
+  bool operator<(const TokenMatch& other) const {
     return std::tie(start, end, term) < std::tie(other.start, other.end, other.term);
   }
 };
@@ -30,7 +30,7 @@ struct Passage {
   size_t value = 0;
   Range range;
   uint32_t offset = 0;  // of its start in all values
-  std::vector<Match> matches;
+  std::vector<TokenMatch> matches;
   float score = 0;
 };
 
@@ -39,7 +39,7 @@ struct Value {
   std::string_view text;
   Utf16Offsets lengths;
   uint32_t offset;  // of its start in all values, which have one character between them
-  std::vector<Match> matches;
+  std::vector<TokenMatch> matches;
 
   std::string_view part(uint32_t start, uint32_t end) const {
     size_t from = lengths.byte_at(start);
@@ -48,8 +48,8 @@ struct Value {
 };
 
 // Returns the matches of one source in ascending order, and adds them to the counts by term.
-std::vector<Match> find_matches(const Value& value, const HighlightSource& source, uint32_t max_analyzed,
-                                std::map<std::string, uint32_t>& counts) {
+std::vector<TokenMatch> find_matches(const Value& value, const HighlightSource& source, uint32_t max_analyzed,
+                                     std::map<std::string, uint32_t>& counts) {
   const auto& [analyzer, terms] = source;
   if (terms.empty()) return {};
   TokenStream tokens;
@@ -62,7 +62,7 @@ std::vector<Match> find_matches(const Value& value, const HighlightSource& sourc
   for (const auto& expansion : terms.expansions)
     first_equal.push_back(
         static_cast<size_t>(std::ranges::find(terms.expansions, expansion) - terms.expansions.begin()));
-  std::vector<Match> matches;
+  std::vector<TokenMatch> matches;
   uint32_t position = UINT32_MAX;
   for (size_t i = 0; i < tokens.size(); ++i) {
     const Token& token = tokens[i];
@@ -84,8 +84,8 @@ std::vector<Match> find_matches(const Value& value, const HighlightSource& sourc
 
 // Merges the matches of all sources. Of equal matches, that of the source comes first that has waited longest, as in
 // the queue of Lucene. `waiting` has the sources in this order.
-std::vector<Match> merge(std::vector<std::vector<Match>> by_source, std::vector<size_t>& waiting) {
-  std::vector<Match> merged;
+std::vector<TokenMatch> merge(std::vector<std::vector<TokenMatch>> by_source, std::vector<size_t>& waiting) {
+  std::vector<TokenMatch> merged;
   std::vector<size_t> next(by_source.size());
   for (;;) {
     auto first = waiting.end();
@@ -101,10 +101,10 @@ std::vector<Match> merge(std::vector<std::vector<Match>> by_source, std::vector<
 
 // BM25 with the passage as the document, times a factor that prefers the beginning of the text. These are the constants
 // of Lucene.
-float score_of(const Passage& passage, uint32_t total_length) {
+float passage_score(const Passage& passage, uint32_t total_length) {
   constexpr float kK1 = 1.2f, kB = 0.75f, kAverageLength = 87;
-  std::vector<std::pair<Match, int>> counts;  // in the order of the text, which decides how the sum is rounded
-  for (const Match& match : passage.matches) {
+  std::vector<std::pair<TokenMatch, int>> counts;  // in the order of the text, which decides how the sum is rounded
+  for (const TokenMatch& match : passage.matches) {
     auto counted =
         std::find_if(counts.begin(), counts.end(), [&](const auto& c) { return c.first.term == match.term; });
     if (counted == counts.end())
@@ -195,7 +195,7 @@ std::vector<std::string> highlight_unified(const std::vector<std::string>& texts
   std::vector<size_t> waiting;  // the field itself is the last one
   for (size_t source = 1; source <= sources.size(); ++source) waiting.push_back(source % sources.size());
   for (Value& value : values) {
-    std::vector<std::vector<Match>> by_source;
+    std::vector<std::vector<TokenMatch>> by_source;
     for (size_t source = 0; source < sources.size(); ++source)
       by_source.push_back(find_matches(value, sources[source], options.max_analyzed, counts[source]));
     value.matches = merge(std::move(by_source), waiting);
@@ -210,7 +210,7 @@ std::vector<std::string> highlight_unified(const std::vector<std::string>& texts
       do {
         passage.matches.push_back(value.matches[at++]);
       } while (at < value.matches.size() && value.matches[at].start < passage.range.end);
-      passage.score = score_of(passage, total_length);
+      passage.score = passage_score(passage, total_length);
       best.add(std::move(passage));
     }
   }

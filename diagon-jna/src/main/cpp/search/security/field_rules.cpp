@@ -28,7 +28,9 @@ bool covers(const google::protobuf::RepeatedPtrField<std::string>& patterns, std
   return false;
 }
 
-const unsigned char* bytes_of(std::string_view text) { return reinterpret_cast<const unsigned char*>(text.data()); }
+const unsigned char* unsigned_bytes(std::string_view text) {
+  return reinterpret_cast<const unsigned char*>(text.data());
+}
 
 }  // namespace
 
@@ -133,7 +135,8 @@ bool FieldRules::is_masked(std::string_view path) const { return covers(rules_.m
 std::string FieldRules::mask(std::string_view value) const {
   std::array<unsigned char, crypto_generichash_BYTES> hash;
   const std::string& key = rules_.masking_key();
-  if (crypto_generichash(hash.data(), hash.size(), bytes_of(value), value.size(), bytes_of(key), key.size()) != 0)
+  if (crypto_generichash(hash.data(), hash.size(), unsigned_bytes(value), value.size(), unsigned_bytes(key),
+                         key.size()) != 0)
     throw Error(ErrorCode::kIllegalArgument, "masking key is too long");
   std::array<char, 2 * crypto_generichash_BYTES + 1> digits;
   return sodium_bin2hex(digits.data(), digits.size(), hash.data(), hash.size());

@@ -56,7 +56,7 @@ class TopSuggestions {
 };
 
 // An input without weight has its boost as score, as in Lucene.
-float score_of(uint32_t weight, uint32_t boost) {
+float completion_score(uint32_t weight, uint32_t boost) {
   return boost == 0    ? static_cast<float>(weight)
          : weight == 0 ? static_cast<float>(boost)
                        : static_cast<float>(weight) * static_cast<float>(boost);
@@ -92,7 +92,7 @@ bool each_match(const QueryContext& context, const SegmentReader& reader, const 
     KeyMatch match = matcher(key);
     if (match.matches) {
       Completion completion = Completion::parse(rest);
-      f(Match{term.substr(0, found.length), completion, score_of(completion.weight, found.boost + match.boost),
+      f(Match{term.substr(0, found.length), completion, completion_score(completion.weight, found.boost + match.boost),
               *inverted, terms->postings()});
     }
     at = match.next.empty() ? terms->next() : terms->seek_ceil(std::string(term.substr(0, found.length)) + match.next);

@@ -27,12 +27,12 @@ struct Alternatives {
   std::vector<PhraseTerm> terms;
 };
 
-struct Phrase {
+struct CorrectedPhrase {
   double score;
   std::vector<const PhraseTerm*> terms;
 
   // Better phrases come first.
-  bool operator<(const Phrase& other) const {
+  bool operator<(const CorrectedPhrase& other) const {
     if (score != other.score) return score > other.score;
     return std::lexicographical_compare(terms.begin(), terms.end(), other.terms.begin(), other.terms.end(),
                                         [](const PhraseTerm* a, const PhraseTerm* b) { return a->text < b->text; });
@@ -55,7 +55,7 @@ class PhraseSearch {
     return std::exp(score);
   }
   // Only phrases above the cutoff count. After a timeout, these are the best of those that were tried.
-  std::set<Phrase> best(uint32_t errors, double cutoff) {
+  std::set<CorrectedPhrase> best(uint32_t errors, double cutoff) {
     cutoff_ = cutoff;
     extend(0, errors, 0);
     return std::move(best_);
@@ -88,7 +88,7 @@ class PhraseSearch {
     if (best_.size() > size_)
       best_.erase(std::prev(best_.end()));
     else
-      context_.memory->reserve(sizeof(Phrase) + path_.size() * sizeof(PhraseTerm*), "suggestions");
+      context_.memory->reserve(sizeof(CorrectedPhrase) + path_.size() * sizeof(PhraseTerm*), "suggestions");
   }
 
   const QueryContext& context_;
@@ -96,7 +96,7 @@ class PhraseSearch {
   const std::vector<Alternatives>& text_;
   size_t size_;
   std::vector<const PhraseTerm*> path_;
-  std::set<Phrase> best_;
+  std::set<CorrectedPhrase> best_;
   double cutoff_ = 0;
   size_t tried_ = 0, steps_ = 0;
   bool in_time_ = true;
@@ -197,7 +197,7 @@ std::vector<std::string> terms_of(const QueryContext& context, const FieldDef& f
   return terms;
 }
 
-void write(const Phrase& phrase, const v1::PhraseSuggester& suggester, v1::Corrections::Option& option) {
+void write(const CorrectedPhrase& phrase, const v1::PhraseSuggester& suggester, v1::Corrections::Option& option) {
   std::string text, highlighted;
   const auto& terms = phrase.terms;
   for (size_t i = 0; i < terms.size(); ++i) {
@@ -248,7 +248,7 @@ bool suggest_phrases(const QueryContext& context, const v1::PhraseSuggester& sug
   if (suggester.confidence() > 0) out.set_cutoff_score(search.score_of_text() * suggester.confidence());
   float errors = suggester.max_errors();
   if (errors < 1) errors = std::round(errors * static_cast<float>(text.size()));
-  for (const Phrase& phrase : search.best(std::max(1u, static_cast<uint32_t>(errors)), out.cutoff_score())) {
+  for (const CorrectedPhrase& phrase : search.best(std::max(1u, static_cast<uint32_t>(errors)), out.cutoff_score())) {
     v1::Corrections::Option& option = *entry.add_options();
     write(phrase, suggester, option);
     context.memory->reserve(kResponseBytes + option.text().size() + option.highlighted().size(), "suggestions");

@@ -7,6 +7,7 @@
 #include <set>
 
 #include "base/utf8.h"
+#include "suite.h"
 
 namespace diagon {
 namespace {
@@ -70,7 +71,7 @@ uint32_t edit_distance(const std::u32string& a, const std::u32string& b, bool tr
 }
 
 TEST(FuzzyTermsEnumTest, FindsTheTermsWithinTheEditDistance) {
-  std::mt19937 random(7);
+  std::mt19937 random(test_seed(7));
   const std::vector<std::string> letters = {"a", "b", "c", "ä", "日", "😀"};
   auto word = [&] {
     std::string text;

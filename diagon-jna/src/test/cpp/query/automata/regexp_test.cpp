@@ -7,6 +7,7 @@
 
 #include "base/error.h"
 #include "query/context.h"
+#include "suite.h"
 
 namespace diagon {
 namespace {
@@ -71,7 +72,7 @@ TEST(RegexpTest, FailsAboveMaxStates) {
   RegexpOptions options;
   options.max_states = 50;
   Regexp regexp("(a|b)*a(a|b){12}", options);
-  std::mt19937 random(5);
+  std::mt19937 random(test_seed(5));
   std::string text;
   for (int i = 0; i < 2000; ++i) text += random() % 2 == 0 ? 'a' : 'b';
   EXPECT_THROW(regexp.matches(text), Error);
@@ -127,9 +128,7 @@ std::string random_pattern(std::mt19937& random, int depth, bool repetitions = t
 }
 
 TEST(RegexpTest, AgreesWithStdRegex) {
-  unsigned seed = std::random_device{}();
-  SCOPED_TRACE("seed " + std::to_string(seed));
-  std::mt19937 random(seed);
+  std::mt19937 random(test_seed());
   for (int round = 0; round < 1000; ++round) {
     std::string pattern = random_pattern(random, 4);
     std::regex expected(pattern);

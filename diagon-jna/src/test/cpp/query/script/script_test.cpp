@@ -4,6 +4,7 @@
 
 #include "query/script/script_call.h"
 #include "search/search_fixture.h"
+#include "suite.h"
 
 namespace diagon {
 namespace {
@@ -75,7 +76,7 @@ class ScriptTest : public ::testing::Test {
 TEST_F(ScriptTest, ScriptsMatchAndScoreLikeRangesInAnyQuery) {
   for (uint32_t seed = 0; seed < 1500; ++seed) {
     auto hits = [&](bool scripts) {
-      std::mt19937 random(seed);
+      std::mt19937 random(test_seed(seed));
       v1::ShardSearchRequest request;
       random_query(random, 3, scripts, *request.mutable_query());
       request.set_size(random() % 4 * 10);

@@ -1,0 +1,22 @@
+#pragma once
+
+#include <cstdlib>
+#include <string_view>
+
+namespace diagon {
+
+// The seed of a random test. It is `fixed`, unless the environment has the number DIAGON_SEED.
+inline unsigned test_seed(unsigned fixed = 1) {
+  const char* text = std::getenv("DIAGON_SEED");
+  const unsigned long long drawn = text == nullptr ? 0 : std::strtoull(text, nullptr, 10);
+  return fixed + static_cast<unsigned>((drawn * 0x9E3779B97F4A7C15) >> 32);
+}
+
+// How much a test does: `full` if the environment has DIAGON_SUITE=full.
+template <typename T>
+T test_volume(T quick, T full) {
+  const char* suite = std::getenv("DIAGON_SUITE");
+  return suite != nullptr && std::string_view(suite) == "full" ? full : quick;
+}
+
+}  // namespace diagon
