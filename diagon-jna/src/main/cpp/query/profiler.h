@@ -51,7 +51,8 @@ class Profiler {
   }
   // Measures the rest of f(), which reads the matches.
   template <typename F>
-  void run(F&& f) {
+  void run(const char* collector, F&& f) {
+    profile_.set_collector(collector);
     v1::ProfiledPart::Step all;
     uint64_t before = measured();
     {

@@ -261,7 +261,7 @@ void DocumentFetcher::Parts::add(uint32_t doc, v1::FetchedDocument& out) {
   doc -= context.snapshot.base_of(segment);
   const SegmentReader& reader = context.snapshot.segment(segment);
   StoredDocument stored;
-  step("FetchStoredFieldsPhase", true, [&] {
+  step("stored_fields", true, [&] {
     stored = reader.document(doc, spec.source() || highlights.needs_source() || source_fields.needs_source() ||
                                       stored_fields.needs_source());
   });
@@ -281,15 +281,15 @@ void DocumentFetcher::Parts::add(uint32_t doc, v1::FetchedDocument& out) {
       stored.stored_fields = nested->with_path(nested->read(stored.stored_fields, out));
   }
   stored_fields.add(stored.stored_fields.empty() ? stored.source : stored.stored_fields, out);
-  step("FetchDocValuesPhase", !spec.docvalue_fields().empty(), [&] { fields.add(reader, doc, out); });
-  step("ScriptFieldsPhase", !scripts.empty(), [&] { add_script_fields(segment, doc, out); });
-  step("FetchFieldsPhase", !spec.fields().empty(), [&] { source_fields.add(stored.source, out); });
-  step("HighlightPhase", spec.has_highlight(), [&] { highlights.add(stored, out); });
-  step("MatchedQueriesPhase", !named.empty(), [&] { named.add(segment, doc, out); });
-  step("ExplainPhase", spec.explain(), [&] { explainer.add(segment, doc, out); });
+  step("docvalue_fields", !spec.docvalue_fields().empty(), [&] { fields.add(reader, doc, out); });
+  step("script_fields", !scripts.empty(), [&] { add_script_fields(segment, doc, out); });
+  step("fields", !spec.fields().empty(), [&] { source_fields.add(stored.source, out); });
+  step("highlight", spec.has_highlight(), [&] { highlights.add(stored, out); });
+  step("matched_queries", !named.empty(), [&] { named.add(segment, doc, out); });
+  step("explain", spec.explain(), [&] { explainer.add(segment, doc, out); });
   percolated.add(reader, doc, out);
   if (!spec.source()) return;
-  step("FetchSourcePhase", true, [&] {
+  step("source", true, [&] {
     std::string& source = nested ? object : stored.source;
     if (spec.has_source_filter() && !source.empty())
       source = filter_source(source, spec.source_filter(), nested ? context.nested->path : "");
@@ -314,7 +314,7 @@ void DocumentFetcher::fetch(std::span<const uint32_t> docs, size_t max_bytes,
   size_t bytes = 0;
   for (size_t i = 0; i < docs.size() && bytes < max_bytes; ++i) {
     if (i % kGroup == 0) {
-      parts_->step("InnerHitsPhase", !parts_->inner_hits.empty(), [&] {
+      parts_->step("inner_hits", !parts_->inner_hits.empty(), [&] {
         for (const auto& hits : parts_->inner_hits) {
           if (hits != nullptr) hits->find(docs.subspan(i, std::min(kGroup, docs.size() - i)));
         }
@@ -335,7 +335,7 @@ void fetch_documents(const QueryContext& context, const v1::FetchSpec& spec, std
   if (!spec.profile()) return DocumentFetcher(context, spec).fetch(docs, kMaxFetchedBytes, *out.mutable_documents());
   v1::ProfiledPart& profile = *out.mutable_profile();
   profile.set_description("fetch");
-  for (const char* step : {"build_sub_phase_processors", "load_documents"}) profile.add_steps()->set_name(step);
+  for (const char* step : {"prepare", "load_documents"}) profile.add_steps()->set_name(step);
   std::optional<DocumentFetcher> fetcher;
   {
     StepTimer timer(*profile.mutable_steps(0));

@@ -155,11 +155,11 @@ void search(const Snapshot& snapshot, std::string_view bytes, uint32_t ordinal, 
   reporting_query_errors([&] {
     if (request.hybrid_depth() > 0) {
       auto run = [&] { search_hybrid(context, request, ordinal, response); };
-      return profiler ? profiler->run(run) : run();
+      return profiler ? profiler->run("hybrid", run) : run();
     }
     ShardSearcher searcher(context, request, ordinal);
     if (profiler)
-      profiler->run([&] { searcher.run(response); });
+      profiler->run(searcher.collector_name(), [&] { searcher.run(response); });
     else
       searcher.run(response);
   });

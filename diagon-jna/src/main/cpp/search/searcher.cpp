@@ -122,6 +122,11 @@ void ShardSearcher::run(v1::ShardSearchResponse& response) {
   write_response(response);
 }
 
+const char* ShardSearcher::collector_name() const noexcept {
+  if (request_.size() == 0) return "count";
+  return groups_ != nullptr ? "collapse" : by_score() ? "top_scores" : "top_fields";
+}
+
 ShardSearcher::CollectMode ShardSearcher::choose_mode() const {
   if (aggregating_ != nullptr || !all_matches_are_hits()) return CollectMode::kAll;
   if (request_.size() == 0) return CollectMode::kCountOnly;

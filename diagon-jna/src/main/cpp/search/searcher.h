@@ -22,6 +22,8 @@ class ShardSearcher {
   ShardSearcher(const QueryContext& context, const v1::ShardSearchRequest& request, uint32_t shard_ordinal);
 
   void run(v1::ShardSearchResponse& response);
+  // How the hits are kept, for profiles.
+  const char* collector_name() const noexcept;
 
  private:
   // Which matches are collected: none, because only the count is needed; only those that may be among the top hits by

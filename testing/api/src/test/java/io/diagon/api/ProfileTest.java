@@ -6,6 +6,7 @@ import java.util.List;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
@@ -46,8 +47,8 @@ class ProfileTest extends SharedClusterTest {
         JsonNode shard = search(1, true).at("/profile/shards/0");
         assertThat(shard.get("id").asString()).matches("\\[.+]\\[profiled1]\\[0]");
         JsonNode query = shard.at("/searches/0/query/0");
-        assertThat(query.get("type").asString()).isEqualTo("BoolQuery");
-        assertThat(values(query.get("children"), "type")).containsExactlyInAnyOrder("MatchQuery", "RangeQuery");
+        assertThat(query.get("type").asString()).isEqualTo("bool");
+        assertThat(values(query.get("children"), "type")).containsExactlyInAnyOrder("match", "range");
         assertThat(values(query.get("children"), "description")).containsExactlyInAnyOrder("t:quick fox", "n:[1 TO *]");
         JsonNode breakdown = query.get("breakdown");
         assertThat(breakdown.get("create_weight_count").asInt()).isEqualTo(1);
@@ -55,12 +56,28 @@ class ProfileTest extends SharedClusterTest {
 
         JsonNode aggregations = shard.get("aggregations");
         assertThat(values(aggregations, "type"))
-                .containsExactly("GlobalOrdinalsStringTermsAggregator", "CardinalityAggregator");
+                .containsExactly("terms", "cardinality");
         JsonNode terms = aggregations.get(0);
         assertThat(terms.at("/breakdown/collect_count").asInt()).isEqualTo(2);
+        assertThat(terms.get("breakdown").propertyNames())
+                .filteredOn(name -> !name.endsWith("_count"))
+                .containsExactly("initialize", "build_leaf_collector", "collect", "build_aggregation");
         assertThat(terms.at("/debug/total_buckets").asInt()).isEqualTo(2);
-        assertThat(terms.at("/children/0/type").asString()).isEqualTo("MaxAggregator");
+        assertThat(terms.at("/children/0/type").asString()).isEqualTo("max");
         assertThat(terms.at("/children/0/breakdown/collect_count").asInt()).isEqualTo(2);
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+        "size": 0                  | count
+        "size": 1                  | top_scores
+        "sort": "n"                | top_fields
+        "collapse": {"field": "k"} | collapse""", quoteCharacter = '`')
+    void namesTheCollectorThatRan(String member, String collector) throws Exception {
+        JsonNode response = JsonMapper.shared()
+                .readTree(send("POST", "/profiled1/_search", "{\"profile\": true, " + member + "}"));
+        assertThat(values(response.at("/profile/shards/0/searches/0/collector"), "name"))
+                .containsExactly(collector);
     }
 
     @Test
@@ -70,8 +87,8 @@ class ProfileTest extends SharedClusterTest {
                 {"profile": true, "aggs": {"f": {"filter": {"term": {"k": "a"}}, "aggs": {"most": {"max": {"field": "n"}}}}}}"""))
                 .at("/profile/shards/0");
         assertThat(values(shard.at("/searches/0/query"), "type"))
-                .containsExactlyInAnyOrder("MatchAllQuery", "TermQuery");
-        assertThat(values(shard.at("/aggregations/0/children"), "type")).containsExactly("MaxAggregator");
+                .containsExactlyInAnyOrder("match_all", "term");
+        assertThat(values(shard.at("/aggregations/0/children"), "type")).containsExactly("max");
     }
 
     @ParameterizedTest
@@ -86,7 +103,7 @@ class ProfileTest extends SharedClusterTest {
                 .map(step -> step.get("type").asString())
                 .distinct()
                 .toList();
-        assertThat(steps).containsExactlyInAnyOrder("FetchStoredFieldsPhase", "HighlightPhase", "FetchSourcePhase");
+        assertThat(steps).containsExactlyInAnyOrder("stored_fields", "highlight", "source");
     }
 
     @ParameterizedTest

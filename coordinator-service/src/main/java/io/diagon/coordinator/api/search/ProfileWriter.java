@@ -7,14 +7,12 @@ import io.diagon.protocol.common.ShardId;
 import io.diagon.protocol.query.Query;
 import io.diagon.protocol.search.Profile;
 import io.diagon.protocol.search.ProfiledPart;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 import java.util.function.Function;
-import java.util.stream.Collectors;
 import tools.jackson.core.JsonGenerator;
 
-/** Writes where the shards of a search spent their time. */
+/** Writes where the shards of a search spent their time. Types are the kinds of the engine's messages. */
 final class ProfileWriter {
     private final JsonGenerator json;
 
@@ -40,12 +38,11 @@ final class ProfileWriter {
         json.writeArrayPropertyStart("searches");
         json.writeStartObject();
         writeParts("query", profile.getQueriesList(), ProfileWriter::queryType);
-        json.writeNumberProperty("rewrite_time", 0); // part of create_weight
         json.writeArrayPropertyStart("collector");
         json.writeStartObject();
-        boolean hits = queried.response().getTopHits().getDocsCount() > 0;
-        json.writeStringProperty("name", hits ? "TopHitsCollector" : "TotalHitCountCollector");
-        json.writeStringProperty("reason", hits ? "search_top_hits" : "search_count");
+        String collector = profile.getCollector();
+        json.writeStringProperty("name", collector);
+        json.writeStringProperty("reason", collector.equals("count") ? "search_count" : "search_top_hits");
         json.writeNumberProperty("time_in_nanos", profile.getCollectNanos());
         json.writeEndObject();
         json.writeEndArray();
@@ -73,9 +70,9 @@ final class ProfileWriter {
                 json.writeNumberProperty(step.getName() + "_count", step.getCount());
             }
             json.writeEndObject();
-            if (part.getDetailsCount() > 0) {
+            if (part.getBuckets() > 0) {
                 json.writeObjectPropertyStart("debug");
-                part.getDetailsList().forEach(this::writeDetail);
+                json.writeNumberProperty("total_buckets", part.getBuckets());
                 json.writeEndObject();
             }
             if (part.getChildrenCount() > 0) {
@@ -86,35 +83,11 @@ final class ProfileWriter {
         json.writeEndArray();
     }
 
-    private void writeDetail(ProfiledPart.Detail detail) {
-        if (detail.hasText()) {
-            json.writeStringProperty(detail.getName(), detail.getText());
-        } else {
-            json.writeNumberProperty(detail.getName(), detail.getNumber());
-        }
-    }
-
     private static String queryType(ProfiledPart part) {
-        return capitalized(Query.KindCase.forNumber(part.getKind())) + "Query";
+        return Query.KindCase.forNumber(part.getKind()).name().toLowerCase(Locale.ROOT);
     }
 
-    /** OpenSearch's names, which depend on the values where two of its aggregators share a kind. */
     private static String aggregationType(ProfiledPart part) {
-        Aggregation.KindCase kind = Aggregation.KindCase.forNumber(part.getKind());
-        boolean strings = part.getDetailsList().stream()
-                .anyMatch(detail -> detail.getText().equals("terms"));
-        String name =
-                switch (kind) {
-                    case TERMS -> strings ? "GlobalOrdinalsStringTerms" : "NumericTerms";
-                    case HISTOGRAM -> "NumericHistogram";
-                    default -> capitalized(kind);
-                };
-        return name + "Aggregator";
-    }
-
-    private static String capitalized(Enum<?> kind) {
-        return Arrays.stream(kind.name().split("_"))
-                .map(word -> word.charAt(0) + word.substring(1).toLowerCase(Locale.ROOT))
-                .collect(Collectors.joining());
+        return Aggregation.KindCase.forNumber(part.getKind()).name().toLowerCase(Locale.ROOT);
     }
 }

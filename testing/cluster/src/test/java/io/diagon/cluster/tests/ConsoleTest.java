@@ -276,8 +276,8 @@ class ConsoleTest {
             browser.control(Keys.ENTER);
             browser.await(".response .badge", badges -> badges.equals(List.of("200", "200", "400")));
             assertThat(browser.texts(".flame button"))
-                    .anyMatch(bar -> bar.startsWith("BoolQuery"))
-                    .anyMatch(bar -> bar.startsWith("MatchQuery"));
+                    .anyMatch(bar -> bar.startsWith("bool"))
+                    .anyMatch(bar -> bar.startsWith("match"));
             browser.await(".cm-lintRange-error", marks -> marks.equals(List.of("\"matc\"")));
             assertThat(browser.takeErrors()).singleElement().asString().contains("400");
             assertThat(rest.get("/films/_doc/1").get("_version").asInt()).isEqualTo(1);
