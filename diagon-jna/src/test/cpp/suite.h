@@ -5,7 +5,8 @@
 
 namespace diagon {
 
-// The seed of a random test. It is `fixed`, unless the environment has the number DIAGON_SEED.
+// The seed of a random test. It is `fixed`, unless the environment has the number DIAGON_SEED. Tests of
+// statistical bounds, such as recall, do not use it, because some seeds exceed any tight bound.
 inline unsigned test_seed(unsigned fixed = 1) {
   const char* text = std::getenv("DIAGON_SEED");
   const unsigned long long drawn = text == nullptr ? 0 : std::strtoull(text, nullptr, 10);

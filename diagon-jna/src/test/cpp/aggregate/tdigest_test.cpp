@@ -6,14 +6,12 @@
 #include <cmath>
 #include <random>
 
-#include "suite.h"
-
 namespace diagon {
 namespace {
 
 // A single digest is off by a few per cent at the tails. The errors of many digests must average out.
 TEST(TDigestTest, ErrorsAtTheTailsAverageOut) {
-  std::mt19937_64 random(test_seed(42));
+  std::mt19937_64 random(42);
   std::uniform_real_distribution<double> uniform(0, 1);
   constexpr int kDigests = 20;
   double low = 0, high = 0, middle = 0;
@@ -35,7 +33,7 @@ TEST(TDigestTest, SortedAndUnsortedValuesAgree) {
   for (int i = 0; i < 200'000; ++i) values.push_back(i / 2 * 0.5);
   for (size_t from = 0; from < values.size(); from += 50'000)
     ordered.add_ascending(std::span(values).subspan(from, 50'000));
-  std::shuffle(values.begin(), values.end(), std::mt19937_64(test_seed(42)));
+  std::shuffle(values.begin(), values.end(), std::mt19937_64(42));
   for (double value : values) drawn.add(value);
   for (double q : {0.0, 0.001, 0.01, 0.25, 0.5, 0.75, 0.99, 0.999, 1.0}) {
     EXPECT_NEAR(ordered.quantile(q), q * 50'000, 10 + 600 * std::min(q, 1 - q)) << q;

@@ -103,16 +103,17 @@ TEST(ShapeTest, RelationsAreThoseOfAllPoints) {
     double west = random() % 20, south = random() % 20;
     return box(west, south, west + 1 + random() % 12, south + 1 + random() % 12);
   };
-  for (int round = 0; round < 2000; ++round) {
+  for (int round = 0; round < test_volume(500, 2000); ++round) {
     LineString one = draw(), other = draw();
     // Between the lines of the other grid, so that borders do not touch.
     for (Vertex& v : other) v.x += 0.5, v.y += 0.5;
     StoredShape shape = stored(polygon({one}));
     Region region(parts_of_query(polygon({other}))[0]);
+    const EdgeTree first_edges({one}), second_edges({other});
     int both = 0, first = 0, second = 0;
     for (double x = 0.25; x < 34; x += 0.5) {
       for (double y = 0.25; y < 34; y += 0.5) {
-        bool a = EdgeTree({one}).encloses({x, y}), b = EdgeTree({other}).encloses({x, y});
+        bool a = first_edges.encloses({x, y}), b = second_edges.encloses({x, y});
         both += a && b;
         first += a;
         second += b;

@@ -227,17 +227,20 @@ class PruningTest : public ::testing::Test {
 };
 
 TEST_F(PruningTest, TopHitsAreThoseOfASearchWithoutPruning) {
-  for (int round = 0; round < 200; ++round) {
+  for (int round = 0; round < test_volume(100, 200); ++round) {
     v1::ShardSearchRequest request;
     *request.mutable_query() = any();
     SCOPED_TRACE("round " + std::to_string(round));
-    uint64_t matching = 0;
-    for (int i = 0; i < kDocs; ++i)
-      matching += deleted_.count(i) == 0 && matches(request.query(), documents_[static_cast<size_t>(i)]) ? 1 : 0;
     request.set_size(kDocs);
     request.set_track_total_hits_up_to(UINT64_MAX);
     v1::ShardSearchResponse all = fixture_.search(request);
-    ASSERT_EQ(all.top_hits().total_hits(), matching);
+    const uint64_t matching = all.top_hits().total_hits();
+    if (round % test_volume(10, 1) == 0) {  // the model takes much longer than the searches
+      uint64_t expected = 0;
+      for (int i = 0; i < kDocs; ++i)
+        expected += deleted_.count(i) == 0 && matches(request.query(), documents_[static_cast<size_t>(i)]) ? 1 : 0;
+      ASSERT_EQ(matching, expected);
+    }
     ASSERT_EQ(static_cast<uint64_t>(all.top_hits().docs_size()), matching);
     for (uint32_t size : {1u, 10u, 100u}) {
       request.set_size(size);
@@ -265,7 +268,7 @@ TEST_F(PruningTest, TopHitsAreThoseOfASearchWithoutPruning) {
 
 // Covers candidates found by bit sets, in postings lists, and among the documents of another clause.
 TEST_F(PruningTest, PhraseScoresGrowWithTheFrequency) {
-  for (int round = 0; round < 30; ++round) {
+  for (int round = 0; round < test_volume(10, 30); ++round) {
     std::vector<std::string> wanted;
     for (int i = 2 + pick(2); i > 0; --i) wanted.push_back("w" + std::to_string(pick(round % 2 == 0 ? 4 : kWords)));
     SCOPED_TRACE(wanted[0] + " " + wanted[1] + (wanted.size() > 2 ? " " + wanted[2] : ""));

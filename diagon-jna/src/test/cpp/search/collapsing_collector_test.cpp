@@ -32,7 +32,7 @@ class CollapseTest : public ::testing::Test {
 
 TEST_F(CollapseTest, KeepsTheBestHitOfEachGroup) {
   add_documents(1500);
-  for (int i = 0; i < 300; ++i) {
+  for (int i = 0; i < test_volume(100, 300); ++i) {
     v1::ShardSearchRequest request;
     request.set_track_total_hits_up_to(random_() % 2 == 0 ? UINT64_MAX : 0);
     for (const char* field : {"number", "price"}) {

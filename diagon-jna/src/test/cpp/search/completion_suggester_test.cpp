@@ -82,7 +82,7 @@ TEST_F(SuggesterTest, FindsEveryInputThatBeginsWithinTheEdits) {
   while (words.size() < 300) words.insert(word(1 + random() % 8));
   for (const std::string& each : words) fixture.index(each, R"({"name":")" + each + R"("})");
   fixture.shard().refresh();
-  for (int round = 0; round < 200; ++round) {
+  for (int round = 0; round < test_volume(80, 200); ++round) {
     v1::ShardSearchRequest request;
     auto& suggester = *request.add_suggesters();
     suggester.set_field("name");

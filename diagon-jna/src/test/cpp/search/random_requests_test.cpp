@@ -17,7 +17,7 @@ namespace {
 TEST(RandomRequestsTest, EveryRequestGetsAResponseOrARequestError) {
   unsigned first = test_seed();
   auto shards = fuzz::every_shard();
-  for (unsigned round = 0; round < 20000; ++round) {
+  for (unsigned round = 0; round < test_volume(5000u, 20000u); ++round) {
     unsigned seed = first + round;
     SCOPED_TRACE("seed " + std::to_string(seed));
     fuzz::RequestGenerator generator(seed);

@@ -278,7 +278,7 @@ class Model {
 
 TEST(SearchModelTest, RandomQueriesAgreeWithTheModel) {
   Model model(test_seed());
-  for (int round = 0; round < 400; ++round) {
+  for (int round = 0; round < test_volume(150, 400); ++round) {
     v1::ShardSearchRequest request;
     *request.mutable_query() = model.query(2);
     SCOPED_TRACE("round " + std::to_string(round));

@@ -12,6 +12,7 @@
 #include "shard/commit.h"
 #include "shard/shard.h"
 #include "store/temporary_directory.h"
+#include "suite.h"
 
 namespace diagon {
 namespace {
@@ -199,7 +200,8 @@ class Reading {
   std::shared_ptr<const Schema> schema_;
 };
 
-// Changes each byte of a segment and corrects the checksum, so that only the content is wrong.
+// Changes each byte of a segment and corrects the checksum, so that only the content is wrong. The short suite changes
+// every fifth byte.
 void read_flipped(int documents, std::string (*source_of)(int)) {
   TemporaryDirectory directory;
   Shard shard(directory.path(), damaged_config());
@@ -208,12 +210,13 @@ void read_flipped(int documents, std::string (*source_of)(int)) {
   Reading reading(shard.schema());
   ASSERT_TRUE(reading.read(whole));
   int refused = 0;
-  for (size_t at = 0; at < whole.size() - 32; ++at) {
+  const size_t step = test_volume(5, 1);
+  for (size_t at = test_seed() % step; at < whole.size() - 32; at += step) {
     std::string damaged = whole;
     damaged[at] = static_cast<char>(damaged[at] ^ (at % 3 == 0 ? 0xFF : 1 << (at % 8)));
     if (!reading.read(damaged)) ++refused;
   }
-  testing::Test::RecordProperty("flips", static_cast<int>(whole.size()) - 32);
+  testing::Test::RecordProperty("flips", static_cast<int>((whole.size() - 32) / step));
   testing::Test::RecordProperty("refused", refused);
   EXPECT_GT(refused, 0);
 }

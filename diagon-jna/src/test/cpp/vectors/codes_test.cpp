@@ -3,7 +3,6 @@
 #include <numeric>
 #include <random>
 
-#include "suite.h"
 #include "vectors/quantizer.h"
 
 namespace diagon {
@@ -24,7 +23,7 @@ TEST(CodesTest, TheRotationKeepsLengthsAndSpreadsASingleValue) {
 }
 
 TEST(CodesTest, VectorInstructionsGiveTheSameProducts) {
-  std::mt19937 random(test_seed(1));
+  std::mt19937 random(1);
   for (uint32_t dimension : {64, 384, 16'000}) {
     std::string bytes(size_t{20} * (dimension / 2 + 8), '\xFF');
     std::generate(bytes.begin() + dimension, bytes.end(), std::ref(random));
@@ -44,7 +43,7 @@ TEST(CodesTest, VectorInstructionsGiveTheSameProducts) {
 
 // Exact searches rely on it. Sparse vectors and few dimensions are the hard cases for the rotation.
 TEST(CodesTest, EstimatesAreWithinTheirError) {
-  std::mt19937 random(test_seed(2));
+  std::mt19937 random(2);
   std::normal_distribution<float> normal;
   for (uint32_t dimension : {1, 2, 3, 10, 64, 100, 384, 1000}) {
     for (uint32_t sparseness : {1, 30}) {

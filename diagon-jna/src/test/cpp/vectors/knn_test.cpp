@@ -2,6 +2,7 @@
 
 #include <cstring>
 
+#include "suite.h"
 #include "vectors/vector_fixture.h"
 
 namespace diagon {
@@ -150,11 +151,11 @@ TEST(KnnTest, ExtremeValuesDoNotHideOtherVectors) {
   }
 }
 
-TEST(KnnTest, RecallAfterFiftyRoundsOfUpdatesDeletesAndMergesIsThatOfANewIndex) {
+TEST(KnnTest, RecallAfterRoundsOfUpdatesDeletesAndMergesIsThatOfANewIndex) {
   VectorShard shard(16), fresh(16);
   shard.fill(0, 6000);
   uint32_t next = 6000;
-  for (int round = 0; round < 50; ++round) {
+  for (int round = 0; round < test_volume(5, 50); ++round) {
     std::vector<uint32_t> ids;
     for (const auto& [id, vector] : shard.model()) ids.push_back(id);
     std::ranges::shuffle(ids, shard.random());

@@ -132,9 +132,10 @@ class VectorShard {
   // The formulas of OpenSearch, in doubles.
   double score(const Vector& a, const Vector& b) const {
     double squares = 0, sum = 0, largest = 0, product = 0, a_norm = 0, b_norm = 0, bits = 0;
-    for (size_t i = 0; i < a.size(); ++i) {
-      const double x = a[i], y = b[i];
-      squares += (x - y) * (x - y), sum += std::abs(x - y), largest = std::max(largest, std::abs(x - y));
+    // Without calls, which are slow in a build without optimization.
+    for (const float *left = a.data(), *right = b.data(), *end = left + a.size(); left != end; ++left, ++right) {
+      const double x = *left, y = *right, gap = x > y ? x - y : y - x;
+      squares += gap * gap, sum += gap, largest = gap > largest ? gap : largest;
       product += x * y, a_norm += x * x, b_norm += y * y;
       if (space_ == v1::HAMMING) bits += std::popcount(static_cast<uint8_t>(static_cast<int>(x) ^ static_cast<int>(y)));
     }
@@ -157,8 +158,8 @@ class VectorShard {
     return scores;
   }
   // The share of the ten best scores that searches reach. The queries are the same in each call.
-  double recall(uint32_t ef_search, uint32_t max_n = 100, int queries = 100) {
-    const std::mt19937 outer = std::exchange(random_, std::mt19937(test_seed(7)));
+  double recall(uint32_t ef_search, uint32_t max_n = 100, int queries = test_volume(40, 100)) {
+    const std::mt19937 outer = std::exchange(random_, std::mt19937(7));
     double found = 0;
     for (int i = 0; i < queries; ++i) {
       const Vector vector = random_vector();
@@ -183,7 +184,7 @@ class VectorShard {
   std::unique_ptr<Shard> shard_;
   v1::WriteBatch batch_;
   std::map<uint32_t, Vector> model_;
-  std::mt19937 random_{test_seed(42)};
+  std::mt19937 random_{42};
 };
 
 }  // namespace diagon

@@ -80,7 +80,7 @@ TEST(FuzzyTermsEnumTest, FindsTheTermsWithinTheEditDistance) {
   };
   std::set<std::string> terms;
   while (terms.size() < 3000) terms.insert(word());
-  for (int round = 0; round < 200; ++round) {
+  for (int round = 0; round < test_volume(80, 200); ++round) {
     std::string wanted = word();
     bool transpositions = round % 2 == 0;
     uint32_t limit = 1 + random() % 2;

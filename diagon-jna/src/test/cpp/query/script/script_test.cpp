@@ -74,7 +74,7 @@ class ScriptTest : public ::testing::Test {
 };
 
 TEST_F(ScriptTest, ScriptsMatchAndScoreLikeRangesInAnyQuery) {
-  for (uint32_t seed = 0; seed < 1500; ++seed) {
+  for (uint32_t seed = 0; seed < test_volume(500u, 1500u); ++seed) {
     auto hits = [&](bool scripts) {
       std::mt19937 random(test_seed(seed));
       v1::ShardSearchRequest request;
