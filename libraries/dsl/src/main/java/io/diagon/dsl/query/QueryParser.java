@@ -16,7 +16,7 @@ import java.util.TreeSet;
 
 /** Parses a query: an object whose only key is the query type. A new query type starts here. It also needs a
  * message in query.proto, its scorer in the engine's query/compiler.cpp and the in-memory engine's QueryCompiler, and, if it has sub-queries,
- * search/fetcher.cpp and search/highlight/field_highlighter.cpp. */
+ * a case in query/children.h. */
 public final class QueryParser {
     /** Parses the object under the name of a query type. */
     @FunctionalInterface
