@@ -107,9 +107,10 @@ TEST(DamagedFilesTest, AnyFlippedByteAndAnyTruncationIsCorrupt) {
   for (const auto& entry : std::filesystem::directory_iterator(directory.path())) files.push_back(entry.path());
   ASSERT_EQ(files.size(), 4u) << "commit, two segments and the live documents of one";
   int flips = 0, cuts = 0;
+  const size_t step = test_volume(5, 1);
   for (const auto& path : files) {
     const std::string whole = contents(path);
-    for (size_t at = 0; at < whole.size(); ++at) {
+    for (size_t at = test_seed() % step; at < whole.size(); at += step) {
       for (int bits : {1 << (at % 8), 0xFF}) {
         std::string damaged = whole;
         damaged[at] = static_cast<char>(damaged[at] ^ bits);

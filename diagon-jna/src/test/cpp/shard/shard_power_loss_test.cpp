@@ -56,7 +56,6 @@ void expect_committed(const RecordedDisk& disk, const std::vector<Committed>& co
 
 class ShardPowerLossTest : public ::testing::Test {
  protected:
-  static constexpr int kCuts = 100;
   std::mt19937 random_{test_seed()};
   TemporaryDirectory directory_;
   Documents model_;
@@ -69,7 +68,8 @@ class ShardPowerLossTest : public ::testing::Test {
   }
 
   void expect_nothing_lost(const RecordedDisk& disk) {
-    for (int i = 0; i < kCuts; ++i) expect_committed(disk, commits_, random_() % (disk.calls() + 1), random_);
+    for (int i = 0; i < test_volume(30, 100); ++i)
+      expect_committed(disk, commits_, random_() % (disk.calls() + 1), random_);
   }
 };
 
