@@ -89,6 +89,9 @@ add_batch(sources shard mapping/*.cpp segment/*.cpp shard/*.cpp)
 add_batch(sources query query/*.cpp)
 add_batch(sources aggregate aggregate/*.cpp)
 add_batch(sources search search/*.cpp)
+# By default, gcc stops inlining when a batch has grown by 40 %. That costs aggregations up to 2 % more instructions.
+set_source_files_properties(${CMAKE_CURRENT_BINARY_DIR}/CMakeFiles/diagon_objects.dir/Unity/unity_aggregate_cxx.cxx
+                            PROPERTIES COMPILE_OPTIONS $<$<CXX_COMPILER_ID:GNU>:--param=inline-unit-growth=100>)
 
 # All objects, for the shared library and for the tests, which call functions behind the C ABI.
 add_library(diagon_objects OBJECT ${sources})
