@@ -61,7 +61,7 @@ class ProfileTest extends SharedClusterTest {
         assertThat(terms.at("/breakdown/collect_count").asInt()).isEqualTo(2);
         assertThat(terms.get("breakdown").propertyNames())
                 .filteredOn(name -> !name.endsWith("_count"))
-                .containsExactly("initialize", "build_leaf_collector", "collect", "build_aggregation");
+                .containsExactly("initialize", "build_leaf_collector", "collect", "build_aggregation", "reduce");
         assertThat(terms.at("/debug/total_buckets").asInt()).isEqualTo(2);
         assertThat(terms.at("/children/0/type").asString()).isEqualTo("max");
         assertThat(terms.at("/children/0/breakdown/collect_count").asInt()).isEqualTo(2);

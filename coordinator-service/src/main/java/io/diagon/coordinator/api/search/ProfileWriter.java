@@ -37,7 +37,8 @@ final class ProfileWriter {
                 "id", "[%s][%s][%d]".formatted(queried.node().getId(), id.getIndexName(), id.getNumber()));
         json.writeArrayPropertyStart("searches");
         json.writeStartObject();
-        writeParts("query", profile.getQueriesList(), ProfileWriter::queryType);
+        writeParts("query", profile.getQueriesList(), ProfileWriter::queryType, false);
+        json.writeNumberProperty("rewrite_time", 0); // part of create_weight; typed clients require the field
         json.writeArrayPropertyStart("collector");
         json.writeStartObject();
         String collector = profile.getCollector();
@@ -48,12 +49,12 @@ final class ProfileWriter {
         json.writeEndArray();
         json.writeEndObject();
         json.writeEndArray();
-        writeParts("aggregations", profile.getAggregationsList(), ProfileWriter::aggregationType);
-        writeParts("fetch", shard.fetched(), ProfiledPart::getDescription);
+        writeParts("aggregations", profile.getAggregationsList(), ProfileWriter::aggregationType, true);
+        writeParts("fetch", shard.fetched(), ProfiledPart::getDescription, false);
         json.writeEndObject();
     }
 
-    private void writeParts(String name, List<ProfiledPart> parts, Function<ProfiledPart, String> type) {
+    private void writeParts(String name, List<ProfiledPart> parts, Function<ProfiledPart, String> type, boolean isAggregation) {
         json.writeArrayPropertyStart(name);
         for (ProfiledPart part : parts) {
             json.writeStartObject();
@@ -69,6 +70,10 @@ final class ProfileWriter {
                 json.writeNumberProperty(step.getName(), step.getNanos());
                 json.writeNumberProperty(step.getName() + "_count", step.getCount());
             }
+            if (isAggregation) {
+                // No shard reduces, as in OpenSearch. Typed clients require the fields.
+                json.writeNumberProperty("reduce", 0).writeNumberProperty("reduce_count", 0);
+            }
             json.writeEndObject();
             if (part.getBuckets() > 0) {
                 json.writeObjectPropertyStart("debug");
@@ -76,7 +81,7 @@ final class ProfileWriter {
                 json.writeEndObject();
             }
             if (part.getChildrenCount() > 0) {
-                writeParts("children", part.getChildrenList(), type);
+                writeParts("children", part.getChildrenList(), type, isAggregation);
             }
             json.writeEndObject();
         }
