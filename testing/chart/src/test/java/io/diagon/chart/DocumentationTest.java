@@ -80,6 +80,7 @@ class DocumentationTest {
                 .as("files that %s names and that do not exist", document)
                 .isEmpty();
         assertThat(words.stream()
+                        .filter(word -> !isFile(word))
                         .flatMap(word -> matches(Pattern.compile("^" + CLASS.pattern() + "$"), word))
                         .map(found -> found.group(1))
                         .filter(name -> !CLASSES.contains(name)))
