@@ -78,6 +78,8 @@
     <!-- Allows -Dtest=... in a build of several modules, of which only one has the test -->
     <surefire.failIfNoSpecifiedTests>false</surefire.failIfNoSpecifiedTests>
     <skipTests>false</skipTests>
+    <!-- How many classes run at a time in modules whose tests mostly wait for nodes -->
+    <waiting.forks>2</waiting.forks>
     <!-- make test-full excludes no tag -->
     <excludedGroups>full</excludedGroups>
     <!-- Whether no other module uses the tests of this module -->

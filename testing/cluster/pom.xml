@@ -13,8 +13,6 @@
 
   <properties>
     <banned.services>none:none</banned.services>
-    <!-- These tests mostly wait for nodes, so two classes run at a time -->
-    <cluster.forks>2</cluster.forks>
   </properties>
 
   <dependencies>
@@ -92,7 +90,7 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
-          <forkCount>${cluster.forks}</forkCount>
+          <forkCount>${waiting.forks}</forkCount>
           <environmentVariables>
             <!-- The tests remove their containers themselves, so the image of Ryuk is not needed. -->
             <TESTCONTAINERS_RYUK_DISABLED>true</TESTCONTAINERS_RYUK_DISABLED>

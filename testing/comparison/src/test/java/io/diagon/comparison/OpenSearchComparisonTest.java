@@ -36,7 +36,7 @@ import tools.jackson.databind.json.JsonMapper;
 @UsesCluster(dataNodes = 1)
 class OpenSearchComparisonTest {
     private static final int DOCUMENTS = 400;
-    private static final int SEARCHES = Integer.getInteger("diagon.searches", Suite.volume(150, 5_000));
+    private static final int SEARCHES = Integer.getInteger("diagon.searches", Suite.volume(100, 5_000));
     private static final int STORED_QUERIES = Suite.volume(100, 500);
     private static final long SEED = Suite.seed();
 

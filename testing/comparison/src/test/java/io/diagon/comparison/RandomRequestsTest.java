@@ -28,7 +28,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.MethodSource;
 import tools.jackson.core.JacksonException;
 
 /**
@@ -58,9 +58,13 @@ class RandomRequestsTest {
         }
     }
 
+    static IntStream sizes() {
+        return Suite.isFull() ? IntStream.of(1, 3) : IntStream.of(2);
+    }
+
     /** The second run adds two nodes to the cluster of the first. */
     @ParameterizedTest(name = "{0} data nodes")
-    @ValueSource(ints = {1, 3})
+    @MethodSource("sizes")
     void randomRequestsCauseNeitherServerErrorsNorCrashes(int dataNodes, LocalCluster cluster) throws Exception {
         cluster.startNodes(ENVIRONMENT, names(dataNodes));
         cluster.awaitNodes(dataNodes);

@@ -58,8 +58,13 @@ public final class LocalCluster implements AutoCloseable {
                 Directories.create(), variables, List.of("--masters", "" + masters, "--data-nodes", "" + dataNodes));
     }
 
-    public static LocalCluster startSecure(int dataNodes) {
-        return new LocalCluster(Directories.create(), SHORT_RUNS, List.of("--secure", "--data-nodes", "" + dataNodes));
+    /** @param options of {@code bin/local-cluster start} */
+    public static LocalCluster startSecure(int dataNodes, String... options) {
+        return new LocalCluster(Directories.create(), SHORT_RUNS, options(options, "--secure", "--data-nodes", "" + dataNodes));
+    }
+
+    private static List<String> options(String[] given, String... more) {
+        return Stream.concat(Stream.of(given), Stream.of(more)).toList();
     }
 
     /**
@@ -73,9 +78,7 @@ public final class LocalCluster implements AutoCloseable {
 
     /** @param checkout a built copy of this repository, whose services run */
     public static LocalCluster startForMeasurement(Path checkout, int dataNodes, String... options) {
-        List<String> all = new ArrayList<>(List.of("--data-nodes", "" + dataNodes));
-        all.addAll(List.of(options));
-        return new LocalCluster(checkout, Directories.create(), Map.of(), all);
+        return new LocalCluster(Directories.create(), Map.of(), options(options, "--data-nodes", "" + dataNodes));
     }
 
     /** Kills all nodes, and starts them again with security and with a second coordinator. */

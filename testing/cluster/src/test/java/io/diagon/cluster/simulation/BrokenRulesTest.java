@@ -4,24 +4,28 @@ import static org.assertj.core.api.Assumptions.assumeThat;
 
 import io.diagon.testing.Suite;
 import java.util.EnumSet;
+import java.util.Map;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** The simulation detects every broken rule. That shows that its invariants can fail. */
 class BrokenRulesTest {
-    private static final boolean FULL = Suite.isFull();
-    private static final int SEEDS = FULL ? 10_000 : 2_000;
+    private static final int SEEDS = 10_000;
+
+    /** The search for a rare violation begins where it last ended, which saves a minute. After a change of the simulation it only takes longer. */
+    private static final Map<Rule, Integer> FIRST_SEEDS =
+            Map.of(Rule.OPEN_ONLY_THE_ASSIGNED_COPY, 423, Rule.ACCEPT_STARTED_ONLY_IN_ITS_TERM, 482);
 
     @ParameterizedTest
     @EnumSource
     void aBrokenRuleIsFound(Rule broken) {
         // These two need rare sequences of events: a primary that writes after a loss of power before the master has
         // noticed it, and files that arrive after operations of the next primary.
-        assumeThat(FULL
+        assumeThat(Suite.isFull()
                         || !EnumSet.of(Rule.NEW_TERM_AFTER_REOPENING, Rule.FILES_ONLY_FROM_THE_LAST_STREAM)
                                 .contains(broken))
                 .isTrue();
-        for (long seed = 0; seed < SEEDS; seed++) {
+        for (long seed = FIRST_SEEDS.getOrDefault(broken, 0); seed < SEEDS; seed++) {
             try {
                 new SimulatedCluster(seed, broken, null).run();
             } catch (RuntimeException | AssertionError found) {

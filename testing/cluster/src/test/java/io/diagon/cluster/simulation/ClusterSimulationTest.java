@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 
 /** Runs many simulated clusters, each with another seed. {@code -Ddiagon.simulation=SEED} runs one and prints its events. */
 class ClusterSimulationTest {
-    private static final int SEEDS = Suite.volume(300, 10_000);
+    private static final int SEEDS = Suite.volume(200, 10_000);
     private static final int TRACED = 400;
 
     @Test

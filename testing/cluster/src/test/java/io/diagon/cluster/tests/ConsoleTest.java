@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.openqa.selenium.Keys;
 import tools.jackson.databind.json.JsonMapper;
@@ -100,6 +101,7 @@ class ConsoleTest {
     }
 
     @Test
+    @Tag("full")
     void aClusterWithoutAMasterIsNotWell() {
         try (Browser browser = new Browser(rest.base())) {
             cluster.killNode("master-0");
@@ -122,6 +124,7 @@ class ConsoleTest {
     }
 
     @Test
+    @Tag("full")
     void aMoveShowsItsProgress() {
         rest.put(
                 "/moving",

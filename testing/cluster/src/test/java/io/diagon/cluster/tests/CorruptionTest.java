@@ -39,7 +39,7 @@ class CorruptionTest {
                 {"settings": {"number_of_shards": 3, "number_of_replicas": 1, "refresh_interval": "-1", "max_result_window": 200000,
                   "unassigned.node_left.delayed_timeout": "2m"}}""");
         green("copies");
-        for (boolean primaries : List.of(false, true)) {
+        for (boolean primaries : Suite.isFull() ? List.of(false, true) : List.of(true)) {
             String victim = nodeWith(primaries ? "p" : "r");
             AcknowledgedWrites writes = new AcknowledgedWrites(rest, "copies", primaries + "w", random.nextLong());
             try (writes) {

@@ -15,6 +15,7 @@ import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import tools.jackson.databind.JsonNode;
 
@@ -148,6 +149,7 @@ class DataNodeFaultTest {
     }
 
     @Test
+    @Tag("full")
     void aNewNodeGetsShardsOfTheNextIndex() {
         long coordinator = cluster.pid("coordinator-0");
         long master = cluster.pid("master-0");

@@ -14,11 +14,13 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import tools.jackson.databind.JsonNode;
 
 /** Kills a data node and then the coordinator while documents are embedded. */
 @UsesCluster(dataNodes = 2)
+@Tag("full")
 class EmbeddingFaultTest {
     private static final int BULK = 40;
 

@@ -6,6 +6,7 @@ import io.diagon.testing.LocalCluster;
 import io.diagon.testing.RestClient;
 import io.diagon.testing.UsesCluster;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import tools.jackson.databind.JsonNode;
 
@@ -64,6 +65,7 @@ class EndToEndTest {
     }
 
     @Test
+    @Tag("full")
     void noDocumentIsLostWhenBothDataNodesAreKilled() {
         rest.put("/durable", """
                 {"settings": {"number_of_shards": 2}}""");

@@ -16,6 +16,7 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
@@ -107,6 +108,7 @@ class FullDiskTest {
     }
 
     @Test
+    @Tag("full")
     void aNodeStartsAndSearchesWithAFullDisk() throws Exception {
         rest.put("/kept", "{\"settings\": {\"number_of_shards\": 1, \"number_of_replicas\": 0}}");
         rest.get("/_cluster/health/kept?wait_for_status=green&timeout=60s");
@@ -128,6 +130,7 @@ class FullDiskTest {
     }
 
     @Test
+    @Tag("full")
     void aReplicaOnAFullDiskDoesNotBlockItsPrimary() throws Exception {
         cluster.stopNode(SMALL);
         cluster.startNodes("data-node-1");

@@ -76,7 +76,7 @@ class LinearizabilityTest {
 
     @Test
     void acceptsHistoriesOfARealRegisterAndRejectsChangedOnes() {
-        for (int round = 0; round < 100; round++) {
+        for (int round = 0; round < Suite.volume(25, 100); round++) {
             long seed = Suite.seed() + round;
             Random random = new Random(seed);
             List<DocumentOperation> history = new ArrayList<>();

@@ -17,6 +17,7 @@ import io.diagon.testing.Certificates;
 import io.diagon.testing.LocalCluster;
 import io.diagon.testing.Poll;
 import io.diagon.testing.RestClient;
+import io.diagon.testing.Suite;
 import io.grpc.CallOptions;
 import io.grpc.ChannelCredentials;
 import io.grpc.Grpc;
@@ -48,7 +49,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A cluster of several nodes that gets security after it has data: the roles of certificates, their rotation, and users that all coordinators know. */
+/** A cluster with security, which it gets after its data in the full suite: the roles of certificates, their rotation, and users that all coordinators know. */
 @TestMethodOrder(OrderAnnotation.class)
 class MutualTlsTest {
     private static final String INDEX = """
@@ -66,10 +67,14 @@ class MutualTlsTest {
 
     @BeforeAll
     static void start() throws Exception {
-        cluster = LocalCluster.start(3, 2);
+        cluster = Suite.isFull()
+                ? LocalCluster.start(3, 2)
+                : LocalCluster.startSecure(2, "--masters", "3", "--coordinators", "2");
         cluster.rest().put("/old", INDEX);
         cluster.rest().put("/old/_doc/1", "{}");
-        cluster = cluster.restartSecure();
+        if (Suite.isFull()) {
+            cluster = cluster.restartSecure();
+        }
         rest = cluster.rest();
         Certificates.issue(otherCluster);
         awaitGreen();
@@ -86,6 +91,7 @@ class MutualTlsTest {
 
     @Test
     @Order(1)
+    @Tag("full")
     void theDataOfTheInsecureClusterIsThere() {
         Poll.until(
                 "the shards are open",

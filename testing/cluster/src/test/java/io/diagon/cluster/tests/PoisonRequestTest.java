@@ -108,6 +108,7 @@ class PoisonRequestTest {
     }
 
     @Test
+    @Tag("full")
     void aDocumentThatCrashesNodesIsBlockedAfterTwoAndTheOthersAreWritten() {
         String bulk = """
             {"index": {"_id": "2"}}

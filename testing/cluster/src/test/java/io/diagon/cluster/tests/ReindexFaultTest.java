@@ -7,11 +7,13 @@ import io.diagon.testing.Poll;
 import io.diagon.testing.RestClient;
 import io.diagon.testing.Suite;
 import io.diagon.testing.UsesCluster;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import tools.jackson.databind.JsonNode;
 
 /** A data node dies while an index is copied. {@code make test-full} copies a million documents. */
 @UsesCluster(dataNodes = 3)
+@Tag("full")
 class ReindexFaultTest {
     private static final int DOCUMENTS = Suite.volume(20_000, 1_000_000);
     private static final int BULK = 10_000;

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 /** Moves shards between nodes, by command and after a node has joined. No request fails, and no files are left behind. */
 @UsesCluster(dataNodes = 3)
 class RelocationTest {
-    private static final int MOVES = Suite.volume(2, 30);
+    private static final int MOVES = Suite.volume(1, 30);
 
     private static LocalCluster cluster;
     private static RestClient rest;

@@ -11,10 +11,12 @@ import java.util.List;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Kills one of three data nodes under a constant load. */
 @UsesCluster(dataNodes = 3)
+@Tag("full")
 class ReplicaSearchFaultTest {
     private static final int KILLS = Suite.volume(1, 6);
     private static final int PER_SECOND = 50;

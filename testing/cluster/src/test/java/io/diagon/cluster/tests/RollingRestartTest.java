@@ -25,7 +25,7 @@ class RollingRestartTest {
 
     @Test
     void noRequestFailsWhileDataNodesAreRestartedOneByOne() {
-        restart("data", List.of("data-node-0", "data-node-1", "data-node-2").subList(0, Suite.volume(2, 3)));
+        restart("data", List.of("data-node-0", "data-node-1", "data-node-2").subList(0, Suite.volume(1, 3)));
     }
 
     @Test

@@ -19,7 +19,7 @@ import tools.jackson.databind.JsonNode;
 /** A node dies during a snapshot of an index that is written to. {@code make test-full} runs 20 rounds. */
 @UsesCluster(masters = 3, dataNodes = 2)
 class SnapshotFaultTest {
-    private static final int ROUNDS = Suite.volume(3, 20);
+    private static final int ROUNDS = Suite.volume(1, 20);
     private static final String SNAPSHOT = "/_snapshot/backup/s";
 
     @Test

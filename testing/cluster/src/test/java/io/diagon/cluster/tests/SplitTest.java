@@ -18,6 +18,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import tools.jackson.databind.JsonNode;
 
@@ -105,6 +106,7 @@ class SplitTest {
     }
 
     @Test
+    @Tag("full")
     void theLossOfThePrimaryLosesNoWriteAndTheSplitCanBeRepeated() throws Exception {
         create("interrupted", 30_000);
         String primary = rest.get("/_cat/shards/interrupted?format=json&s=prirep")

@@ -6,6 +6,7 @@ import com.dylibso.chicory.wabt.Wat2Wasm;
 import io.diagon.testing.LocalCluster;
 import io.diagon.testing.Poll;
 import io.diagon.testing.RestClient;
+import io.diagon.testing.Suite;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
@@ -19,6 +20,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer.OrderAnnotation;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 import tools.jackson.databind.JsonNode;
@@ -43,7 +45,7 @@ class UserCodeTest {
     static void start() {
         // After its scripts have run out of time, a node has a fifth of the call timeout to respond. 2 s are too few on
         // a busy machine.
-        cluster = LocalCluster.start(3, 2, "--diagon.search.node.call-timeout=30s", "--diagon.search.timeout=120s");
+        cluster = LocalCluster.start(Suite.volume(1, 3), 2, "--diagon.search.node.call-timeout=30s", "--diagon.search.timeout=120s");
         rest = cluster.rest();
         StringBuilder bulk = new StringBuilder();
         for (int id = 0; id < DOCUMENTS; id++) {
@@ -179,6 +181,7 @@ class UserCodeTest {
 
     @Test
     @Order(4)
+    @Tag("full")
     void functionsSurviveAFailoverTheLossOfTheLeaderAndARestart() {
         cluster.killNode(rest.send("GET", "/_cat/master?h=node", "").text().strip());
         cluster.killNode("data-node-0");
