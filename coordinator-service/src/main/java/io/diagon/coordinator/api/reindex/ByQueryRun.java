@@ -159,7 +159,10 @@ final class ByQueryRun {
         }
 
         private void scroll(SearchRequest search, Task task) {
-            ScrollPage first = services.searches().scroll(search, options.keepAliveMillis());
+            // The scroll has to outlive the pause after a page.
+            long keepAliveMillis = options.keepAliveMillis()
+                    + TimeUnit.NANOSECONDS.toMillis(nanosFor(search.body().getShard().getSize()));
+            ScrollPage first = services.searches().scroll(search, keepAliveMillis);
             SearchResponse page = first.response();
             try {
                 long left = page.hits().total();
@@ -181,7 +184,7 @@ final class ByQueryRun {
                                 .nextPage(
                                         Caller.ofTask(search.access(), memory),
                                         first.scrollId(),
-                                        options.keepAliveMillis(),
+                                        keepAliveMillis,
                                         SearchOptions.ALL_SHARDS);
                     }
                 }
@@ -284,10 +287,14 @@ final class ByQueryRun {
         }
     }
 
+    /** The time that one slice may take for this many documents at the allowed rate. */
+    private long nanosFor(int documents) {
+        return (long) (documents / (options.documentsPerSecond() / options.slices()) * TimeUnit.SECONDS.toNanos(1));
+    }
+
     private void throttle(long start, int documents, Task task) {
-        double expected = documents / (options.documentsPerSecond() / options.slices()) * TimeUnit.SECONDS.toNanos(1);
         long began = System.nanoTime();
-        pause(start + (long) expected - began, task);
+        pause(start + nanosFor(documents) - began, task);
         throttledNanos.addAndGet(System.nanoTime() - began);
     }
 

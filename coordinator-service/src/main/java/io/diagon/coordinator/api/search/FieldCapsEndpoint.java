@@ -130,7 +130,7 @@ final class FieldCapsEndpoint implements RestEndpoint {
     /** Whether the index has a document that the filter matches. */
     private boolean hasMatch(IndexMetadata index, Json filter, RestRequest request) {
         SearchResponse response = searches.search(
-                Caller.of(request.access(), request.memory(), request.body()),
+                Caller.ofTask(request.access(), request.memory()),
                 index.getName(),
                 (body, context) -> {
                     SearchBodyParser.parseQuery(filter, body, context);

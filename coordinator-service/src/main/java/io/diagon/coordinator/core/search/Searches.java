@@ -78,7 +78,12 @@ public final class Searches {
 
     /** Opens a scroll and returns its first page. */
     public ScrollPage scroll(SearchRequest search, long keepAliveMillis) {
-        return scrolls.start(asTask(search), keepAliveMillis);
+        ScrollPage first = scrolls.start(asTask(search), keepAliveMillis);
+        if (search.caller().isTask()) {
+            // The id contains the query and can be too long. An operation has to learn that before it writes.
+            contexts.decode(first.scrollId(), Kind.SCROLL);
+        }
+        return first;
     }
 
     /** @param keepAliveMillis null: the default of the cluster */
