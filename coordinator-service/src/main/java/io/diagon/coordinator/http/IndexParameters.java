@@ -14,7 +14,11 @@ public final class IndexParameters {
     private static final Parameter<List<String>> EXPAND_WILDCARDS = Parameter.list("expand_wildcards");
 
     /** For {@link #read} and {@link #resolve}. */
-    public static final ParameterSet OPTIONS = ParameterSet.of(IGNORE_UNAVAILABLE, ALLOW_NO_INDICES, EXPAND_WILDCARDS, Parameter.withoutEffect("ignore_throttled", "No index is throttled."));
+    public static final ParameterSet OPTIONS = ParameterSet.of(
+            IGNORE_UNAVAILABLE,
+            ALLOW_NO_INDICES,
+            EXPAND_WILDCARDS,
+            Parameter.withoutEffect("ignore_throttled", "No index is throttled."));
 
     /** Patterns match open indices. A pattern may match none. */
     public static final IndexOptions OPEN = new IndexOptions(false, true, true, false, false);

@@ -60,11 +60,11 @@ final class ResponseWriter {
     static void json(RestResponse.JsonResponse response, Map<String, String> parameters, OutputStream out)
             throws IOException {
         ResponseFormat format = ResponseFormat.of(parameters);
-        boolean pretty = format == ResponseFormat.JSON
-                && isOn(GlobalParameters.PRETTY, parameters);
+        boolean pretty = format == ResponseFormat.JSON && isOn(GlobalParameters.PRETTY, parameters);
         ObjectWriteContext context = pretty ? new Indented() : ObjectWriteContext.empty();
-        String paths =
-                response.body() instanceof RestResponse.ErrorBody ? "" : parameters.getOrDefault(GlobalParameters.FILTER_PATH.name(), "");
+        String paths = response.body() instanceof RestResponse.ErrorBody
+                ? ""
+                : parameters.getOrDefault(GlobalParameters.FILTER_PATH.name(), "");
         try (JsonGenerator generator = format.generator(context, out)) {
             JsonGenerator target =
                     paths.isEmpty() ? generator : PathFilter.filter(generator, List.of(paths.split(",", -1)));

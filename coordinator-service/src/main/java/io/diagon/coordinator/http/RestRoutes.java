@@ -47,33 +47,32 @@ public final class RestRoutes {
     }
 
     /** Registers a handler that never blocks. */
-    public void onNonBlocking(RestMethod method, String path, Action action, RestHandler handler, ParameterSet... parameters) {
+    public void onNonBlocking(
+            RestMethod method, String path, Action action, RestHandler handler, ParameterSet... parameters) {
         add(new RestRoute(method, path, action, handler, byName(parameters), null, true, RestApi.of(method, path)));
     }
 
     /** Registers a blocking handler that also accepts newline-delimited JSON. */
-    public void onLines(RestMethod method, String path, Action action, RestHandler handler, ParameterSet... parameters) {
+    public void onLines(
+            RestMethod method, String path, Action action, RestHandler handler, ParameterSet... parameters) {
         onContent(LINES, method, path, action, handler, parameters);
     }
 
     /** Registers a blocking handler that accepts another content type besides JSON. */
     public void onContent(
-            String contentType, RestMethod method, String path, Action action, RestHandler handler, ParameterSet... parameters) {
+            String contentType,
+            RestMethod method,
+            String path,
+            Action action,
+            RestHandler handler,
+            ParameterSet... parameters) {
         add(new RestRoute(
                 method, path, action, handler, byName(parameters), contentType, false, RestApi.of(method, path)));
     }
 
     /** Registers the refusal of an API that is not supported. It accepts any URL parameter and newline-delimited JSON. */
     public void onUnsupported(RestMethod method, String path, RestHandler handler) {
-        add(new RestRoute(
-                method,
-                path,
-                Action.UNSUPPORTED,
-                handler,
-                Map.of(),
-                LINES,
-                false,
-                RestApi.OTHER));
+        add(new RestRoute(method, path, Action.UNSUPPORTED, handler, Map.of(), LINES, false, RestApi.OTHER));
     }
 
     /** Fails if two declarations have the same name. */

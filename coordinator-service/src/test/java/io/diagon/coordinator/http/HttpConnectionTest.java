@@ -74,13 +74,9 @@ class HttpConnectionTest {
                 Action.MAIN,
                 request -> RestResponse.text(request.body().toStringUtf8()));
         routes.on(RestMethod.GET, "/long", Action.MAIN, request -> RestResponse.text("x".repeat(1 << 20)));
-        routes.on(
-                RestMethod.GET,
-                "/broken",
-                Action.MAIN,
-                request -> {
-                    throw new NoClassDefFoundError("missing");
-                });
+        routes.on(RestMethod.GET, "/broken", Action.MAIN, request -> {
+            throw new NoClassDefFoundError("missing");
+        });
         routes.onNonBlocking(RestMethod.GET, "/later", Action.MAIN, request -> later(true));
         routes.onNonBlocking(RestMethod.GET, "/trouble", Action.MAIN, request -> later(false));
         return new HttpConnections(

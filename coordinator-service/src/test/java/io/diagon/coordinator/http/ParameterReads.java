@@ -77,8 +77,7 @@ final class ParameterReads {
         if (!classes.containsKey(method.owner)) {
             try (InputStream bytes =
                     getClass().getResourceAsStream("/" + name(method.owner).replace('.', '/') + ".class")) {
-                classes.put(
-                        method.owner, ClassFile.of().parse(bytes.readAllBytes()));
+                classes.put(method.owner, ClassFile.of().parse(bytes.readAllBytes()));
             }
         }
         ClassModel owner = classes.get(method.owner);
@@ -88,7 +87,8 @@ final class ParameterReads {
                 .filter(each -> isWhole
                         ? !each.methodName().equalsString("<clinit>")
                         : each.methodName().equalsString(method.name)
-                                && (method.descriptor.isEmpty() || each.methodType().equalsString(method.descriptor)))
+                                && (method.descriptor.isEmpty()
+                                        || each.methodType().equalsString(method.descriptor)))
                 .flatMap(each -> each.code().stream())
                 .flatMap(code -> code.elementStream())
                 .toList();

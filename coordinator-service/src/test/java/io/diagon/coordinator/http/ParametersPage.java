@@ -30,11 +30,15 @@ final class ParametersPage {
 
     static String of(RestRoutes routes) {
         Map<String, List<RestRoute>> rows = new TreeMap<>();
-        GlobalParameters.ALL.parameters().forEach(parameter -> cells(parameter)
-                .ifPresent(cells -> rows.put(cells, List.of())));
+        GlobalParameters.ALL
+                .parameters()
+                .forEach(parameter -> cells(parameter).ifPresent(cells -> rows.put(cells, List.of())));
         for (RestRoute route : routes.all()) {
-            route.parameters().values().forEach(parameter -> cells(parameter)
-                    .ifPresent(cells -> rows.computeIfAbsent(cells, _ -> new ArrayList<>()).add(route)));
+            route.parameters()
+                    .values()
+                    .forEach(parameter -> cells(parameter)
+                            .ifPresent(cells -> rows.computeIfAbsent(cells, _ -> new ArrayList<>())
+                                    .add(route)));
         }
         StringBuilder page = new StringBuilder(HEAD);
         rows.forEach((cells, own) -> page.append("| %s | %s |\n".formatted(cells, own.isEmpty() ? "all" : list(own))));
@@ -47,7 +51,8 @@ final class ParametersPage {
 
     private static String list(List<RestRoute> routes) {
         Map<String, Set<RestMethod>> methods = new TreeMap<>();
-        routes.forEach(route -> methods.computeIfAbsent(route.path(), _ -> new TreeSet<>()).add(route.method()));
+        routes.forEach(route ->
+                methods.computeIfAbsent(route.path(), _ -> new TreeSet<>()).add(route.method()));
         for (String path : List.copyOf(methods.keySet())) {
             if (methods.containsKey(path) && methods.remove("/{index}" + path, methods.get(path))) {
                 methods.put("[/{index}]" + path, methods.remove(path));

@@ -17,10 +17,7 @@ import org.jspecify.annotations.Nullable;
 final class PipelineRunner {
     private final ClusterStateMessage.Builder state = ClusterStateMessage.newBuilder();
     private final IngestPipelines pipelines = new IngestPipelines(
-            () -> ClusterState.of(state.build()),
-            new Scripts(_ -> ClusterState.of(state.build())),
-            new NoModels(),
-            1);
+            () -> ClusterState.of(state.build()), new Scripts(_ -> ClusterState.of(state.build())), new NoModels(), 1);
 
     IngestPipelines pipelines() {
         return pipelines;

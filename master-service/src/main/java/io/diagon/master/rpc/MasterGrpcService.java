@@ -101,8 +101,8 @@ public final class MasterGrpcService extends MasterServiceGrpc.MasterServiceImpl
         answer(observer, () -> {
             requireLeader();
             Node node = request.getNode();
-            ClusterState state =
-                    queue.execute("node_join", before -> Membership.joined(before, node, clock.getAsLong()), COMMAND_TIMEOUT);
+            ClusterState state = queue.execute(
+                    "node_join", before -> Membership.joined(before, node, clock.getAsLong()), COMMAND_TIMEOUT);
             registry.registered(request, ClientConnections.current());
             LOG.info(
                     "node joined [{}] with id [{}] at [{}:{}]",

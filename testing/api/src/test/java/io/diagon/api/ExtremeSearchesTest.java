@@ -15,7 +15,6 @@ import tools.jackson.databind.JsonNode;
 class ExtremeSearchesTest extends SharedClusterTest {
     private static final String FOUR = "\"ranges\": [{\"to\": 1}, {\"from\": 1}, {\"to\": 2}, {\"from\": 2}]";
 
-
     @BeforeAll
     static void start() {
         rest.put("/empty", """

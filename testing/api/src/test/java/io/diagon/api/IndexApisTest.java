@@ -394,7 +394,8 @@ class IndexApisTest extends SharedClusterTest {
         for (int i = 0; i < 20_000; i++) {
             query.append(",\"%0200d\"".formatted(i));
         }
-        assertThat(rest.send("POST", "/spared/_delete_by_query", query + "]}}}").status()).isEqualTo(400);
+        assertThat(rest.send("POST", "/spared/_delete_by_query", query + "]}}}").status())
+                .isEqualTo(400);
         assertThat(rest.get("/spared/_doc/1").get("found").asBoolean()).isTrue();
     }
 }

@@ -55,8 +55,7 @@ class ProfileTest extends SharedClusterTest {
         assertThat(breakdown.get("build_scorer").asLong()).isPositive();
 
         JsonNode aggregations = shard.get("aggregations");
-        assertThat(values(aggregations, "type"))
-                .containsExactly("terms", "cardinality");
+        assertThat(values(aggregations, "type")).containsExactly("terms", "cardinality");
         JsonNode terms = aggregations.get(0);
         assertThat(terms.at("/breakdown/collect_count").asInt()).isEqualTo(2);
         assertThat(terms.get("breakdown").propertyNames())
@@ -74,8 +73,8 @@ class ProfileTest extends SharedClusterTest {
         "sort": "n"                | top_fields
         "collapse": {"field": "k"} | collapse""", quoteCharacter = '`')
     void namesTheCollectorThatRan(String member, String collector) throws Exception {
-        JsonNode response = JsonMapper.shared()
-                .readTree(send("POST", "/profiled1/_search", "{\"profile\": true, " + member + "}"));
+        JsonNode response =
+                JsonMapper.shared().readTree(send("POST", "/profiled1/_search", "{\"profile\": true, " + member + "}"));
         assertThat(values(response.at("/profile/shards/0/searches/0/collector"), "name"))
                 .containsExactly(collector);
     }
@@ -86,8 +85,7 @@ class ProfileTest extends SharedClusterTest {
                 .readTree(send("POST", "/profiled1/_search", """
                 {"profile": true, "aggs": {"f": {"filter": {"term": {"k": "a"}}, "aggs": {"most": {"max": {"field": "n"}}}}}}"""))
                 .at("/profile/shards/0");
-        assertThat(values(shard.at("/searches/0/query"), "type"))
-                .containsExactlyInAnyOrder("match_all", "term");
+        assertThat(values(shard.at("/searches/0/query"), "type")).containsExactlyInAnyOrder("match_all", "term");
         assertThat(values(shard.at("/aggregations/0/children"), "type")).containsExactly("max");
     }
 

@@ -50,10 +50,12 @@ abstract class SecureClusterTest {
             return StandaloneApplication.start(addresses.arguments(
                     "--diagon.security.enabled=true",
                     "--diagon.security.transport.directory=" + directory.resolve("standalone"),
-                    "--diagon.security.admin.password-file=" + Files.writeString(directory.resolve("password"), PASSWORD),
+                    "--diagon.security.admin.password-file="
+                            + Files.writeString(directory.resolve("password"), PASSWORD),
                     "--diagon.security.audit.file=" + directory.resolve("audit.json"),
                     "--diagon.security.trusted-proxies=127.0.0.1/32",
-                    "--coordinator.diagon.security.metrics-port=" + addresses.ports().get(6)));
+                    "--coordinator.diagon.security.metrics-port="
+                            + addresses.ports().get(6)));
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

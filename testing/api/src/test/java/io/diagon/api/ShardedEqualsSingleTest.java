@@ -21,7 +21,6 @@ class ShardedEqualsSingleTest extends SharedClusterTest {
     private static final int DOCUMENTS = 30_000;
     private static final int BATCH = 5_000;
 
-
     @BeforeAll
     static void index() {
         useDataNodes(3);

@@ -42,7 +42,8 @@ class SnapshotTest extends SharedClusterTest {
     }
 
     private static List<Path> blobs(String name) throws IOException {
-        try (Stream<Path> files = Files.walk(SharedCluster.directory().resolve("repositories").resolve(name))) {
+        try (Stream<Path> files =
+                Files.walk(SharedCluster.directory().resolve("repositories").resolve(name))) {
             return files.filter(Files::isRegularFile).toList();
         }
     }

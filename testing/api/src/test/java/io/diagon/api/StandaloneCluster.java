@@ -36,19 +36,19 @@ record StandaloneCluster(List<Integer> ports, Path directory) {
 
     String[] arguments(String... more) {
         Stream<String> own = Stream.of(
-            "--coordinator.server.port=" + ports.getFirst(),
-            "--master.server.port=" + ports.get(1),
-            "--master.diagon.grpc.port=" + ports.get(2),
-            "--diagon.raft.port=" + ports.get(3),
-            "--data-node.server.port=" + ports.get(4),
-            "--data-node.diagon.grpc.port=" + ports.get(5),
-            "--diagon.masters=" + masters(),
-            "--diagon.master-http=http://127.0.0.1:" + ports.get(1),
-            "--diagon.path.data=" + directory,
-            // Beside the fault tests, the first script can take more than 10 s to load its compiler.
-            "--diagon.search.node.call-timeout=60s",
-            "--diagon.search.timeout=120s",
-            "--diagon.embeddings.module=" + Repository.ROOT.resolve("libraries/embeddings/target/module"));
+                "--coordinator.server.port=" + ports.getFirst(),
+                "--master.server.port=" + ports.get(1),
+                "--master.diagon.grpc.port=" + ports.get(2),
+                "--diagon.raft.port=" + ports.get(3),
+                "--data-node.server.port=" + ports.get(4),
+                "--data-node.diagon.grpc.port=" + ports.get(5),
+                "--diagon.masters=" + masters(),
+                "--diagon.master-http=http://127.0.0.1:" + ports.get(1),
+                "--diagon.path.data=" + directory,
+                // Beside the fault tests, the first script can take more than 10 s to load its compiler.
+                "--diagon.search.node.call-timeout=60s",
+                "--diagon.search.timeout=120s",
+                "--diagon.embeddings.module=" + Repository.ROOT.resolve("libraries/embeddings/target/module"));
         return Stream.concat(own, Stream.of(more)).toArray(String[]::new);
     }
 

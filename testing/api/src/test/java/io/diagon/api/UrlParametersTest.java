@@ -61,7 +61,8 @@ class UrlParametersTest extends SharedClusterTest {
         send("POST", "/reopened/_close", "");
 
         assertBadRequest("GET", "/reopened/_stats", "", "index_closed_exception");
-        assertThat(send("GET", "/reopened/_stats?forbid_closed_indices=false", "")).contains("reopened");
+        assertThat(send("GET", "/reopened/_stats?forbid_closed_indices=false", ""))
+                .contains("reopened");
         assertThat(send("POST", "/reopened/_open?wait_for_active_shards=all&timeout=1ms", ""))
                 .contains("\"shards_acknowledged\":false");
         assertThat(send("POST", "/reopened/_open?wait_for_active_shards=1", ""))
@@ -84,19 +85,30 @@ class UrlParametersTest extends SharedClusterTest {
         send("PUT", "/limited", "{\"settings\": {\"number_of_shards\": 3}}");
         fill("limited", 0, 9);
 
-        assertThat(send("GET", "/limited/_search?stats=a&max_concurrent_shard_requests=1&cancel_after_time_interval=1h", ""))
+        assertThat(send(
+                        "GET",
+                        "/limited/_search?stats=a&max_concurrent_shard_requests=1&cancel_after_time_interval=1h",
+                        ""))
                 .contains("\"value\":9");
-        assertThat(json("GET", "/limited/_stats?groups=a", "").at("/_all/total/search/groups/a/query_total").asInt())
+        assertThat(json("GET", "/limited/_stats?groups=a", "")
+                        .at("/_all/total/search/groups/a/query_total")
+                        .asInt())
                 .isEqualTo(3);
         assertBadRequest(
-                "GET", "/limited/_search?max_concurrent_shard_requests=0", "", "maxConcurrentShardRequests must be >= 1");
+                "GET",
+                "/limited/_search?max_concurrent_shard_requests=0",
+                "",
+                "maxConcurrentShardRequests must be >= 1");
         assertBadRequest("GET", "/limited/_search?cancel_after_time_interval=5", "", "unit is missing");
     }
 
     @Test
     void tasksAreListedWhenTheyHaveEnded() throws Exception {
         fill("slow", 0, 2);
-        String task = json("POST", "/slow/_update_by_query?scroll_size=1&requests_per_second=0.001&wait_for_completion=false", "")
+        String task = json(
+                        "POST",
+                        "/slow/_update_by_query?scroll_size=1&requests_per_second=0.001&wait_for_completion=false",
+                        "")
                 .path("task")
                 .asString();
 
@@ -111,11 +123,14 @@ class UrlParametersTest extends SharedClusterTest {
     void responsesHaveTheRequestedParts() throws Exception {
         fill("shown", 0, 1);
 
-        assertThat(json("GET", "/shown?include_defaults", "").at("/shown/defaults/index")).isNotEmpty();
+        assertThat(json("GET", "/shown?include_defaults", "").at("/shown/defaults/index"))
+                .isNotEmpty();
         assertThat(send("GET", "/_cat/indices/shown?h=ss&pri&v&bytes=pb", ""))
                 .isEqualToIgnoringWhitespace("ss pri.ss 0 0");
         assertThat(send("GET", "/_cat/recovery/shown?h=time&time=d", "")).isEqualToIgnoringWhitespace("0");
-        assertThat(json("GET", "/_cluster/health?wait_for_events=languid", "").path("number_of_pending_tasks").asInt())
+        assertThat(json("GET", "/_cluster/health?wait_for_events=languid", "")
+                        .path("number_of_pending_tasks")
+                        .asInt())
                 .isNotNegative();
     }
 

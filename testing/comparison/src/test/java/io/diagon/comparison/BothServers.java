@@ -22,7 +22,9 @@ record BothServers(RestClient openSearch, RestClient diagon) {
 
     /** Deletes the indices that earlier tests have left in OpenSearch. */
     static synchronized BothServers of(LocalCluster cluster) {
-        Tools.require("OpenSearch: mvn -f testing/benchmarks/opensearch/pom.xml package", Files.isDirectory(OpenSearchServer.DISTRIBUTION));
+        Tools.require(
+                "OpenSearch: mvn -f testing/benchmarks/opensearch/pom.xml package",
+                Files.isDirectory(OpenSearchServer.DISTRIBUTION));
         if (running == null) {
             running = startOpenSearch();
         }
@@ -76,7 +78,8 @@ record BothServers(RestClient openSearch, RestClient diagon) {
     }
 
     private void onBoth(Consumer<RestClient> request) {
-        CompletableFuture<Void> theirs = CompletableFuture.runAsync(() -> request.accept(openSearch), Thread::startVirtualThread);
+        CompletableFuture<Void> theirs =
+                CompletableFuture.runAsync(() -> request.accept(openSearch), Thread::startVirtualThread);
         request.accept(diagon);
         theirs.join();
     }

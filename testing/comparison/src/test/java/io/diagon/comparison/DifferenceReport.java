@@ -26,7 +26,11 @@ final class DifferenceReport {
     void add(@Nullable String difference, BothServers.Answers answers) {
         if (difference != null) {
             add("%s: %s%n  OpenSearch %s%n  Diagon     %s"
-                    .formatted(difference, answers.request(), answers.theirs().text(), answers.ours().text()));
+                    .formatted(
+                            difference,
+                            answers.request(),
+                            answers.theirs().text(),
+                            answers.ours().text()));
         }
     }
 

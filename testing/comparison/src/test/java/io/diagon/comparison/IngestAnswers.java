@@ -21,12 +21,16 @@ final class IngestAnswers {
 
     /** Returns the first difference, or null. */
     static @Nullable String difference(Response theirs, Response ours) {
-        if (theirs.status() == 400 && theirs.text().contains("\"reason\":\"field [") && ours.status() == 200 && KnownDifferences.isAvoided("foreach-without-list")) {
+        if (theirs.status() == 400
+                && theirs.text().contains("\"reason\":\"field [")
+                && ours.status() == 200
+                && KnownDifferences.isAvoided("foreach-without-list")) {
             return null;
         }
         if (theirs.status() != 200 || ours.status() != 200) {
             boolean bothFail = theirs.status() >= 400 && ours.status() >= 400;
-            boolean isTolerated = theirs.status() == ours.status() || KnownDifferences.isAvoided("java-errors-in-ingest");
+            boolean isTolerated =
+                    theirs.status() == ours.status() || KnownDifferences.isAvoided("java-errors-in-ingest");
             return bothFail && isTolerated ? null : "status " + theirs.status() + " and " + ours.status();
         }
         JsonNode expected = theirs.json().path("docs");

@@ -53,9 +53,13 @@ class KnownDifferencesTest {
                 .as("the servers agree, so remove [%s] from the list and from the generators: %s", difference, answers)
                 .isNotEqualTo(theirs);
         if (shows.has("opensearch")) {
-            assertThat(theirs).as("OpenSearch in %s", answers).isEqualTo(shows.get("opensearch").toString());
+            assertThat(theirs)
+                    .as("OpenSearch in %s", answers)
+                    .isEqualTo(shows.get("opensearch").toString());
         }
-        assertThat(ours).as("Diagon in %s", answers).isEqualTo(shows.required("diagon").toString());
+        assertThat(ours)
+                .as("Diagon in %s", answers)
+                .isEqualTo(shows.required("diagon").toString());
     }
 
     /** Returns JSON. */

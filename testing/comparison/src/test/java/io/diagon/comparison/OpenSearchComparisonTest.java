@@ -50,8 +50,13 @@ class OpenSearchComparisonTest {
         for (int shards : List.of(1, 3)) {
             RandomDocuments documents = new RandomDocuments(random(""));
             // The last two segments have one document each, so they lack many fields and terms.
-            create("/random" + shards, shards, RandomDocuments.MAPPING,
-                    documents.bulk(0, DOCUMENTS - 2), documents.bulk(DOCUMENTS - 2, 1), documents.bulk(DOCUMENTS - 1, 1));
+            create(
+                    "/random" + shards,
+                    shards,
+                    RandomDocuments.MAPPING,
+                    documents.bulk(0, DOCUMENTS - 2),
+                    documents.bulk(DOCUMENTS - 2, 1),
+                    documents.bulk(DOCUMENTS - 1, 1));
         }
     }
 
@@ -68,12 +73,20 @@ class OpenSearchComparisonTest {
     /** In one index, fields have other types or are not mapped. Another one is empty. */
     @Test
     void ofSeveralIndices() {
-        create("/other", 2, RandomDocuments.OTHER_MAPPING, new RandomDocuments(random("other")).bulk(DOCUMENTS * 3 / 4, DOCUMENTS / 2));
+        create(
+                "/other",
+                2,
+                RandomDocuments.OTHER_MAPPING,
+                new RandomDocuments(random("other")).bulk(DOCUMENTS * 3 / 4, DOCUMENTS / 2));
         create("/empty", 1, RandomDocuments.MAPPING);
         RandomSearches searches = new RandomSearches(random("several"));
         String index = KnownDifferences.isAvoided("more-like-this-without-index") ? "\"_index\":\"random1\"," : "";
         // The documents of more_like_this have an _id, and those of lookups an id.
-        compare("/random1,other,empty/_search", "several", SEARCHES, () -> searches.next().replaceAll("\"_id\":\"", index + "$0"));
+        compare(
+                "/random1,other,empty/_search",
+                "several",
+                SEARCHES,
+                () -> searches.next().replaceAll("\"_id\":\"", index + "$0"));
     }
 
     @Test
@@ -100,8 +113,16 @@ class OpenSearchComparisonTest {
     private static List<String> idsOfSlices(RestClient server, String index, Map<String, Object> query, int max) {
         List<String> ids = new ArrayList<>();
         for (int id = 0; id < max; id++) {
-            String body = JsonMapper.shared().writeValueAsString(
-                    Map.of("size", DOCUMENTS, "_source", false, "query", query, "slice", Map.of("id", id, "max", max)));
+            String body = JsonMapper.shared()
+                    .writeValueAsString(Map.of(
+                            "size",
+                            DOCUMENTS,
+                            "_source",
+                            false,
+                            "query",
+                            query,
+                            "slice",
+                            Map.of("id", id, "max", max)));
             String slice = KnownDifferences.isAvoided("slices") ? "" : id + "/";
             server.send("POST", index + "/_search?scroll=1m", body)
                     .json()
@@ -115,7 +136,11 @@ class OpenSearchComparisonTest {
     @Test
     void ofDocumentsThatCountForSeveral() {
         String bulk = new RandomDocuments(random("")).bulk(0, DOCUMENTS);
-        create("/counted", 1, RandomDocuments.MAPPING, bulk.replace("{\"title\":\"f", "{\"_doc_count\":3,\"title\":\"f"));
+        create(
+                "/counted",
+                1,
+                RandomDocuments.MAPPING,
+                bulk.replace("{\"title\":\"f", "{\"_doc_count\":3,\"title\":\"f"));
         compare("/counted/_search", "counted", SEARCHES / 4, new RandomSearches(random("counted"))::next);
     }
 
@@ -213,7 +238,8 @@ class OpenSearchComparisonTest {
                 boolean comparesBodies = isAnswered || !KnownDifferences.isAvoided("texts-of-errors");
                 answered += isAnswered ? 1 : 0;
                 if (theirs.status() != answers.ours().status()
-                        || (comparesBodies && !theirs.json().equals(answers.ours().json()))) {
+                        || (comparesBodies
+                                && !theirs.json().equals(answers.ours().json()))) {
                     report.add("response", answers);
                 }
             }

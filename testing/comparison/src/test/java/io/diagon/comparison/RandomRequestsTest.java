@@ -6,7 +6,6 @@ import io.diagon.comparison.generators.HostileRequests;
 import io.diagon.testing.LocalCluster;
 import io.diagon.testing.Poll;
 import io.diagon.testing.RestClient;
-import io.diagon.testing.RestClient.Response;
 import io.diagon.testing.Suite;
 import io.diagon.testing.UsesCluster;
 import java.io.IOException;
@@ -94,7 +93,9 @@ class RandomRequestsTest {
     }
 
     private static String[] names(int dataNodes) {
-        return IntStream.range(0, dataNodes).mapToObj(node -> "data-node-" + node).toArray(String[]::new);
+        return IntStream.range(0, dataNodes)
+                .mapToObj(node -> "data-node-" + node)
+                .toArray(String[]::new);
     }
 
     /** Sends the requests of one round with all clients. */

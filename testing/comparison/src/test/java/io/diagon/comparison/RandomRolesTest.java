@@ -71,7 +71,8 @@ class RandomRolesTest {
                         "PUT",
                         API + "internalusers/user",
                         "{\"password\": \"correct horse\", \"backend_roles\": [\"readers\"]}");
-        user = new RestClient(secure.rest().base(), new RestClient.Login(secure.admin().tls(), "user", "correct horse"));
+        user = new RestClient(
+                secure.rest().base(), new RestClient.Login(secure.admin().tls(), "user", "correct horse"));
     }
 
     @AfterAll
@@ -179,10 +180,7 @@ class RandomRolesTest {
             }
             documents.append(line).append('\n');
         });
-        create(
-                reference,
-                index.toString(),
-                documents.append(deletions).toString());
+        create(reference, index.toString(), documents.append(deletions).toString());
         return rules;
     }
 

@@ -22,8 +22,8 @@ public final class ClusterContents {
             rest.send("DELETE", "/_snapshot/" + repository + "/*", "");
             rest.ok("DELETE", "/_snapshot/" + repository, "");
         }
-        for (String kind :
-                List.of("_template", "_index_template", "_component_template", "_ingest/pipeline", "_search/pipeline")) {
+        for (String kind : List.of(
+                "_template", "_index_template", "_component_template", "_ingest/pipeline", "_search/pipeline")) {
             // A read is cheaper than a command to the master, and most tests leave nothing.
             if (rest.send("GET", "/" + kind, "").text().matches("(?s).*:\\s*\\[?\\s*\\{.*")) {
                 rest.ok("DELETE", "/" + kind + "/*", "");
@@ -31,7 +31,8 @@ public final class ClusterContents {
         }
         for (String policies : List.of("/_plugins/_ism/policies", "/_plugins/_sm/policies")) {
             for (JsonNode policy : rest.get(policies).path("policies")) {
-                String name = policy.at("/sm_policy/name").asString(policy.path("_id").asString());
+                String name =
+                        policy.at("/sm_policy/name").asString(policy.path("_id").asString());
                 rest.ok("DELETE", policies + "/" + name, "");
             }
         }

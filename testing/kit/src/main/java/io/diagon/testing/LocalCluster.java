@@ -60,7 +60,8 @@ public final class LocalCluster implements AutoCloseable {
 
     /** @param options of {@code bin/local-cluster start} */
     public static LocalCluster startSecure(int dataNodes, String... options) {
-        return new LocalCluster(Directories.create(), SHORT_RUNS, options(options, "--secure", "--data-nodes", "" + dataNodes));
+        return new LocalCluster(
+                Directories.create(), SHORT_RUNS, options(options, "--secure", "--data-nodes", "" + dataNodes));
     }
 
     private static List<String> options(String[] given, String... more) {
@@ -84,7 +85,8 @@ public final class LocalCluster implements AutoCloseable {
     /** Kills all nodes, and starts them again with security and with a second coordinator. */
     public LocalCluster restartSecure() {
         run(Map.of(), "stop --kill", List.of());
-        return new LocalCluster(directory, environment, List.of("--secure", "--data-nodes", "0", "--coordinators", "2"));
+        return new LocalCluster(
+                directory, environment, List.of("--secure", "--data-nodes", "0", "--coordinators", "2"));
     }
 
     /** A client of the first coordinator. With security, it logs in as {@code admin}. */
@@ -271,7 +273,8 @@ public final class LocalCluster implements AutoCloseable {
     private String run(Map<String, String> variables, String command, List<String> arguments) {
         Map<String, String> all = new HashMap<>(environment);
         all.putAll(variables);
-        List<String> words = new ArrayList<>(List.of(checkout.resolve("bin/local-cluster").toString()));
+        List<String> words =
+                new ArrayList<>(List.of(checkout.resolve("bin/local-cluster").toString()));
         Stream.of(command.split(" ")).forEach(words::add);
         words.addAll(arguments);
         words.addAll(List.of("--dir", directory.toString()));

@@ -8,8 +8,8 @@ import java.util.Objects;
  */
 public final class Suite {
     private static final boolean IS_FULL = "full".equals(System.getenv("DIAGON_SUITE"));
-    private static final long SEED = Long.getLong(
-            "diagon.seed", Long.parseLong(Objects.requireNonNullElse(System.getenv("DIAGON_SEED"), "42")));
+    private static final long SEED =
+            Long.getLong("diagon.seed", Long.parseLong(Objects.requireNonNullElse(System.getenv("DIAGON_SEED"), "42")));
 
     static {
         System.out.println("DIAGON_SEED=" + SEED);

@@ -35,7 +35,9 @@ public final class Tools {
     public static void requirePrograms(String... programs) {
         String path = Objects.requireNonNullElse(System.getenv("PATH"), "");
         for (String program : programs) {
-            require(program, Stream.of(path.split(":")).anyMatch(folder -> Files.isExecutable(Path.of(folder, program))));
+            require(
+                    program,
+                    Stream.of(path.split(":")).anyMatch(folder -> Files.isExecutable(Path.of(folder, program))));
         }
     }
 

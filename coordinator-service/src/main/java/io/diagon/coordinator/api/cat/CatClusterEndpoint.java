@@ -70,17 +70,17 @@ final class CatClusterEndpoint implements RestEndpoint {
             Column.text("composed_of", "c", "component templates comprising index template"));
 
     private static final List<Column> PLUGINS = List.of(
-                    Column.text("id", "", "unique node id").hidden(),
-                    Column.text("name", "n", "node name"),
-                    Column.text("component", "c", "component"),
-                    Column.text("version", "v", "component version"),
-                    Column.text("description", "d", "plugin details").hidden());
+            Column.text("id", "", "unique node id").hidden(),
+            Column.text("name", "n", "node name"),
+            Column.text("component", "c", "component"),
+            Column.text("version", "v", "component version"),
+            Column.text("description", "d", "plugin details").hidden());
 
     private static final List<Column> PENDING_TASKS = List.of(
-                    Column.number("insertOrder", "o", "task insertion order"),
-                    Column.number("timeInQueue", "t", "how long task has been in queue"),
-                    Column.text("priority", "p", "task priority"),
-                    Column.text("source", "s", "task source"));
+            Column.number("insertOrder", "o", "task insertion order"),
+            Column.number("timeInQueue", "t", "how long task has been in queue"),
+            Column.text("priority", "p", "task priority"),
+            Column.text("source", "s", "task source"));
 
     private final ClusterStateWatcher watcher;
     private final MasterClient masters;
@@ -105,7 +105,14 @@ final class CatClusterEndpoint implements RestEndpoint {
                 Action.STATE,
                 request -> CatResponse.of(request, new CatTable(PLUGINS)),
                 CatResponse.PARAMETERS);
-        routes.on(RestMethod.GET, "/_cat/pending_tasks", Action.STATE, this::pendingTasks, CatResponse.TABLE, TimeoutParameters.LOCAL, TimeoutParameters.MASTER);
+        routes.on(
+                RestMethod.GET,
+                "/_cat/pending_tasks",
+                Action.STATE,
+                this::pendingTasks,
+                CatResponse.TABLE,
+                TimeoutParameters.LOCAL,
+                TimeoutParameters.MASTER);
         routes.on(RestMethod.GET, "/_cat/templates", Action.GET_TEMPLATE, this::templates, CatResponse.PARAMETERS);
         routes.on(
                 RestMethod.GET, "/_cat/templates/{name}", Action.GET_TEMPLATE, this::templates, CatResponse.PARAMETERS);

@@ -63,7 +63,11 @@ final class CatIndicesEndpoint implements RestEndpoint {
     @Override
     public void register(RestRoutes routes) {
         ParameterSet parameters = ParameterSet.of(CatResponse.PARAMETERS, IndexParameters.OPTIONS);
-        ParameterSet indices = ParameterSet.of(parameters, HEALTH, PRIMARIES, Parameter.withoutEffect("include_unloaded_segments", "All segments are loaded."));
+        ParameterSet indices = ParameterSet.of(
+                parameters,
+                HEALTH,
+                PRIMARIES,
+                Parameter.withoutEffect("include_unloaded_segments", "All segments are loaded."));
         routes.on(RestMethod.GET, "/_cat/indices", Action.INDEX_STATS, this::indices, indices);
         routes.on(RestMethod.GET, "/_cat/indices/{index}", Action.INDEX_STATS, this::indices, indices);
         routes.on(RestMethod.GET, "/_cat/count", Action.SEARCH, this::count, parameters);

@@ -111,11 +111,7 @@ final class CatNodesEndpoint implements RestEndpoint {
         routes.on(RestMethod.GET, "/_cat/nodes", Action.NODES_STATS, this::nodes, CatResponse.PARAMETERS, FULL_ID);
         routes.on(RestMethod.GET, "/_cat/nodeattrs", Action.NODES_INFO, this::attributes, CatResponse.PARAMETERS);
         routes.on(
-                RestMethod.GET,
-                "/_cat/fielddata",
-                Action.NODES_STATS,
-                this::fielddata,
-                CatResponse.PARAMETERS, FIELDS);
+                RestMethod.GET, "/_cat/fielddata", Action.NODES_STATS, this::fielddata, CatResponse.PARAMETERS, FIELDS);
         routes.on(
                 RestMethod.GET,
                 "/_cat/fielddata/{fields}",
@@ -201,8 +197,7 @@ final class CatNodesEndpoint implements RestEndpoint {
         return CatResponse.of(request, table);
     }
 
-    private static List<Cell> node(
-            Node node, boolean isMaster, @Nullable JvmAndHost nullableHost, boolean fullId) {
+    private static List<Cell> node(Node node, boolean isMaster, @Nullable JvmAndHost nullableHost, boolean fullId) {
         boolean hasStats = nullableHost != null;
         JvmAndHost host = nullableHost == null ? JvmAndHost.getDefaultInstance() : nullableHost;
         long diskTotal = host.getDiskTotalBytes();

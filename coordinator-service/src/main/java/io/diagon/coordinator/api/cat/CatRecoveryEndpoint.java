@@ -69,7 +69,11 @@ final class CatRecoveryEndpoint implements RestEndpoint {
 
     @Override
     public void register(RestRoutes routes) {
-        ParameterSet parameters = ParameterSet.of(CatResponse.PARAMETERS, IndexParameters.OPTIONS, ACTIVE_ONLY, Parameter.withoutEffect("detailed", "The table has no rows for single files, as in OpenSearch."));
+        ParameterSet parameters = ParameterSet.of(
+                CatResponse.PARAMETERS,
+                IndexParameters.OPTIONS,
+                ACTIVE_ONLY,
+                Parameter.withoutEffect("detailed", "The table has no rows for single files, as in OpenSearch."));
         routes.on(RestMethod.GET, "/_cat/recovery", Action.RECOVERY, this::recovery, parameters);
         routes.on(RestMethod.GET, "/_cat/recovery/{index}", Action.RECOVERY, this::recovery, parameters);
     }
@@ -78,8 +82,7 @@ final class CatRecoveryEndpoint implements RestEndpoint {
         ClusterState state = request.view(watcher.current());
         List<IndexMetadata> indices = IndexParameters.resolve(state, request, IndexParameters.ALL);
         CatTable table = new CatTable(COLUMNS);
-        stats.recoveries(state, indices, request.get(ACTIVE_ONLY, false))
-                .forEach(recovery -> table.add(row(recovery)));
+        stats.recoveries(state, indices, request.get(ACTIVE_ONLY, false)).forEach(recovery -> table.add(row(recovery)));
         return CatResponse.of(request, table);
     }
 

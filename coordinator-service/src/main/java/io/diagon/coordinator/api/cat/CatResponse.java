@@ -24,7 +24,14 @@ final class CatResponse {
     private static final Parameter<String> TIME = Parameter.text("time");
 
     /** The parameters of the table itself. */
-    static final ParameterSet TABLE = ParameterSet.of(COLUMNS, HELP, HEADERS, SORT, BYTES, TIME, Parameter.withoutEffect("size", "No column has a count with a unit."));
+    static final ParameterSet TABLE = ParameterSet.of(
+            COLUMNS,
+            HELP,
+            HEADERS,
+            SORT,
+            BYTES,
+            TIME,
+            Parameter.withoutEffect("size", "No column has a count with a unit."));
 
     /** For a table that does not need the master. */
     static final ParameterSet PARAMETERS = ParameterSet.of(TABLE, TimeoutParameters.LOCAL, TimeoutParameters.UNUSED);

@@ -119,8 +119,7 @@ final class CatShardsEndpoint implements RestEndpoint {
             copies.sort(Comparator.comparingInt(ShardRouting::getShard).thenComparing(copy -> !copy.getPrimary()));
             for (ShardRouting copy : copies) {
                 ShardStats shard = statsByCopy.get(new CopyKey(index.getUuid(), copy.getShard(), copy.getNodeId()));
-                table.add(ShardColumns.row(
-                        new ShardColumns.Copy(state, index, copy, shard)));
+                table.add(ShardColumns.row(new ShardColumns.Copy(state, index, copy, shard)));
             }
         }
         return CatResponse.of(request, table);

@@ -55,7 +55,10 @@ final class CatSnapshotsEndpoint implements RestEndpoint {
                     path,
                     Action.GET_SNAPSHOT,
                     this::snapshots,
-                    CatResponse.PARAMETERS, REPOSITORY, Parameter.withoutEffect("ignore_unavailable", "The request names no snapshots that could be missing."));
+                    CatResponse.PARAMETERS,
+                    REPOSITORY,
+                    Parameter.withoutEffect(
+                            "ignore_unavailable", "The request names no snapshots that could be missing."));
         }
     }
 

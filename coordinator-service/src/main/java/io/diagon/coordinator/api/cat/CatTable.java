@@ -131,7 +131,8 @@ final class CatTable {
     /** Writes sizes and durations as whole numbers in these units. An empty unit keeps the most readable one. */
     CatTable inUnits(String bytes, String time) {
         CatTable converted = new CatTable(columns, withPrimaries);
-        rows.forEach(row -> converted.add(row.stream().map(cell -> cell.inUnits(bytes, time)).toList()));
+        rows.forEach(row -> converted.add(
+                row.stream().map(cell -> cell.inUnits(bytes, time)).toList()));
         return converted;
     }
 

@@ -55,7 +55,8 @@ final class CatTasksEndpoint implements RestEndpoint {
                 "/_cat/tasks",
                 Action.LIST_TASKS,
                 request -> registry.call("cluster:monitor/tasks/lists", "", json -> {}, task -> list(request)),
-                CatResponse.PARAMETERS, ClusterTasks.SELECTION);
+                CatResponse.PARAMETERS,
+                ClusterTasks.SELECTION);
     }
 
     private RestResponse list(RestRequest request) {

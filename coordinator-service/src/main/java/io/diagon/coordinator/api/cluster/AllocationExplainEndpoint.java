@@ -55,7 +55,9 @@ final class AllocationExplainEndpoint implements RestEndpoint {
                     "/_cluster/allocation/explain",
                     Action.EXPLAIN_ALLOCATION,
                     this::explain,
-                    INCLUDE_YES_DECISIONS, INCLUDE_DISK_INFO, TimeoutParameters.MASTER);
+                    INCLUDE_YES_DECISIONS,
+                    INCLUDE_DISK_INFO,
+                    TimeoutParameters.MASTER);
         }
     }
 

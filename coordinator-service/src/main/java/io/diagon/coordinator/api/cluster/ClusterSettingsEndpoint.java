@@ -47,8 +47,22 @@ final class ClusterSettingsEndpoint implements RestEndpoint {
 
     @Override
     public void register(RestRoutes routes) {
-        routes.on(RestMethod.GET, "/_cluster/settings", Action.STATE, this::get, FLAT_SETTINGS, INCLUDE_DEFAULTS, TimeoutParameters.LOCAL, TimeoutParameters.UNUSED);
-        routes.on(RestMethod.PUT, "/_cluster/settings", Action.PUT_CLUSTER_SETTINGS, this::put, FLAT_SETTINGS, TimeoutParameters.CHANGE);
+        routes.on(
+                RestMethod.GET,
+                "/_cluster/settings",
+                Action.STATE,
+                this::get,
+                FLAT_SETTINGS,
+                INCLUDE_DEFAULTS,
+                TimeoutParameters.LOCAL,
+                TimeoutParameters.UNUSED);
+        routes.on(
+                RestMethod.PUT,
+                "/_cluster/settings",
+                Action.PUT_CLUSTER_SETTINGS,
+                this::put,
+                FLAT_SETTINGS,
+                TimeoutParameters.CHANGE);
     }
 
     private RestResponse get(RestRequest request) {

@@ -39,7 +39,13 @@ final class ClusterStateEndpoint implements RestEndpoint {
     private static final Parameter<Boolean> FLAT_SETTINGS = Parameter.flag("flat_settings");
     private static final Parameter<Duration> WAIT_FOR_TIMEOUT = Parameter.time("wait_for_timeout");
 
-    private static final ParameterSet PARAMETERS = ParameterSet.of(IndexParameters.OPTIONS, FLAT_SETTINGS, WAIT_FOR_METADATA_VERSION, WAIT_FOR_TIMEOUT, TimeoutParameters.LOCAL, TimeoutParameters.UNUSED_MASTER);
+    private static final ParameterSet PARAMETERS = ParameterSet.of(
+            IndexParameters.OPTIONS,
+            FLAT_SETTINGS,
+            WAIT_FOR_METADATA_VERSION,
+            WAIT_FOR_TIMEOUT,
+            TimeoutParameters.LOCAL,
+            TimeoutParameters.UNUSED_MASTER);
     private static final Set<String> METRICS = Set.of(
             "_all",
             "version",
@@ -91,8 +97,7 @@ final class ClusterStateEndpoint implements RestEndpoint {
                     ErrorCode.ILLEGAL_ARGUMENT,
                     "provided waitForMetadataVersion should be >= 1, but instead is [" + version + "]");
         }
-        return watcher.await(
-                state -> state.version() >= version, request.get(WAIT_FOR_TIMEOUT, Duration.ofMinutes(1)));
+        return watcher.await(state -> state.version() >= version, request.get(WAIT_FOR_TIMEOUT, Duration.ofMinutes(1)));
     }
 
     private static boolean isRequested(List<String> metrics, String metric) {

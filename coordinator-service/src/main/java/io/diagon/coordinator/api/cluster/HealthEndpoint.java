@@ -44,14 +44,29 @@ final class HealthEndpoint implements RestEndpoint {
     private static final Parameter<String> LEVEL = Parameter.text("level");
     private static final Parameter<String> WAIT_FOR_RELOCATING_SHARDS = Parameter.text("wait_for_relocating_shards");
     private static final Parameter<String> WAIT_FOR_STATUS = Parameter.text("wait_for_status");
-    private static final Parameter<Boolean> WAIT_FOR_NO_RELOCATING_SHARDS = Parameter.flag("wait_for_no_relocating_shards");
-    private static final Parameter<Boolean> WAIT_FOR_NO_INITIALIZING_SHARDS = Parameter.flag("wait_for_no_initializing_shards");
+    private static final Parameter<Boolean> WAIT_FOR_NO_RELOCATING_SHARDS =
+            Parameter.flag("wait_for_no_relocating_shards");
+    private static final Parameter<Boolean> WAIT_FOR_NO_INITIALIZING_SHARDS =
+            Parameter.flag("wait_for_no_initializing_shards");
     private static final Parameter<String> WAIT_FOR_NODES = Parameter.text("wait_for_nodes");
 
     private static final long ALL_COPIES = Long.MAX_VALUE;
-    private static final Parameter<Long> WAIT_FOR_ACTIVE_SHARDS = Parameter.number("wait_for_active_shards").or("all", ALL_COPIES);
+    private static final Parameter<Long> WAIT_FOR_ACTIVE_SHARDS =
+            Parameter.number("wait_for_active_shards").or("all", ALL_COPIES);
 
-    private static final ParameterSet PARAMETERS = ParameterSet.of(IndexParameters.OPTIONS, TimeoutParameters.TIMEOUT, TimeoutParameters.LOCAL, TimeoutParameters.UNUSED_MASTER, LEVEL, WAIT_FOR_STATUS, WAIT_FOR_NODES, WAIT_FOR_ACTIVE_SHARDS, WAIT_FOR_NO_RELOCATING_SHARDS, WAIT_FOR_NO_INITIALIZING_SHARDS, WAIT_FOR_EVENTS, WAIT_FOR_RELOCATING_SHARDS);
+    private static final ParameterSet PARAMETERS = ParameterSet.of(
+            IndexParameters.OPTIONS,
+            TimeoutParameters.TIMEOUT,
+            TimeoutParameters.LOCAL,
+            TimeoutParameters.UNUSED_MASTER,
+            LEVEL,
+            WAIT_FOR_STATUS,
+            WAIT_FOR_NODES,
+            WAIT_FOR_ACTIVE_SHARDS,
+            WAIT_FOR_NO_RELOCATING_SHARDS,
+            WAIT_FOR_NO_INITIALIZING_SHARDS,
+            WAIT_FOR_EVENTS,
+            WAIT_FOR_RELOCATING_SHARDS);
 
     /** Indices that do not exist yet can be waited for. */
     private static final IndexOptions LENIENT = new IndexOptions(true, true, true, true, true);
@@ -73,7 +88,8 @@ final class HealthEndpoint implements RestEndpoint {
                 "/_cluster/pending_tasks",
                 Action.PENDING_TASKS,
                 this::pendingTasks,
-                TimeoutParameters.LOCAL, TimeoutParameters.MASTER);
+                TimeoutParameters.LOCAL,
+                TimeoutParameters.MASTER);
         routes.on(RestMethod.GET, "/_remote/info", Action.REMOTE_INFO, request -> RestResponse.object(json -> {}));
     }
 
@@ -114,7 +130,8 @@ final class HealthEndpoint implements RestEndpoint {
     /** Waits for the commands of all priorities. Returns false if the timeout passes first. */
     private boolean awaitPendingTasks(Duration timeout) {
         try {
-            master.execute(ClusterCommand.newBuilder().setAwaitPendingTasks(true).build(), timeout);
+            master.execute(
+                    ClusterCommand.newBuilder().setAwaitPendingTasks(true).build(), timeout);
             return true;
         } catch (SearchException late) {
             return false;
@@ -137,8 +154,8 @@ final class HealthEndpoint implements RestEndpoint {
         Predicate<ClusterState> condition = ClusterState::known;
         String index = request.variable("index", "_all");
         if (!index.equals("_all") && index.indexOf('*') < 0) {
-            condition = condition.and(
-                    state -> request.variableList("index").stream().allMatch(name -> exists(request.view(state), name)));
+            condition = condition.and(state ->
+                    request.variableList("index").stream().allMatch(name -> exists(request.view(state), name)));
         }
         if (request.has(WAIT_FOR_STATUS)) {
             Status expected = status(request.get(WAIT_FOR_STATUS, ""));
@@ -184,7 +201,13 @@ final class HealthEndpoint implements RestEndpoint {
         }
     }
 
-    private void write(ClusterState state, ClusterHealth health, MasterClient.QueueStats queue, boolean timedOut, String level, JsonGenerator json) {
+    private void write(
+            ClusterState state,
+            ClusterHealth health,
+            MasterClient.QueueStats queue,
+            boolean timedOut,
+            String level,
+            JsonGenerator json) {
         json.writeStringProperty("cluster_name", state.clusterName());
         json.writeStringProperty("status", health.status().text());
         json.writeBooleanProperty("timed_out", timedOut);
@@ -196,7 +219,8 @@ final class HealthEndpoint implements RestEndpoint {
         counts(health.counts(), json);
         json.writeNumberProperty("delayed_unassigned_shards", health.counts().delayed());
         json.writeNumberProperty("number_of_pending_tasks", queue.tasks());
-        json.writeNumberProperty("number_of_in_flight_fetch", 0); // nodes report their copies, and the master fetches none
+        json.writeNumberProperty(
+                "number_of_in_flight_fetch", 0); // nodes report their copies, and the master fetches none
         json.writeNumberProperty("task_max_waiting_in_queue_millis", queue.maxWaitMillis());
         json.writeNumberProperty(
                 "active_shards_percent_as_number", health.counts().activePercent());

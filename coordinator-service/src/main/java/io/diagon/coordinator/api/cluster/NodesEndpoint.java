@@ -45,7 +45,11 @@ final class NodesEndpoint implements RestEndpoint {
     private static final Parameter<String> LEVEL = Parameter.text("level");
 
     private static final ParameterSet INFO = ParameterSet.of(FLAT_SETTINGS, TimeoutParameters.UNUSED_TIMEOUT);
-    private static final ParameterSet STATS = ParameterSet.of(LEVEL, ShardStatsWriter.SELECTION, TimeoutParameters.UNUSED_TIMEOUT, Parameter.withoutEffect("types", "Indices have no mapping types."));
+    private static final ParameterSet STATS = ParameterSet.of(
+            LEVEL,
+            ShardStatsWriter.SELECTION,
+            TimeoutParameters.UNUSED_TIMEOUT,
+            Parameter.withoutEffect("types", "Indices have no mapping types."));
     private static final Set<String> INFO_METRICS = Set.of(
             "_all",
             "settings",
@@ -99,9 +103,16 @@ final class NodesEndpoint implements RestEndpoint {
                     RestMethod.GET,
                     prefix + "/stats/{metric}/{index_metric}",
                     Action.NODES_STATS,
-                    this::nodeStats, STATS);
+                    this::nodeStats,
+                    STATS);
         }
-        routes.on(RestMethod.GET, "/_cluster/stats", Action.CLUSTER_STATS, this::clusterStats, TimeoutParameters.UNUSED_TIMEOUT, Parameter.withoutEffect("flat_settings", "The response has no settings."));
+        routes.on(
+                RestMethod.GET,
+                "/_cluster/stats",
+                Action.CLUSTER_STATS,
+                this::clusterStats,
+                TimeoutParameters.UNUSED_TIMEOUT,
+                Parameter.withoutEffect("flat_settings", "The response has no settings."));
     }
 
     /** The data nodes come first, then the others, each by name. */

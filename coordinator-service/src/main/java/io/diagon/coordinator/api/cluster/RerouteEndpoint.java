@@ -51,7 +51,11 @@ final class RerouteEndpoint implements RestEndpoint {
                 "/_cluster/reroute",
                 Action.REROUTE,
                 this::reroute,
-                DRY_RUN, EXPLAIN, RETRY_FAILED, METRIC, TimeoutParameters.CHANGE);
+                DRY_RUN,
+                EXPLAIN,
+                RETRY_FAILED,
+                METRIC,
+                TimeoutParameters.CHANGE);
     }
 
     private RestResponse reroute(RestRequest request) {

@@ -43,7 +43,8 @@ final class SearchShardsEndpoint implements RestEndpoint {
     private static final Parameter<String> PREFERENCE = Parameter.text("preference");
     private static final Parameter<List<String>> ROUTING = Parameter.list("routing");
 
-    private static final ParameterSet PARAMETERS = ParameterSet.of(IndexParameters.OPTIONS, ROUTING, PREFERENCE, TimeoutParameters.LOCAL);
+    private static final ParameterSet PARAMETERS =
+            ParameterSet.of(IndexParameters.OPTIONS, ROUTING, PREFERENCE, TimeoutParameters.LOCAL);
 
     private final ClusterStateWatcher watcher;
 

@@ -33,7 +33,8 @@ final class ShardStatsWriter {
     private static final Parameter<List<String>> FIELDS = Parameter.list("fields");
 
     /** The URL parameters of a {@link Selection}. */
-    static final ParameterSet SELECTION = ParameterSet.of(GROUPS, FIELDS, FIELDDATA_FIELDS, COMPLETION_FIELDS, INCLUDE_SEGMENT_FILE_SIZES);
+    static final ParameterSet SELECTION =
+            ParameterSet.of(GROUPS, FIELDS, FIELDDATA_FIELDS, COMPLETION_FIELDS, INCLUDE_SEGMENT_FILE_SIZES);
 
     private static final List<String> METRICS = List.of(
             "docs",
@@ -84,8 +85,7 @@ final class ShardStatsWriter {
         }
 
         private static List<String> fields(RestRequest request, List<String> own) {
-            return Stream.concat(request.list(FIELDS).stream(), own.stream())
-                    .toList();
+            return Stream.concat(request.list(FIELDS).stream(), own.stream()).toList();
         }
 
         /** The metrics in a path variable; empty for all. */

@@ -33,7 +33,12 @@ final class StatsEndpoint implements RestEndpoint {
     private static final Parameter<Boolean> FORBID_CLOSED_INDICES = Parameter.flag("forbid_closed_indices");
     private static final Parameter<String> LEVEL = Parameter.text("level");
 
-    private static final ParameterSet PARAMETERS = ParameterSet.of(IndexParameters.OPTIONS, ShardStatsWriter.SELECTION, LEVEL, FORBID_CLOSED_INDICES, Parameter.withoutEffect("include_unloaded_segments", "All segments are loaded."));
+    private static final ParameterSet PARAMETERS = ParameterSet.of(
+            IndexParameters.OPTIONS,
+            ShardStatsWriter.SELECTION,
+            LEVEL,
+            FORBID_CLOSED_INDICES,
+            Parameter.withoutEffect("include_unloaded_segments", "All segments are loaded."));
 
     private final ClusterStateWatcher watcher;
     private final StatsCollector stats;
@@ -53,7 +58,8 @@ final class StatsEndpoint implements RestEndpoint {
                     prefix + "/_segments",
                     Action.SEGMENTS,
                     this::segments,
-                    IndexParameters.OPTIONS, Parameter.withoutEffect("verbose", "Segments have no further details, as in OpenSearch."));
+                    IndexParameters.OPTIONS,
+                    Parameter.withoutEffect("verbose", "Segments have no further details, as in OpenSearch."));
         }
     }
 

@@ -19,7 +19,10 @@ import org.springframework.stereotype.Component;
 /** {@code _bulk}. */
 @Component
 final class BulkEndpoint implements RestEndpoint {
-    private static final ParameterSet PARAMETERS = ParameterSet.of(WriteParameters.BULK, SourceParameters.FILTER, Parameter.withoutEffect("batch_size", "Ingest pipelines process one document at a time."));
+    private static final ParameterSet PARAMETERS = ParameterSet.of(
+            WriteParameters.BULK,
+            SourceParameters.FILTER,
+            Parameter.withoutEffect("batch_size", "Ingest pipelines process one document at a time."));
 
     private final BulkExecutor executor;
     private final WriteMetrics metrics;

@@ -27,7 +27,12 @@ final class DocumentEndpoint implements RestEndpoint {
     private static final Parameter<Long> RETRY_ON_CONFLICT = Parameter.number("retry_on_conflict");
     private static final Parameter<Boolean> DOC_AS_UPSERT = Parameter.flag("doc_as_upsert");
 
-    private static final ParameterSet UPDATE = ParameterSet.of(WriteParameters.ONE, SourceParameters.FILTER, DOC_AS_UPSERT, RETRY_ON_CONFLICT, Parameter.withoutEffect("lang", "The script in the body names its language."));
+    private static final ParameterSet UPDATE = ParameterSet.of(
+            WriteParameters.ONE,
+            SourceParameters.FILTER,
+            DOC_AS_UPSERT,
+            RETRY_ON_CONFLICT,
+            Parameter.withoutEffect("lang", "The script in the body names its language."));
 
     private final BulkExecutor executor;
 

@@ -34,9 +34,14 @@ final class GetEndpoint implements RestEndpoint {
     /** For the reads of {@link #options}. */
     static final ParameterSet READ = ParameterSet.of(WriteParameters.ROUTING, PREFERENCE, REALTIME);
 
-    private static final ParameterSet DOCUMENT = ParameterSet.of(READ, REFRESH, WriteParameters.VERSION, WriteParameters.VERSION_TYPE);
-    private static final ParameterSet GET = ParameterSet.of(DOCUMENT, SourceParameters.FILTER, SourceParameters.STORED_FIELDS);
-    private static final ParameterSet HEAD = ParameterSet.of(DOCUMENT, ParameterSet.withoutEffect("A response to `HEAD` has no body.", SourceParameters.FILTER, SourceParameters.STORED_FIELDS));
+    private static final ParameterSet DOCUMENT =
+            ParameterSet.of(READ, REFRESH, WriteParameters.VERSION, WriteParameters.VERSION_TYPE);
+    private static final ParameterSet GET =
+            ParameterSet.of(DOCUMENT, SourceParameters.FILTER, SourceParameters.STORED_FIELDS);
+    private static final ParameterSet HEAD = ParameterSet.of(
+            DOCUMENT,
+            ParameterSet.withoutEffect(
+                    "A response to `HEAD` has no body.", SourceParameters.FILTER, SourceParameters.STORED_FIELDS));
 
     private final DocumentReader reader;
     private final ClusterStateWatcher watcher;
@@ -94,7 +99,8 @@ final class GetEndpoint implements RestEndpoint {
                 GetRequest.Document.newBuilder().setId(request.variable("id")).setSource(includeSource);
         WriteParameters.setVersion(request, document::setVersion);
         request.find(WriteParameters.VERSION_TYPE).ifPresent(document::setVersionType);
-        GetItem item = new GetItem(request.variable("index"), request.get(WriteParameters.ROUTING, ""), document.build());
+        GetItem item =
+                new GetItem(request.variable("index"), request.get(WriteParameters.ROUTING, ""), document.build());
         return new RestResponse.PendingResponse(
                 reader.start(item, options(request), request.memory()).then(answer));
     }

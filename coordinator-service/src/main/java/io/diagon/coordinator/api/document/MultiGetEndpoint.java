@@ -27,7 +27,8 @@ import tools.jackson.core.JsonGenerator;
 /** {@code _mget}. */
 @Component
 final class MultiGetEndpoint implements RestEndpoint {
-    private static final ParameterSet PARAMETERS = ParameterSet.of(GetEndpoint.READ, GetEndpoint.REFRESH, SourceParameters.FILTER, SourceParameters.STORED_FIELDS);
+    private static final ParameterSet PARAMETERS = ParameterSet.of(
+            GetEndpoint.READ, GetEndpoint.REFRESH, SourceParameters.FILTER, SourceParameters.STORED_FIELDS);
 
     private final DocumentReader reader;
     private final ClusterStateWatcher watcher;

@@ -26,7 +26,8 @@ record SourceParameters(@Nullable SourceFilter filter, List<String> storedFields
     private static final Parameter<List<String>> SOURCE_EXCLUDES = Parameter.list("_source_excludes");
     private static final Parameter<List<String>> SOURCE_EXCLUDE = Parameter.list("_source_exclude");
 
-    static final ParameterSet FILTER = ParameterSet.of(SOURCE, SOURCE_INCLUDES, SOURCE_EXCLUDES, SOURCE_INCLUDE, SOURCE_EXCLUDE);
+    static final ParameterSet FILTER =
+            ParameterSet.of(SOURCE, SOURCE_INCLUDES, SOURCE_EXCLUDES, SOURCE_INCLUDE, SOURCE_EXCLUDE);
 
     static SourceParameters read(RestRequest request) {
         List<String> stored = request.list(STORED_FIELDS);
@@ -45,7 +46,9 @@ record SourceParameters(@Nullable SourceFilter filter, List<String> storedFields
 
     /** What an update returns: nothing, unless the request asks for it. */
     static @Nullable SourceFilter ofUpdate(RestRequest request) {
-        return FILTER.parameters().stream().anyMatch(request::has) ? read(request).filter() : null;
+        return FILTER.parameters().stream().anyMatch(request::has)
+                ? read(request).filter()
+                : null;
     }
 
     /** Parses {@code stored_fields} in the body of {@code _mget}. */

@@ -31,7 +31,13 @@ record TermVectorOptions(
     private static final Parameter<Boolean> FIELD_STATISTICS = Parameter.flag("field_statistics");
     private static final Parameter<Boolean> TERM_STATISTICS = Parameter.flag("term_statistics");
 
-    static final ParameterSet PARAMETERS = ParameterSet.of(FIELDS, POSITIONS, OFFSETS, FIELD_STATISTICS, TERM_STATISTICS, Parameter.withoutEffect("payloads", "Terms have no payloads."));
+    static final ParameterSet PARAMETERS = ParameterSet.of(
+            FIELDS,
+            POSITIONS,
+            OFFSETS,
+            FIELD_STATISTICS,
+            TERM_STATISTICS,
+            Parameter.withoutEffect("payloads", "Terms have no payloads."));
 
     /** Keeps the terms of a field with the highest tf-idf. */
     record Filter(

@@ -74,7 +74,8 @@ final class TermVectorsEndpoint implements RestEndpoint {
         TermVectorOptions options = TermVectorOptions.of(request);
         List<Item> items = new ArrayList<>();
         for (String id : request.list(IDS)) {
-            items.add(new Item(request.variable("index", ""), id, request.get(WriteParameters.ROUTING, ""), null, options));
+            items.add(new Item(
+                    request.variable("index", ""), id, request.get(WriteParameters.ROUTING, ""), null, options));
         }
         Map<String, Json> members = request.hasBody() ? request.json().members() : Map.of();
         Json parameters = members.get("parameters");

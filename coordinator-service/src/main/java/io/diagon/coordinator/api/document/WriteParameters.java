@@ -26,7 +26,8 @@ final class WriteParameters {
     static final Parameter<Boolean> REQUIRE_ALIAS = Parameter.flag("require_alias");
     static final Parameter<VersionType> VERSION_TYPE = Parameter.of("version_type", WriteValidation::parseVersionType);
 
-    static final ParameterSet BULK = ParameterSet.of(REFRESH, ROUTING, REQUIRE_ALIAS, PIPELINE, TimeoutParameters.TIMEOUT, TimeoutParameters.ACTIVE_SHARDS);
+    static final ParameterSet BULK = ParameterSet.of(
+            REFRESH, ROUTING, REQUIRE_ALIAS, PIPELINE, TimeoutParameters.TIMEOUT, TimeoutParameters.ACTIVE_SHARDS);
     static final ParameterSet ONE = ParameterSet.of(BULK, VERSION, VERSION_TYPE, IF_SEQ_NO, IF_PRIMARY_TERM);
 
     static final long ANY_VERSION = -3;

@@ -107,7 +107,10 @@ public final class AliasActions {
             case "add" -> add(indices(expression), aliases, metadata.build());
             case "remove" -> remove(indices(expression), aliases, mustExist);
             case "remove_index" ->
-                ConcreteIndices.resolve(view(access.to(Action.DELETE_INDEX), expression), expression, new IndexOptions(false, true, true, true, false))
+                ConcreteIndices.resolve(
+                                view(access.to(Action.DELETE_INDEX), expression),
+                                expression,
+                                new IndexOptions(false, true, true, true, false))
                         .forEach(index -> actions.add(UpdateAliasesCommand.Action.newBuilder()
                                 .setType(UpdateAliasesCommand.Action.Type.REMOVE_INDEX)
                                 .setIndexUuid(index.getUuid())

@@ -32,7 +32,8 @@ import tools.jackson.core.JsonGenerator;
 /** {@code _alias} and {@code _aliases}. */
 @Component
 final class AliasEndpoint implements RestEndpoint {
-    private static final ParameterSet GET = ParameterSet.of(IndexParameters.OPTIONS, TimeoutParameters.LOCAL, TimeoutParameters.UNUSED);
+    private static final ParameterSet GET =
+            ParameterSet.of(IndexParameters.OPTIONS, TimeoutParameters.LOCAL, TimeoutParameters.UNUSED);
 
     private final IndexCommands commands;
 

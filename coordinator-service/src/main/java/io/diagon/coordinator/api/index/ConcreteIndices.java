@@ -23,8 +23,8 @@ public final class ConcreteIndices {
                 found.keySet().removeIf(name -> Wildcards.matches(part.substring(1), name));
             } else if (Wildcards.isPattern(pattern)) {
                 List<IndexMetadata> matches = state.indices().values().stream()
-                        .filter(index -> Wildcards.matches(pattern, index.getName())
-                                && expandsTo(index, pattern, options))
+                        .filter(index ->
+                                Wildcards.matches(pattern, index.getName()) && expandsTo(index, pattern, options))
                         .toList();
                 if (matches.isEmpty() && !options.allowNoIndices()) {
                     throw SearchException.noSuchIndex(part);

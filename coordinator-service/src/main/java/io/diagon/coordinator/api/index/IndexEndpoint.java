@@ -53,10 +53,12 @@ final class IndexEndpoint implements RestEndpoint {
     private static final Parameter<Boolean> FLAT_SETTINGS = Parameter.flag("flat_settings");
     private static final Parameter<Boolean> INCLUDE_DEFAULTS = Parameter.flag("include_defaults");
 
-    private static final ParameterSet FIND = ParameterSet.of(IndexParameters.OPTIONS, TimeoutParameters.LOCAL, TimeoutParameters.UNUSED);
+    private static final ParameterSet FIND =
+            ParameterSet.of(IndexParameters.OPTIONS, TimeoutParameters.LOCAL, TimeoutParameters.UNUSED);
 
     private static final ParameterSet SETTINGS = ParameterSet.of(FLAT_SETTINGS, INCLUDE_DEFAULTS);
-    private static final ParameterSet OPEN_CLOSE = ParameterSet.of(IndexParameters.OPTIONS, TimeoutParameters.CHANGE_OF_SHARDS);
+    private static final ParameterSet OPEN_CLOSE =
+            ParameterSet.of(IndexParameters.OPTIONS, TimeoutParameters.CHANGE_OF_SHARDS);
 
     private final IndexCommands commands;
     private final ShardBroadcast broadcast;
@@ -70,12 +72,7 @@ final class IndexEndpoint implements RestEndpoint {
 
     @Override
     public void register(RestRoutes routes) {
-        routes.on(
-                RestMethod.PUT,
-                "/{index}",
-                Action.CREATE_INDEX,
-                this::create,
-                TimeoutParameters.CHANGE_OF_SHARDS);
+        routes.on(RestMethod.PUT, "/{index}", Action.CREATE_INDEX, this::create, TimeoutParameters.CHANGE_OF_SHARDS);
         routes.on(
                 RestMethod.GET,
                 "/_resolve/index/{index}",
@@ -83,26 +80,36 @@ final class IndexEndpoint implements RestEndpoint {
                 this::resolveNames,
                 IndexParameters.OPTIONS);
         routes.on(RestMethod.GET, "/{index}", Action.GET_INDEX, this::get, FIND, SETTINGS);
-        routes.on(RestMethod.HEAD, "/{index}", Action.GET_INDEX, this::exists, FIND, ParameterSet.withoutEffect("A response to `HEAD` has no body.", SETTINGS));
+        routes.on(
+                RestMethod.HEAD,
+                "/{index}",
+                Action.GET_INDEX,
+                this::exists,
+                FIND,
+                ParameterSet.withoutEffect("A response to `HEAD` has no body.", SETTINGS));
         routes.on(
                 RestMethod.POST,
                 "/{index}/_open",
                 Action.OPEN_INDEX,
                 this::open,
-                OPEN_CLOSE, TaskRunner.WAIT_FOR_COMPLETION, TaskRunner.EXECUTION_TIMEOUT);
+                OPEN_CLOSE,
+                TaskRunner.WAIT_FOR_COMPLETION,
+                TaskRunner.EXECUTION_TIMEOUT);
         routes.on(RestMethod.POST, "/{index}/_close", Action.CLOSE_INDEX, this::close, OPEN_CLOSE);
         routes.on(
                 RestMethod.PUT,
                 "/{index}/_block/{block}",
                 Action.ADD_BLOCK,
                 this::block,
-                TimeoutParameters.CHANGE, IndexParameters.OPTIONS);
+                TimeoutParameters.CHANGE,
+                IndexParameters.OPTIONS);
         routes.on(
                 RestMethod.DELETE,
                 "/{index}",
                 Action.DELETE_INDEX,
                 this::delete,
-                TimeoutParameters.CHANGE, IndexParameters.OPTIONS);
+                TimeoutParameters.CHANGE,
+                IndexParameters.OPTIONS);
     }
 
     private RestResponse create(RestRequest request) {
@@ -121,7 +128,8 @@ final class IndexEndpoint implements RestEndpoint {
                 .forEach(alias -> request.access()
                         .checkAlias(
                                 alias, IndexMetadata.newBuilder().setName(name).build()));
-        int copies = request.get(TimeoutParameters.ACTIVE_SHARDS, IndexSettings.WAIT_FOR_ACTIVE_SHARDS.in(command.getSettingsMap()));
+        int copies = request.get(
+                TimeoutParameters.ACTIVE_SHARDS, IndexSettings.WAIT_FOR_ACTIVE_SHARDS.in(command.getSettingsMap()));
         boolean active =
                 commands.create(command, copies, TimeoutParameters.master(request), TimeoutParameters.nodes(request));
         return RestResponse.object(json -> {
@@ -134,9 +142,7 @@ final class IndexEndpoint implements RestEndpoint {
     private RestResponse delete(RestRequest request) {
         ClusterState state = request.view(commands.state());
         List<IndexMetadata> indices = ConcreteIndices.resolve(
-                state,
-                request.variable("index"),
-                IndexParameters.read(request, IndexParameters.OPEN_AND_CLOSED));
+                state, request.variable("index"), IndexParameters.read(request, IndexParameters.OPEN_AND_CLOSED));
         commands.delete(indices, TimeoutParameters.master(request));
         return RestResponse.acknowledged(true);
     }
@@ -171,7 +177,8 @@ final class IndexEndpoint implements RestEndpoint {
         try {
             List<ResolvedIndex> found = resolve(request);
             boolean pattern = request.variable("index").indexOf('*') >= 0;
-            return RestResponse.exists(!found.isEmpty() || (pattern && request.get(IndexParameters.ALLOW_NO_INDICES, true)));
+            return RestResponse.exists(
+                    !found.isEmpty() || (pattern && request.get(IndexParameters.ALLOW_NO_INDICES, true)));
         } catch (SearchException missing) {
             return RestResponse.exists(false);
         }

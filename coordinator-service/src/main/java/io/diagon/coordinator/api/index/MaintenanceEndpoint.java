@@ -38,8 +38,15 @@ final class MaintenanceEndpoint implements RestEndpoint {
     private static final Parameter<Boolean> PRIMARY_ONLY = Parameter.flag("primary_only");
     private static final Parameter<Boolean> FLUSH = Parameter.flag("flush");
 
-    private static final ParameterSet UPGRADE = ParameterSet.withoutEffect("No segment needs an upgrade.", Parameter.flag("only_ancient_segments"), TaskRunner.WAIT_FOR_COMPLETION);
-    private static final ParameterSet CACHES = ParameterSet.withoutEffect("The request always clears the request cache, and no other.", Parameter.flag("request"), Parameter.flag("query"), Parameter.flag("fielddata"), Parameter.list("fields"), Parameter.flag("file"));
+    private static final ParameterSet UPGRADE = ParameterSet.withoutEffect(
+            "No segment needs an upgrade.", Parameter.flag("only_ancient_segments"), TaskRunner.WAIT_FOR_COMPLETION);
+    private static final ParameterSet CACHES = ParameterSet.withoutEffect(
+            "The request always clears the request cache, and no other.",
+            Parameter.flag("request"),
+            Parameter.flag("query"),
+            Parameter.flag("fielddata"),
+            Parameter.list("fields"),
+            Parameter.flag("file"));
 
     private static final Duration TIMEOUT = Duration.ofMinutes(5);
     /** A force merge of a large shard can take hours. */
@@ -82,19 +89,14 @@ final class MaintenanceEndpoint implements RestEndpoint {
                     prefix + "/_forcemerge",
                     Action.FORCE_MERGE,
                     this::forceMerge,
-                    indices, MAX_NUM_SEGMENTS, ONLY_EXPUNGE_DELETES, FLUSH, PRIMARY_ONLY, TaskRunner.WAIT_FOR_COMPLETION);
-            routes.on(
-                    RestMethod.POST,
-                    prefix + "/_upgrade",
-                    Action.UPGRADE,
-                    this::upgrade,
-                    indices, UPGRADE);
-            routes.on(
-                    RestMethod.POST,
-                    prefix + "/_cache/clear",
-                    Action.CLEAR_CACHE,
-                    this::clearCache,
-                    indices, CACHES);
+                    indices,
+                    MAX_NUM_SEGMENTS,
+                    ONLY_EXPUNGE_DELETES,
+                    FLUSH,
+                    PRIMARY_ONLY,
+                    TaskRunner.WAIT_FOR_COMPLETION);
+            routes.on(RestMethod.POST, prefix + "/_upgrade", Action.UPGRADE, this::upgrade, indices, UPGRADE);
+            routes.on(RestMethod.POST, prefix + "/_cache/clear", Action.CLEAR_CACHE, this::clearCache, indices, CACHES);
         }
     }
 

@@ -39,9 +39,11 @@ final class MappingEndpoint implements RestEndpoint {
     private static final Parameter<Boolean> WRITE_INDEX_ONLY = Parameter.flag("write_index_only");
     private static final Parameter<Boolean> INCLUDE_DEFAULTS = Parameter.flag("include_defaults");
 
-    private static final ParameterSet GET = ParameterSet.of(IndexParameters.OPTIONS, TimeoutParameters.LOCAL, TimeoutParameters.UNUSED);
+    private static final ParameterSet GET =
+            ParameterSet.of(IndexParameters.OPTIONS, TimeoutParameters.LOCAL, TimeoutParameters.UNUSED);
 
-    private static final ParameterSet PUT = ParameterSet.of(IndexParameters.OPTIONS, TimeoutParameters.CHANGE, WRITE_INDEX_ONLY);
+    private static final ParameterSet PUT =
+            ParameterSet.of(IndexParameters.OPTIONS, TimeoutParameters.CHANGE, WRITE_INDEX_ONLY);
 
     private final IndexCommands commands;
 
@@ -57,12 +59,19 @@ final class MappingEndpoint implements RestEndpoint {
             routes.on(RestMethod.PUT, "/{index}/" + name, Action.PUT_MAPPING, this::put, PUT);
             routes.on(RestMethod.POST, "/{index}/" + name, Action.PUT_MAPPING, this::put, PUT);
             routes.on(
-                    RestMethod.GET, "/" + name + "/field/{fields}", Action.GET_FIELD_MAPPING, this::fields, GET, INCLUDE_DEFAULTS);
+                    RestMethod.GET,
+                    "/" + name + "/field/{fields}",
+                    Action.GET_FIELD_MAPPING,
+                    this::fields,
+                    GET,
+                    INCLUDE_DEFAULTS);
             routes.on(
                     RestMethod.GET,
                     "/{index}/" + name + "/field/{fields}",
                     Action.GET_FIELD_MAPPING,
-                    this::fields, GET, INCLUDE_DEFAULTS);
+                    this::fields,
+                    GET,
+                    INCLUDE_DEFAULTS);
         }
     }
 
@@ -113,7 +122,8 @@ final class MappingEndpoint implements RestEndpoint {
             if (matches.size() > 1) {
                 throw new SearchException(
                         ErrorCode.ILLEGAL_ARGUMENT,
-                        "The index expression [" + name + "] and options provided did not point to a single write-index");
+                        "The index expression [" + name
+                                + "] and options provided did not point to a single write-index");
             }
             matches.forEach(match -> indices.add(match.index()));
         }
@@ -147,9 +157,7 @@ final class MappingEndpoint implements RestEndpoint {
                     json.writeObjectPropertyStart("mapping");
                     json.writeName(field.getName());
                     MappingWriter.writeField(
-                            request.get(INCLUDE_DEFAULTS, false) ? withDefaults(field) : field,
-                            json,
-                            RawJson::write);
+                            request.get(INCLUDE_DEFAULTS, false) ? withDefaults(field) : field, json, RawJson::write);
                     json.writeEndObject();
                     json.writeEndObject();
                 }

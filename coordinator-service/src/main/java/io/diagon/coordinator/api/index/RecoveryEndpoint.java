@@ -51,10 +51,9 @@ final class RecoveryEndpoint implements RestEndpoint {
     private RestResponse recovery(RestRequest request) {
         ClusterState state = request.view(watcher.current());
         List<IndexMetadata> indices = IndexParameters.resolve(state, request, IndexParameters.OPEN_AND_CLOSED);
-        Map<String, List<Recovery>> byIndex =
-                stats.recoveries(state, indices, request.get(ACTIVE_ONLY, false)).stream()
-                        .collect(Collectors.groupingBy(
-                                recovery -> recovery.index().getName(), LinkedHashMap::new, Collectors.toList()));
+        Map<String, List<Recovery>> byIndex = stats.recoveries(state, indices, request.get(ACTIVE_ONLY, false)).stream()
+                .collect(Collectors.groupingBy(
+                        recovery -> recovery.index().getName(), LinkedHashMap::new, Collectors.toList()));
         return RestResponse.object(json -> byIndex.forEach((name, ofIndex) -> {
             json.writeObjectPropertyStart(name);
             json.writeArrayPropertyStart("shards");

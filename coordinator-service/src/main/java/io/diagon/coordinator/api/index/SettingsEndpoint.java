@@ -28,9 +28,18 @@ final class SettingsEndpoint implements RestEndpoint {
     private static final Parameter<Boolean> INCLUDE_DEFAULTS = Parameter.flag("include_defaults");
     private static final Parameter<Boolean> PRESERVE_EXISTING = Parameter.flag("preserve_existing");
 
-    private static final ParameterSet GET = ParameterSet.of(IndexParameters.OPTIONS, FLAT_SETTINGS, INCLUDE_DEFAULTS, TimeoutParameters.LOCAL, TimeoutParameters.UNUSED);
+    private static final ParameterSet GET = ParameterSet.of(
+            IndexParameters.OPTIONS,
+            FLAT_SETTINGS,
+            INCLUDE_DEFAULTS,
+            TimeoutParameters.LOCAL,
+            TimeoutParameters.UNUSED);
 
-    private static final ParameterSet PUT = ParameterSet.of(IndexParameters.OPTIONS, PRESERVE_EXISTING, TimeoutParameters.CHANGE, Parameter.withoutEffect("flat_settings", "The response has no settings."));
+    private static final ParameterSet PUT = ParameterSet.of(
+            IndexParameters.OPTIONS,
+            PRESERVE_EXISTING,
+            TimeoutParameters.CHANGE,
+            Parameter.withoutEffect("flat_settings", "The response has no settings."));
 
     private final IndexCommands commands;
 

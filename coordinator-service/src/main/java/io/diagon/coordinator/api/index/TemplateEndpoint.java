@@ -34,7 +34,8 @@ final class TemplateEndpoint implements RestEndpoint {
     private static final Parameter<Void> CAUSE = Parameter.withoutEffect("cause", "OpenSearch only logs it.");
     private static final ParameterSet PUT = ParameterSet.of(CREATE, ORDER, CAUSE, TimeoutParameters.CHANGE);
     private static final ParameterSet FIND = ParameterSet.of(TimeoutParameters.LOCAL, TimeoutParameters.UNUSED);
-    private static final ParameterSet SIMULATE = ParameterSet.of(CAUSE, TimeoutParameters.UNUSED, Parameter.withoutEffect("create", "A simulation stores no template."));
+    private static final ParameterSet SIMULATE = ParameterSet.of(
+            CAUSE, TimeoutParameters.UNUSED, Parameter.withoutEffect("create", "A simulation stores no template."));
     private static final String SIMULATED = "simulated template";
 
     private final IndexCommands commands;
@@ -64,9 +65,15 @@ final class TemplateEndpoint implements RestEndpoint {
                 RestMethod.POST,
                 "/_index_template/_simulate_index/{name}",
                 Action.SIMULATE_INDEX,
-                this::simulateIndex, SIMULATE);
+                this::simulateIndex,
+                SIMULATE);
         routes.on(RestMethod.POST, "/_index_template/_simulate", Action.SIMULATE_TEMPLATE, this::simulate, SIMULATE);
-        routes.on(RestMethod.POST, "/_index_template/_simulate/{name}", Action.SIMULATE_TEMPLATE, this::simulate, SIMULATE);
+        routes.on(
+                RestMethod.POST,
+                "/_index_template/_simulate/{name}",
+                Action.SIMULATE_TEMPLATE,
+                this::simulate,
+                SIMULATE);
     }
 
     private void register(RestRoutes routes, String path, Kind kind, Action put, Action get, Action delete) {
@@ -79,7 +86,9 @@ final class TemplateEndpoint implements RestEndpoint {
                 RestMethod.HEAD,
                 named,
                 get,
-                request -> RestResponse.exists(!select(kind, request).isEmpty()), FIND, ParameterSet.withoutEffect("A response to `HEAD` has no body.", FLAT_SETTINGS));
+                request -> RestResponse.exists(!select(kind, request).isEmpty()),
+                FIND,
+                ParameterSet.withoutEffect("A response to `HEAD` has no body.", FLAT_SETTINGS));
         routes.on(
                 RestMethod.DELETE,
                 named,
@@ -94,8 +103,7 @@ final class TemplateEndpoint implements RestEndpoint {
     private RestResponse put(Kind kind, RestRequest request) {
         IndexTemplate template = TemplateJson.parse(kind, request.variable("name"), request.json());
         if (kind == Kind.LEGACY && request.has(ORDER)) {
-            template =
-                    template.toBuilder().setPriority(request.get(ORDER, 0L)).build();
+            template = template.toBuilder().setPriority(request.get(ORDER, 0L)).build();
         }
         commands.putTemplate(template, request.get(CREATE, false), TimeoutParameters.master(request));
         return RestResponse.acknowledged(true);

@@ -68,7 +68,8 @@ final class PipelineEndpoint implements RestEndpoint {
         routes.on(RestMethod.PUT, path + "/{id}", put, request -> put(request, kind, check), TimeoutParameters.CHANGE);
         routes.on(RestMethod.GET, path + "/{id}", get, request -> get(request, kind), TimeoutParameters.UNUSED);
         routes.on(RestMethod.GET, path, get, request -> get(request, kind), TimeoutParameters.UNUSED);
-        routes.on(RestMethod.DELETE, path + "/{id}", delete, request -> delete(request, kind), TimeoutParameters.CHANGE);
+        routes.on(
+                RestMethod.DELETE, path + "/{id}", delete, request -> delete(request, kind), TimeoutParameters.CHANGE);
     }
 
     private RestResponse put(RestRequest request, StoredCode.Kind kind, Consumer<StoredCode> check) {

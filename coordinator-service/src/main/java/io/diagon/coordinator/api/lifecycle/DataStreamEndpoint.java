@@ -51,12 +51,15 @@ final class DataStreamEndpoint implements RestEndpoint {
                 RestMethod.PUT,
                 "/_data_stream/{index}",
                 Action.CREATE_DATA_STREAM,
-                this::create, TimeoutParameters.MASTER, TimeoutParameters.TIMEOUT);
+                this::create,
+                TimeoutParameters.MASTER,
+                TimeoutParameters.TIMEOUT);
         routes.on(
                 RestMethod.DELETE,
                 "/_data_stream/{index}",
                 Action.DELETE_DATA_STREAM,
-                this::delete, TimeoutParameters.CHANGE);
+                this::delete,
+                TimeoutParameters.CHANGE);
         for (String path : List.of("/_data_stream", "/_data_stream/{index}")) {
             routes.on(RestMethod.GET, path, Action.GET_DATA_STREAM, this::get, TimeoutParameters.UNUSED);
             routes.on(RestMethod.GET, path + "/_stats", Action.DATA_STREAM_STATS, this::stats);

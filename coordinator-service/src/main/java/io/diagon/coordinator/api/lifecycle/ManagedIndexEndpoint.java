@@ -60,7 +60,9 @@ final class ManagedIndexEndpoint implements RestEndpoint {
                     PATH + path,
                     Action.EXPLAIN_MANAGED_INDEX,
                     this::explain,
-                    SHOW_POLICY, TimeoutParameters.LOCAL, TimeoutParameters.UNUSED);
+                    SHOW_POLICY,
+                    TimeoutParameters.LOCAL,
+                    TimeoutParameters.UNUSED);
         }
     }
 
@@ -171,7 +173,8 @@ final class ManagedIndexEndpoint implements RestEndpoint {
 
     private RestResponse explain(RestRequest request) {
         List<IndexMetadata> selected = resolve(request).stream()
-                .filter(index -> request.hasVariable("index") || index.getManaged().hasPolicy())
+                .filter(index ->
+                        request.hasVariable("index") || index.getManaged().hasPolicy())
                 .toList();
         boolean showsPolicy = request.get(SHOW_POLICY, false);
         return RestResponse.object(json -> {

@@ -26,8 +26,12 @@ final class PolicyEndpoint implements RestEndpoint {
 
     private static final String ISM = "/_plugins/_ism/policies";
     private static final String SM = "/_plugins/_sm/policies";
-    private static final Parameter<Void> REFRESH = Parameter.withoutEffect("refresh", "A change of a policy is visible at once.");
-    private static final ParameterSet WRITE = ParameterSet.of(IF_SEQ_NO, REFRESH, Parameter.withoutEffect("if_primary_term", "The primary term of a policy is always 1."));
+    private static final Parameter<Void> REFRESH =
+            Parameter.withoutEffect("refresh", "A change of a policy is visible at once.");
+    private static final ParameterSet WRITE = ParameterSet.of(
+            IF_SEQ_NO,
+            REFRESH,
+            Parameter.withoutEffect("if_primary_term", "The primary term of a policy is always 1."));
 
     private final Policies policies;
 
@@ -41,30 +45,18 @@ final class PolicyEndpoint implements RestEndpoint {
         register(routes, ISM, Policy.Kind.INDEX, Action.GET_INDEX_POLICY, Action.DELETE_INDEX_POLICY);
         routes.on(RestMethod.POST, SM + "/{name}", Action.PUT_SNAPSHOT_POLICY, this::putSnapshotPolicy, WRITE);
         routes.on(RestMethod.PUT, SM + "/{name}", Action.PUT_SNAPSHOT_POLICY, this::putSnapshotPolicy, WRITE);
-        routes.on(
-                RestMethod.POST,
-                SM + "/{name}/_start",
-                Action.PUT_SNAPSHOT_POLICY,
-                request -> enable(request, true));
-        routes.on(
-                RestMethod.POST,
-                SM + "/{name}/_stop",
-                Action.PUT_SNAPSHOT_POLICY,
-                request -> enable(request, false));
+        routes.on(RestMethod.POST, SM + "/{name}/_start", Action.PUT_SNAPSHOT_POLICY, request -> enable(request, true));
+        routes.on(RestMethod.POST, SM + "/{name}/_stop", Action.PUT_SNAPSHOT_POLICY, request -> enable(request, false));
         routes.on(RestMethod.GET, SM + "/{name}/_explain", Action.GET_SNAPSHOT_POLICY, this::explain);
         register(routes, SM, Policy.Kind.SNAPSHOT, Action.GET_SNAPSHOT_POLICY, Action.DELETE_SNAPSHOT_POLICY);
     }
 
     private void register(RestRoutes routes, String path, Policy.Kind kind, Action get, Action delete) {
         routes.on(RestMethod.GET, path, get, request -> list(kind, request), FROM, SIZE);
-        routes.on(
-                RestMethod.GET,
-                path + "/{name}",
-                get,
-                request -> {
-                    Policy policy = policies.get(kind, request.variable("name"));
-                    return RestResponse.object(json -> write(policy, false, json));
-                });
+        routes.on(RestMethod.GET, path + "/{name}", get, request -> {
+            Policy policy = policies.get(kind, request.variable("name"));
+            return RestResponse.object(json -> write(policy, false, json));
+        });
         routes.on(
                 RestMethod.DELETE,
                 path + "/{name}",

@@ -60,7 +60,11 @@ final class ResizeEndpoint implements RestEndpoint {
 
     @Override
     public void register(RestRoutes routes) {
-        ParameterSet parameters = ParameterSet.of(TimeoutParameters.CHANGE_OF_SHARDS, TaskRunner.WAIT_FOR_COMPLETION, TaskRunner.EXECUTION_TIMEOUT, COPY_SETTINGS);
+        ParameterSet parameters = ParameterSet.of(
+                TimeoutParameters.CHANGE_OF_SHARDS,
+                TaskRunner.WAIT_FOR_COMPLETION,
+                TaskRunner.EXECUTION_TIMEOUT,
+                COPY_SETTINGS);
         for (ResizeCommand.Type type :
                 List.of(ResizeCommand.Type.SHRINK, ResizeCommand.Type.SPLIT, ResizeCommand.Type.CLONE)) {
             for (RestMethod method : List.of(RestMethod.PUT, RestMethod.POST)) {
@@ -77,7 +81,8 @@ final class ResizeEndpoint implements RestEndpoint {
                 "/{index}/_split",
                 Action.RESIZE,
                 this::splitInPlace,
-                TimeoutParameters.CHANGE, TaskRunner.WAIT_FOR_COMPLETION);
+                TimeoutParameters.CHANGE,
+                TaskRunner.WAIT_FOR_COMPLETION);
         routes.on(RestMethod.DELETE, "/{index}/_split", Action.RESIZE, this::cancelSplit, TimeoutParameters.CHANGE);
     }
 

@@ -36,7 +36,8 @@ final class RolloverEndpoint implements RestEndpoint {
                     path,
                     Action.ROLLOVER,
                     this::rollOver,
-                    TimeoutParameters.CHANGE_OF_SHARDS, DRY_RUN);
+                    TimeoutParameters.CHANGE_OF_SHARDS,
+                    DRY_RUN);
         }
     }
 

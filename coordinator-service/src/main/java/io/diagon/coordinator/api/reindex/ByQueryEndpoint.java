@@ -58,8 +58,21 @@ final class ByQueryEndpoint implements RestEndpoint {
     private static final Parameter<Long> SLICES = Parameter.number("slices").or("auto", AUTOMATIC_SLICES);
     private static final Parameter<String> PIPELINE = Parameter.text("pipeline");
 
-    private static final ParameterSet RUN = ParameterSet.of(REFRESH, REQUESTS_PER_SECOND, SCROLL, SLICES, MAX_DOCS, TimeoutParameters.TIMEOUT, TimeoutParameters.ACTIVE_SHARDS, TaskRunner.WAIT_FOR_COMPLETION);
-    private static final ParameterSet PARAMETERS = ParameterSet.of(RUN, CONFLICTS, ByQuerySearch.PARAMETERS, Parameter.withoutEffect("search_timeout", "A run needs all hits of a page, so its searches have no timeout of their own."));
+    private static final ParameterSet RUN = ParameterSet.of(
+            REFRESH,
+            REQUESTS_PER_SECOND,
+            SCROLL,
+            SLICES,
+            MAX_DOCS,
+            TimeoutParameters.TIMEOUT,
+            TimeoutParameters.ACTIVE_SHARDS,
+            TaskRunner.WAIT_FOR_COMPLETION);
+    private static final ParameterSet PARAMETERS = ParameterSet.of(
+            RUN,
+            CONFLICTS,
+            ByQuerySearch.PARAMETERS,
+            Parameter.withoutEffect(
+                    "search_timeout", "A run needs all hits of a page, so its searches have no timeout of their own."));
     private static final int MAX_AUTOMATIC_SLICES = 20;
     private static final int MAX_SLICES = 100;
     private static final Duration KEEP_ALIVE = Duration.ofMinutes(5);
@@ -94,7 +107,8 @@ final class ByQueryEndpoint implements RestEndpoint {
                 "/{index}/_update_by_query",
                 Action.UPDATE_BY_QUERY,
                 this::update,
-                PARAMETERS, PIPELINE);
+                PARAMETERS,
+                PIPELINE);
         routes.on(RestMethod.POST, "/_reindex", Action.REINDEX, this::reindex, RUN);
     }
 
@@ -256,7 +270,12 @@ final class ByQueryEndpoint implements RestEndpoint {
         ByQueryRun run = new ByQueryRun(
                 services,
                 new ByQueryRun.Options(
-                        maxDocs, ignoresConflicts, documentsPerSecond(request), slices(request, search), request.get(SCROLL, KEEP_ALIVE).toMillis(), writes),
+                        maxDocs,
+                        ignoresConflicts,
+                        documentsPerSecond(request),
+                        slices(request, search),
+                        request.get(SCROLL, KEEP_ALIVE).toMillis(),
+                        writes),
                 operations);
         String description = action.substring(action.lastIndexOf('/') + 1) + " from ["
                 + search.targets().stream()

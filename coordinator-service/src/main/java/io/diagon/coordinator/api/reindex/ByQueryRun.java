@@ -83,7 +83,13 @@ final class ByQueryRun {
      * @param slices how many parts of the documents are written in parallel
      * @param keepAliveMillis how long the scroll stays open between two pages
      */
-    record Options(long maxDocs, boolean ignoresConflicts, double documentsPerSecond, int slices, long keepAliveMillis, BulkOptions writes) {}
+    record Options(
+            long maxDocs,
+            boolean ignoresConflicts,
+            double documentsPerSecond,
+            int slices,
+            long keepAliveMillis,
+            BulkOptions writes) {}
 
     ByQueryRun(Services services, Options options, ByQueryOperations operations) {
         this.services = services;
@@ -161,7 +167,8 @@ final class ByQueryRun {
         private void scroll(SearchRequest search, Task task) {
             // The scroll has to outlive the pause after a page.
             long keepAliveMillis = options.keepAliveMillis()
-                    + TimeUnit.NANOSECONDS.toMillis(nanosFor(search.body().getShard().getSize()));
+                    + TimeUnit.NANOSECONDS.toMillis(
+                            nanosFor(search.body().getShard().getSize()));
             ScrollPage first = services.searches().scroll(search, keepAliveMillis);
             SearchResponse page = first.response();
             try {

@@ -74,9 +74,8 @@ record ByQuerySearch(RestRequest request, Map<String, Json> members, boolean wit
 
     private int pageSize() {
         Json own = members.get("size");
-        long size = request.has(SCROLL_SIZE) || own == null || own.isNull()
-                ? request.get(SCROLL_SIZE, PAGE)
-                : own.asInt();
+        long size =
+                request.has(SCROLL_SIZE) || own == null || own.isNull() ? request.get(SCROLL_SIZE, PAGE) : own.asInt();
         if (size < 0) {
             throw new SearchException(
                     ErrorCode.ILLEGAL_ARGUMENT, "[size] parameter cannot be negative, found [" + size + "]");

@@ -56,7 +56,11 @@ final class UdfEndpoint implements RestEndpoint {
                 "/_udf/{name}",
                 Action.PUT_UDF,
                 this::put,
-                TimeoutParameters.CHANGE, FUNCTION, RETURNS, PARAMETERS, DESCRIPTION);
+                TimeoutParameters.CHANGE,
+                FUNCTION,
+                RETURNS,
+                PARAMETERS,
+                DESCRIPTION);
         routes.on(RestMethod.GET, "/_udf", Action.GET_UDF, this::get, INCLUDE_WASM);
         routes.on(RestMethod.GET, "/_udf/{name}", Action.GET_UDF, this::get, INCLUDE_WASM);
         routes.on(RestMethod.DELETE, "/_udf/{name}", Action.DELETE_UDF, this::delete, TimeoutParameters.CHANGE);
@@ -98,7 +102,8 @@ final class UdfEndpoint implements RestEndpoint {
         for (Parameter<String> member : List.of(FUNCTION, RETURNS, PARAMETERS, DESCRIPTION)) {
             request.find(member)
                     .ifPresent(text -> definition.put(
-                            member.name(), member.equals(PARAMETERS) ? JsonMaps.read(ByteString.copyFromUtf8(text)) : text));
+                            member.name(),
+                            member.equals(PARAMETERS) ? JsonMaps.read(ByteString.copyFromUtf8(text)) : text));
         }
         return StoredCode.newBuilder()
                 .setKind(StoredCode.Kind.UDF)

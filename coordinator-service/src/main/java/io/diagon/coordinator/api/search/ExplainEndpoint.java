@@ -30,7 +30,8 @@ import tools.jackson.core.JsonGenerator;
 /** {@code _explain}: how a query scores one document. Searches for the document, and lets the fetch explain the query. */
 @Component
 final class ExplainEndpoint implements RestEndpoint {
-    private static final ParameterSet PARAMETERS = ParameterSet.of(QueryStringParameters.ALL, SearchParameters.ROUTING, SearchParameters.PREFERENCE, SearchUrl.SOURCE_FILTER);
+    private static final ParameterSet PARAMETERS = ParameterSet.of(
+            QueryStringParameters.ALL, SearchParameters.ROUTING, SearchParameters.PREFERENCE, SearchUrl.SOURCE_FILTER);
 
     private final ClusterStateWatcher watcher;
     private final Searches searches;
@@ -74,8 +75,7 @@ final class ExplainEndpoint implements RestEndpoint {
                 .setSize(1);
         List<SearchHit> hits =
                 search(parsed.withBody(search.build()).inShard(target.index(), routing.isEmpty() ? id : routing));
-        boolean returnsDocument =
-                SearchUrl.SOURCE_FILTER.parameters().stream().anyMatch(request::has);
+        boolean returnsDocument = SearchUrl.SOURCE_FILTER.parameters().stream().anyMatch(request::has);
         return RestResponse.object(hits.isEmpty() ? 404 : 200, json -> {
             json.writeStringProperty("_index", target.index().getName());
             json.writeStringProperty("_id", id);

@@ -47,7 +47,9 @@ class PointInTimeEndpoint implements RestEndpoint {
                 "/{index}/_search/point_in_time",
                 Action.CREATE_PIT,
                 this::open,
-                SearchParameters.SHARDS, KEEP_ALIVE, ALLOW_PARTIAL_PIT_CREATION);
+                SearchParameters.SHARDS,
+                KEEP_ALIVE,
+                ALLOW_PARTIAL_PIT_CREATION);
         routes.on(RestMethod.DELETE, "/_search/point_in_time", Action.DELETE_PIT, this::close);
         routes.on(RestMethod.DELETE, "/_search/point_in_time/_all", Action.DELETE_PIT, this::closeAll);
         routes.on(RestMethod.GET, "/_search/point_in_time/_all", Action.LIST_PITS, this::list);

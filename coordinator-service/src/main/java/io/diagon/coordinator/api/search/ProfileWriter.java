@@ -54,7 +54,8 @@ final class ProfileWriter {
         json.writeEndObject();
     }
 
-    private void writeParts(String name, List<ProfiledPart> parts, Function<ProfiledPart, String> type, boolean isAggregation) {
+    private void writeParts(
+            String name, List<ProfiledPart> parts, Function<ProfiledPart, String> type, boolean isAggregation) {
         json.writeArrayPropertyStart(name);
         for (ProfiledPart part : parts) {
             json.writeStartObject();

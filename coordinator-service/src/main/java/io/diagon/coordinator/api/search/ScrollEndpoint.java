@@ -43,7 +43,8 @@ class ScrollEndpoint implements RestEndpoint {
 
     @Override
     public void register(RestRoutes routes) {
-        ParameterSet parameters = ParameterSet.of(SCROLL_IDS, SearchParameters.SCROLL, SearchParameters.TOTAL_AS_INTEGER, SearchParameters.TYPED_KEYS);
+        ParameterSet parameters = ParameterSet.of(
+                SCROLL_IDS, SearchParameters.SCROLL, SearchParameters.TOTAL_AS_INTEGER, SearchParameters.TYPED_KEYS);
         for (RestMethod method : new RestMethod[] {RestMethod.GET, RestMethod.POST}) {
             routes.on(method, "/_search/scroll", Action.SCROLL, this::next, parameters);
             routes.on(method, "/_search/scroll/{scroll_id}", Action.SCROLL, this::next, parameters);

@@ -27,7 +27,8 @@ import org.springframework.stereotype.Component;
 /** {@code _search}, {@code _search/template} and {@code _count}. */
 @Component
 class SearchEndpoint implements RestEndpoint {
-    private static final ParameterSet COUNT_PARAMETERS = ParameterSet.of(QueryStringParameters.ALL, SearchParameters.SHARDS, SearchUrl.TERMINATE_AFTER);
+    private static final ParameterSet COUNT_PARAMETERS =
+            ParameterSet.of(QueryStringParameters.ALL, SearchParameters.SHARDS, SearchUrl.TERMINATE_AFTER);
 
     private final Searches searches;
     private final SearchTemplates templates;
@@ -42,8 +43,7 @@ class SearchEndpoint implements RestEndpoint {
         for (RestMethod method : new RestMethod[] {RestMethod.GET, RestMethod.POST}) {
             routes.onNonBlocking(method, "/_search", Action.SEARCH, this::search, SearchParameters.ALL);
             routes.onNonBlocking(method, "/{index}/_search", Action.SEARCH, this::search, SearchParameters.ALL);
-            routes.on(
-                    method, "/_search/template", Action.SEARCH_TEMPLATE, this::searchTemplate, SearchParameters.ALL);
+            routes.on(method, "/_search/template", Action.SEARCH_TEMPLATE, this::searchTemplate, SearchParameters.ALL);
             routes.on(
                     method,
                     "/{index}/_search/template",

@@ -56,7 +56,8 @@ final class SearchParameters {
             PARTIAL_RESULTS,
             REQUEST_CACHE,
             REDUCE_SIZE,
-            Parameter.withoutEffect("phase_took", "Only metrics have the times of the phases, for all searches together."));
+            Parameter.withoutEffect(
+                    "phase_took", "Only metrics have the times of the phases, for all searches together."));
 
     private final String indices;
     private final ParameterValues values;

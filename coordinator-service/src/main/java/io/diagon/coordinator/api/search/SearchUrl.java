@@ -73,8 +73,9 @@ final class SearchUrl {
             body.setReturnTotalHits(limit != NO_TOTAL);
         });
         url.find(TimeoutParameters.TIMEOUT).ifPresent(timeout -> body.setTimeoutMillis(timeout.toMillis()));
-        url.find(TERMINATE_AFTER).ifPresent(hits -> body.getShardBuilder()
-                .setTerminateAfter(QueryParameters.nonNegative(json(hits), "terminateAfter")));
+        url.find(TERMINATE_AFTER)
+                .ifPresent(hits -> body.getShardBuilder()
+                        .setTerminateAfter(QueryParameters.nonNegative(json(hits), "terminateAfter")));
         applyToFetch(url, body);
         applyToSource(url, body);
     }

@@ -28,7 +28,12 @@ import org.springframework.stereotype.Component;
 /** {@code _validate/query}: whether the shards accept a query. They run it until it matches one document. */
 @Component
 final class ValidateQueryEndpoint implements RestEndpoint {
-    private static final ParameterSet PARAMETERS = ParameterSet.of(IndexParameters.OPTIONS, QueryStringParameters.ALL, SearchUrl.EXPLAIN, Parameter.withoutEffect("all_shards", "Every shard checks the query."), Parameter.withoutEffect("rewrite", "The explanation is always the query as the shards get it."));
+    private static final ParameterSet PARAMETERS = ParameterSet.of(
+            IndexParameters.OPTIONS,
+            QueryStringParameters.ALL,
+            SearchUrl.EXPLAIN,
+            Parameter.withoutEffect("all_shards", "Every shard checks the query."),
+            Parameter.withoutEffect("rewrite", "The explanation is always the query as the shards get it."));
 
     private final Searches searches;
 

@@ -25,19 +25,13 @@ final class SecurityApi {
     private SecurityApi() {}
 
     static void on(RestRoutes routes, RestMethod method, String path, Action action, RestHandler handler) {
-        routes.onContent(
-                "application/json-patch+json",
-                method,
-                path,
-                action,
-                request -> {
-                    try {
-                        return handler.handle(request);
-                    } catch (SearchException failure) {
-                        return status(
-                                failure.code().status(), failure.toFailure().getReason());
-                    }
-                });
+        routes.onContent("application/json-patch+json", method, path, action, request -> {
+            try {
+                return handler.handle(request);
+            } catch (SearchException failure) {
+                return status(failure.code().status(), failure.toFailure().getReason());
+            }
+        });
     }
 
     /** The first parser accounts for the memory, and rejects what is malformed or nested too deeply. */

@@ -39,12 +39,25 @@ final class RepositoryEndpoint implements RestEndpoint {
     public void register(RestRoutes routes) {
         routes.on(RestMethod.PUT, PATH, Action.PUT_REPOSITORY, this::put, TimeoutParameters.CHANGE, VERIFY);
         routes.on(RestMethod.POST, PATH, Action.PUT_REPOSITORY, this::put, TimeoutParameters.CHANGE, VERIFY);
-        routes.on(RestMethod.GET, "/_snapshot", Action.GET_REPOSITORY, this::get, TimeoutParameters.UNUSED, TimeoutParameters.LOCAL);
-        routes.on(RestMethod.GET, PATH, Action.GET_REPOSITORY, this::get, TimeoutParameters.UNUSED, TimeoutParameters.LOCAL);
+        routes.on(
+                RestMethod.GET,
+                "/_snapshot",
+                Action.GET_REPOSITORY,
+                this::get,
+                TimeoutParameters.UNUSED,
+                TimeoutParameters.LOCAL);
+        routes.on(
+                RestMethod.GET,
+                PATH,
+                Action.GET_REPOSITORY,
+                this::get,
+                TimeoutParameters.UNUSED,
+                TimeoutParameters.LOCAL);
         routes.on(RestMethod.DELETE, PATH, Action.DELETE_REPOSITORY, this::delete, TimeoutParameters.CHANGE);
         routes.on(RestMethod.POST, PATH + "/_verify", Action.VERIFY_REPOSITORY, this::verify, TimeoutParameters.UNUSED);
         routes.on(RestMethod.POST, PATH + "/_verify_integrity", Action.VERIFY_REPOSITORY, this::verifyIntegrity);
-        routes.on(RestMethod.POST, PATH + "/_cleanup", Action.CLEAN_REPOSITORY, this::cleanUp, TimeoutParameters.CHANGE);
+        routes.on(
+                RestMethod.POST, PATH + "/_cleanup", Action.CLEAN_REPOSITORY, this::cleanUp, TimeoutParameters.CHANGE);
     }
 
     private RestResponse put(RestRequest request) {

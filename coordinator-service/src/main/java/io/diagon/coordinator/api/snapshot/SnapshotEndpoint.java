@@ -52,7 +52,11 @@ final class SnapshotEndpoint implements RestEndpoint {
         routes.on(RestMethod.GET, PATH, Action.GET_SNAPSHOT, this::get, reading, VERBOSE);
         routes.on(RestMethod.DELETE, PATH, Action.DELETE_SNAPSHOT, this::delete, TimeoutParameters.CHANGE);
         routes.on(
-                RestMethod.PUT, PATH + "/_clone/{target}", Action.CLONE_SNAPSHOT, this::clone, TimeoutParameters.CHANGE);
+                RestMethod.PUT,
+                PATH + "/_clone/{target}",
+                Action.CLONE_SNAPSHOT,
+                this::clone,
+                TimeoutParameters.CHANGE);
         routes.on(RestMethod.POST, PATH + "/_restore", Action.RESTORE_SNAPSHOT, this::restore, waiting);
         for (String path : List.of("/_snapshot", "/_snapshot/{repository}", PATH)) {
             routes.on(RestMethod.GET, path + "/_status", Action.SNAPSHOT_STATUS, this::status, reading);
@@ -80,7 +84,9 @@ final class SnapshotEndpoint implements RestEndpoint {
 
     private RestResponse get(RestRequest request) {
         List<Snapshot> found = repositories.snapshots(
-                request.variable("repository"), request.variableList("snapshot"), request.get(IndexParameters.IGNORE_UNAVAILABLE, false));
+                request.variable("repository"),
+                request.variableList("snapshot"),
+                request.get(IndexParameters.IGNORE_UNAVAILABLE, false));
         boolean isVerbose = request.get(VERBOSE, true);
         return RestResponse.object(json -> {
             json.writeArrayPropertyStart("snapshots");
@@ -97,7 +103,9 @@ final class SnapshotEndpoint implements RestEndpoint {
                     name,
                     request.hasVariable("snapshot")
                             ? repositories.snapshots(
-                                    name, request.variableList("snapshot"), request.get(IndexParameters.IGNORE_UNAVAILABLE, false))
+                                    name,
+                                    request.variableList("snapshot"),
+                                    request.get(IndexParameters.IGNORE_UNAVAILABLE, false))
                             : Snapshots.inProgress(commands.state(), name));
         }
         return RestResponse.object(json -> {

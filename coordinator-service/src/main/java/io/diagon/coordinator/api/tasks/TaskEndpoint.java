@@ -58,31 +58,37 @@ final class TaskEndpoint implements RestEndpoint {
                     task.track(request.memory());
                     return list(request, false);
                 }),
-                ClusterTasks.SELECTION, GROUP_BY, WAIT);
+                ClusterTasks.SELECTION,
+                GROUP_BY,
+                WAIT);
         routes.on(
                 RestMethod.POST,
                 "/_tasks/_cancel",
                 Action.CANCEL_TASKS,
                 request -> list(request, true),
-                ClusterTasks.SELECTION, GROUP_BY, WAIT);
+                ClusterTasks.SELECTION,
+                GROUP_BY,
+                WAIT);
         routes.on(RestMethod.GET, "/_tasks/{task_id}", Action.GET_TASK, this::get, WAIT);
         routes.on(
                 RestMethod.POST,
                 "/_tasks/{task_id}/_cancel",
                 Action.CANCEL_TASKS,
                 this::cancel,
-                WAIT, Parameter.withoutEffect("nodes", "The id of the task names its node."));
+                WAIT,
+                Parameter.withoutEffect("nodes", "The id of the task names its node."));
     }
 
     private RestResponse list(RestRequest request, boolean cancels) {
         Map<Node, Map<String, Json>> byNode = tasks.select(request, cancels);
         long start = System.nanoTime();
-        byNode.values().forEach(own -> own.forEach((id, task) -> {
-            // The list contains its own task, and two lists would wait for each other.
-            if (!task.required("action").asText().equals(LIST_ACTION)) {
-                await(id, request, start);
-            }
-        }));
+        byNode.values()
+                .forEach(own -> own.forEach((id, task) -> {
+                    // The list contains its own task, and two lists would wait for each other.
+                    if (!task.required("action").asText().equals(LIST_ACTION)) {
+                        await(id, request, start);
+                    }
+                }));
         return RestResponse.object(json -> write(byNode, request.get(GROUP_BY, "nodes"), json));
     }
 

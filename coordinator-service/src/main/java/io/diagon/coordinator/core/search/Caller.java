@@ -16,7 +16,12 @@ import org.jspecify.annotations.Nullable;
  * @param isTask whether the caller is listed as a task in place of its searches
  */
 public record Caller(
-        Access access, RequestMemory memory, long nanoTime, ByteString source, @Nullable Task parent, boolean isTask) {
+        Access access,
+        RequestMemory memory,
+        long nanoTime,
+        ByteString source,
+        @Nullable Task parent,
+        boolean isTask) {
     /** A request that arrives now. Each of its searches becomes a task. */
     public static Caller of(Access access, RequestMemory memory, ByteString source) {
         return new Caller(access, memory, System.nanoTime(), source, null, false);

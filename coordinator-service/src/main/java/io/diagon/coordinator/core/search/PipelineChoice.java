@@ -11,7 +11,8 @@ import org.jspecify.annotations.Nullable;
  * @param inBody a name or a definition
  * @param changesHits whether the response processors run
  */
-public record PipelineChoice(@Nullable String name, @Nullable Json inBody, boolean changesHits) {
+public record PipelineChoice(
+        @Nullable String name, @Nullable Json inBody, boolean changesHits) {
     public static final PipelineChoice DEFAULT = new PipelineChoice(null, null, true);
 
     /** For callers that need the documents that a search finds, but as they are stored. */

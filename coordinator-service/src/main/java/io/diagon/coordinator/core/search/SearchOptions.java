@@ -34,12 +34,28 @@ public record SearchOptions(
 
     public SearchOptions withIndices(IndexOptions other) {
         return new SearchOptions(
-                other, routing, preference, statistics, allowPartialResults, requestCache, fanOut, pipeline, cancelAfter);
+                other,
+                routing,
+                preference,
+                statistics,
+                allowPartialResults,
+                requestCache,
+                fanOut,
+                pipeline,
+                cancelAfter);
     }
 
     public SearchOptions withRouting(Set<String> other) {
         return new SearchOptions(
-                indices, other, preference, statistics, allowPartialResults, requestCache, fanOut, pipeline, cancelAfter);
+                indices,
+                other,
+                preference,
+                statistics,
+                allowPartialResults,
+                requestCache,
+                fanOut,
+                pipeline,
+                cancelAfter);
     }
 
     public SearchOptions withPreference(String other) {
@@ -48,11 +64,20 @@ public record SearchOptions(
     }
 
     public SearchOptions withPartialResults(boolean allowed) {
-        return new SearchOptions(indices, routing, preference, statistics, allowed, requestCache, fanOut, pipeline, cancelAfter);
+        return new SearchOptions(
+                indices, routing, preference, statistics, allowed, requestCache, fanOut, pipeline, cancelAfter);
     }
 
     public SearchOptions withPipeline(PipelineChoice other) {
         return new SearchOptions(
-                indices, routing, preference, statistics, allowPartialResults, requestCache, fanOut, other, cancelAfter);
+                indices,
+                routing,
+                preference,
+                statistics,
+                allowPartialResults,
+                requestCache,
+                fanOut,
+                other,
+                cancelAfter);
     }
 }

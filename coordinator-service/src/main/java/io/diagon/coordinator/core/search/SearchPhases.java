@@ -158,7 +158,8 @@ public final class SearchPhases {
         return !failures.isEmpty()
                 && run.attempt() < MAX_ATTEMPTS
                 && System.nanoTime() - run.deadline().nanoTime() < 0
-                && run.plan().shards().stream().allMatch(shard -> shard.readerId().isEmpty())
+                && run.plan().shards().stream()
+                        .allMatch(shard -> shard.readerId().isEmpty())
                 && failures.stream()
                         .map(ShardFailure::code)
                         .anyMatch(code -> code.status() != 400 && code != ErrorCode.CIRCUIT_BREAKING);

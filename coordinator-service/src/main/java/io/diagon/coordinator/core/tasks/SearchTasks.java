@@ -22,8 +22,7 @@ public final class SearchTasks implements AutoCloseable {
     private final TaskRegistry tasks;
     private final SearchBackpressure backpressure;
     private final ScheduledThreadPoolExecutor timer = new ScheduledThreadPoolExecutor(
-            1,
-            Thread.ofPlatform().name("diagon-backpressure").daemon().factory());
+            1, Thread.ofPlatform().name("diagon-backpressure").daemon().factory());
 
     public SearchTasks(TaskRegistry tasks, Supplier<ClusterState> state) {
         this.tasks = tasks;

@@ -10,8 +10,9 @@ import org.junit.jupiter.api.Test;
 class PendingResultTest {
     @Test
     void workOnKnownResultsNeedsNoStep() {
-        PendingResult<Integer> result =
-                PendingResult.done(1).thenStart(one -> PendingResult.done(one + 1)).then(two -> two * 3);
+        PendingResult<Integer> result = PendingResult.done(1)
+                .thenStart(one -> PendingResult.done(one + 1))
+                .then(two -> two * 3);
         assertThat(result.isDone()).isTrue();
         assertThat(result.finish()).isEqualTo(6);
     }

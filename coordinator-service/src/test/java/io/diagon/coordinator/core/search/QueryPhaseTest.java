@@ -246,7 +246,15 @@ class QueryPhaseTest {
     private static SearchRequest onPrimaries(int shardsPerNode, @Nullable Duration cancelAfter) {
         FanOutOptions fanOut = new FanOutOptions(128, 512, shardsPerNode);
         return request(new SearchOptions(
-                IndexOptions.SEARCH, Set.of(), "_primary", false, true, null, fanOut, PipelineChoice.NONE, cancelAfter));
+                IndexOptions.SEARCH,
+                Set.of(),
+                "_primary",
+                false,
+                true,
+                null,
+                fanOut,
+                PipelineChoice.NONE,
+                cancelAfter));
     }
 
     @Test
@@ -270,10 +278,12 @@ class QueryPhaseTest {
     void aSearchIsCancelledAfterItsTimeInterval() {
         node("a").behaviour = Behaviour.HANG;
         try (SearchTasks tasks = new SearchTasks(new TaskRegistry("own"), () -> current)) {
-            Searches searches = new Searches(() -> current, null, null, null, service(() -> current), null, null, tasks);
+            Searches searches =
+                    new Searches(() -> current, null, null, null, service(() -> current), null, null, tasks);
 
             assertThatExceptionOfType(SearchPhaseException.class)
-                    .isThrownBy(() -> searches.start(onPrimaries(2, Duration.ofMillis(1))).finish())
+                    .isThrownBy(() ->
+                            searches.start(onPrimaries(2, Duration.ofMillis(1))).finish())
                     .matches(failed -> failed.failures().getFirst().code() == ErrorCode.TASK_CANCELLED);
         }
     }

@@ -64,7 +64,8 @@ class TopHitsReducerTest {
                 .setFrom(from)
                 .setShard(ShardSearchRequest.newBuilder().setSize(size))
                 .build();
-        Caller caller = Caller.of(Access.UNRESTRICTED, RequestBreaker.unlimited().open(), ByteString.EMPTY);
+        Caller caller =
+                Caller.of(Access.UNRESTRICTED, RequestBreaker.unlimited().open(), ByteString.EMPTY);
         SearchRequest request = new SearchRequest(caller, List.of(), body, SearchOptions.DEFAULT);
         return new SearchPlan(request, List.of(), List.of(), 0);
     }

@@ -50,7 +50,8 @@ class PublishedRestTest extends SharedClusterTest {
                 }
                 ClusterContents.delete(rest);
             }
-            assertThat(rest.get("/_cluster/health").get("number_of_data_nodes").asInt()).isEqualTo(3);
+            assertThat(rest.get("/_cluster/health").get("number_of_data_nodes").asInt())
+                    .isEqualTo(3);
         }
         System.out.println(passed.size() + " published tests pass, " + failures.size() + " fail");
         if (!selected.isEmpty()) {

@@ -62,12 +62,7 @@ final class ReplicaBenchmark {
     }
 
     private static void print(int rate, String nodes, Load.Outcome outcome) {
-        System.out.printf(
-                "| %d | %s | %s | %d |%n",
-                rate,
-                nodes,
-                outcome.cells(),
-                outcome.failures());
+        System.out.printf("| %d | %s | %s | %d |%n", rate, nodes, outcome.cells(), outcome.failures());
     }
 
     /** Pauses a process for a part of every second. */

@@ -24,7 +24,8 @@ record AnswerCheck(RequestClass checked, List<String> differences) {
             for (Request request = open.poll(); request != null; request = open.poll()) {
                 byte[] bytes = request.bytes(authorization);
                 String difference = difference(
-                        checked, connections.map(connection -> JsonMapper.shared().readTree(connection.fetch(bytes))));
+                        checked,
+                        connections.map(connection -> JsonMapper.shared().readTree(connection.fetch(bytes))));
                 if (difference != null) {
                     differences.add(request + ": " + difference);
                 }

@@ -36,7 +36,8 @@ public final class AnswerComparison {
      * @param tolerates whether the known difference with this name is tolerated
      */
     public AnswerComparison(double tolerance, Predicate<String> tolerates) {
-        this.tolerance = tolerates.test(tolerance > EXACT ? "approximate-aggregations" : "last-digits-of-sums") ? tolerance : 0;
+        this.tolerance =
+                tolerates.test(tolerance > EXACT ? "approximate-aggregations" : "last-digits-of-sums") ? tolerance : 0;
         this.scoreTolerance = tolerates.test("last-digits-of-scores") ? 1e-5 : 0;
         this.tolerates = tolerates;
         if (tolerates.test("doc-count-error")) {
@@ -73,7 +74,11 @@ public final class AnswerComparison {
         int more = ours.path("failed").asInt(0) - theirs.path("failed").asInt(0);
         boolean areWrongQueries = ours.path("failures").values().stream()
                 .noneMatch(failure -> failure.at("/reason/type").asString().startsWith("shard_"));
-        return more == 0 || (more > 0 && areWrongQueries && theirs.path("total").asInt(0) > 1 && tolerates.test("failure-of-shard-without-matches"));
+        return more == 0
+                || (more > 0
+                        && areWrongQueries
+                        && theirs.path("total").asInt(0) > 1
+                        && tolerates.test("failure-of-shard-without-matches"));
     }
 
     /** Compares the hits of a search, of {@code inner_hits} or of {@code top_hits}. */
@@ -91,7 +96,8 @@ public final class AnswerComparison {
         }
         for (int i = 0; i < theirHits.size(); i++) {
             JsonNode hit = ours.path("hits").get(i);
-            boolean mayDiffer = identity(hit).equals(identity(theirHits.get(i))) || tolerates.test("order-of-equal-hits");
+            boolean mayDiffer =
+                    identity(hit).equals(identity(theirHits.get(i))) || tolerates.test("order-of-equal-hits");
             if (!mayDiffer || !ranksLike(theirHits.get(i), hit)) {
                 return "the rank of " + path + "." + i;
             }
@@ -184,7 +190,9 @@ public final class AnswerComparison {
             }
             return null;
         }
-        if (theirs.has("bg_count") && theirs.path("score").equals(ours.path("score")) && tolerates.test("order-of-equal-significant-terms")) {
+        if (theirs.has("bg_count")
+                && theirs.path("score").equals(ours.path("score"))
+                && tolerates.test("order-of-equal-significant-terms")) {
             return null;
         }
         if (theirs.path("hits").isArray()) {

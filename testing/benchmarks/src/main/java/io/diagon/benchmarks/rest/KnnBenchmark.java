@@ -56,12 +56,12 @@ public final class KnnBenchmark {
         }
         Indexing vectors = new Indexing(servers, "vectors");
         Sides<Indexing.Cost> costs = vectors.index(
-                        1,
-                        """
+                1,
+                """
             {"filters": {"type": "keyword"},
              "vector": {"type": "knn_vector", "dimension": 384, "method": {"name": "hnsw", "engine": "lucene", "space_type": "cosinesimil"}}}""",
-                        indexing -> IntStream.range(0, count)
-                                .forEach(number -> indexing.add("" + number, corpus.json(number))));
+                indexing ->
+                        IntStream.range(0, count).forEach(number -> indexing.add("" + number, corpus.json(number))));
         compareExactSearches();
         List<Integer> percents = List.of(100, 10, 1);
         List<List<Set<Integer>>> nearest = corpus.nearest(

@@ -33,10 +33,14 @@ public final class OpenSearchServer extends ProcessServer {
      * hashes get a fixed seed, because some answers depend on them.
      */
     public static OpenSearchServer startForTests() throws IOException, InterruptedException {
-        return launch(DISTRIBUTION, 1, "-Xms512m -Xmx512m -XX:TieredStopAtLevel=1 -XX:-UseG1GC -XX:+UseSerialGC -XX:-AlwaysPreTouch -Dtests.seed=1");
+        return launch(
+                DISTRIBUTION,
+                1,
+                "-Xms512m -Xmx512m -XX:TieredStopAtLevel=1 -XX:-UseG1GC -XX:+UseSerialGC -XX:-AlwaysPreTouch -Dtests.seed=1");
     }
 
-    private static OpenSearchServer launch(Path distribution, int nodes, String options) throws IOException, InterruptedException {
+    private static OpenSearchServer launch(Path distribution, int nodes, String options)
+            throws IOException, InterruptedException {
         int[] ports = freePorts(1 + nodes);
         OpenSearchServer server = new OpenSearchServer(Files.createTempDirectory("opensearch-benchmark"), ports[0]);
         List<String> addresses = Arrays.stream(ports)
@@ -75,10 +79,7 @@ public final class OpenSearchServer extends ProcessServer {
         ProcessBuilder builder = new ProcessBuilder(command).directory(home.toFile());
         builder.environment()
                 .putAll(Map.of(
-                        "OPENSEARCH_JAVA_HOME",
-                        System.getProperty("java.home"),
-                        "OPENSEARCH_JAVA_OPTS",
-                        options));
+                        "OPENSEARCH_JAVA_HOME", System.getProperty("java.home"), "OPENSEARCH_JAVA_OPTS", options));
         start(builder);
     }
 

@@ -29,7 +29,11 @@ enum QueryWords {
 
     /** Different words in random order, for queries in which the order matters. */
     List<String> sequence(Random random, int count) {
-        return random.ints(from, to).distinct().limit(count).mapToObj(WORDS::word).toList();
+        return random.ints(from, to)
+                .distinct()
+                .limit(count)
+                .mapToObj(WORDS::word)
+                .toList();
     }
 
     /** A query for any of {@code count} words. */

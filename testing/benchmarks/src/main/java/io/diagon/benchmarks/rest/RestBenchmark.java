@@ -32,7 +32,8 @@ public final class RestBenchmark {
         }
         String page = new RestPage(options, results).text(machine);
         System.out.println(page);
-        Files.createDirectories(options.report().toAbsolutePath().resolveSibling(".").normalize());
+        Files.createDirectories(
+                options.report().toAbsolutePath().resolveSibling(".").normalize());
         Files.writeString(options.report(), page);
         Files.writeString(options.rawFile(), results.raw());
         if (!results.checks().stream().allMatch(AnswerCheck::isComparable)) {

@@ -53,7 +53,8 @@ final class RestPage {
             if (!results.of(group).isEmpty()) {
                 page.append("\n## ").append(group.title()).append("\n\n");
                 if (group == Group.FEW_VARIANTS) {
-                    page.append("These classes have few different requests by nature: there is only one way to ask for all documents.\n")
+                    page.append(
+                                    "These classes have few different requests by nature: there is only one way to ask for all documents.\n")
                             .append("Caches and stored totals help here, so the summary leaves them out.\n\n");
                 }
                 page.append(tables.classes(results.of(group)));
@@ -98,9 +99,12 @@ final class RestPage {
                         classes.size(),
                         mean(classes, ClassResult::rateRatio),
                         range(IntStream.range(0, options.rounds())
-                                .mapToDouble(round -> mean(classes, each -> each.round(round).rateRatio()))
+                                .mapToDouble(round ->
+                                        mean(classes, each -> each.round(round).rateRatio()))
                                 .summaryStatistics()),
-                        range(classes.stream().mapToDouble(ClassResult::rateRatio).summaryStatistics()),
+                        range(classes.stream()
+                                .mapToDouble(ClassResult::rateRatio)
+                                .summaryStatistics()),
                         mean(classes, ClassResult::cpuRatio)));
             }
         }
@@ -108,7 +112,8 @@ final class RestPage {
     }
 
     private static double mean(List<ClassResult> classes, ToDoubleFunction<ClassResult> ratio) {
-        return Math.exp(classes.stream().mapToDouble(ratio).map(Math::log).average().orElseThrow());
+        return Math.exp(
+                classes.stream().mapToDouble(ratio).map(Math::log).average().orElseThrow());
     }
 
     private static String range(DoubleSummaryStatistics values) {

@@ -53,8 +53,9 @@ final class SearchClasses {
         query("match of a keyword", random -> filtered(FREQUENT.match(random, 2), """
             {"term": {"few": "f%d"}}""".formatted(random.nextInt(10))));
         query("terms of a keyword", random -> """
-            {"terms": {"many": [%s]}}""".formatted(
-                random.ints(20, 0, 100_000).mapToObj(value -> "\"m" + value + '"').collect(Collectors.joining(","))));
+            {"terms": {"many": [%s]}}""".formatted(random.ints(20, 0, 100_000)
+                .mapToObj(value -> "\"m" + value + '"')
+                .collect(Collectors.joining(","))));
     }
 
     private void pages() {
@@ -74,7 +75,8 @@ final class SearchClasses {
     private void positions() {
         query("intervals", random -> """
             {"intervals": {"body": {"match": {"query": "%s", "max_gaps": 5, "ordered": true}}}}""".formatted(phrase(random)));
-        query("intervals of alternatives", random -> """
+        query("intervals of alternatives", random ->
+                """
             {"intervals": {"body": {"all_of": {"max_gaps": 10, "intervals": [{"match": {"query": "%s"}}, {"any_of": {"intervals": [
               {"match": {"query": "%s"}}, {"match": {"query": "%s"}}]}}]}}}}""".formatted((Object[]) mixed(random, 1, 2).split(" ")));
         query("span_near", random -> """

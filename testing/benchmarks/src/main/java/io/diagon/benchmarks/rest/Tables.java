@@ -44,6 +44,7 @@ record Tables(String baseline) {
     }
 
     private static String cells(Turn turn) {
-        return String.format(Locale.ROOT, "%,.0f | %,.0f | %s", turn.perSecond(), turn.cpuMicros(), turn.percentile(99));
+        return String.format(
+                Locale.ROOT, "%,.0f | %,.0f | %s", turn.perSecond(), turn.cpuMicros(), turn.percentile(99));
     }
 }

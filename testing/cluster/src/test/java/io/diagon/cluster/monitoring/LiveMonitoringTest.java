@@ -88,7 +88,8 @@ class LiveMonitoringTest {
     private static String targets() {
         StringBuilder yaml = new StringBuilder();
         for (String node : cluster.nodes()) {
-            yaml.append("""
+            yaml.append(
+                    """
                       - job_name: %1$s
                         honor_labels: true
                         metrics_path: /actuator/prometheus

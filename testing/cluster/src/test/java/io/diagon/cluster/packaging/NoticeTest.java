@@ -28,7 +28,9 @@ class NoticeTest {
                 .toList();
         List<String> shipped = shippedJars();
 
-        assertThat(shipped.stream().filter(jar -> named.stream().noneMatch(name -> name.matcher(jar).matches())))
+        assertThat(shipped.stream()
+                        .filter(jar -> named.stream()
+                                .noneMatch(name -> name.matcher(jar).matches())))
                 .as("jars that NOTICE lacks")
                 .isEmpty();
         assertThat(named.stream().filter(name -> shipped.stream().noneMatch(name.asMatchPredicate())))

@@ -240,7 +240,8 @@ class BadInputTest {
         long more = resident("coordinator-0") - coordinator;
         long moreOnNode = resident("data-node-0") - node;
         System.out.printf(
-                "%d bad requests: coordinator %+d MB resident, data node %+d MB%n", bad.size() * rounds, more, moreOnNode);
+                "%d bad requests: coordinator %+d MB resident, data node %+d MB%n",
+                bad.size() * rounds, more, moreOnNode);
         // The heaps of 512 and 256 MB may grow before they are collected. A leak per request would exceed these limits.
         assertThat(more).isLessThan(256);
         assertThat(moreOnNode).isLessThan(128);

@@ -296,5 +296,4 @@ class NetworkFaultTest {
     private static long millisSince(long start) {
         return TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - start);
     }
-
 }

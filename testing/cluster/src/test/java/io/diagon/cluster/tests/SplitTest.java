@@ -71,8 +71,7 @@ class SplitTest {
                     TimeUnit.MILLISECONDS);
             Poll.until("the nodes are warm", () -> writes.size() > Suite.volume(20, 500));
             beforeSplit = writes.size();
-            Future<JsonNode> split =
-                    clients.submit(SplitTest::splitBusyIndex);
+            Future<JsonNode> split = clients.submit(SplitTest::splitBusyIndex);
             Poll.until(
                     "the split has ended",
                     () -> counts.add(clients.submit(() -> count("busy", "any"))) && split.isDone());

@@ -45,7 +45,8 @@ class UserCodeTest {
     static void start() {
         // After its scripts have run out of time, a node has a fifth of the call timeout to respond. 2 s are too few on
         // a busy machine.
-        cluster = LocalCluster.start(Suite.volume(1, 3), 2, "--diagon.search.node.call-timeout=30s", "--diagon.search.timeout=120s");
+        cluster = LocalCluster.start(
+                Suite.volume(1, 3), 2, "--diagon.search.node.call-timeout=30s", "--diagon.search.timeout=120s");
         rest = cluster.rest();
         StringBuilder bulk = new StringBuilder();
         for (int id = 0; id < DOCUMENTS; id++) {

@@ -25,12 +25,15 @@ class DocumentedDifferencesTest {
         if (Boolean.getBoolean("differences.write")) {
             Files.writeString(PAGE, expected);
         }
-        assertThat(Repository.read(PAGE)).as("write it with -Ddifferences.write=true").isEqualTo(expected);
+        assertThat(Repository.read(PAGE))
+                .as("write it with -Ddifferences.write=true")
+                .isEqualTo(expected);
     }
 
     @Test
     void everyDifferenceHasARequestOrAReasonWhyItHasNone() {
         assertThat(KnownDifferences.all())
-                .allMatch(difference -> difference.hasRequest() != difference.entry().has("no_request"));
+                .allMatch(difference ->
+                        difference.hasRequest() != difference.entry().has("no_request"));
     }
 }

@@ -15,7 +15,10 @@ public record KnownDifference(String name, JsonNode entry) {
     /** Its row in the documentation. */
     String row() {
         return "| %s | %s | %s |"
-                .formatted(entry.required("case").asString(), entry.required("opensearch").asString(), entry.required("diagon").asString());
+                .formatted(
+                        entry.required("case").asString(),
+                        entry.required("opensearch").asString(),
+                        entry.required("diagon").asString());
     }
 
     @Override

@@ -27,7 +27,8 @@ final class AllFields {
     private static Map<Object, Object> properties() {
         Map<Object, Object> properties = new LinkedHashMap<>();
         for (String mapping : List.of(RandomDocuments.MAPPING, RandomFieldTypes.MAPPING, MORE)) {
-            properties.putAll((Map<?, ?>) JsonMapper.shared().readValue(mapping, Map.class).get("properties"));
+            properties.putAll((Map<?, ?>)
+                    JsonMapper.shared().readValue(mapping, Map.class).get("properties"));
         }
         return properties;
     }

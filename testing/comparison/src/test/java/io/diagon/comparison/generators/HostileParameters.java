@@ -75,7 +75,8 @@ final class HostileParameters extends HostileValues {
             case "values" -> some(4, this::value);
             case "fields" -> some(3, () -> one(field(), field(), field() + "^2", "t*"));
             case "formatted" -> some(4, () -> once(2) ? field() : Map.of("field", field(), "format", format()));
-            case "source" -> one(List.of(field(), "o*"), Map.of("includes", List.of(field()), "excludes", List.of("*.b")));
+            case "source" ->
+                one(List.of(field(), "o*"), Map.of("includes", List.of(field()), "excludes", List.of("*.b")));
             case "sorts" -> some(3, this::sort);
             case "highlight" -> highlight();
             case "zone" -> one("+02:00", "Europe/Berlin", "x");
@@ -102,8 +103,16 @@ final class HostileParameters extends HostileValues {
             case 3 -> Map.of("regexp", Map.of(field(), regexp()));
             case 4 -> Map.of(one("query_string", "simple_query_string"), Map.of("query", queryString()));
             default -> {
-                Object left = Map.of("op", one("/", "*", "+", "%"), "left", Map.of("field", field()), "right", Map.of("const", value()));
-                yield Map.of("expr", Map.of("op", one(">", "<", "==", "&&"), "left", left, "right", Map.of("const", value())));
+                Object left = Map.of(
+                        "op",
+                        one("/", "*", "+", "%"),
+                        "left",
+                        Map.of("field", field()),
+                        "right",
+                        Map.of("const", value()));
+                yield Map.of(
+                        "expr",
+                        Map.of("op", one(">", "<", "==", "&&"), "left", left, "right", Map.of("const", value())));
             }
         };
     }
@@ -112,18 +121,25 @@ final class HostileParameters extends HostileValues {
         return switch (random.nextInt(5)) {
             case 0 -> one("_score", "_doc", field());
             case 1 -> Map.of(field(), one("asc", "desc", "up"));
-            default -> Map.of(field(), some(4, Map.of("order", one("asc", "desc")),
-                    p("missing", () -> one("_first", "_last", value())),
-                    p("mode", () -> one("min", "max", "avg", "sum", "median")),
-                    p("unmapped_type", () -> one("long", "keyword", "date", "text", "nonsense")),
-                    p("format", this::format),
-                    p("numeric_type", () -> one("long", "double", "date"))));
+            default ->
+                Map.of(
+                        field(),
+                        some(
+                                4,
+                                Map.of("order", one("asc", "desc")),
+                                p("missing", () -> one("_first", "_last", value())),
+                                p("mode", () -> one("min", "max", "avg", "sum", "median")),
+                                p("unmapped_type", () -> one("long", "keyword", "date", "text", "nonsense")),
+                                p("format", this::format),
+                                p("numeric_type", () -> one("long", "double", "date"))));
         };
     }
 
     private Object highlight() {
         Object options = object(0, "type", one("plain", "unified", "fvh"), "number_of_fragments", number(5));
-        return some(4, Map.of("fields", Map.of(one("*", field()), options)),
+        return some(
+                4,
+                Map.of("fields", Map.of(one("*", field()), options)),
                 p("fragment_size", () -> number(200)),
                 p("require_field_match", () -> false),
                 p("highlight_query", () -> once(2) ? query() : queries.query(1)),
@@ -140,9 +156,20 @@ final class HostileParameters extends HostileValues {
     }
 
     private String queryString() {
-        return String.join(" ", some(6, () -> once(2)
-                ? one("(", ")", "AND", "OR", "NOT", "+", "-", "^3", ":", "\\", "[1 TO")
-                : one(word(), "\"" + words() + "\"~2", field() + ":" + value(), word() + "~", word() + "*", "/" + regexp() + "/",
-                        "{* TO " + word() + "]", "_exists_:" + field())));
+        return String.join(
+                " ",
+                some(
+                        6,
+                        () -> once(2)
+                                ? one("(", ")", "AND", "OR", "NOT", "+", "-", "^3", ":", "\\", "[1 TO")
+                                : one(
+                                        word(),
+                                        "\"" + words() + "\"~2",
+                                        field() + ":" + value(),
+                                        word() + "~",
+                                        word() + "*",
+                                        "/" + regexp() + "/",
+                                        "{* TO " + word() + "]",
+                                        "_exists_:" + field())));
     }
 }

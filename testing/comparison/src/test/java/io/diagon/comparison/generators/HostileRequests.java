@@ -31,8 +31,16 @@ public final class HostileRequests extends HostileValues {
                 .limit(2)
                 .flatMap(index -> Stream.of(
                         request("DELETE", "/" + index),
-                        request("PUT", "/" + index, Map.of("settings", Map.of("number_of_shards", random.nextInt(1, 4)), "mappings", AllFields.MAPPING)),
-                        new Request("POST", "/" + index + "/_bulk?refresh=true", new RandomDocuments(random).bulk(0, 30))))
+                        request(
+                                "PUT",
+                                "/" + index,
+                                Map.of(
+                                        "settings",
+                                        Map.of("number_of_shards", random.nextInt(1, 4)),
+                                        "mappings",
+                                        AllFields.MAPPING)),
+                        new Request(
+                                "POST", "/" + index + "/_bulk?refresh=true", new RandomDocuments(random).bulk(0, 30))))
                 .toList();
     }
 
@@ -148,8 +156,7 @@ public final class HostileRequests extends HostileValues {
 
     private String lines(List<List<Object>> items) {
         StringBuilder lines = new StringBuilder();
-        items.forEach(item ->
-                item.forEach(line -> lines.append(json(line)).append('\n')));
+        items.forEach(item -> item.forEach(line -> lines.append(json(line)).append('\n')));
         return lines.toString();
     }
 

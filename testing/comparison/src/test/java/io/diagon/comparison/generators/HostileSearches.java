@@ -10,8 +10,8 @@ import tools.jackson.databind.json.JsonMapper;
 /** Takes valid searches and changes some parts: fields get other types, values become extreme or invalid, and parameters are added or left out. */
 final class HostileSearches extends HostileValues {
     private static final Set<String> CLAUSES = Set.of("query", "filter", "post_filter", "must", "should", "must_not");
-    private static final List<String> METRICS = List.of(
-            "avg", "sum", "min", "max", "stats", "extended_stats", "value_count", "cardinality", "percentiles");
+    private static final List<String> METRICS =
+            List.of("avg", "sum", "min", "max", "stats", "extended_stats", "value_count", "cardinality", "percentiles");
 
     private final RandomQueries queries;
     private final RandomAggregations aggregations;
@@ -62,7 +62,8 @@ final class HostileSearches extends HostileValues {
     private Object change(String name, Object value) {
         return switch (value) {
             case List<?> list when once(20 * rarity) -> List.of();
-            case List<?> list -> list.stream().map(element -> change(name, element)).toList();
+            case List<?> list ->
+                list.stream().map(element -> change(name, element)).toList();
             case Map<?, ?> _ when CLAUSES.contains(name) && once(4 * rarity) -> parameters.query();
             case Map<?, ?> _ when once(40 * rarity) -> odd();
             case Map<?, ?> members -> changeMembers(name, members);

@@ -52,7 +52,8 @@ final class RandomAggregations extends RandomParts {
                 if (random.nextBoolean()) {
                     aggregation.put(one(List.of("min", "max", "stats")), Map.of("field", "at"));
                 } else {
-                    boolean hasBounds = (depth == 2 || !random.avoids("geo-bounds-without-documents")) && random.nextBoolean();
+                    boolean hasBounds =
+                            (depth == 2 || !random.avoids("geo-bounds-without-documents")) && random.nextBoolean();
                     aggregation.put(hasBounds ? "geo_bounds" : "geo_centroid", Map.of("field", "place"));
                 }
             }
@@ -124,8 +125,7 @@ final class RandomAggregations extends RandomParts {
                 aggregation.put(
                         "percentiles", some(3, Map.of("field", field, "hdr", Map.of()), p("keyed", () -> false)));
             case 1 ->
-                aggregation.put(
-                        "percentile_ranks", Map.of("field", field, "values", List.of(5, 50), "hdr", Map.of()));
+                aggregation.put("percentile_ranks", Map.of("field", field, "values", List.of(5, 50), "hdr", Map.of()));
             default ->
                 aggregation.put(
                         "weighted_avg",

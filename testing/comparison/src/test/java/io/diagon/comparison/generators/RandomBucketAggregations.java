@@ -87,7 +87,13 @@ final class RandomBucketAggregations extends RandomParts {
             }
             case 1 -> {
                 type = "histogram";
-                values = some(3, Map.of("field", oneAvoiding("composite-with-several-values", List.of("price"), List.of("number")), "interval", one(List.of(5, 7.5))));
+                values = some(
+                        3,
+                        Map.of(
+                                "field",
+                                oneAvoiding("composite-with-several-values", List.of("price"), List.of("number")),
+                                "interval",
+                                one(List.of(5, 7.5))));
             }
             default -> {
                 type = "terms";

@@ -33,7 +33,6 @@ public final class RandomDocuments extends RandomParts {
           "number": {"type": "long"}, "price": {"type": "double"}, "at": {"type": "date"}, "flag": {"type": "boolean"},
           "address": {"type": "ip"}, "place": {"type": "geo_point"}, "rank": {"type": "rank_feature"}}}""";
 
-
     private final RandomShapes shapes;
 
     public RandomDocuments(RandomSource random) {

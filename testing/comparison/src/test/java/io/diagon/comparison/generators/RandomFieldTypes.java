@@ -99,7 +99,13 @@ public final class RandomFieldTypes extends RandomParts {
                 2,
                 Map.of("size", 50, "query", query(2)),
                 p("sort", () -> List.of(Map.of(sorted(), one(List.of("asc", "desc"))), "id")),
-                p("fields", () -> List.of(oneAvoiding("format-of-ranges-and-shapes", RANGES.subList(0, 3), RANGES.subList(3, 5)), one(TEXTS), "short", "bytes")),
+                p(
+                        "fields",
+                        () -> List.of(
+                                oneAvoiding("format-of-ranges-and-shapes", RANGES.subList(0, 3), RANGES.subList(3, 5)),
+                                one(TEXTS),
+                                "short",
+                                "bytes")),
                 p(
                         "aggs",
                         () -> Map.of("a", Map.of(one(List.of("terms", "value_count")), Map.of("field", counted()))))));
@@ -150,7 +156,9 @@ public final class RandomFieldTypes extends RandomParts {
                 String field = one(TEXTS);
                 yield one(List.of(
                         Map.of("match", Map.of(field, text(3))),
-                        Map.of("match_phrase", Map.of(random.avoids("scores-of-indexed-phrases") ? "only" : field, text(2))),
+                        Map.of(
+                                "match_phrase",
+                                Map.of(random.avoids("scores-of-indexed-phrases") ? "only" : field, text(2))),
                         Map.of("match_bool_prefix", Map.of(field, text(2) + " f"))));
             }
             default ->

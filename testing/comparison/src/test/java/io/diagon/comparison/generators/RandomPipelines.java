@@ -41,7 +41,13 @@ final class RandomPipelines extends RandomParts {
                 shared.put("shift", random.nextInt(-2, 3));
                 shared.put("script", "MovingFunctions." + function() + ")");
             }
-            default -> shared.put("model", oneAvoiding("moving-avg-with-minimize", List.of("simple", "linear", "ewma", "holt"), List.of("holt_winters")));
+            default ->
+                shared.put(
+                        "model",
+                        oneAvoiding(
+                                "moving-avg-with-minimize",
+                                List.of("simple", "linear", "ewma", "holt"),
+                                List.of("holt_winters")));
         }
         return Map.of(type, shared);
     }

@@ -167,7 +167,8 @@ public final class RandomQueries extends RandomParts {
                         "wrapper",
                         Map.of(
                                 "query",
-                                json(random.nextBoolean() ? match() : values.term()).getBytes(StandardCharsets.UTF_8)));
+                                json(random.nextBoolean() ? match() : values.term())
+                                        .getBytes(StandardCharsets.UTF_8)));
             default -> bool(depth);
         };
     }
@@ -224,7 +225,8 @@ public final class RandomQueries extends RandomParts {
 
     private Map<String, Object> match() {
         int words = 1 + random.nextInt(4);
-        List<Object> fuzziness = words > 1 && random.avoids("fuzzy-words-with-one-term") ? List.of(0) : List.of("AUTO", 0, 1);
+        List<Object> fuzziness =
+                words > 1 && random.avoids("fuzzy-words-with-one-term") ? List.of(0) : List.of("AUTO", 0, 1);
         return field(
                 "match",
                 random.nextInt(6) == 0 ? one(List.of("tag", "name.raw", "missing")) : text(),

@@ -196,7 +196,11 @@ public final class RandomScriptRequests extends RandomParts {
                                 p("ignore_missing", () -> true)))));
         Map<String, Object> search = some(
                 3,
-                Map.of("sort", "_id", "search_pipeline", Map.of("request_processors", request, "response_processors", response)),
+                Map.of(
+                        "sort",
+                        "_id",
+                        "search_pipeline",
+                        Map.of("request_processors", request, "response_processors", response)),
                 p("_source", () -> List.of("t*", "flag")),
                 p("fields", () -> List.of("title", "number", "flag")));
         if (random.avoids("default-size-in-search-pipeline") || random.nextBoolean()) {

@@ -2,7 +2,6 @@ package io.diagon.comparison.generators;
 
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Stream;
 
 /** Random search bodies over {@link RandomDocuments}. */
 public final class RandomSearches extends RandomParts {
@@ -81,7 +80,10 @@ public final class RandomSearches extends RandomParts {
 
     private Object docValues() {
         return List.of(
-                oneAvoiding("date-nanos-without-format", List.of("tag", "number", "price", "flag", "address", "place"), List.of("precise")),
+                oneAvoiding(
+                        "date-nanos-without-format",
+                        List.of("tag", "number", "price", "flag", "address", "place"),
+                        List.of("precise")),
                 Map.of("field", "at", "format", one(List.of("yyyy-MM-dd", "epoch_millis"))));
     }
 
@@ -103,7 +105,12 @@ public final class RandomSearches extends RandomParts {
                                 "missing",
                                 Map.of("order", order(), "unmapped_type", one(List.of("long", "keyword", "double"))));
                     case 7 -> Map.of("_index", Map.of("order", order()));
-                    case 5 -> Map.of("precise", Map.of("order", oneAvoiding("missing-date-nanos-in-sort", List.of("asc"), List.of("desc"))));
+                    case 5 ->
+                        Map.of(
+                                "precise",
+                                Map.of(
+                                        "order",
+                                        oneAvoiding("missing-date-nanos-in-sort", List.of("asc"), List.of("desc"))));
                     case 6 ->
                         Map.of(
                                 "_geo_distance",
@@ -111,14 +118,26 @@ public final class RandomSearches extends RandomParts {
                                         2,
                                         Map.of("place", origin()),
                                         p("order", this::order),
-                                        p("mode", () -> oneAvoiding("last-digits-of-distances", List.of("min", "max"), List.of("avg"))),
+                                        p(
+                                                "mode",
+                                                () -> oneAvoiding(
+                                                        "last-digits-of-distances",
+                                                        List.of("min", "max"),
+                                                        List.of("avg"))),
                                         p("unit", () -> "km")));
                     case 0 ->
                         Map.of(
                                 "number",
                                 some(
                                         3,
-                                        Map.of("order", order(), "mode", oneAvoiding("sort-mode-of-integers", List.of("min", "max"), List.of("avg", "sum", "median"))),
+                                        Map.of(
+                                                "order",
+                                                order(),
+                                                "mode",
+                                                oneAvoiding(
+                                                        "sort-mode-of-integers",
+                                                        List.of("min", "max"),
+                                                        List.of("avg", "sum", "median"))),
                                         p("numeric_type", () -> one(List.of("long", "double")))));
                     case 1 -> Map.of("tag", Map.of("order", order(), "missing", one(List.of("_first", "_last"))));
                     case 2 -> Map.of("price", Map.of("order", order(), "missing", one(List.of("_first", "_last", 50))));

@@ -19,7 +19,9 @@ public final class RandomStatistics extends RandomParts {
                 ? Map.of("range", Map.of("number", Map.of("gte", random.nextInt(-20, 40))))
                 : queries.query(random.nextInt(2));
         Map<String, Object> aggregation = isApproximate ? approximate() : exact();
-        if (aggregation.containsKey("auto_date_histogram") && query.toString().contains("{at=") && random.avoids("interval-of-auto-date-histogram")) {
+        if (aggregation.containsKey("auto_date_histogram")
+                && query.toString().contains("{at=")
+                && random.avoids("interval-of-auto-date-histogram")) {
             return next();
         }
         return json(Map.of("size", 0, "query", query, "aggs", Map.of("a", aggregation)));
@@ -47,13 +49,23 @@ public final class RandomStatistics extends RandomParts {
             case 2 ->
                 Map.of(
                         "diversified_sampler",
-                        Map.of("field", "price", "shard_size", one(List.of(20, 1000)), "max_docs_per_value", oneAvoiding("diversified-sampler-on-decimals", List.of(100), List.of(1))),
+                        Map.of(
+                                "field",
+                                "price",
+                                "shard_size",
+                                one(List.of(20, 1000)),
+                                "max_docs_per_value",
+                                oneAvoiding("diversified-sampler-on-decimals", List.of(100), List.of(1))),
                         "aggs",
                         Map.of("m", Map.of("max", Map.of("field", "number"))));
             case 3 ->
                 Map.of(
                         "variable_width_histogram",
-                        Map.of("field", "price", "buckets", random.nextInt(random.avoids("buckets-of-variable-width-histogram") ? 11 : 2, 30)));
+                        Map.of(
+                                "field",
+                                "price",
+                                "buckets",
+                                random.nextInt(random.avoids("buckets-of-variable-width-histogram") ? 11 : 2, 30)));
             default ->
                 Map.of(
                         "auto_date_histogram",

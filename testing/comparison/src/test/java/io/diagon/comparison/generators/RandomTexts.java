@@ -47,8 +47,7 @@ public final class RandomTexts extends RandomParts {
                     ? text()
                     : Stream.generate(this::text).limit(random.nextInt(1, 4)).toList();
             bulk.append("{\"index\":{\"_id\":\"").append(id).append("\"}}\n");
-            bulk.append(json(Map.of("number", id, "text", text)))
-                    .append('\n');
+            bulk.append(json(Map.of("number", id, "text", text))).append('\n');
         }
         return bulk.toString();
     }
@@ -119,7 +118,7 @@ public final class RandomTexts extends RandomParts {
         Object query = query(field);
         if (!type.equals("plain")
                 && (field.equals(type.equals("fvh") ? "text.vectors" : "text")
- || (field.equals("text.vectors") && !random.avoids("matched-fields-with-term-vectors")))
+                        || (field.equals("text.vectors") && !random.avoids("matched-fields-with-term-vectors")))
                 && random.nextInt(3) == 0) {
             String other = type.equals("fvh") ? "text.stems" : "text.english";
             options.put(
@@ -130,10 +129,14 @@ public final class RandomTexts extends RandomParts {
                 options.keySet().removeAll(List.of("pre_tags", "post_tags"));
             }
         }
-        if (type.equals("plain") && List.of(query, options).toString().contains("prefix") && random.avoids("word-at-max-analyzer-offset")) {
+        if (type.equals("plain")
+                && List.of(query, options).toString().contains("prefix")
+                && random.avoids("word-at-max-analyzer-offset")) {
             options.remove("max_analyzer_offset");
         }
-        if (type.equals("plain") && List.of(query, options).toString().contains("match_phrase") && random.avoids("fragments-of-plain-highlighter")) {
+        if (type.equals("plain")
+                && List.of(query, options).toString().contains("match_phrase")
+                && random.avoids("fragments-of-plain-highlighter")) {
             options.put("fragmenter", "simple");
         }
         return Map.of(

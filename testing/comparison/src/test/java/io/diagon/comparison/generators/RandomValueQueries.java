@@ -72,7 +72,12 @@ final class RandomValueQueries extends RandomParts {
                         "tag",
                         some(
                                 3,
-                                Map.of("value", oneAvoiding("empty-term-without-case", List.of("red", "Red", "light blue", "GREEN"), List.of(""))),
+                                Map.of(
+                                        "value",
+                                        oneAvoiding(
+                                                "empty-term-without-case",
+                                                List.of("red", "Red", "light blue", "GREEN"),
+                                                List.of(""))),
                                 p("case_insensitive", random::nextBoolean),
                                 p("boost", () -> 3)));
             case 1 -> field("term", one(List.of("title", "body", "name")), Map.of("value", one(RandomDocuments.WORDS)));
