@@ -18,11 +18,17 @@ import java.util.stream.Stream;
  * first start. Several threads may stop and start different nodes. The end of this JVM closes the cluster.
  */
 public final class LocalCluster implements AutoCloseable {
-    /** The JVMs of tests run only briefly, many at a time on two CPUs. With the C1 compiler alone, they respond faster and more evenly. */
+    /**
+     * The JVMs of tests run only briefly, many at a time on two CPUs. With the C1 compiler alone, they respond faster and more evenly. Huge pages, and
+     * no compiling ahead of need, save about a sixth of the CPU time of a start.
+     */
+    private static final String QUICK_START =
+            " -XX:TieredStopAtLevel=1 -XX:+UseTransparentHugePages -XX:+UnlockDiagnosticVMOptions -XX:-AOTReplayTraining";
+
     private static final Map<String, String> SHORT_RUNS = Map.of(
-            "DIAGON_MASTER_OPTS", "-Xmx192m -XX:TieredStopAtLevel=1",
-            "DIAGON_DATA_NODE_OPTS", "-Xmx256m -XX:TieredStopAtLevel=1",
-            "DIAGON_COORDINATOR_OPTS", "-Xmx512m -XX:TieredStopAtLevel=1");
+            "DIAGON_MASTER_OPTS", "-Xmx192m" + QUICK_START,
+            "DIAGON_DATA_NODE_OPTS", "-Xmx256m" + QUICK_START,
+            "DIAGON_COORDINATOR_OPTS", "-Xmx512m" + QUICK_START);
 
     private final Path checkout;
     private final Path directory;
