@@ -87,7 +87,7 @@
 
     <jvm.flags>--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow</jvm.flags>
     <!-- Most tests end before the optimizing compiler pays off. The full suite uses it, as users do -->
-    <test.jvm.flags>-XX:+IgnoreUnrecognizedVMOptions -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -XX:+UseTransparentHugePages</test.jvm.flags>
+    <test.jvm.flags>-XX:+IgnoreUnrecognizedVMOptions -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -XX:+UseTransparentHugePages -Xms512m -XX:MetaspaceSize=256m</test.jvm.flags>
   </properties>
 
   <dependencyManagement>

@@ -389,7 +389,7 @@ public final class DataNode implements AutoCloseable {
                 .addRoles(NodeRole.DATA)
                 .putAllAttributes(attributes)
                 .setWriteBufferBytes(settings.limits().writeBufferBytes())
-                .setVersion(BuildVersion.of(DataNode.class))
+                .setVersion(BuildVersion.CURRENT)
                 .build();
     }
 

@@ -27,7 +27,7 @@ class MetricsConfiguration {
             ObjectProvider<PrometheusRegistry> prometheus) {
         ServiceCollector collector = new ServiceCollector(
                 new ServiceCollector.Labelled(cluster, name, "coordinator"),
-                BuildVersion.of(ClusterMetrics.class),
+                BuildVersion.CURRENT,
                 Binder.get(environment)
                         .bind("diagon", Bindable.mapOf(String.class, String.class))
                         .orElseGet(Map::of));

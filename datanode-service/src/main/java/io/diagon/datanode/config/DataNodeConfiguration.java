@@ -104,7 +104,7 @@ class DataNodeConfiguration {
             ObjectProvider<PrometheusRegistry> prometheus) {
         ServiceCollector collector = new ServiceCollector(
                 new ServiceCollector.Labelled(cluster, node.name(), "data-node"),
-                BuildVersion.of(DataNode.class),
+                BuildVersion.CURRENT,
                 Binder.get(environment)
                         .bind("diagon", Bindable.mapOf(String.class, String.class))
                         .orElseGet(Map::of));

@@ -1,12 +1,12 @@
 package io.diagon.cluster;
 
-/** The version of a service. */
-public final class BuildVersion {
-    private BuildVersion() {}
+import java.util.ResourceBundle;
 
-    /** The version in the manifest of the class's jar; {@code dev} outside a jar. */
-    public static String of(Class<?> part) {
-        String version = part.getPackage().getImplementationVersion();
-        return version == null ? "dev" : version;
-    }
+/** The version of the services. */
+public final class BuildVersion {
+    /** The version of the Maven project, also outside a jar. */
+    public static final String CURRENT =
+            ResourceBundle.getBundle("io.diagon.cluster.build").getString("version");
+
+    private BuildVersion() {}
 }

@@ -42,7 +42,7 @@ class MetricsConfiguration {
             ServiceCollector.Labelled self, Environment environment, ObjectProvider<PrometheusRegistry> prometheus) {
         ServiceCollector collector = new ServiceCollector(
                 self,
-                BuildVersion.of(MasterCollector.class),
+                BuildVersion.CURRENT,
                 Binder.get(environment)
                         .bind("diagon", Bindable.mapOf(String.class, String.class))
                         .orElseGet(Map::of));

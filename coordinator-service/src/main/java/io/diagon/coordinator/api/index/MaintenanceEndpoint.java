@@ -181,7 +181,7 @@ final class MaintenanceEndpoint implements RestEndpoint {
                 json.writeStringProperty("upgrade_version", SettingsWriter.CREATED_VERSION);
                 json.writeStringProperty(
                         "oldest_lucene_segment_version",
-                        BuildVersion.of(MaintenanceEndpoint.class).replace("-SNAPSHOT", ""));
+                        BuildVersion.CURRENT.replace("-SNAPSHOT", ""));
                 json.writeEndObject();
             }
             json.writeEndObject();
