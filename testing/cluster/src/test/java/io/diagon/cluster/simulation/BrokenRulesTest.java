@@ -1,10 +1,11 @@
 package io.diagon.cluster.simulation;
 
-import static org.assertj.core.api.Assumptions.assumeThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.diagon.testing.Suite;
 import java.util.EnumSet;
 import java.util.Map;
+import java.util.Set;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
@@ -12,19 +13,21 @@ import org.junit.jupiter.params.provider.EnumSource;
 class BrokenRulesTest {
     private static final int SEEDS = 10_000;
 
-    /** The search for a rare violation begins where it last ended, which saves a minute. After a change of the simulation it only takes longer. */
+    /** The search for a rare violation begins where it last ended, which saves 900 runs. After a change of the simulation it only takes longer. */
     private static final Map<Rule, Integer> FIRST_SEEDS =
             Map.of(Rule.OPEN_ONLY_THE_ASSIGNED_COPY, 423, Rule.ACCEPT_STARTED_ONLY_IN_ITS_TERM, 482);
+
+    /**
+     * The first two need rare sequences of events: a primary that writes after a loss of power before the master has noticed it, and files that arrive
+     * after operations of the next primary. With the third, a single run takes a minute.
+     */
+    private static final Set<Rule> SLOW = EnumSet.of(
+            Rule.NEW_TERM_AFTER_REOPENING, Rule.FILES_ONLY_FROM_THE_LAST_STREAM, Rule.NEW_TERM_FOR_A_NEW_PRIMARY);
 
     @ParameterizedTest
     @EnumSource
     void aBrokenRuleIsFound(Rule broken) {
-        // These two need rare sequences of events: a primary that writes after a loss of power before the master has
-        // noticed it, and files that arrive after operations of the next primary.
-        assumeThat(Suite.isFull()
-                        || !EnumSet.of(Rule.NEW_TERM_AFTER_REOPENING, Rule.FILES_ONLY_FROM_THE_LAST_STREAM)
-                                .contains(broken))
-                .isTrue();
+        assumeTrue(Suite.isFull() || !SLOW.contains(broken), "make test-full looks for it");
         for (long seed = FIRST_SEEDS.getOrDefault(broken, 0); seed < SEEDS; seed++) {
             try {
                 new SimulatedCluster(seed, broken, null).run();
