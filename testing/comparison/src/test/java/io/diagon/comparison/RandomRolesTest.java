@@ -41,7 +41,7 @@ import tools.jackson.databind.node.ObjectNode;
 @UsesCluster(dataNodes = 1)
 class RandomRolesTest {
     private static final int DOCUMENTS = 300;
-    private static final int ROLES = Integer.getInteger("diagon.roles", Suite.volume(2, 60));
+    private static final int ROLES = Integer.getInteger("diagon.roles", Suite.volume(4, 60));
     private static final int SEARCHES_PER_ROLE = Suite.volume(60, 200);
     private static final long SEED = Suite.seed();
     private static final String API = "/_plugins/_security/api/";
