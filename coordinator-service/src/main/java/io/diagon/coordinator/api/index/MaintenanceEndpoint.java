@@ -180,8 +180,7 @@ final class MaintenanceEndpoint implements RestEndpoint {
                 json.writeObjectPropertyStart(index.getName());
                 json.writeStringProperty("upgrade_version", SettingsWriter.CREATED_VERSION);
                 json.writeStringProperty(
-                        "oldest_lucene_segment_version",
-                        BuildVersion.CURRENT.replace("-SNAPSHOT", ""));
+                        "oldest_lucene_segment_version", BuildVersion.CURRENT.replace("-SNAPSHOT", ""));
                 json.writeEndObject();
             }
             json.writeEndObject();
