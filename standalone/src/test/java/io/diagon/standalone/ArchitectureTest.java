@@ -24,7 +24,7 @@ import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 import org.springframework.boot.context.properties.bind.DefaultValue;
 
-/** What the classes of the services and their libraries may depend on. */
+/** Checks the dependencies between the packages of the services and their libraries. */
 class ArchitectureTest {
     private static final String CONFIG = "io.diagon.coordinator.config..";
     private static final String API = "io.diagon.coordinator.api..";

@@ -3,7 +3,7 @@ package io.diagon.testing;
 import java.util.List;
 import tools.jackson.databind.JsonNode;
 
-/** What a test can leave behind in a cluster. */
+/** Empties a cluster between tests. */
 public final class ClusterContents {
     private ClusterContents() {}
 

@@ -249,7 +249,7 @@ public final class LocalCluster implements AutoCloseable {
         return directory.resolve("repositories");
     }
 
-    /** What a node has logged since the test got the cluster. */
+    /** Returns the log of a node since the test got the cluster. */
     public String log(String name) {
         return Repository.read(directory.resolve("logs").resolve(name + ".log"))
                 .substring(logStarts.getOrDefault(name, 0));
