@@ -32,5 +32,16 @@
       <artifactId>rest-api-spec</artifactId>
       <scope>test</scope>
     </dependency>
+    <dependency>
+      <groupId>org.opensearch.client</groupId>
+      <artifactId>opensearch-java</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.elasticsearch.client</groupId>
+      <artifactId>elasticsearch-rest-client</artifactId>
+      <version>${elasticsearch-rest-client.version}</version>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
 </project>

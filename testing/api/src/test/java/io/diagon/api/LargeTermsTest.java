@@ -102,6 +102,30 @@ class LargeTermsTest extends SharedClusterTest {
                 {"persistent": {"search.max_buckets": null}}""");
     }
 
+    /** The data node chooses the first terms by its own estimates, and the coordinator writes those of its merged sketches. */
+    @Test
+    void theFirstTermsAreThoseWithTheHighestReportedValues() throws Exception {
+        Random random = new Random(42);
+        StringBuilder bulk = new StringBuilder();
+        for (int i = 0; i < 20_000; i++) {
+            bulk.append("{\"index\":{}}\n{\"group\":%d,\"value\":%d}\n"
+                    .formatted(random.nextInt(200), random.nextInt(120)));
+        }
+        send("POST", "/sketches/_bulk?refresh=true", bulk.toString());
+            for (String order : List.of("distinct", "high.99")) {
+                String all = buckets(order, 200);
+                assertThat(all).startsWith(buckets(order, 7)).startsWith(buckets(order, 40));
+            }
+    }
+
+    private static String buckets(String order, int size) throws Exception {
+        String response = send("POST", "/sketches/_search?size=0", """
+                {"aggs": {"groups": {"terms": {"field": "group", "size": %d, "shard_size": %1$d, "order": {"%s": "desc"}}, "aggs": {
+                  "distinct": {"cardinality": {"field": "value", "precision_threshold": 10}},
+                  "high": {"percentiles": {"field": "value", "percents": [99], "tdigest": {"compression": 20}}}}}}}""".formatted(size, order));
+        return response.substring(response.indexOf("\"buckets\""), response.lastIndexOf("}]"));
+    }
+
     private static JsonNode search(String field, int size, int shardSize) {
         return rest.search("sales", body(field, size, shardSize));
     }

@@ -81,7 +81,7 @@ class LoginTest extends SecureClusterTest {
                 List.of(metrics + "/_search", metrics + "/actuator/env", addresses.master() + "/cluster/state")) {
             assertThatThrownBy(() -> StandaloneCluster.get(uri)).hasMessageContaining("404");
         }
-        assertThatThrownBy(() -> StandaloneCluster.get(addresses.coordinator())).isInstanceOf(IOException.class);
+        assertThatThrownBy(() -> StandaloneCluster.get(addresses.coordinator())).hasCauseInstanceOf(IOException.class);
     }
 
     @Test

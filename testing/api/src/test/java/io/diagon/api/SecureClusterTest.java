@@ -19,7 +19,6 @@ import java.nio.file.Path;
 import java.util.Base64;
 import java.util.List;
 import java.util.stream.Stream;
-import javax.net.ssl.SSLContext;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import tools.jackson.databind.JsonNode;
@@ -38,10 +37,12 @@ abstract class SecureClusterTest {
     static final Path directory = addresses.directory().resolve("security");
     static final StandaloneApplication cluster = start();
 
-    private static final SSLContext TLS = Certificates.trusting(directory);
+    static final String URL = "https://127.0.0.1:" + addresses.ports().getFirst();
+    static final RestClient.Login LOGIN = new RestClient.Login(Certificates.trusting(directory), "admin", PASSWORD);
+
     private static final HttpClient http = HttpClient.newBuilder()
             .version(HttpClient.Version.HTTP_1_1)
-            .sslContext(TLS)
+            .sslContext(LOGIN.tls())
             .build();
 
     private static StandaloneApplication start() {
@@ -69,8 +70,7 @@ abstract class SecureClusterTest {
 
     @AfterAll
     static void returnCluster() {
-        ClusterContents.delete(new RestClient(
-                "https://127.0.0.1:" + addresses.ports().getFirst(), new RestClient.Login(TLS, "admin", PASSWORD)));
+        ClusterContents.delete(new RestClient(URL, LOGIN));
         for (String kind : List.of("internalusers", "rolesmapping", "roles", "actiongroups")) {
             ADMIN.ok("GET", API + kind, "").forEachEntry((name, resource) -> {
                 if (!name.equals("admin") && !resource.path("reserved").asBoolean(false)) {
@@ -105,7 +105,7 @@ abstract class SecureClusterTest {
 
         HttpResponse<String> send(String method, String path, String body) {
             HttpRequest.Builder request = HttpRequest.newBuilder(
-                            URI.create("https://127.0.0.1:" + addresses.ports().getFirst() + path))
+                            URI.create(URL + path))
                     .header("Content-Type", "application/json")
                     .method(method, HttpRequest.BodyPublishers.ofString(body));
             if (!headers.isEmpty()) {

@@ -19,13 +19,16 @@ final class SharedCluster {
     /** Published tests look for this attribute. */
     private static final String ATTRIBUTE = "--diagon.node.attributes.testattr=test";
 
+    /** Smaller than the snapshot that {@link S3RepositoryTest} searches. */
+    private static final String SMALL_CACHE = "--diagon.search.snapshot-cache-size=8MB";
+
     private static final StandaloneCluster ADDRESSES = StandaloneCluster.untilExit();
     private static final Deque<ConfigurableApplicationContext> FURTHER_NODES = new ArrayDeque<>();
 
     static final RestClient REST = new RestClient(ADDRESSES.coordinator());
 
     static {
-        StandaloneApplication.start(ADDRESSES.arguments(ATTRIBUTE));
+        StandaloneApplication.start(ADDRESSES.arguments(ATTRIBUTE, SMALL_CACHE));
     }
 
     private SharedCluster() {}

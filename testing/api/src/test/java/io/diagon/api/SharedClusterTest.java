@@ -36,7 +36,7 @@ public abstract class SharedClusterTest {
 
     /** Sends a request and requires a success status. */
     static String send(String method, String path, String body) throws Exception {
-        return StandaloneCluster.send(method, rest.base() + path, body);
+        return rest.text(method, path, body);
     }
 
     static JsonNode json(String method, String path, String body) throws Exception {

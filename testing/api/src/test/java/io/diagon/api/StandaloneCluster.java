@@ -1,16 +1,10 @@
 package io.diagon.api;
 
-import static org.assertj.core.api.Assertions.assertThat;
-
 import io.diagon.testing.Directories;
 import io.diagon.testing.Repository;
+import io.diagon.testing.RestClient;
 import java.io.IOException;
 import java.net.ServerSocket;
-import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpRequest.BodyPublishers;
-import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -18,7 +12,7 @@ import java.util.stream.Stream;
 
 /** The ports and the data directory of a standalone cluster, and requests to it. */
 record StandaloneCluster(List<Integer> ports, Path directory) {
-    private static final HttpClient CLIENT = HttpClient.newHttpClient();
+    private static final RestClient ANY_HOST = new RestClient("");
     private static final AtomicInteger NEXT_PORT =
             new AtomicInteger(10_000 + (int) (ProcessHandle.current().pid() % 40) * 200);
 
@@ -86,19 +80,11 @@ record StandaloneCluster(List<Integer> ports, Path directory) {
     }
 
     /** Sends a request and requires a success status. */
-    static String send(String method, String uri, String body) throws IOException, InterruptedException {
-        var request = HttpRequest.newBuilder(URI.create(uri))
-                .header("Content-Type", "application/json")
-                .method(method, BodyPublishers.ofString(body))
-                .build();
-        var response = CLIENT.send(request, BodyHandlers.ofString());
-        assertThat(response.statusCode())
-                .as("%s %s: %s", method, uri, response.body())
-                .isBetween(200, 299);
-        return response.body();
+    static String send(String method, String uri, String body) {
+        return ANY_HOST.text(method, uri, body);
     }
 
-    static String get(String uri) throws IOException, InterruptedException {
+    static String get(String uri) {
         return send("GET", uri, "");
     }
 }

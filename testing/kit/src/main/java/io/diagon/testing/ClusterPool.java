@@ -3,9 +3,9 @@ package io.diagon.testing;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.extension.AfterAllCallback;
@@ -16,11 +16,11 @@ import org.junit.jupiter.api.extension.ParameterResolver;
 import org.junit.jupiter.api.extension.TestWatcher;
 
 /**
- * Keeps the clusters of {@link UsesCluster} between test classes, one for each number of masters. Data nodes are added and removed, which is
- * cheaper than a new cluster. The cluster of a failed test is not lent again, so that one fault fails one class.
+ * Keeps the cluster of {@link UsesCluster} between test classes, until one needs another number of masters. Data nodes are added and removed, which
+ * is cheaper than a new cluster. The cluster of a failed test is not lent again, so that one fault fails one class.
  */
 final class ClusterPool implements BeforeAllCallback, AfterAllCallback, ParameterResolver, TestWatcher {
-    private static final Map<Integer, LocalCluster> IDLE = new ConcurrentHashMap<>();
+    private static final Map<Integer, LocalCluster> IDLE_BY_MASTERS = new HashMap<>();
 
     private @Nullable LocalCluster lent;
     private boolean hasFailed;
@@ -28,8 +28,10 @@ final class ClusterPool implements BeforeAllCallback, AfterAllCallback, Paramete
     @Override
     public void beforeAll(ExtensionContext context) {
         UsesCluster needs = needs(context);
-        LocalCluster idle = IDLE.remove(needs.masters());
+        LocalCluster idle = IDLE_BY_MASTERS.remove(needs.masters());
         if (idle == null) {
+            IDLE_BY_MASTERS.values().forEach(LocalCluster::close);
+            IDLE_BY_MASTERS.clear();
             lent = LocalCluster.start(needs.masters(), needs.dataNodes());
         } else {
             lent = idle;
@@ -47,7 +49,9 @@ final class ClusterPool implements BeforeAllCallback, AfterAllCallback, Paramete
         cluster.nodes().stream()
                 .filter(node -> node.startsWith("data-node-") && !wanted.contains(node))
                 .forEach(cluster::removeNode);
-        cluster.startNodes(wanted.toArray(String[]::new));
+        if (dataNodes > 0) {
+            cluster.startNodes(wanted.toArray(String[]::new));
+        }
         cluster.awaitNodes(dataNodes);
         cluster.forgetLogs();
     }
@@ -71,7 +75,7 @@ final class ClusterPool implements BeforeAllCallback, AfterAllCallback, Paramete
                         .filter(node -> !node.startsWith("data-node-"))
                         .toArray(String[]::new));
                 ClusterContents.delete(cluster.rest());
-                IDLE.put(needs(context).masters(), cluster);
+                IDLE_BY_MASTERS.put(needs(context).masters(), cluster);
                 isClean = true;
             }
         } finally {

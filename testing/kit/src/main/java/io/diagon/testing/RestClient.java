@@ -80,10 +80,15 @@ public final class RestClient {
     }
 
     /** Sends a request and fails if the status is not 2xx. */
-    public JsonNode ok(String method, String path, String body) {
+    public String text(String method, String path, String body) {
         Response answer = send(method, path, body);
         assertThat(answer.status()).as("%s %s: %s", method, path, answer.text()).isBetween(200, 299);
-        return answer.json();
+        return answer.text();
+    }
+
+    /** Like {@link #text}, for a response in JSON. */
+    public JsonNode ok(String method, String path, String body) {
+        return JSON.readTree(text(method, path, body));
     }
 
     public JsonNode get(String path) {

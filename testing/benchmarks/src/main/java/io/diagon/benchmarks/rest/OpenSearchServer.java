@@ -36,7 +36,7 @@ public final class OpenSearchServer extends ProcessServer {
         return launch(
                 DISTRIBUTION,
                 1,
-                "-Xms512m -Xmx512m -XX:TieredStopAtLevel=1 -XX:-UseG1GC -XX:+UseSerialGC -XX:-AlwaysPreTouch -Dtests.seed=1");
+                "-Xms512m -Xmx512m -XX:TieredStopAtLevel=1 -XX:-UseG1GC -XX:+UseSerialGC -XX:-AlwaysPreTouch -XX:+UseTransparentHugePages -XX:CompileThresholdScaling=2 -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote -Dtests.seed=1");
     }
 
     private static OpenSearchServer launch(Path distribution, int nodes, String options)

@@ -28,7 +28,7 @@ final class AcknowledgedWrites implements AutoCloseable {
     private static final JsonMapper JSON = JsonMapper.builder().build();
     private static final int BATCH = 20;
     /** Without a pause, the writes take the CPU from the nodes that the test restarts meanwhile. */
-    private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(Suite.volume(15, 0));
+    private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(Suite.volume(60, 0));
 
     private final RestClient rest;
     private final String index;

@@ -3,10 +3,12 @@ package io.diagon.cluster.tests;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.diagon.testing.ClusterContents;
 import io.diagon.testing.LocalCluster;
 import io.diagon.testing.Poll;
 import io.diagon.testing.RestClient;
 import io.diagon.testing.Suite;
+import io.diagon.testing.UsesCluster;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.io.UncheckedIOException;
@@ -23,6 +25,7 @@ import org.junit.jupiter.api.condition.OS;
 
 /** Fills the small disk of a data node and frees it again. Needs root, to mount the disk. */
 @EnabledOnOs(OS.LINUX)
+@UsesCluster(dataNodes = 0)
 class FullDiskTest {
     private static final String SMALL = "data-node-0";
     private static final int MEGABYTES = 64;
@@ -32,9 +35,9 @@ class FullDiskTest {
     private static SmallDisk disk;
 
     @BeforeAll
-    static void start() throws Exception {
+    static void start(LocalCluster lent) throws Exception {
         assumeTrue(SmallDisk.mayMount(), "a full disk can only be tried where file systems can be mounted");
-        cluster = LocalCluster.start(1, 0);
+        cluster = lent;
         rest = cluster.rest();
         disk = SmallDisk.mount(cluster.data(SMALL), MEGABYTES);
         cluster.startNodes(SMALL);
@@ -53,9 +56,9 @@ class FullDiskTest {
     @AfterAll
     static void stop() throws Exception {
         if (cluster != null) {
+            ClusterContents.delete(rest);
             cluster.stopNode(SMALL);
             disk.close();
-            cluster.close();
         }
     }
 

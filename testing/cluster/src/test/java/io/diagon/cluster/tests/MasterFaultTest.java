@@ -5,9 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.diagon.testing.Corpus;
 import io.diagon.testing.LocalCluster;
 import io.diagon.testing.RestClient;
+import io.diagon.testing.Suite;
 import io.diagon.testing.UsesCluster;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer.OrderAnnotation;
 import org.junit.jupiter.api.Order;
@@ -92,7 +94,7 @@ class MasterFaultTest {
         writes.verify();
     }
 
-    /** Searches in a separate thread. All shards must response. */
+    /** Searches in a separate thread. All shards must respond. */
     private static final class Searches implements AutoCloseable {
         final AtomicInteger answered = new AtomicInteger();
         final AtomicInteger failed = new AtomicInteger();
@@ -108,6 +110,7 @@ class MasterFaultTest {
                 if (!whole) {
                     System.out.println("a search failed: " + response.text());
                 }
+                LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(Suite.volume(60, 0)));
             }
         }
 

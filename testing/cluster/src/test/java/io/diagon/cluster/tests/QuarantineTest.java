@@ -37,7 +37,7 @@ class QuarantineTest {
 
     @BeforeAll
     static void start() {
-        cluster = LocalCluster.start(1, 2);
+        cluster = LocalCluster.start(1, 0);
         rest = cluster.rest();
     }
 
@@ -52,16 +52,15 @@ class QuarantineTest {
         Path sign = temporary.resolve("crash-now");
         Map<String, String> environment =
                 Map.of("LD_PRELOAD", library.toString(), "DIAGON_TEST_CRASH", sign.toString());
+        cluster.startNodes(environment, NODE);
+        cluster.startNodes("data-node-1");
+        cluster.awaitNodes(2);
         rest.put("/poison", """
             {"settings": {"number_of_shards": 1, "number_of_replicas": 1, "unassigned.node_left.delayed_timeout": "10m"}}\
             """);
         green();
         rest.put("/poison/_doc/1?refresh=true", "{\"a\": 1}");
         rest.post("/poison/_refresh", "");
-        cluster.stopNode(NODE);
-        cluster.startNodes(environment, NODE);
-        cluster.awaitNodes(2);
-        green();
 
         // The searches have different shapes, because crashes by searches of the same shape count once.
         String[] searches = {"{}", "{\"query\": {\"exists\": {\"field\": \"a\"}}}"};

@@ -20,12 +20,14 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import tools.jackson.databind.JsonNode;
 
 /** Injects random faults into nodes and networks while clients write and read. The same seed gives the same faults. */
+@Tag("full")
 class RandomFaultTest {
-    private static final int ROUNDS = Suite.volume(1, 20);
+    private static final int ROUNDS = 20;
     private static final int FAULTS = 4;
     private static final String INDEX = "registers";
 

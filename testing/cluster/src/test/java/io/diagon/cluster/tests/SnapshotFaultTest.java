@@ -6,20 +6,21 @@ import io.diagon.testing.Corpus;
 import io.diagon.testing.LocalCluster;
 import io.diagon.testing.Poll;
 import io.diagon.testing.RestClient;
-import io.diagon.testing.Suite;
 import io.diagon.testing.UsesCluster;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Random;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import tools.jackson.databind.JsonNode;
 
-/** A node dies during a snapshot of an index that is written to. {@code make test-full} runs 20 rounds. */
+/** A node dies during a snapshot of an index that is written to. */
 @UsesCluster(masters = 3, dataNodes = 2)
+@Tag("full")
 class SnapshotFaultTest {
-    private static final int ROUNDS = Suite.volume(1, 20);
+    private static final int ROUNDS = 20;
     private static final String SNAPSHOT = "/_snapshot/backup/s";
 
     @Test

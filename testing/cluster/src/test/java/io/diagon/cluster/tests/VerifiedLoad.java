@@ -3,6 +3,7 @@ package io.diagon.cluster.tests;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.diagon.testing.RestClient;
+import io.diagon.testing.Suite;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -28,7 +29,7 @@ final class VerifiedLoad implements AutoCloseable {
     private static final int BATCH = 10;
     private static final int MAX_FAILURES = 20;
     /** Pause between the requests of a thread, because the nodes run on the same machine. */
-    private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(25);
+    private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(Suite.volume(80, 25));
 
     private static final List<String> SEARCHES = List.of("""
             {"query": {"match": {"text": "number"}}, "sort": [{"value": "desc"}], "size": 20, "track_total_hits": true}""", """

@@ -1,4 +1,4 @@
-package io.diagon.cluster.tests;
+package io.diagon.api;
 
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
@@ -27,8 +27,10 @@ import java.util.concurrent.atomic.AtomicInteger;
 /** MinIO behind a proxy that throttles some requests and breaks the connections of others. */
 final class UnreliableS3 implements AutoCloseable {
     static final String BUCKET = "backups";
-    static final Map<String, String> CREDENTIALS =
-            Map.of("AWS_ACCESS_KEY_ID", "diagon", "AWS_SECRET_ACCESS_KEY", "secret-of-the-test");
+
+    /** The system properties in which the client of S3 looks for its credentials. */
+    private static final Map<String, String> CREDENTIALS =
+            Map.of("aws.accessKeyId", "diagon", "aws.secretAccessKey", "secret-of-the-test");
 
     private static final byte[] SLOW_DOWN =
             "<Error><Code>SlowDown</Code><Message>Reduce the rate.</Message></Error>".getBytes(StandardCharsets.UTF_8);
@@ -59,9 +61,9 @@ final class UnreliableS3 implements AutoCloseable {
         server.environment()
                 .putAll(Map.of(
                         "MINIO_ROOT_USER",
-                        CREDENTIALS.get("AWS_ACCESS_KEY_ID"),
+                        CREDENTIALS.get("aws.accessKeyId"),
                         "MINIO_ROOT_PASSWORD",
-                        CREDENTIALS.get("AWS_SECRET_ACCESS_KEY"),
+                        CREDENTIALS.get("aws.secretAccessKey"),
                         "MINIO_KMS_SECRET_KEY",
                         "key:" + Base64.getEncoder().encodeToString(new byte[32]),
                         "MINIO_BROWSER",
@@ -69,6 +71,7 @@ final class UnreliableS3 implements AutoCloseable {
                         "MINIO_UPDATE",
                         "off"));
         minio = server.start();
+        CREDENTIALS.forEach(System::setProperty);
         // The signature covers the Host header, which a request through an HTTP proxy keeps.
         client = HttpClient.newBuilder()
                 .version(HttpClient.Version.HTTP_1_1)
@@ -141,6 +144,7 @@ final class UnreliableS3 implements AutoCloseable {
 
     @Override
     public void close() {
+        CREDENTIALS.keySet().forEach(System::clearProperty);
         proxy.stop(0);
         minio.destroyForcibly().onExit().join();
     }

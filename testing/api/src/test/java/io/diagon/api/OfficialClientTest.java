@@ -1,10 +1,8 @@
-package io.diagon.cluster.tests;
+package io.diagon.api;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.diagon.testing.LocalCluster;
-import io.diagon.testing.RestClient;
 import io.diagon.testing.Tools;
 import java.io.IOException;
 import java.io.InputStream;
@@ -24,8 +22,6 @@ import org.apache.hc.client5.http.ssl.DefaultClientTlsStrategy;
 import org.apache.hc.core5.http.HttpHost;
 import org.apache.http.util.EntityUtils;
 import org.elasticsearch.client.Request;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.opensearch.client.json.jackson.JacksonJsonpMapper;
@@ -46,19 +42,7 @@ import org.opensearch.client.transport.httpclient5.ApacheHttpClient5TransportBui
 import org.opensearch.client.transport.httpclient5.ResponseException;
 
 /** The published OpenSearch clients work with Diagon, over TLS and with basic authentication. */
-class OfficialClientTest {
-    private static LocalCluster cluster;
-
-    @BeforeAll
-    static void start() {
-        cluster = LocalCluster.startSecure(2);
-    }
-
-    @AfterAll
-    static void stop() {
-        cluster.close();
-    }
-
+class OfficialClientTest extends SecureClusterTest {
     /** A JavaBean, as in the examples of the client. */
     public static final class Film {
         public String title = "";
@@ -69,14 +53,13 @@ class OfficialClientTest {
 
     @Test
     void opensearchJavaWorks() throws Exception {
-        HttpHost host = HttpHost.create(cluster.rest().base());
-        RestClient.Login admin = cluster.admin();
+        HttpHost host = HttpHost.create(URL);
         BasicCredentialsProvider credentials = new BasicCredentialsProvider();
         credentials.setCredentials(
                 new AuthScope(host),
-                new UsernamePasswordCredentials(admin.user(), admin.password().toCharArray()));
+                new UsernamePasswordCredentials(LOGIN.user(), LOGIN.password().toCharArray()));
         var connections = PoolingAsyncClientConnectionManagerBuilder.create()
-                .setTlsStrategy(new DefaultClientTlsStrategy(admin.tls()))
+                .setTlsStrategy(new DefaultClientTlsStrategy(LOGIN.tls()))
                 .build();
         try (var transport = ApacheHttpClient5TransportBuilder.builder(host)
                 .setHttpClientConfigCallback(
@@ -225,24 +208,24 @@ class OfficialClientTest {
     }
 
     @Test
-    void opensearchJavaScriptWorks(@TempDir Path directory) throws Exception {
+    void opensearchJavaScriptWorks(@TempDir Path project) throws Exception {
         Tools.requirePrograms("node", "npm");
         Path sources = Path.of("src/test/js");
         for (String file : List.of("package.json", "package-lock.json", "round.mjs")) {
-            Files.copy(sources.resolve(file), directory.resolve(file));
+            Files.copy(sources.resolve(file), project.resolve(file));
         }
         try (InputStream searches = OfficialClientTest.class.getResourceAsStream(TypedSearches.FILE)) {
-            Files.copy(searches, directory.resolve("searches.json"));
+            Files.copy(searches, project.resolve("searches.json"));
         }
-        Outcome installed = run(directory, "npm", "ci", "--no-audit", "--no-fund", "--ignore-scripts");
+        Outcome installed = run(project, "npm", "ci", "--no-audit", "--no-fund", "--ignore-scripts");
         assertThat(installed.code()).as(installed.output()).isZero();
         Outcome round = run(
-                directory,
+                project,
                 "node",
                 "round.mjs",
-                cluster.rest().base(),
-                cluster.certificates().resolve("ca/ca.crt").toString(),
-                cluster.admin().password());
+                URL,
+                directory.resolve("ca/ca.crt").toString(),
+                PASSWORD);
         assertThat(round.code()).as(round.output()).isZero();
         assertThat(round.output()).contains("round complete");
     }
@@ -250,14 +233,13 @@ class OfficialClientTest {
     /** Without its cache, the client sends the password only after the challenge, and sends the body again. */
     @Test
     void theLowLevelElasticsearchClientWorks() throws IOException {
-        RestClient.Login admin = cluster.admin();
         var credentials = new org.apache.http.impl.client.BasicCredentialsProvider();
         credentials.setCredentials(
                 org.apache.http.auth.AuthScope.ANY,
-                new org.apache.http.auth.UsernamePasswordCredentials(admin.user(), admin.password()));
+                new org.apache.http.auth.UsernamePasswordCredentials(LOGIN.user(), LOGIN.password()));
         try (var client = org.elasticsearch.client.RestClient.builder(
-                        org.apache.http.HttpHost.create(cluster.rest().base()))
-                .setHttpClientConfigCallback(http -> http.setSSLContext(admin.tls())
+                        org.apache.http.HttpHost.create(URL))
+                .setHttpClientConfigCallback(http -> http.setSSLContext(LOGIN.tls())
                         .setDefaultCredentialsProvider(credentials)
                         .disableAuthCaching())
                 .build()) {

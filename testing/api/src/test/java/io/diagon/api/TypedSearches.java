@@ -1,4 +1,4 @@
-package io.diagon.cluster.tests;
+package io.diagon.api;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -24,7 +24,7 @@ import tools.jackson.databind.json.JsonMapper;
  * whoever answers.
  */
 final class TypedSearches {
-    static final String FILE = "/io/diagon/cluster/client/searches.json";
+    static final String FILE = "/io/diagon/api/client/searches.json";
 
     private static final String INDEX = "typed";
 

@@ -1,9 +1,7 @@
-package io.diagon.cluster.tests;
+package io.diagon.api;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.diagon.testing.LocalCluster;
-import io.diagon.testing.RestClient;
 import io.diagon.testing.Tools;
 import java.nio.file.Path;
 import java.util.Base64;
@@ -14,7 +12,7 @@ import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;
 
 /** Snapshots in the bucket of a server that throttles requests and loses connections. */
-class S3RepositoryTest {
+class S3RepositoryTest extends SharedClusterTest {
     private static final int DOCUMENTS = 4000;
 
     @TempDir
@@ -23,11 +21,8 @@ class S3RepositoryTest {
     @Test
     void aSnapshotIsUploadedRestoredSearchedAndDeleted() throws Exception {
         Tools.requirePrograms("minio");
-        try (UnreliableS3 s3 = new UnreliableS3(disk);
-                LocalCluster cluster =
-                        LocalCluster.start(UnreliableS3.CREDENTIALS, 1, 1, "--diagon.search.snapshot-cache-size=8MB")) {
-            RestClient rest = cluster.rest();
-            fill(rest);
+        try (UnreliableS3 s3 = new UnreliableS3(disk)) {
+            fill();
             rest.put("/_snapshot/s3", """
                     {"type": "s3", "settings": {"bucket": "%s", "base_path": "a/b", "endpoint": "%s", "path_style_access": true,
                       "buffer_size": "5mb", "server_side_encryption": true}}""".formatted(UnreliableS3.BUCKET, s3.endpoint()));
@@ -64,7 +59,7 @@ class S3RepositoryTest {
     }
 
     /** Makes one segment of about 20 MB. */
-    private static void fill(RestClient rest) {
+    private static void fill() {
         rest.put(
                 "/large",
                 "{\"settings\": {\"number_of_replicas\": 0}, \"mappings\": {\"dynamic\": false, \"properties\": {\"n\": {\"type\": \"long\"}}}}");
