@@ -106,7 +106,7 @@ check:
 	scripts/prerequisites $(CLANG_FORMAT)
 	scripts/maven spotless:check
 	$(CLANG_FORMAT) --dry-run --Werror $(CPP)
-	scripts/maven test-compile -Dnative.skip=true
+	scripts/lint
 
 clean:
 	scripts/maven clean

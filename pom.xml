@@ -36,6 +36,7 @@
     <module>testing/cluster</module>
     <module>testing/benchmarks</module>
     <module>testing/comparison</module>
+    <module>testing/monitoring</module>
   </modules>
 
   <properties>
@@ -82,8 +83,12 @@
     <waiting.forks>2</waiting.forks>
     <!-- make test-full excludes no tag -->
     <excludedGroups>full</excludedGroups>
+    <!-- The other checks of Error Prone take twice as long as the compiler and NullAway, so only make check and make test-full run them -->
+    <errorprone.checks>-XepDisableAllChecks</errorprone.checks>
     <!-- Whether no other module uses the tests of this module -->
     <tests.unused>true</tests.unused>
+
+    <test.directory>${java.io.tmpdir}</test.directory>
 
     <jvm.flags>--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow</jvm.flags>
     <!-- Most tests end before the optimizing compiler pays off. The full suite uses it, as users do -->
@@ -334,7 +339,7 @@
               <arg>-XDcompilePolicy=simple</arg>
               <arg>--should-stop=ifError=FLOW</arg>
               <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
-              <arg>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/target/generated-.* -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -Xep:MissingSummary:OFF -Xep:InvalidBlockTag:OFF -Xep:OperatorPrecedence:OFF</arg>
+              <arg>-Xplugin:ErrorProne ${errorprone.checks} -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/target/generated-.* -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true</arg>
               <!-- A Maven on another JDK forks the compiler with these options. A Maven on JDK 25 has them from .mvn/jvm.config -->
               <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.api=ALL-UNNAMED</arg>
               <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.file=ALL-UNNAMED</arg>
@@ -380,7 +385,7 @@
           <version>3.5.6</version>
           <configuration>
             <!-- The classes of OpenSearch assert the exact version of Lucene -->
-            <argLine>${jvm.flags} ${test.jvm.flags} -Xmx1g -da:org.opensearch...</argLine>
+            <argLine>${jvm.flags} ${test.jvm.flags} -Djava.io.tmpdir=${test.directory} -Xmx1g -da:org.opensearch...</argLine>
             <!-- Classes share clusters, so a repeatable run needs a fixed order -->
             <runOrder>alphabetical</runOrder>
             <trimStackTrace>false</trimStackTrace>
@@ -493,7 +498,13 @@
   </build>
 
   <profiles>
-    <!-- -Dchecks.skip compiles without tests, Error Prone and NullAway, which take four fifths of the compiler's time -->
+    <profile>
+      <id>all-checks</id>
+      <properties>
+        <errorprone.checks>-Xep:MissingSummary:OFF -Xep:InvalidBlockTag:OFF -Xep:OperatorPrecedence:OFF</errorprone.checks>
+      </properties>
+    </profile>
+    <!-- -Dchecks.skip compiles without tests, Error Prone and NullAway -->
     <profile>
       <id>without-checks</id>
       <activation>

@@ -37,11 +37,6 @@
       <scope>test</scope>
     </dependency>
     <dependency>
-      <groupId>org.yaml</groupId>
-      <artifactId>snakeyaml</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
       <groupId>org.testcontainers</groupId>
       <artifactId>testcontainers</artifactId>
       <scope>test</scope>
@@ -80,7 +75,7 @@
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
           <properties>
-            <configurationParameters>junit.jupiter.testclass.order.default = io.diagon.testing.SmallClustersFirst</configurationParameters>
+            <configurationParameters>junit.jupiter.testclass.order.default = io.diagon.testing.FewestNodeStarts</configurationParameters>
           </properties>
           <environmentVariables>
             <!-- The tests remove their containers themselves, so the image of Ryuk is not needed. -->

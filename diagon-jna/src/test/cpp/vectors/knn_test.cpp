@@ -45,7 +45,8 @@ TEST(KnnTest, SmallSegmentsGiveTheExactNeighborsInEverySpace) {
 }
 
 TEST(KnnTest, GraphsFindMostNeighborsWithFiltersAndDeletions) {
-  for (v1::SpaceType space : {v1::L2, v1::COSINESIMIL, v1::INNERPRODUCT, v1::HAMMING}) {
+  const std::vector<v1::SpaceType> spaces{v1::COSINESIMIL, v1::HAMMING, v1::L2, v1::INNERPRODUCT};
+  for (v1::SpaceType space : std::span(spaces).first(test_volume(2, 4))) {
     SCOPED_TRACE(space);
     VectorShard shard(space == v1::HAMMING ? 32 : 12, space, space == v1::HAMMING ? Type::BINARY : Type::FLOAT);
     shard.fill(0, 6000);
@@ -155,7 +156,7 @@ TEST(KnnTest, RecallAfterRoundsOfUpdatesDeletesAndMergesIsThatOfANewIndex) {
   VectorShard shard(16), fresh(16);
   shard.fill(0, 6000);
   uint32_t next = 6000;
-  for (int round = 0; round < test_volume(5, 50); ++round) {
+  for (int round = 0; round < test_volume(3, 50); ++round) {
     std::vector<uint32_t> ids;
     for (const auto& [id, vector] : shard.model()) ids.push_back(id);
     std::ranges::shuffle(ids, shard.random());

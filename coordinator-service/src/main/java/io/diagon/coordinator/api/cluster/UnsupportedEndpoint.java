@@ -26,8 +26,10 @@ final class UnsupportedEndpoint implements RestEndpoint {
         }
         refuse(routes, "/_plugins/_security/api/tenants", "tenants");
         refuse(routes, "/{index}/_rank_eval", "_rank_eval");
-        refuse(routes, "/_nodes/reload_secure_settings", "reload_secure_settings");
-        refuse(routes, "/_nodes/{node}/reload_secure_settings", "reload_secure_settings");
+        for (String name : List.of("reload_secure_settings", "hot_threads")) {
+            refuse(routes, "/_nodes/" + name, name);
+            refuse(routes, "/_nodes/{node}/" + name, name);
+        }
         refuse(routes, "/_cat/segment_replication", "_cat/segment_replication");
         for (String name : List.of("routing", "decommission", "voting_config_exclusions")) {
             refuse(routes, "/_cluster/" + name, "_cluster/" + name);

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.diagon.api.SharedClusterTest;
 import io.diagon.api.conformance.PublishedTest.Step;
 import io.diagon.testing.ClusterContents;
+import io.diagon.testing.Suite;
 import java.io.IOException;
 import java.net.http.HttpClient;
 import java.nio.file.Files;
@@ -18,12 +19,13 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 /**
- * Runs the REST tests that OpenSearch publishes on three data nodes. The file {@code failing.tsv} names those that fail, each with the reason. A test
+ * Runs the REST tests that OpenSearch publishes; the full suite on three data nodes. The file {@code failing.tsv} names those that fail, each with the reason. A test
  * that fails and is not named there breaks the build, and so does one that is named there and passes. Reasons that begin with "unstable" allow both.
  * {@code -Ddiagon.rest-tests=regex} runs some tests and prints why they fail; {@code -Ddiagon.rest-tests.write=true} writes the file anew.
  */
 class PublishedRestTest extends SharedClusterTest {
     private static final int VERSION = 30_800; // of OpenSearch, 3.8.0
+    private static final int DATA_NODES = Suite.volume(1, 3);
     private static final Path FAILING = Path.of("src/test/resources/io/diagon/api/conformance/failing.tsv");
 
     @Test
@@ -34,7 +36,7 @@ class PublishedRestTest extends SharedClusterTest {
         List<String> passed = new ArrayList<>();
         List<String> serverErrors = new ArrayList<>();
         ApiSpecs specs = ApiSpecs.read(VERSION);
-        useDataNodes(3);
+        useDataNodes(DATA_NODES);
         try (HttpClient http = HttpClient.newHttpClient()) {
             for (PublishedTest test : specs.tests()) {
                 if (!selected.isEmpty() && !test.id().matches(selected)) {
@@ -51,7 +53,7 @@ class PublishedRestTest extends SharedClusterTest {
                 ClusterContents.delete(rest);
             }
             assertThat(rest.get("/_cluster/health").get("number_of_data_nodes").asInt())
-                    .isEqualTo(3);
+                    .isEqualTo(DATA_NODES);
         }
         System.out.println(passed.size() + " published tests pass, " + failures.size() + " fail");
         if (!selected.isEmpty()) {

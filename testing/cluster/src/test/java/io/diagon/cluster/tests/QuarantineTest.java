@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.diagon.testing.LocalCluster;
 import io.diagon.testing.Poll;
 import io.diagon.testing.RestClient;
+import io.diagon.testing.UsesCluster;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -15,6 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A shard that crashes its data node repeatedly. A replaced library causes the crash when it decompresses documents. */
+@UsesCluster(dataNodes = 0)
 class QuarantineTest {
     private static final String NODE = "data-node-0";
     private static final String CRASHING_LIBRARY = """
@@ -36,14 +38,14 @@ class QuarantineTest {
     private static RestClient rest;
 
     @BeforeAll
-    static void start() {
-        cluster = LocalCluster.start(1, 0);
+    static void start(LocalCluster lent) {
+        cluster = lent;
         rest = cluster.rest();
     }
 
     @AfterAll
-    static void stop() {
-        cluster.close();
+    static void unloadTheLibrary() {
+        cluster.stopNode(NODE);
     }
 
     @Test

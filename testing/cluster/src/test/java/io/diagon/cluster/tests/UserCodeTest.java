@@ -7,6 +7,7 @@ import io.diagon.testing.LocalCluster;
 import io.diagon.testing.Poll;
 import io.diagon.testing.RestClient;
 import io.diagon.testing.Suite;
+import io.diagon.testing.UsesCluster;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
@@ -16,7 +17,6 @@ import java.util.concurrent.Future;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer.OrderAnnotation;
 import org.junit.jupiter.api.Order;
@@ -27,6 +27,7 @@ import tools.jackson.databind.JsonNode;
 
 /** WASM functions and scripts on several nodes: beside hostile code, and after failures. */
 @TestMethodOrder(OrderAnnotation.class)
+@UsesCluster(masters = 3, dataNodes = 2)
 class UserCodeTest {
     private static final int DOCUMENTS = 6_000;
     private static final List<String> INDICES = List.of("one", "three");
@@ -42,11 +43,8 @@ class UserCodeTest {
     private static RestClient rest;
 
     @BeforeAll
-    static void start() {
-        // After its scripts have run out of time, a node has a fifth of the call timeout to respond. 2 s are too few on
-        // a busy machine.
-        cluster = LocalCluster.start(
-                Suite.volume(1, 3), 2, "--diagon.search.node.call-timeout=30s", "--diagon.search.timeout=120s");
+    static void start(LocalCluster lent) {
+        cluster = lent;
         rest = cluster.rest();
         StringBuilder bulk = new StringBuilder();
         for (int id = 0; id < DOCUMENTS; id++) {
@@ -65,11 +63,6 @@ class UserCodeTest {
             rest.bulk("/" + index + "/_bulk?refresh=true", bulk.toString());
         }
         store("quotient", QUOTIENT);
-    }
-
-    @AfterAll
-    static void stop() {
-        cluster.close();
     }
 
     private static JsonNode store(String name, String body) {
@@ -150,7 +143,7 @@ class UserCodeTest {
 
     @Test
     @Order(3)
-    void aHundredHostileRequestsAtOnceFailAlone() throws Exception {
+    void manyHostileRequestsAtOnceFailAlone() throws Exception {
         store("spin", "(loop br 0)");
         store("grow", "(loop (drop (memory.grow (i32.const 1))) br 0)");
         store(
@@ -169,7 +162,7 @@ class UserCodeTest {
         searches.add("""
     {"aggs": {"a": {"scripted_metric": {"map_script": "state[doc['id'].value] = new long[100000]", "combine_script": "1", "reduce_script": "1"}}}}""");
         try (ExecutorService clients = Executors.newVirtualThreadPerTaskExecutor()) {
-            List<Future<RestClient.Response>> responses = IntStream.range(0, 100)
+            List<Future<RestClient.Response>> responses = IntStream.range(0, Suite.volume(2 * searches.size(), 100))
                     .mapToObj(i ->
                             clients.submit(() -> rest.send("POST", "/one/_search", searches.get(i % searches.size()))))
                     .toList();

@@ -1,4 +1,4 @@
-package io.diagon.cluster.monitoring;
+package io.diagon.monitoring;
 
 import java.util.ArrayList;
 import java.util.List;

@@ -1,8 +1,8 @@
-package io.diagon.cluster.monitoring;
+package io.diagon.monitoring;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.diagon.cluster.monitoring.Dashboard.Panel;
+import io.diagon.monitoring.Dashboard.Panel;
 import io.diagon.testing.LocalCluster;
 import io.diagon.testing.Poll;
 import io.diagon.testing.Repository;

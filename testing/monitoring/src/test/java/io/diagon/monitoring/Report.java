@@ -1,6 +1,6 @@
-package io.diagon.cluster.monitoring;
+package io.diagon.monitoring;
 
-import io.diagon.cluster.monitoring.Dashboard.Panel;
+import io.diagon.monitoring.Dashboard.Panel;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

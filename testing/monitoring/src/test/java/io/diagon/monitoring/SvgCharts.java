@@ -1,6 +1,6 @@
-package io.diagon.cluster.monitoring;
+package io.diagon.monitoring;
 
-import io.diagon.cluster.monitoring.Dashboard.Panel;
+import io.diagon.monitoring.Dashboard.Panel;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;

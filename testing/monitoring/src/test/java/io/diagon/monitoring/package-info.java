@@ -1,5 +1,5 @@
 /** Tests of dashboards, alerts and runbooks, also against the metrics of a real cluster. */
 @NullMarked
-package io.diagon.cluster.monitoring;
+package io.diagon.monitoring;
 
 import org.jspecify.annotations.NullMarked;

@@ -1,4 +1,4 @@
-package io.diagon.cluster.monitoring;
+package io.diagon.monitoring;
 
 import io.diagon.testing.Poll;
 import io.diagon.testing.RestClient;
