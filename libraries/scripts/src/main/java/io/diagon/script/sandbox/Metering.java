@@ -54,6 +54,18 @@ public final class Metering {
         return call("count", instructions);
     }
 
+    /** Counts one instruction for each KiB of a size. The size is the second operand from the top of the stack, and stays there. */
+    public static InsnList countSize() {
+        InsnList code = new InsnList();
+        code.add(new InsnNode(Opcodes.SWAP));
+        code.add(new InsnNode(Opcodes.DUP));
+        code.add(new LdcInsnNode(10));
+        code.add(new InsnNode(Opcodes.IUSHR));
+        code.add(invoke("count", "(I)V"));
+        code.add(new InsnNode(Opcodes.SWAP));
+        return code;
+    }
+
     /** The backward jumps, with the lengths of their loops. */
     private static Map<AbstractInsnNode, Integer> loops(InsnList code) {
         Map<AbstractInsnNode, Integer> loops = new HashMap<>();

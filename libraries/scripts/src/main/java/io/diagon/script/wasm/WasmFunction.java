@@ -40,8 +40,8 @@ public final class WasmFunction {
 
     private static final int MAX_TABLE_SIZE = 10_000;
     private static final int INSTRUCTION_HEAP_BYTES = 150;
-    /** What a bulk memory instruction counts. It may move megabytes, so checkpoints have to come earlier. */
-    private static final int BULK_COST = 200;
+    /** What {@code memory.init} counts. It may copy all data of the module, so checkpoints have to come earlier. */
+    private static final int INIT_COST = 200;
     /** Instructions that wait, allocate outside of the memory, or leave a function in a way that is not metered. */
     private static final Pattern UNSUPPORTED =
             Pattern.compile("THROW.*|TRY_TABLE|RETURN_CALL.*|CALL_REF|REF_.*|BR_ON_.*|TABLE_.*|ELEM_DROP");
@@ -180,8 +180,9 @@ public final class WasmFunction {
         private static void rewrite(MethodNode method) {
             for (AbstractInsnNode instruction : method.instructions.toArray()) {
                 switch (instruction instanceof MethodInsnNode call ? call.name : "") {
-                    case "memoryCopy", "memoryFill", "memoryInit" ->
-                        method.instructions.insertBefore(instruction, Metering.count(BULK_COST));
+                    case "memoryCopy", "memoryFill" ->
+                        method.instructions.insertBefore(instruction, Metering.countSize());
+                    case "memoryInit" -> method.instructions.insertBefore(instruction, Metering.count(INIT_COST));
                     case "checkInterruption" -> method.instructions.set(instruction, new InsnNode(Opcodes.NOP));
                     default -> {}
                 }

@@ -48,6 +48,7 @@ class WasmFunctionTest {
         (call $f (i32.const 0) (i32.const 0)) => levels deep
         (loop (drop (memory.grow (i32.const 1))) br 0) => instructions
         (drop (memory.grow (i32.const 200))) (loop (memory.fill (i32.const 0) (i32.const 1) (i32.const 13000000)) br 0) => computes longer
+        (loop (memory.copy (i32.const 0) (i32.const 1) (i32.const -1)) br 0) => out of bounds
         (f64.store (local.get 1) (f64.convert_i32_s (memory.grow (i32.const 255)))) => -1.0
         (drop (i32.load (i32.const -8))) => out of bounds
         (drop (i32.div_s (i32.const 1) (i32.const 0))) => divide by zero
