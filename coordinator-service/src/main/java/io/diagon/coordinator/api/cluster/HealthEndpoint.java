@@ -28,6 +28,8 @@ import io.diagon.protocol.cluster.PendingTask;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
+import java.util.Objects;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -114,10 +116,16 @@ final class HealthEndpoint implements RestEndpoint {
         Predicate<ClusterState> condition = condition(request);
         Duration timeout = request.get(TimeoutParameters.TIMEOUT, Duration.ofSeconds(30));
         long start = System.nanoTime();
+        // The response describes the state that met the condition, because the next one may not meet it.
+        AtomicReference<ClusterState> tested = new AtomicReference<>();
+        Predicate<ClusterState> remembering = candidate -> {
+            tested.set(candidate);
+            return condition.test(candidate);
+        };
         boolean reached = (!request.has(WAIT_FOR_EVENTS) || awaitPendingTasks(timeout))
-                && watcher.await(condition, timeout.minusNanos(System.nanoTime() - start));
+                && watcher.await(remembering, timeout.minusNanos(System.nanoTime() - start));
         MasterClient.QueueStats queue = master.queueStats();
-        ClusterState state = watcher.current();
+        ClusterState state = reached ? Objects.requireNonNull(tested.get()) : watcher.current();
         if (!state.known()) {
             throw new SearchException(ErrorCode.MASTER_NOT_DISCOVERED, "cluster manager not discovered");
         }
