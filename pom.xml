@@ -80,7 +80,7 @@
     <surefire.failIfNoSpecifiedTests>false</surefire.failIfNoSpecifiedTests>
     <skipTests>false</skipTests>
     <!-- How many classes run at a time in modules whose tests mostly wait for nodes -->
-    <waiting.forks>2</waiting.forks>
+    <waiting.forks>3</waiting.forks>
     <!-- make test-full excludes no tag -->
     <excludedGroups>full</excludedGroups>
     <!-- The other checks of Error Prone take twice as long as the compiler and NullAway, so only make check and make test-full run them -->

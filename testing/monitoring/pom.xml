@@ -9,7 +9,7 @@
     <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>monitoring-tests</artifactId>
-  <name>Diagon Search: tests of dashboards and alerts</name>
+  <name>Diagon Search: tests of the console, dashboards and alerts</name>
 
   <properties>
     <banned.services>none:none</banned.services>
@@ -40,6 +40,11 @@
     <dependency>
       <groupId>org.yaml</groupId>
       <artifactId>snakeyaml</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.seleniumhq.selenium</groupId>
+      <artifactId>selenium-chrome-driver</artifactId>
       <scope>test</scope>
     </dependency>
   </dependencies>

@@ -112,10 +112,10 @@ class LargeTermsTest extends SharedClusterTest {
                     .formatted(random.nextInt(200), random.nextInt(120)));
         }
         send("POST", "/sketches/_bulk?refresh=true", bulk.toString());
-            for (String order : List.of("distinct", "high.99")) {
-                String all = buckets(order, 200);
-                assertThat(all).startsWith(buckets(order, 7)).startsWith(buckets(order, 40));
-            }
+        for (String order : List.of("distinct", "high.99")) {
+            String all = buckets(order, 200);
+            assertThat(all).startsWith(buckets(order, 7)).startsWith(buckets(order, 40));
+        }
     }
 
     private static String buckets(String order, int size) throws Exception {

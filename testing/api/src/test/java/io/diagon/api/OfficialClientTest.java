@@ -237,8 +237,7 @@ class OfficialClientTest extends SecureClusterTest {
         credentials.setCredentials(
                 org.apache.http.auth.AuthScope.ANY,
                 new org.apache.http.auth.UsernamePasswordCredentials(LOGIN.user(), LOGIN.password()));
-        try (var client = org.elasticsearch.client.RestClient.builder(
-                        org.apache.http.HttpHost.create(URL))
+        try (var client = org.elasticsearch.client.RestClient.builder(org.apache.http.HttpHost.create(URL))
                 .setHttpClientConfigCallback(http -> http.setSSLContext(LOGIN.tls())
                         .setDefaultCredentialsProvider(credentials)
                         .disableAuthCaching())

@@ -104,8 +104,7 @@ abstract class SecureClusterTest {
         }
 
         HttpResponse<String> send(String method, String path, String body) {
-            HttpRequest.Builder request = HttpRequest.newBuilder(
-                            URI.create(URL + path))
+            HttpRequest.Builder request = HttpRequest.newBuilder(URI.create(URL + path))
                     .header("Content-Type", "application/json")
                     .method(method, HttpRequest.BodyPublishers.ofString(body));
             if (!headers.isEmpty()) {

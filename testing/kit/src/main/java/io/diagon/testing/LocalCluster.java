@@ -19,12 +19,12 @@ import java.util.stream.Stream;
  */
 public final class LocalCluster implements AutoCloseable {
     /**
-     * The JVMs of tests run only briefly, many at a time on two CPUs. With the C1 compiler alone, they respond faster and more evenly. Huge pages, and
-     * compiling only what runs often, save about a third of the CPU time of a start.
+     * The JVMs of tests run only briefly, many at a time on two CPUs. With the C1 compiler alone, they respond faster and more evenly. Huge pages,
+     * compiling only what runs often, and a fixed address of the ahead-of-time cache save about a third of the CPU time of a start.
      */
-    private static final String QUICK_START =
-            " -XX:TieredStopAtLevel=1 -XX:+UseTransparentHugePages -XX:+UnlockDiagnosticVMOptions -XX:-AOTReplayTraining"
-                    + " -XX:CompileThresholdScaling=4 -XX:-UsePerfData";
+    private static final String QUICK_START = " -XX:TieredStopAtLevel=1 -XX:CompileThresholdScaling=4"
+            + " -XX:+UseTransparentHugePages -XX:-UsePerfData -Dspring.backgroundpreinitializer.ignore=true"
+            + " -XX:+UnlockDiagnosticVMOptions -XX:-AOTReplayTraining -XX:ArchiveRelocationMode=0";
 
     private static final Map<String, String> SHORT_RUNS = Map.of(
             "DIAGON_MASTER_OPTS", "-Xmx192m" + QUICK_START,

@@ -1,4 +1,4 @@
-/** Tests of dashboards, alerts and runbooks, also against the metrics of a real cluster. */
+/** Tests of the console, dashboards, alerts and runbooks, also against the metrics of a real cluster. */
 @NullMarked
 package io.diagon.monitoring;
 

@@ -53,7 +53,7 @@ import org.junit.jupiter.api.io.TempDir;
 @TestMethodOrder(OrderAnnotation.class)
 class MutualTlsTest {
     private static final String INDEX = """
-        {"settings": {"number_of_shards": 2, "number_of_replicas": 1}, "mappings": {"properties": {"parity": {"type": "keyword"}, "value": {"type": "long"}}}}""";
+        {"settings": {"number_of_shards": 2, "auto_expand_replicas": "0-1"}, "mappings": {"properties": {"parity": {"type": "keyword"}, "value": {"type": "long"}}}}""";
     private static final List<String> ROLES = List.of("master", "coordinator", "data-node");
     private static final List<String> NODES =
             List.of("master-0", "master-1", "master-2", "data-node-0", "data-node-1", "coordinator-0", "coordinator-1");
@@ -67,9 +67,7 @@ class MutualTlsTest {
 
     @BeforeAll
     static void start() throws Exception {
-        cluster = Suite.isFull()
-                ? LocalCluster.start(3, 2)
-                : LocalCluster.startSecure(2, "--masters", "3", "--coordinators", "2");
+        cluster = Suite.isFull() ? LocalCluster.start(3, 2) : LocalCluster.startSecure(1, "--coordinators", "2");
         cluster.rest().put("/old", INDEX);
         cluster.rest().put("/old/_doc/1", "{}");
         if (Suite.isFull()) {
@@ -241,6 +239,7 @@ class MutualTlsTest {
     /** All nodes trust the new authority before any of them uses it. Then nodes restart, so that they need new connections. */
     @Test
     @Order(3)
+    @Tag("full")
     void noRequestFailsWhileTheAuthorityAndAllCertificatesAreReplaced() throws Exception {
         Path authority = cluster.certificates().resolve("ca");
         Path retired = Files.createDirectory(otherCluster.resolve("old"));

@@ -12,11 +12,13 @@ import java.nio.file.Path;
 import java.util.Map;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A shard that crashes its data node repeatedly. A replaced library causes the crash when it decompresses documents. */
 @UsesCluster(dataNodes = 0)
+@Tag("full")
 class QuarantineTest {
     private static final String NODE = "data-node-0";
     private static final String CRASHING_LIBRARY = """

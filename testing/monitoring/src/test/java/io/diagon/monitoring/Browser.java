@@ -1,4 +1,4 @@
-package io.diagon.cluster.tests;
+package io.diagon.monitoring;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -1,4 +1,4 @@
-package io.diagon.cluster.tests;
+package io.diagon.monitoring;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -7,12 +7,12 @@ import io.diagon.testing.LocalCluster;
 import io.diagon.testing.Poll;
 import io.diagon.testing.RestClient;
 import io.diagon.testing.Tools;
-import io.diagon.testing.UsesCluster;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.LocalDate;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -20,17 +20,15 @@ import org.openqa.selenium.Keys;
 import tools.jackson.databind.json.JsonMapper;
 
 /** The console in a real browser, on a cluster of three data nodes. */
-@UsesCluster(dataNodes = 0)
 class ConsoleTest {
     private static final String ZONE = "--diagon.node.attributes.zone=";
     private static LocalCluster cluster;
     private static RestClient rest;
 
     @BeforeAll
-    static void start(LocalCluster lent) {
+    static void start() {
         Tools.require("chromium and chromium-driver", Browser.isInstalled());
-        cluster = lent;
-        cluster.startNodes(Map.of("DIAGON_NODE_ARGS", ZONE + "east"), "data-node-0", "data-node-1");
+        cluster = LocalCluster.start(1, 2, ZONE + "east");
         cluster.startNodes(Map.of("DIAGON_NODE_ARGS", ZONE + "west"), "data-node-2");
         cluster.awaitNodes(3);
         rest = cluster.rest();
@@ -60,6 +58,13 @@ class ConsoleTest {
                             60 + i));
         }
         rest.bulk("/" + index + "/_bulk?refresh=true", bulk.toString());
+    }
+
+    @AfterAll
+    static void stop() {
+        if (cluster != null) {
+            cluster.close();
+        }
     }
 
     @Test
