@@ -21,20 +21,11 @@
       <artifactId>test-kit</artifactId>
       <scope>test</scope>
     </dependency>
-    <!-- Only for the order of the build: the services run as processes. -->
+    <!-- Only for the order of the build: the services run as processes, and the longer API tests start first. -->
     <dependency>
       <groupId>io.diagon</groupId>
-      <artifactId>master-service</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>io.diagon</groupId>
-      <artifactId>coordinator-service</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>io.diagon</groupId>
-      <artifactId>datanode-service</artifactId>
+      <artifactId>standalone</artifactId>
+      <version>${project.version}</version>
       <scope>test</scope>
     </dependency>
     <dependency>
