@@ -28,8 +28,7 @@ import io.diagon.protocol.cluster.PendingTask;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
-import java.util.Objects;
-import java.util.concurrent.atomic.AtomicReference;
+import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -116,23 +115,18 @@ final class HealthEndpoint implements RestEndpoint {
         Predicate<ClusterState> condition = condition(request);
         Duration timeout = request.get(TimeoutParameters.TIMEOUT, Duration.ofSeconds(30));
         long start = System.nanoTime();
-        // The response describes the state that met the condition, because the next one may not meet it.
-        AtomicReference<ClusterState> tested = new AtomicReference<>();
-        Predicate<ClusterState> remembering = candidate -> {
-            tested.set(candidate);
-            return condition.test(candidate);
-        };
-        boolean reached = (!request.has(WAIT_FOR_EVENTS) || awaitPendingTasks(timeout))
-                && watcher.await(remembering, timeout.minusNanos(System.nanoTime() - start));
+        Optional<ClusterState> reached = !request.has(WAIT_FOR_EVENTS) || awaitPendingTasks(timeout)
+                ? watcher.awaitState(condition, timeout.minusNanos(System.nanoTime() - start))
+                : Optional.empty();
         MasterClient.QueueStats queue = master.queueStats();
-        ClusterState state = reached ? Objects.requireNonNull(tested.get()) : watcher.current();
+        ClusterState state = reached.orElseGet(watcher::current);
         if (!state.known()) {
             throw new SearchException(ErrorCode.MASTER_NOT_DISCOVERED, "cluster manager not discovered");
         }
         ClusterHealth health = ClusterHealth.of(state, indices(state, request));
         return RestResponse.object(
-                reached ? 200 : 408,
-                json -> write(state, health, queue, !reached, request.get(LEVEL, "cluster"), json));
+                reached.isPresent() ? 200 : 408,
+                json -> write(state, health, queue, reached.isEmpty(), request.get(LEVEL, "cluster"), json));
     }
 
     /** Waits for the commands of all priorities. Returns false if the timeout passes first. */

@@ -109,16 +109,23 @@ public final class ClusterStateWatcher implements AutoCloseable {
 
     /** Waits until the state satisfies the condition. Returns false if the limit passes first. */
     public boolean await(Predicate<ClusterState> condition, Duration limit) {
+        return awaitState(condition, limit).isPresent();
+    }
+
+    /** Like {@link #await}, and returns the state that satisfied the condition. A later {@link #current} may not satisfy it. */
+    public Optional<ClusterState> awaitState(Predicate<ClusterState> condition, Duration limit) {
         long remaining = limit.toNanos();
         lock.lock();
         try {
-            while (!condition.test(current())) {
+            ClusterState state = current();
+            while (!condition.test(state)) {
                 if (remaining <= 0) {
-                    return false;
+                    return Optional.empty();
                 }
                 remaining = changed.awaitNanos(remaining);
+                state = current();
             }
-            return true;
+            return Optional.of(state);
         } catch (InterruptedException interrupted) {
             Thread.currentThread().interrupt();
             throw new SearchException(
