@@ -34,7 +34,7 @@ struct Case {
   bool opens = false;  // the shard opens anyway, because the definition may be older than the rule
 };
 
-std::string failure(const std::function<void()>& call) {
+std::string failure_and_cause(const std::function<void()>& call) {
   try {
     call();
   } catch (const Error& error) {
@@ -109,10 +109,10 @@ TEST(DefinitionTest, InvalidDefinitionsAreRejected) {
     v1::ShardConfig config;
     one.make(config);
     TemporaryDirectory directory;
-    EXPECT_EQ(failure([&] { Shard(directory.path(), config); }), one.opens ? "" : one.message);
+    EXPECT_EQ(failure_and_cause([&] { Shard(directory.path(), config); }), one.opens ? "" : one.message);
     config.mutable_analysis()->set_max_ngram_diff(1);
     config.mutable_analysis()->set_max_shingle_diff(3);
-    EXPECT_EQ(failure([&] { check_definition(config); }), one.message);
+    EXPECT_EQ(failure_and_cause([&] { check_definition(config); }), one.message);
   }
 }
 
