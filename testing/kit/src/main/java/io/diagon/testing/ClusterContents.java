@@ -17,6 +17,7 @@ public final class ClusterContents {
         }
         rest.send("DELETE", "/_search/scroll/_all", "");
         rest.send("DELETE", "/_search/point_in_time/_all", "");
+        rest.send("DELETE", "/_data_stream/*", "");
         deleteIndices(rest);
         for (String repository : rest.get("/_snapshot").propertyNames()) {
             rest.send("DELETE", "/_snapshot/" + repository + "/*", "");
@@ -41,8 +42,8 @@ public final class ClusterContents {
         rest.get("/_udf").propertyNames().forEach(name -> rest.ok("DELETE", "/_udf/" + name, ""));
     }
 
-    private static void deleteIndices(RestClient rest) {
-        rest.send("DELETE", "/_data_stream/*", "");
+    /** Deletes all indices. This costs a tenth of the requests of {@link #delete}. */
+    public static void deleteIndices(RestClient rest) {
         if (rest.send("DELETE", "/*?expand_wildcards=all", "").status() == 403) {
             rest.put(
                     "/_all/_settings?expand_wildcards=all",

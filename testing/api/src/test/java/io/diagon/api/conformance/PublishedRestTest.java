@@ -50,7 +50,11 @@ class PublishedRestTest extends SharedClusterTest {
                 } else {
                     failures.put(test.id(), failure);
                 }
-                ClusterContents.delete(rest);
+                if (run.leavesOnlyIndices()) {
+                    ClusterContents.deleteIndices(rest);
+                } else {
+                    ClusterContents.delete(rest);
+                }
             }
             assertThat(rest.get("/_cluster/health").get("number_of_data_nodes").asInt())
                     .isEqualTo(DATA_NODES);

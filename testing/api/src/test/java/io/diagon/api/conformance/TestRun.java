@@ -44,11 +44,17 @@ final class TestRun {
             "conflict", 409,
             "unavailable", 503);
 
+    /** Requests that leave nothing behind but indices. */
+    private static final Pattern LEAVES_ONLY_INDICES = Pattern.compile(
+            "index|create|update|delete|bulk|search|msearch|count|explain|mget|field_caps"
+                    + "|indices\\.(create|delete|refresh|flush|forcemerge|open|close|analyze|put_mapping|put_settings|put_alias|delete_alias|update_aliases)");
+
     private final HttpClient http;
     private final String url;
     private final ApiSpecs specs;
     private final Map<String, @Nullable Object> stash = new HashMap<>();
     private final List<String> serverErrors = new ArrayList<>();
+    private boolean leavesOnlyIndices = true;
     /** The last response: JSON and YAML as maps and lists, or text. */
     private @Nullable Object response;
 
@@ -61,6 +67,10 @@ final class TestRun {
     /** Responses with status 500. */
     List<String> serverErrors() {
         return serverErrors;
+    }
+
+    boolean leavesOnlyIndices() {
+        return leavesOnlyIndices;
     }
 
     void run(Step step) {
@@ -133,6 +143,9 @@ final class TestRun {
         if (call.get("headers") != null) {
             members(call.get("headers")).forEach((name, value) -> headers.put(name, text(replace(value))));
         }
+        leavesOnlyIndices &= !parameters.containsKey("scroll")
+                && (List.of("GET", "HEAD").contains(request.method())
+                        || LEAVES_ONLY_INDICES.matcher(api).matches());
         int status = exchange(request, body, headers);
         boolean failed = status >= 400
                 && !ignored.contains(Integer.toString(status))
