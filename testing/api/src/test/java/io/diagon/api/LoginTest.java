@@ -17,6 +17,7 @@ import com.nimbusds.jwt.PlainJWT;
 import com.nimbusds.jwt.SignedJWT;
 import com.sun.net.httpserver.HttpServer;
 import io.diagon.testing.Poll;
+import io.diagon.testing.RestClient;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
@@ -74,14 +75,18 @@ class LoginTest extends SecureClusterTest {
 
     @Test
     void plainTextPortsHaveOnlyProbesAndMetrics() throws Exception {
-        String metrics = "http://127.0.0.1:" + addresses.ports().get(6);
-        assertThat(StandaloneCluster.get(metrics + "/actuator/prometheus"))
+        RestClient metrics =
+                new RestClient("http://127.0.0.1:" + addresses.ports().get(6));
+        assertThat(metrics.text("GET", "/actuator/prometheus", ""))
                 .contains("diagon_certificate_expiry_timestamp_seconds");
-        for (String uri :
-                List.of(metrics + "/_search", metrics + "/actuator/env", addresses.master() + "/cluster/state")) {
-            assertThatThrownBy(() -> StandaloneCluster.get(uri)).hasMessageContaining("404");
-        }
-        assertThatThrownBy(() -> StandaloneCluster.get(addresses.coordinator())).hasCauseInstanceOf(IOException.class);
+        assertThat(metrics.send("GET", "/_search", "").status()).isEqualTo(404);
+        assertThat(metrics.send("GET", "/actuator/env", "").status()).isEqualTo(404);
+        assertThat(new RestClient(addresses.master())
+                        .send("GET", "/cluster/state", "")
+                        .status())
+                .isEqualTo(404);
+        assertThatThrownBy(() -> new RestClient(addresses.coordinator()).get("/"))
+                .hasCauseInstanceOf(IOException.class);
     }
 
     @Test

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.diagon.standalone.StandaloneApplication;
+import io.diagon.testing.RestClient;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -36,25 +37,25 @@ class MemoryEngineTest {
     @Test
     void answersAreThoseOfTheNativeEngine(@TempDir Path directory) throws Exception {
         StandaloneCluster addresses = StandaloneCluster.in(directory);
-        String url = addresses.coordinator();
+        RestClient rest = new RestClient(addresses.coordinator());
         List<String> first;
         try (StandaloneApplication cluster = start(addresses, "memory")) {
             assertThat(cluster).isNotNull();
-            index(url);
-            first = answers(url);
-            assertThat(StandaloneCluster.get(url + "/_nodes")).contains("\"engine\":\"memory\"");
-            assertThatThrownBy(() -> StandaloneCluster.get(url + "/books/_search?q=text:fx~1"))
+            index(rest);
+            first = answers(rest);
+            assertThat(rest.text("GET", "/_nodes", "")).contains("\"engine\":\"memory\"");
+            assertThatThrownBy(() -> rest.text("GET", "/books/_search?q=text:fx~1", ""))
                     .hasMessageContaining("[fuzzy] is not supported by data nodes with diagon.engine=memory")
                     .hasMessageContaining("\"status\":400");
         }
         try (StandaloneApplication cluster = start(addresses, "memory")) {
             assertThat(cluster).isNotNull();
-            assertThat(answers(url)).isEqualTo(first);
+            assertThat(answers(rest)).isEqualTo(first);
         }
         // The translog has everything, so the native engine can open the shards.
         try (StandaloneApplication cluster = start(addresses, "native")) {
             assertThat(cluster).isNotNull();
-            assertThat(first).isEqualTo(answers(url));
+            assertThat(first).isEqualTo(answers(rest));
         }
     }
 
@@ -64,8 +65,8 @@ class MemoryEngineTest {
                         .toArray(String[]::new));
     }
 
-    private void index(String url) throws Exception {
-        StandaloneCluster.send("PUT", url + "/books", """
+    private void index(RestClient rest) throws Exception {
+        rest.text("PUT", "/books", """
                 {"settings": {"number_of_shards": 2, "number_of_replicas": 0}, "mappings": {"properties": {
                   "text": {"type": "text"}, "tag": {"type": "keyword"}, "address": {"type": "ip"}, "discount": {"type": "integer"}}}}""");
         StringBuilder bulk = new StringBuilder();
@@ -85,21 +86,21 @@ class MemoryEngineTest {
                             i % 6,
                             List.of("Ann Smith", "Bo Li").get(i % 2)));
         }
-        StandaloneCluster.send("POST", url + "/books/_bulk", bulk.toString());
-        StandaloneCluster.send("POST", url + "/books/_update/7?refresh=true", "{\"doc\":{\"tag\":\"changed\"}}");
-        StandaloneCluster.send("DELETE", url + "/books/_doc/8", "");
+        rest.text("POST", "/books/_bulk", bulk.toString());
+        rest.text("POST", "/books/_update/7?refresh=true", "{\"doc\":{\"tag\":\"changed\"}}");
+        rest.text("DELETE", "/books/_doc/8", "");
     }
 
-    private List<String> answers(String url) throws Exception {
-        StandaloneCluster.get(url + "/_cluster/health/books?wait_for_status=green&timeout=60s");
+    private List<String> answers(RestClient rest) throws Exception {
+        rest.text("GET", "/_cluster/health/books?wait_for_status=green&timeout=60s", "");
         // Deleted documents count in the scores until they are merged away.
-        StandaloneCluster.send("POST", url + "/books/_forcemerge?max_num_segments=1", "");
+        rest.text("POST", "/books/_forcemerge?max_num_segments=1", "");
         List<String> answers = new ArrayList<>();
         for (String search : SEARCHES) {
-            answers.add(comparable(StandaloneCluster.send("POST", url + "/books/_search", search)));
+            answers.add(comparable(rest.text("POST", "/books/_search", search)));
         }
-        answers.add(StandaloneCluster.get(url + "/books/_doc/7"));
-        answers.add(StandaloneCluster.get(url + "/books/_mapping"));
+        answers.add(rest.text("GET", "/books/_doc/7", ""));
+        answers.add(rest.text("GET", "/books/_mapping", ""));
         return answers;
     }
 

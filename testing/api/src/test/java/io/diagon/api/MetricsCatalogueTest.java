@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.diagon.standalone.StandaloneApplication;
 import io.diagon.testing.Repository;
+import io.diagon.testing.RestClient;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -43,9 +44,9 @@ class MetricsCatalogueTest {
         catalogue = MetricsCatalogue.read();
         addresses = StandaloneCluster.in(directory);
         cluster = StandaloneApplication.start(addresses.arguments());
-        String url = addresses.coordinator() + "/" + SECRET;
-        StandaloneCluster.send("PUT", url + "/_doc/1?refresh=true", "{\"count\":1}");
-        StandaloneCluster.send("POST", url + "/_search", "{\"aggs\":{\"sum\":{\"sum\":{\"field\":\"count\"}}}}");
+        RestClient index = new RestClient(addresses.coordinator() + "/" + SECRET);
+        index.ok("PUT", "/_doc/1?refresh=true", "{\"count\":1}");
+        index.ok("POST", "/_search", "{\"aggs\":{\"sum\":{\"sum\":{\"field\":\"count\"}}}}");
     }
 
     @AfterAll
@@ -98,10 +99,11 @@ class MetricsCatalogueTest {
     private static void checkMetrics(
             String uri, Map<String, MetricsCatalogue.Entry> expected, Set<String> common, String... prefixes)
             throws Exception {
+        RestClient metrics = new RestClient(uri);
         long end = System.nanoTime() + TIMEOUT.toNanos();
-        Scrape scrape = Scrape.parse(StandaloneCluster.get(uri), prefixes);
+        Scrape scrape = Scrape.parse(metrics.text("GET", "", ""), prefixes);
         while (!missing(scrape, expected).isEmpty() && System.nanoTime() - end < 0) {
-            scrape = Scrape.parse(StandaloneCluster.get(uri), prefixes);
+            scrape = Scrape.parse(metrics.text("GET", "", ""), prefixes);
         }
         assertThat(missing(scrape, expected)).as("documented but not reported").isEmpty();
         Set<String> unknown = new TreeSet<>(scrape.types().keySet());

@@ -3,6 +3,7 @@ package io.diagon.api;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.diagon.standalone.StandaloneApplication;
+import io.diagon.testing.RestClient;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -11,18 +12,18 @@ class StandaloneApplicationTest {
     @Test
     void keepsDocumentsAfterARestart(@TempDir Path directory) throws Exception {
         StandaloneCluster addresses = StandaloneCluster.in(directory);
-        String url = addresses.coordinator();
+        RestClient rest = new RestClient(addresses.coordinator());
         try (StandaloneApplication cluster = StandaloneApplication.start(addresses.arguments())) {
             assertThat(cluster).isNotNull();
-            StandaloneCluster.send("PUT", url + "/notes/_doc/1?refresh=true", "{\"text\":\"a quick brown fox\"}");
-            assertThat(StandaloneCluster.get(url + "/notes/_search?q=text:fox")).contains("a quick brown fox");
+            rest.text("PUT", "/notes/_doc/1?refresh=true", "{\"text\":\"a quick brown fox\"}");
+            assertThat(rest.text("GET", "/notes/_search?q=text:fox", "")).contains("a quick brown fox");
             assertThat(directory.resolve("master")).isNotEmptyDirectory();
             assertThat(directory.resolve("indices")).isNotEmptyDirectory();
         }
         try (StandaloneApplication cluster = StandaloneApplication.start(addresses.arguments())) {
             assertThat(cluster).isNotNull();
-            StandaloneCluster.get(url + "/_cluster/health/notes?wait_for_status=yellow&timeout=60s");
-            assertThat(StandaloneCluster.get(url + "/notes/_search?q=text:fox")).contains("a quick brown fox");
+            rest.text("GET", "/_cluster/health/notes?wait_for_status=yellow&timeout=60s", "");
+            assertThat(rest.text("GET", "/notes/_search?q=text:fox", "")).contains("a quick brown fox");
         }
     }
 }

@@ -2,7 +2,6 @@ package io.diagon.api;
 
 import io.diagon.testing.Directories;
 import io.diagon.testing.Repository;
-import io.diagon.testing.RestClient;
 import java.io.IOException;
 import java.net.ServerSocket;
 import java.nio.file.Path;
@@ -10,9 +9,8 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 
-/** The ports and the data directory of a standalone cluster, and requests to it. */
+/** The ports and the data directory of a standalone cluster. */
 record StandaloneCluster(List<Integer> ports, Path directory) {
-    private static final RestClient ANY_HOST = new RestClient("");
     private static final AtomicInteger NEXT_PORT =
             new AtomicInteger(10_000 + (int) (ProcessHandle.current().pid() % 40) * 200);
 
@@ -77,14 +75,5 @@ record StandaloneCluster(List<Integer> ports, Path directory) {
         } catch (IOException inUse) {
             return false;
         }
-    }
-
-    /** Sends a request and requires a success status. */
-    static String send(String method, String uri, String body) {
-        return ANY_HOST.text(method, uri, body);
-    }
-
-    static String get(String uri) {
-        return send("GET", uri, "");
     }
 }

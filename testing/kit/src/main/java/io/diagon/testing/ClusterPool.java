@@ -3,9 +3,7 @@ package io.diagon.testing;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.extension.AfterAllCallback;
@@ -20,7 +18,7 @@ import org.junit.jupiter.api.extension.TestWatcher;
  * is cheaper than a new cluster. The cluster of a failed test is not lent again, so that one fault fails one class.
  */
 final class ClusterPool implements BeforeAllCallback, AfterAllCallback, ParameterResolver, TestWatcher {
-    private static final Map<Integer, LocalCluster> IDLE_BY_MASTERS = new HashMap<>();
+    private static @Nullable LocalCluster idle;
 
     private @Nullable LocalCluster lent;
     private boolean hasFailed;
@@ -28,15 +26,23 @@ final class ClusterPool implements BeforeAllCallback, AfterAllCallback, Paramete
     @Override
     public void beforeAll(ExtensionContext context) {
         UsesCluster needs = needs(context);
-        LocalCluster idle = IDLE_BY_MASTERS.remove(needs.masters());
-        if (idle == null) {
-            IDLE_BY_MASTERS.values().forEach(LocalCluster::close);
-            IDLE_BY_MASTERS.clear();
-            lent = LocalCluster.start(needs.masters(), needs.dataNodes());
-        } else {
-            lent = idle;
-            resize(idle, needs.dataNodes());
+        LocalCluster kept = idle;
+        idle = null;
+        if (kept != null && masters(kept) == needs.masters()) {
+            lent = kept;
+            resize(kept, needs.dataNodes());
+            return;
         }
+        if (kept != null) {
+            kept.close();
+        }
+        lent = LocalCluster.start(needs.masters(), needs.dataNodes());
+    }
+
+    private static long masters(LocalCluster cluster) {
+        return cluster.nodes().stream()
+                .filter(node -> node.startsWith("master-"))
+                .count();
     }
 
     private static UsesCluster needs(ExtensionContext context) {
@@ -75,7 +81,7 @@ final class ClusterPool implements BeforeAllCallback, AfterAllCallback, Paramete
                         .filter(node -> !node.startsWith("data-node-"))
                         .toArray(String[]::new));
                 ClusterContents.delete(cluster.rest());
-                IDLE_BY_MASTERS.put(needs(context).masters(), cluster);
+                idle = cluster;
                 isClean = true;
             }
         } finally {
