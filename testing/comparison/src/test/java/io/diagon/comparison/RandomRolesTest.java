@@ -29,6 +29,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
@@ -39,10 +40,11 @@ import tools.jackson.databind.node.ObjectNode;
  * a second cluster, so that it can have the same name.
  */
 @UsesCluster(dataNodes = 1)
+@Tag("full")
 class RandomRolesTest {
     private static final int DOCUMENTS = 300;
-    private static final int ROLES = Integer.getInteger("diagon.roles", Suite.volume(4, 60));
-    private static final int SEARCHES_PER_ROLE = Suite.volume(60, 200);
+    private static final int ROLES = Integer.getInteger("diagon.roles", 60);
+    private static final int SEARCHES_PER_ROLE = 200;
     private static final long SEED = Suite.seed();
     private static final String API = "/_plugins/_security/api/";
     private static final String INDEX = "/random1";

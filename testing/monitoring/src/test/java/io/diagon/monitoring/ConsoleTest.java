@@ -226,6 +226,7 @@ class ConsoleTest {
     }
 
     @Test
+    @Tag("full")
     void theEditorCompletesPathsKeywordsAndFields() {
         try (Browser browser = editor("GET /fi")) {
             accept(browser, "films");
@@ -298,6 +299,7 @@ class ConsoleTest {
     }
 
     @Test
+    @Tag("full")
     void aUserSeesOnlyWhatTheirRolePermits() {
         try (LocalCluster secure = LocalCluster.startSecure(1);
                 Browser browser = new Browser(secure.rest().base())) {

@@ -17,6 +17,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -24,6 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Evaluates all dashboards and alerts in a real Prometheus, on a cluster under load that loses a data node and gets it back. Draws the panels into
  * {@code target/monitoring-report.html}.
  */
+@Tag("full")
 class LiveMonitoringTest {
     private static final String NAME = "library";
     private static final String NAMED = "--diagon.cluster.name=" + NAME;

@@ -68,7 +68,7 @@ class NodeShutdownTest {
     }
 
     @Test
-    void aNodeLeavesTheClusterInItsPreStopHook() {
+    void noRequestFailsWhileANodeLeavesInItsPreStopHookAndReturns() {
         create("hook", 2, 1);
         RestClient node = cluster.http("data-node-1");
         assertThat(node.send("GET", "/shutdown", "").status()).isEqualTo(400);
@@ -77,17 +77,25 @@ class NodeShutdownTest {
         assertThat(node.get("/actuator/health/readiness").get("status").asString())
                 .isEqualTo("UP");
 
-        RestClient.Response response = node.send("GET", "/shutdown", "", "X-Diagon-Shutdown", "pre-stop");
+        VerifiedLoad load = new VerifiedLoad(rest, "hook", "", 3);
+        try (load) {
+            load.awaitMore(10);
+            RestClient.Response response = node.send("GET", "/shutdown", "", "X-Diagon-Shutdown", "pre-stop");
 
-        assertThat(response.status()).as(response.text()).isEqualTo(200);
-        assertThat(response.json().get("node").asString()).isEqualTo("data-node-1");
-        assertThat(response.json().get("reason").asString()).isEqualTo("RESTART");
-        assertThat(response.json().get("outcome").asString()).isEqualTo("LEFT");
-        assertThat(node.send("GET", "/actuator/health/readiness", "").status()).isEqualTo(503);
-        cluster.awaitNodes(1);
-        cluster.stopNode("data-node-1");
-        cluster.startNodes("data-node-1");
-        rest.get("/_cluster/health/hook?wait_for_status=green&timeout=120s");
+            assertThat(response.status()).as(response.text()).isEqualTo(200);
+            assertThat(response.json().get("node").asString()).isEqualTo("data-node-1");
+            assertThat(response.json().get("reason").asString()).isEqualTo("RESTART");
+            assertThat(response.json().get("outcome").asString()).isEqualTo("LEFT");
+            assertThat(node.send("GET", "/actuator/health/readiness", "").status())
+                    .isEqualTo(503);
+            cluster.awaitNodes(1);
+            cluster.stopNode("data-node-1");
+            cluster.startNodes("data-node-1");
+            rest.get("/_cluster/health/hook?wait_for_status=green&timeout=120s");
+            load.awaitMore(10);
+        }
+        load.verify();
+        ReplicaComparison.expect(rest, "hook");
     }
 
     private static void create(String index, int shards, int replicas) {

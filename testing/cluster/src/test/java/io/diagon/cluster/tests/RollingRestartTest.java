@@ -7,10 +7,11 @@ import io.diagon.testing.UsesCluster;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Restarts data nodes and masters one by one. No request fails. */
-@UsesCluster(masters = 3, dataNodes = 3)
+@UsesCluster(masters = 3, dataNodes = 2)
 class RollingRestartTest {
     private static final int ROUNDS = Suite.volume(1, 5);
 
@@ -24,8 +25,11 @@ class RollingRestartTest {
     }
 
     @Test
+    @Tag("full")
     void noRequestFailsWhileDataNodesAreRestartedOneByOne() {
-        restart("data", List.of("data-node-0", "data-node-1", "data-node-2").subList(0, Suite.volume(1, 3)));
+        cluster.startNodes("data-node-2");
+        cluster.awaitNodes(3);
+        restart("data", List.of("data-node-0", "data-node-1", "data-node-2"));
     }
 
     @Test
