@@ -1,13 +1,6 @@
 title: Other results
 text: Both answer, and the hits, scores, counts or documents differ. No error tells you, so read this table before you migrate.
 differences:
-  text-query-on-id:
-    case: A text query on `_id`, such as `q=_id:1`. So `_delete_by_query` with `NOT _id:1` deletes document 1 too
-    opensearch: matches the document
-    diagon: matches nothing; use the `ids` query
-    request: GET /small/_search?q=_id:1
-    shows: {at: /hits/total/value, opensearch: 1, diagon: 0}
-
   asciifolding-of-kana:
     case: '`asciifolding` of Japanese and Korean text'
     opensearch: leaves it unchanged

@@ -242,14 +242,19 @@ TermMatcher prefix_matcher(std::string prefix, bool case_insensitive);
 // "*" matches any sequence, "?" any one character, "\" escapes.
 TermMatcher wildcard_matcher(std::string_view pattern, bool case_insensitive);
 
-// ---- _index and _seq_no, which have neither terms nor a column ----
+// ---- _id, _index and _seq_no, which have neither terms nor a column ----
 
 bool is_computed(std::string_view field) noexcept;
+// Fails a kind of query that needs terms or a column. Under must_not, an empty result would select all documents.
+void reject_if_computed(const std::string& field, const char* kind);
 // All documents if the name of the index matches.
 WeightPtr index_name_weight(Compiler& compiler, const TermMatcher& matcher, float boost);
 // Documents with one of the values. Those for _index may have wildcards.
 WeightPtr computed_values_weight(Compiler& compiler, const std::string& field, std::span<const v1::Value* const> values,
                                  float boost);
+// A text query, whose whole text is the value.
+WeightPtr match_computed(Compiler& compiler, const std::string& field, const v1::Value& text, bool lenient,
+                         float boost);
 WeightPtr seq_no_range_weight(Compiler& compiler, const v1::RangeQuery& query, float boost);
 
 }  // namespace diagon

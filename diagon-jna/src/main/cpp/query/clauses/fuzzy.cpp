@@ -51,6 +51,7 @@ WeightPtr fuzzy_weight(Compiler& compiler, const FieldDef& field, const std::str
 }
 
 WeightPtr compile_fuzzy(Compiler& compiler, const v1::FuzzyQuery& query, float boost) {
+  reject_if_computed(query.field(), "fuzzy");
   const FieldDef* field = compiler.field(query.field());
   if (field == nullptr) return match_none_weight();
   if (!field->is_text() && !field->is_keyword()) {

@@ -148,7 +148,7 @@ WeightPtr match_field(Compiler& compiler, const FieldDef& field, const v1::Match
 }
 
 WeightPtr compile_match(Compiler& compiler, const v1::MatchQuery& query, float boost) {
-  if (is_computed(query.field())) return computed_values_weight(compiler, query.field(), {{&query.query()}}, boost);
+  if (is_computed(query.field())) return match_computed(compiler, query.field(), query.query(), query.lenient(), boost);
   const FieldDef* field = compiler.field(query.field());
   return field == nullptr ? match_none_weight() : match_field(compiler, *field, query, boost);
 }
@@ -220,6 +220,7 @@ WeightPtr match_phrase_field(Compiler& compiler, const FieldDef& field, const v1
 }
 
 WeightPtr compile_match_phrase(Compiler& compiler, const v1::MatchPhraseQuery& query, float boost) {
+  if (is_computed(query.field())) return match_computed(compiler, query.field(), query.query(), query.lenient(), boost);
   const FieldDef* field = compiler.field(query.field());
   return field == nullptr ? match_none_weight() : match_phrase_field(compiler, *field, query, boost);
 }

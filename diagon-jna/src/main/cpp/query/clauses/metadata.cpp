@@ -43,9 +43,37 @@ WeightPtr seq_no_weight(const Snapshot& snapshot, int64_t low, int64_t high) {
   });
 }
 
+WeightPtr ids_weight(Compiler& compiler, std::vector<std::string> ids, float boost) {
+  return constant_score_weight(
+      filter_weight([&snapshot = compiler.snapshot(), ids = std::move(ids)](size_t segment) -> std::unique_ptr<Scorer> {
+        const SegmentReader& reader = snapshot.segment(segment);
+        BitSet bits(reader.max_doc());
+        uint64_t found = 0;
+        for (const std::string& id : ids) {
+          if (auto doc = reader.find_id(id)) {
+            bits.set(*doc);
+            ++found;
+          }
+        }
+        if (found == 0) return nullptr;
+        return std::make_unique<BitSetScorer>(std::move(bits), found);
+      }),
+      boost);
+}
+
 }  // namespace
 
-bool is_computed(std::string_view field) noexcept { return field == "_index" || field == "_seq_no"; }
+WeightPtr compile_ids(Compiler& compiler, const v1::IdsQuery& query, float boost) {
+  return ids_weight(compiler, {query.ids().begin(), query.ids().end()}, boost);
+}
+
+bool is_computed(std::string_view field) noexcept { return field == "_id" || field == "_index" || field == "_seq_no"; }
+
+void reject_if_computed(const std::string& field, const char* kind) {
+  if (!is_computed(field)) return;
+  throw Error(ErrorCode::kQueryShard,
+              "Field [" + field + "] of type [" + field + "] does not support " + kind + " queries");
+}
 
 WeightPtr index_name_weight(Compiler& compiler, const TermMatcher& matcher, float boost) {
   std::string_view name = compiler.snapshot().name().index;
@@ -55,6 +83,11 @@ WeightPtr index_name_weight(Compiler& compiler, const TermMatcher& matcher, floa
 
 WeightPtr computed_values_weight(Compiler& compiler, const std::string& field, std::span<const v1::Value* const> values,
                                  float boost) {
+  if (field == "_id") {
+    std::vector<std::string> ids;
+    for (const v1::Value* value : values) ids.push_back(text_of(*value));
+    return ids_weight(compiler, std::move(ids), boost);
+  }
   if (field == "_index") {
     auto is_named = [&](std::string_view name) {
       return std::ranges::any_of(values, [&](const v1::Value* value) {
@@ -71,6 +104,11 @@ WeightPtr computed_values_weight(Compiler& compiler, const std::string& field, s
   }
   if (matching.empty()) return match_none_weight();
   return constant_score_weight(disjunction_weight(compiler, std::move(matching)), boost);
+}
+
+WeightPtr match_computed(Compiler& compiler, const std::string& field, const v1::Value& text, bool lenient,
+                         float boost) {
+  return leniently(lenient, [&] { return computed_values_weight(compiler, field, {{&text}}, boost); });
 }
 
 WeightPtr seq_no_range_weight(Compiler& compiler, const v1::RangeQuery& query, float boost) {

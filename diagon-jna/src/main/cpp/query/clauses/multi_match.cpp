@@ -77,14 +77,14 @@ WeightPtr cross_fields_position(Compiler& compiler, const std::vector<BoostedFie
   return join_by_frequency(compiler, std::move(clauses), doc_freqs, any);
 }
 
-// cross_fields: fields with the same analyzer are searched as if they were one field.
+// cross_fields: fields with the same analyzer are searched as if they were one field. Their weights are added to
+// the alternatives.
 WeightPtr cross_fields(Compiler& compiler, const std::vector<BoostedField>& fields, const v1::MultiMatchQuery& query,
-                       float boost) {
+                       std::vector<WeightPtr> alternatives, float boost) {
   // The groups are in the order of the fields, so that each node adds and explains the scores alike.
   using Group = std::pair<const Analyzer*, std::vector<BoostedField>>;
   std::vector<Group> groups;
   bool same_analyzer = !query.match().analyzer().empty();
-  std::vector<WeightPtr> alternatives;
   for (const auto& field : fields) {
     if (field.field->is_text() || field.field->is_keyword()) {
       const Analyzer* analyzer = field.field->is_text() ? field.field->search_analyzer : field.field->normalizer;
@@ -121,10 +121,18 @@ WeightPtr compile_multi_match(Compiler& compiler, const v1::MultiMatchQuery& ori
   bool lenient = query.match().lenient();
   std::vector<BoostedField> fields = resolve(compiler, query, lenient);
   query.mutable_match()->set_lenient(lenient);
-  if (fields.empty()) return match_none_weight();
+  std::vector<WeightPtr> alternatives;
+  for (const auto& given : query.fields()) {
+    if (!is_computed(given.field())) continue;
+    float field_boost = given.has_boost() ? given.boost() : 1.0f;
+    alternatives.push_back(
+        match_computed(compiler, given.field(), query.match().query(), lenient, boost * field_boost));
+  }
+  if (fields.empty() && alternatives.empty()) return match_none_weight();
   if (fields.size() == 1 && !query.single_field_minimum_should_match().empty())
     query.mutable_match()->set_minimum_should_match(query.single_field_minimum_should_match());
-  if (query.type() == v1::MultiMatchQuery::CROSS_FIELDS) return cross_fields(compiler, fields, query, boost);
+  if (query.type() == v1::MultiMatchQuery::CROSS_FIELDS)
+    return cross_fields(compiler, fields, query, std::move(alternatives), boost);
   bool phrase = query.type() == v1::MultiMatchQuery::PHRASE || query.type() == v1::MultiMatchQuery::PHRASE_PREFIX;
   bool most_fields =
       query.type() == v1::MultiMatchQuery::MOST_FIELDS || query.type() == v1::MultiMatchQuery::BOOL_PREFIX;
@@ -139,7 +147,6 @@ WeightPtr compile_multi_match(Compiler& compiler, const v1::MultiMatchQuery& ori
     phrase_query.set_max_expansions(query.match().max_expansions());
     phrase_query.set_lenient(query.match().lenient());
   }
-  std::vector<WeightPtr> alternatives;
   for (const auto& [field, field_boost] : fields) {
     alternatives.push_back(phrase ? match_phrase_field(compiler, *field, phrase_query, boost * field_boost)
                                   : match_field(compiler, *field, query.match(), boost * field_boost));

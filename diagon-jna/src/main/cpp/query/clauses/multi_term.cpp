@@ -275,6 +275,7 @@ WeightPtr multi_term_weight(Compiler& compiler, const FieldDef& field, std::stri
 WeightPtr compile_prefix(Compiler& compiler, const v1::PrefixQuery& query, float boost) {
   if (query.field() == "_index")
     return index_name_weight(compiler, prefix_matcher(query.value(), query.case_insensitive()), boost);
+  reject_if_computed(query.field(), "prefix");
   const FieldDef* field = compiler.field(query.field());
   if (field == nullptr) return match_none_weight();
   require_text(*field, "prefix");
@@ -285,6 +286,7 @@ WeightPtr compile_prefix(Compiler& compiler, const v1::PrefixQuery& query, float
 WeightPtr compile_wildcard(Compiler& compiler, const v1::WildcardQuery& query, float boost) {
   if (query.field() == "_index")
     return index_name_weight(compiler, wildcard_matcher(query.value(), query.case_insensitive()), boost);
+  reject_if_computed(query.field(), "wildcard");
   const FieldDef* field = compiler.field(query.field());
   if (field == nullptr) return match_none_weight();
   require_text(*field, "wildcard");
@@ -294,6 +296,7 @@ WeightPtr compile_wildcard(Compiler& compiler, const v1::WildcardQuery& query, f
 }
 
 WeightPtr compile_regexp(Compiler& compiler, const v1::RegexpQuery& query, float boost) {
+  reject_if_computed(query.field(), "regexp");
   const FieldDef* field = compiler.field(query.field());
   if (field == nullptr) return match_none_weight();
   require_text(*field, "regexp");

@@ -58,6 +58,7 @@ WeightPtr range_relation_weight(Compiler& compiler, const FieldDef& field, const
 
 WeightPtr compile_range(Compiler& compiler, const v1::RangeQuery& query, float boost) {
   if (query.field() == "_seq_no") return seq_no_range_weight(compiler, query, boost);
+  reject_if_computed(query.field(), "range");
   const FieldDef* field = compiler.field(query.field());
   if (field == nullptr) return match_none_weight();
   bool dates = field->is_date() || field->type == v1::DATE_RANGE;

@@ -106,34 +106,7 @@ WeightPtr term_weight(Compiler& compiler, const FieldDef& field, const std::stri
   return result;
 }
 
-namespace {
-
-WeightPtr ids_weight(Compiler& compiler, std::vector<std::string> ids, float boost) {
-  return constant_score_weight(
-      filter_weight([&snapshot = compiler.snapshot(), ids = std::move(ids)](size_t segment) -> std::unique_ptr<Scorer> {
-        const SegmentReader& reader = snapshot.segment(segment);
-        BitSet bits(reader.max_doc());
-        uint64_t found = 0;
-        for (const std::string& id : ids) {
-          if (auto doc = reader.find_id(id)) {
-            bits.set(*doc);
-            ++found;
-          }
-        }
-        if (found == 0) return nullptr;
-        return std::make_unique<BitSetScorer>(std::move(bits), found);
-      }),
-      boost);
-}
-
-}  // namespace
-
-WeightPtr compile_ids(Compiler& compiler, const v1::IdsQuery& query, float boost) {
-  return ids_weight(compiler, {query.ids().begin(), query.ids().end()}, boost);
-}
-
 WeightPtr compile_term(Compiler& compiler, const v1::TermQuery& query, float boost) {
-  if (query.field() == "_id") return ids_weight(compiler, {text_of(query.value())}, boost);
   if (is_computed(query.field())) return computed_values_weight(compiler, query.field(), {{&query.value()}}, boost);
   const FieldDef* field = compiler.field(query.field());
   if (field == nullptr) return match_none_weight();
@@ -177,11 +150,6 @@ WeightPtr bitmap_weight(Compiler& compiler, const FieldDef& field, const std::st
 }  // namespace
 
 WeightPtr compile_terms(Compiler& compiler, const v1::TermsQuery& query, float boost) {
-  if (query.field() == "_id") {
-    std::vector<std::string> ids;
-    for (const auto& value : query.values()) ids.push_back(text_of(value));
-    return ids_weight(compiler, std::move(ids), boost);
-  }
   if (is_computed(query.field())) {
     std::vector<const v1::Value*> values(query.values().pointer_begin(), query.values().pointer_end());
     return computed_values_weight(compiler, query.field(), values, boost);

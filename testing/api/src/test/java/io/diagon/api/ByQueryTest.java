@@ -54,6 +54,16 @@ class ByQueryTest extends SharedClusterTest {
     }
 
     @Test
+    void aTextQueryOnTheIdSelectsThatDocument() throws Exception {
+        fill("ids", 0, 3);
+
+        assertBadRequest("POST", "/ids/_delete_by_query?q=NOT%20_id:1*", "", "does not support wildcard queries");
+        rest.post("/ids/_delete_by_query?refresh&q=NOT%20_id:1", "");
+
+        assertThat(scoredHits("/ids/_search", "{}")).isEqualTo("1=1.0");
+    }
+
+    @Test
     void aPageHasDocuments() {
         assertBadRequest("POST", "/source/_update_by_query?scroll_size=0", "", "[size] cannot be [0]");
         assertBadRequest("POST", "/_reindex", body("", "\"size\": 0,", "none"), "[size] cannot be [0]");

@@ -159,7 +159,8 @@ final class RandomValueQueries extends RandomParts {
     }
 
     Map<String, Object> metadata() {
-        return switch (random.nextInt(7)) {
+        return switch (random.nextInt(8)) {
+            case 7 -> textOnMetadata();
             case 0 -> Map.of("terms", Map.of("_id", List.of("" + random.nextInt(400), "" + random.nextInt(400))));
             case 1 -> Map.of("term", Map.of("_routing", "" + RandomDocuments.routing(random.nextInt(400))));
             case 2 -> Map.of("range", Map.of("_seq_no", bounds(() -> random.nextInt(400))));
@@ -167,6 +168,20 @@ final class RandomValueQueries extends RandomParts {
             case 4 -> Map.of("term", Map.of("_ignored", "name.raw"));
             case 5 -> Map.of("wildcard", Map.of("_index", one(List.of("random*", "o*", "*"))));
             default -> Map.of("term", Map.of("_index", one(List.of("random1", "other"))));
+        };
+    }
+
+    private Map<String, Object> textOnMetadata() {
+        String field = one(List.of("_id", "_index"));
+        String text = field.equals("_id") ? "" + random.nextInt(400) : one(List.of("random1", "other"));
+        return switch (random.nextInt(4)) {
+            case 0 -> Map.of(one(List.of("match", "match_phrase")), Map.of(field, text));
+            case 1 -> Map.of("multi_match", Map.of("query", text, "fields", List.of(field + "^2", "_routing")));
+            case 2 -> Map.of("simple_query_string", Map.of("query", text, "fields", List.of(field)));
+            default ->
+                Map.of(
+                        "query_string",
+                        Map.of("query", one(List.of("%s:%s", "NOT %s:%s", "%s:\"%s\"")).formatted(field, text)));
         };
     }
 
