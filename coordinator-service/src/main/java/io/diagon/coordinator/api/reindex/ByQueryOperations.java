@@ -40,30 +40,30 @@ record ByQueryOperations(
         ScriptThreads threads) {
     /** Returns one for each hit; empty if the script skips the document. */
     List<Optional<BulkItem>> of(List<SearchHit> hits) {
+        SourceFiltering filtering = new SourceFiltering(fields);
         Script present = script;
         if (present == null) {
-            return hits.stream().map(this::item).map(Optional::of).toList();
+            return hits.stream().map(hit -> Optional.of(item(hit, filtering))).toList();
         }
         return threads.call(scripts -> {
             UpdateScript page = new UpdateScript(scripts);
-            return hits.stream().map(hit -> scripted(hit, present, page)).toList();
+            return hits.stream().map(hit -> scripted(hit, item(hit, filtering), present, page)).toList();
         });
     }
 
-    private BulkItem item(SearchHit hit) {
+    private BulkItem item(SearchHit hit, SourceFiltering filtering) {
         BulkItem item = operation.apply(hit);
         WriteOperation whole = item.operation();
         if (whole.getSource().isEmpty() || fields.equals(SourceFilter.getDefaultInstance())) {
             return item;
         }
         WriteOperation part = whole.toBuilder()
-                .setSource(new SourceFiltering(fields).apply(whole.getSource()))
+                .setSource(filtering.apply(whole.getSource()))
                 .build();
         return new BulkItem(item.index(), part, false, null, item.pipeline());
     }
 
-    private Optional<BulkItem> scripted(SearchHit hit, Script present, UpdateScript page) {
-        BulkItem item = item(hit);
+    private Optional<BulkItem> scripted(SearchHit hit, BulkItem item, Script present, UpdateScript page) {
         FetchedDocument document = hit.document();
         Map<String, @Nullable Object> before = UpdateScript.ctx(
                 "index", ByQueryEndpoint.index(hit), document.getId(), document.getRouting(), document.getVersion());
