@@ -11,6 +11,7 @@ import java.net.http.HttpClient;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -19,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 /**
- * Runs the REST tests that OpenSearch publishes; the full suite on three data nodes. The file {@code failing.tsv} names those that fail, each with the reason. A test
+ * Runs the REST tests that OpenSearch publishes: the full suite all of them on three data nodes, and the short suite every third one of each file. The file {@code failing.tsv} names those that fail, each with the reason. A test
  * that fails and is not named there breaks the build, and so does one that is named there and passes. Reasons that begin with "unstable" allow both.
  * {@code -Ddiagon.rest-tests=regex} runs some tests and prints why they fail; {@code -Ddiagon.rest-tests.write=true} writes the file anew.
  */
@@ -36,9 +37,11 @@ class PublishedRestTest extends SharedClusterTest {
         List<String> passed = new ArrayList<>();
         List<String> serverErrors = new ArrayList<>();
         ApiSpecs specs = ApiSpecs.read(VERSION);
+        boolean rewrites = Boolean.getBoolean("diagon.rest-tests.write");
+        boolean isSample = !Suite.isFull() && !rewrites && selected.isEmpty();
         useDataNodes(DATA_NODES);
         try (HttpClient http = HttpClient.newHttpClient()) {
-            for (PublishedTest test : specs.tests()) {
+            for (PublishedTest test : isSample ? sample(specs.tests()) : specs.tests()) {
                 if (!selected.isEmpty() && !test.id().matches(selected)) {
                     continue;
                 }
@@ -64,7 +67,7 @@ class PublishedRestTest extends SharedClusterTest {
             failures.forEach((test, failure) -> System.out.println(test + "\n    " + failure));
             return;
         }
-        if (Boolean.getBoolean("diagon.rest-tests.write")) {
+        if (rewrites) {
             write(failures, known);
             return;
         }
@@ -77,6 +80,13 @@ class PublishedRestTest extends SharedClusterTest {
                         .filter(test -> !known.get(test).startsWith("unstable")))
                 .as("tests that pass now; remove them from " + FAILING)
                 .isEmpty();
+    }
+
+    private static List<PublishedTest> sample(List<PublishedTest> all) {
+        Map<String, Integer> seen = new HashMap<>();
+        return all.stream()
+                .filter(test -> seen.merge(test.file(), 1, Integer::sum) % 3 == 1)
+                .toList();
     }
 
     /** Returns why the test fails; null if it passes. */

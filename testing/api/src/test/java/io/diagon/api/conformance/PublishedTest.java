@@ -24,7 +24,7 @@ import org.yaml.snakeyaml.nodes.SequenceNode;
  * @param id folder, file and name
  * @param steps the setup of its file, and its own steps
  */
-record PublishedTest(String id, List<Step> steps, List<Step> teardown) {
+record PublishedTest(String file, String id, List<Step> steps, List<Step> teardown) {
     private static final Pattern INTEGER = Pattern.compile("[-+]?(0|[1-9][0-9]*)");
     private static final Pattern DECIMAL = Pattern.compile("[-+]?(\\.[0-9]+|[0-9]+(\\.[0-9]*)?)([eE][-+]?[0-9]+)?");
 
@@ -79,7 +79,7 @@ record PublishedTest(String id, List<Step> steps, List<Step> teardown) {
             steps.addAll(own);
             if (steps.stream().noneMatch(step -> step.name.equals("skip") && isSkipped(step.argument, version))) {
                 steps.removeIf(step -> step.name.equals("skip"));
-                tests.add(new PublishedTest(file + "/" + name, steps, teardown));
+                tests.add(new PublishedTest(file, file + "/" + name, steps, teardown));
             }
         });
         return tests;
