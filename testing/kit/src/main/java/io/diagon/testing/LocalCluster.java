@@ -24,7 +24,7 @@ public final class LocalCluster implements AutoCloseable {
      */
     private static final String QUICK_START = " -XX:TieredStopAtLevel=1 -XX:CompileThresholdScaling=4"
             + " -XX:+UseTransparentHugePages -XX:-UsePerfData -Dspring.backgroundpreinitializer.ignore=true"
-            + " -XX:+UnlockDiagnosticVMOptions -XX:-AOTReplayTraining -XX:ArchiveRelocationMode=0";
+            + " -XX:+UnlockDiagnosticVMOptions -XX:ArchiveRelocationMode=0";
 
     private static final Map<String, String> SHORT_RUNS = Map.of(
             "DIAGON_MASTER_OPTS", "-Xmx192m" + QUICK_START,
