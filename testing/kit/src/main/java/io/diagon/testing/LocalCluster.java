@@ -86,7 +86,8 @@ public final class LocalCluster implements AutoCloseable {
 
     /** @param checkout a built copy of this repository, whose services run */
     public static LocalCluster startForMeasurement(Path checkout, int dataNodes, String... options) {
-        return new LocalCluster(checkout, Directories.create(), Map.of(), options(options, "--data-nodes", "" + dataNodes));
+        return new LocalCluster(
+                checkout, Directories.create(), Map.of(), options(options, "--data-nodes", "" + dataNodes));
     }
 
     /** Kills all nodes, and starts them again with security and with a second coordinator. */

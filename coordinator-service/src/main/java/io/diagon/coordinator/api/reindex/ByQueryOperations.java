@@ -47,7 +47,9 @@ record ByQueryOperations(
         }
         return threads.call(scripts -> {
             UpdateScript page = new UpdateScript(scripts);
-            return hits.stream().map(hit -> scripted(hit, item(hit, filtering), present, page)).toList();
+            return hits.stream()
+                    .map(hit -> scripted(hit, item(hit, filtering), present, page))
+                    .toList();
         });
     }
 
@@ -57,9 +59,8 @@ record ByQueryOperations(
         if (whole.getSource().isEmpty() || fields.equals(SourceFilter.getDefaultInstance())) {
             return item;
         }
-        WriteOperation part = whole.toBuilder()
-                .setSource(filtering.apply(whole.getSource()))
-                .build();
+        WriteOperation part =
+                whole.toBuilder().setSource(filtering.apply(whole.getSource())).build();
         return new BulkItem(item.index(), part, false, null, item.pipeline());
     }
 

@@ -181,7 +181,9 @@ final class RandomValueQueries extends RandomParts {
             default ->
                 Map.of(
                         "query_string",
-                        Map.of("query", one(List.of("%s:%s", "NOT %s:%s", "%s:\"%s\"")).formatted(field, text)));
+                        Map.of(
+                                "query",
+                                one(List.of("%s:%s", "NOT %s:%s", "%s:\"%s\"")).formatted(field, text)));
         };
     }
 
