@@ -6,6 +6,7 @@ import io.diagon.coordinator.core.admin.ShardBroadcast;
 import io.diagon.coordinator.core.cluster.ClusterStateWatcher;
 import io.diagon.coordinator.core.search.Caller;
 import io.diagon.coordinator.core.search.SearchHits.SearchHit;
+import io.diagon.coordinator.core.search.SearchPhaseException;
 import io.diagon.coordinator.core.search.SearchRequest;
 import io.diagon.coordinator.core.search.Searches;
 import io.diagon.coordinator.core.tasks.Task;
@@ -270,7 +271,11 @@ final class ByQueryEndpoint implements RestEndpoint {
 
     private RestResponse.JsonResponse run(ByQueryRun run, SearchRequest search, Task task, boolean refresh) {
         long start = System.nanoTime();
-        run.run(search, task);
+        try {
+            run.run(search, task);
+        } catch (SearchPhaseException failure) {
+            throw failure.ofFirstShard();
+        }
         if (refresh) {
             refresh(run.writtenIndices());
         }

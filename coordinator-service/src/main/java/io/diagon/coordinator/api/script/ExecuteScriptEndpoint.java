@@ -110,7 +110,7 @@ final class ExecuteScriptEndpoint implements RestEndpoint {
             }
             return response.aggregations().getFirst().getStats().getSum();
         } catch (SearchPhaseException failed) {
-            throw failed.ofOnlyShard();
+            throw failed.ofFirstShard();
         }
     }
 }

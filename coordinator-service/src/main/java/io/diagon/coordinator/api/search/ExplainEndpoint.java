@@ -97,7 +97,7 @@ final class ExplainEndpoint implements RestEndpoint {
         try {
             return searches.start(request).finish().hits().hits();
         } catch (SearchPhaseException failed) {
-            throw failed.ofOnlyShard();
+            throw failed.ofFirstShard();
         }
     }
 

@@ -33,8 +33,8 @@ public final class SearchPhaseException extends RuntimeException {
         return failures;
     }
 
-    /** The error of a request that has searched only one shard. */
-    public SearchException ofOnlyShard() {
+    /** The error of a request whose response has no list of shard failures. */
+    public SearchException ofFirstShard() {
         return failures.isEmpty()
                 ? new SearchException(ErrorCode.SEARCH_PHASE_EXECUTION, "all shards failed", this)
                 : new SearchException(failures.getFirst().failure());
