@@ -129,7 +129,7 @@ differences:
     shows: {at: status, opensearch: 200, diagon: 400}
 
   method-references:
-    case: A reference to a method that can allocate much, such as `String::format`
+    case: A reference to a method whose cost is not known to be small, such as `String::format` or `list::contains`
     opensearch: works
     diagon: a compile error; a lambda works
     request: POST /_scripts/painless/_execute

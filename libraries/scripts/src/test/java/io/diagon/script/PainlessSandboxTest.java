@@ -38,6 +38,8 @@ class PainlessSandboxTest {
         def l = ['b', 'aa', 'a']; l.sort(Comparator.comparing(String::length).thenComparing(Comparator.naturalOrder())); l => [a, b, aa]
         /(a|b)*c?(?=x)/.matcher('abx').replaceFirst('_') => _x
         BigInteger.TEN.pow(30).add(BigInteger.ONE).and(BigInteger.ONE) => 1
+        def l = []; ['1', '2'].stream().map(Integer::parseInt).forEach(l::add); l => [1, 2]
+        [[2, 1], [1]].stream().flatMap(List::stream).collect(Collectors.toCollection(TreeSet::new)).size() => 2
         String.format('%05.1f', new def[] {2.5}) => 002.5
         int[][] a = new int[2][2]; a[1][1] = 3; a => [[0, 0], [0, 3]]
         """)
@@ -85,6 +87,11 @@ class PainlessSandboxTest {
         'a' ==~ /(((){999}){999}){999}/ => too many ways
         'a' ==~ /(|)(|)(|)(|)(|)(|)(|)(|)(|)(|)(|)(|)(|)(|)(|)(|)b/ => too many ways
         [2000000000].stream().map(BitSet::new).count() => use a lambda
+        ['1e1000000000'].stream().collect(Collectors.mapping(BigDecimal::new, Collectors.counting())) => use a lambda
+        [BigDecimal.ONE].stream().map(BigDecimal::toPlainString).count() => use a lambda
+        def l = [1]; Collections.nCopies(60, l).forEach(l::addAll); 1 => use a lambda
+        def l = [1]; Optional.empty().orElseGet(l::toString) => use a lambda
+        def huge = new BigDecimal('1e40000000'); [BigDecimal.ONE].collect(huge::add) => too many digits
         def l = []; l.add(l); l => contains itself
         new java.io.File('/') => compile error
         ''.getClass() => compile error

@@ -97,7 +97,7 @@ final class CallGuards {
                     guardCall(call, call.name, operands, true, Type.getReturnType(call.desc));
                 case DefBootstrap.STORE -> {
                     String setter = "set" + Character.toUpperCase(call.name.charAt(0)) + call.name.substring(1);
-                    if (LibraryCalls.needsGuard("", setter)) {
+                    if (LibraryCalls.AMPLIFYING_SETTERS.contains(setter)) {
                         guardCall(call, setter, operands, true, Type.VOID_TYPE);
                     }
                 }

@@ -67,44 +67,11 @@ public final class LibraryCalls {
             "mapToObj",
             "flatMap");
     private static final Set<String> COMPOSING = Set.of("andThen", "compose", "and", "or", "thenComparing");
-    private static final Set<String> AMPLIFYING = Set.of(
-            "replace",
-            "replaceAll",
-            "replaceFirst",
-            "format",
-            "join",
-            "joining",
-            "nCopies",
-            "setLength",
-            "setMinimumIntegerDigits",
-            "setMinimumFractionDigits",
-            "padNext",
-            "pow",
-            "modPow",
-            "shiftLeft",
-            "shiftRight",
-            "setBit",
-            "clearBit",
-            "flipBit",
-            "setScale",
-            "movePointLeft",
-            "movePointRight",
-            "scaleByPowerOfTen",
-            "set",
-            "flip",
-            "range",
-            "rangeClosed",
-            "ints",
-            "longs",
-            "doubles");
+    /** Scripts can also call these by an assignment, such as {@code text.length = 1000}. */
+    static final Set<String> AMPLIFYING_SETTERS =
+            Set.of("setLength", "setMinimumIntegerDigits", "setMinimumFractionDigits", "setScale", "setBit");
 
     private LibraryCalls() {}
-
-    /** Whether a call can cost far more than the size of its arguments. */
-    static boolean needsGuard(String owner, String name) {
-        return !owner.equals("Math")
-                && (AMPLIFYING.contains(name) || COMPOSING.contains(name) || owner.endsWith("BitSet"));
-    }
 
     static boolean returnsLazyResult(String name) {
         return STREAMING.contains(name) || COMPOSING.contains(name);
@@ -161,7 +128,12 @@ public final class LibraryCalls {
             return greatestInt(arguments) / Byte.SIZE;
         }
         switch (name) {
-            case "new BigInteger", "new BigDecimal" -> checkDigits((double) bytes);
+            case "new BigInteger", "new BigDecimal" -> {
+                checkDigits((double) bytes);
+                if (name.equals("new BigDecimal") && arguments.length > 0 && arguments[0] instanceof String text) {
+                    checkDigits((double) ValueSize.digits(new BigDecimal(text))); // the exponent counts too
+                }
+            }
             case "new MathContext", "setMinimumIntegerDigits", "setMinimumFractionDigits", "padNext" ->
                 checkDigits(receiver instanceof Map ? 0 : greatestInt(arguments));
             case "joining", "new StringJoiner" ->

@@ -22,8 +22,10 @@ final class PainlessApi {
             "java.util.EventObject",
             "java.util.Formatter",
             "java.util.Observable");
-    private static final Set<String> REMOVED_METHODS =
-            Set.of("java.util.regex.Pattern.asPredicate", "java.util.regex.Matcher.usePattern");
+    private static final Set<String> REMOVED_METHODS = Set.of(
+            "java.util.regex.Pattern.asPredicate",
+            "java.util.regex.Matcher.usePattern",
+            "java.text.DecimalFormat.setParseBigDecimal");
 
     /** Built when the first script is compiled. */
     static final PainlessLookup LOOKUP = PainlessLookupBuilder.buildFromAllowlists(allowlists());

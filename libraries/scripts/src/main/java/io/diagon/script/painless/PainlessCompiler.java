@@ -123,10 +123,11 @@ public final class PainlessCompiler {
     private static final class UnguardedCode extends UserTreeBaseVisitor<ScriptScope> {
         @Override
         public void visitFunctionRef(EFunctionRef reference, ScriptScope scope) {
-            if (!reference.getSymbol().equals("this")
-                    && LibraryCalls.needsGuard(reference.getSymbol(), reference.getMethodName())) {
-                throw reference.createError(new IllegalArgumentException("use a lambda instead of the reference ["
-                        + reference.getSymbol() + "::" + reference.getMethodName() + "]"));
+            String owner = reference.getSymbol();
+            if (!MethodReferences.isBounded(
+                    owner, PainlessApi.LOOKUP.isValidCanonicalClassName(owner), reference.getMethodName())) {
+                throw reference.createError(new IllegalArgumentException(
+                        "use a lambda instead of the reference [" + owner + "::" + reference.getMethodName() + "]"));
             }
         }
 
