@@ -80,7 +80,9 @@ public enum ErrorCode {
     SNAPSHOT_RESTORE(68, "snapshot_restore_exception", 400, false),
     SNAPSHOT(69, "snapshot_exception", 409, false),
     /** The state of an index does not allow the request. */
-    ILLEGAL_INDEX_STATE(70, "illegal_state_exception", 400, false);
+    ILLEGAL_INDEX_STATE(70, "illegal_state_exception", 400, false),
+    /** A change would exceed a limit of the cluster state. */
+    VALIDATION(71, "validation_exception", 400, false);
 
     private static final ErrorCode[] BY_NUMBER = new ErrorCode[128];
 

@@ -84,6 +84,14 @@ public final class ClusterSettings {
     public static final Setting<HeapLimit> REQUEST_MEMORY =
             Setting.dynamic("indices.breaker.request.limit", "60%", HeapLimit::parse);
 
+    /** The copies of open indices, assigned or not, may be this many times the data nodes. */
+    public static final Setting<Integer> MAX_SHARDS_PER_NODE =
+            Setting.dynamic("cluster.max_shards_per_node", "1000", ValueType.integer(1));
+
+    /** The heap that the cluster state may take on each node. A percentage refers to the heap of the master. */
+    public static final Setting<HeapLimit> MAX_STATE_SIZE =
+            Setting.dynamic("cluster.max_state_size", "25%", HeapLimit::parse);
+
     public static final Setting<Boolean> ISM_ENABLED =
             Setting.dynamic("plugins.index_state_management.enabled", "true", ValueType.bool());
 
@@ -121,6 +129,8 @@ public final class ClusterSettings {
                                     RECOVERY_BYTES_PER_SECOND,
                                     ISM_ENABLED,
                                     ISM_INTERVAL,
+                                    MAX_SHARDS_PER_NODE,
+                                    MAX_STATE_SIZE,
                                     REQUEST_MEMORY))
                     .toList(),
             groups());

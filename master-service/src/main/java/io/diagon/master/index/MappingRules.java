@@ -21,6 +21,9 @@ final class MappingRules {
     /** Each object level is a nested protobuf message, and protobuf parses at most 100 nested messages. */
     private static final int MAX_DEPTH = 50;
 
+    /** Of the full names of all fields. Each shard keeps them, and the name of an object counts for each field in it. */
+    private static final int MAX_NAME_CHARACTERS = 2_000_000;
+
     private static final Set<String> METADATA = Set.of(
             "_id",
             "_index",
@@ -37,6 +40,7 @@ final class MappingRules {
     private final int maxFields;
     private final int maxDepth;
     private final int maxNameLength;
+    private long nameCharacters;
     /** All fields by full name, including multi-fields. */
     private final Map<String, FieldMapping> fields = new HashMap<>();
 
@@ -94,6 +98,11 @@ final class MappingRules {
         if (field.getName().length() > maxNameLength) {
             throw illegalArgument("Field name [" + field.getName() + "] is longer than the limit of [" + maxNameLength
                     + "] characters");
+        }
+        nameCharacters += path.length();
+        if (nameCharacters > MAX_NAME_CHARACTERS) {
+            throw illegalArgument(
+                    "Limit of total length of field names [" + MAX_NAME_CHARACTERS + "] has been exceeded");
         }
         put(path, field);
         if (field.getType() == FieldType.JOIN) {

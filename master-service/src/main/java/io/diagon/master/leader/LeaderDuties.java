@@ -36,6 +36,7 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 
 /**
  * The periodic tasks of the leader: update the list of masters, remove unresponsive nodes, and allocate shards. All tasks run on one thread. On
@@ -46,6 +47,9 @@ public final class LeaderDuties implements AutoCloseable {
     private static final Duration COMMAND_TIMEOUT = Duration.ofSeconds(15);
     /** A full round looks at every index, the others at those that recover. The pause keeps its share of the time constant, but lets moves of shards begin later in a large cluster. */
     private static final Duration PAUSE_PER_HUNDRED_INDICES = Duration.ofMillis(50);
+
+    /** A round that changes more leaves the other indices to the next one, so that its Raft entry does not grow with the cluster. */
+    private static final int ALLOCATION_BYTES = 1 << 20;
 
     private static final long NOT_LEADER = -1;
 
@@ -166,7 +170,8 @@ public final class LeaderDuties implements AutoCloseable {
         try {
             task.run();
         } catch (SearchException failure) {
-            LOG.debug("leader duties interrupted: {}", failure.getMessage());
+            LOG.atLevel(failure.code().retryable() ? Level.DEBUG : Level.ERROR)
+                    .log("leader duties failed: {}", failure.getMessage());
         } catch (RuntimeException failure) {
             LOG.error("leader duties failed", failure);
         }
@@ -221,7 +226,14 @@ public final class LeaderDuties implements AutoCloseable {
     private Decision allocate(Supplier<List<Allocator.Change>> round) {
         long start = System.nanoTime();
         List<ClusterRecord> records = new ArrayList<>();
-        round.get().forEach(change -> records.addAll(change.records()));
+        long bytes = 0;
+        for (Allocator.Change change : round.get()) {
+            bytes += change.index().getSerializedSize() + change.routing().getSerializedSize();
+            if (bytes > ALLOCATION_BYTES && !records.isEmpty()) {
+                break;
+            }
+            records.addAll(change.records());
+        }
         allocationTimer.record(System.nanoTime() - start, TimeUnit.NANOSECONDS);
         return new Decision(records);
     }

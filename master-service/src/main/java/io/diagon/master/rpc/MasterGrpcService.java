@@ -18,6 +18,7 @@ import io.diagon.master.index.IndexCreation;
 import io.diagon.master.index.PolicyChanges;
 import io.diagon.master.index.Resize;
 import io.diagon.master.index.Rollover;
+import io.diagon.master.index.StateLimits;
 import io.diagon.master.index.StoredCodeChanges;
 import io.diagon.master.index.TemplateChanges;
 import io.diagon.master.leader.LeaderDuties;
@@ -53,8 +54,10 @@ import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Base64;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Locale;
+import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.Callable;
 import java.util.function.LongSupplier;
@@ -68,6 +71,16 @@ public final class MasterGrpcService extends MasterServiceGrpc.MasterServiceImpl
     private static final Duration COMMAND_TIMEOUT = Duration.ofSeconds(20);
     private static final long MAX_WAIT_MILLIS = 60_000;
 
+    /** Recoveries, snapshots and splits that have begun have to go on in a state that is too large. */
+    private static final Set<ClusterCommand.KindCase> UNLIMITED = EnumSet.of(
+            ClusterCommand.KindCase.SHARDS_STARTED,
+            ClusterCommand.KindCase.SHARD_FAILED,
+            ClusterCommand.KindCase.PRIMARY_HANDOFF,
+            ClusterCommand.KindCase.NODE_SHUTDOWN,
+            ClusterCommand.KindCase.REPORT_SPLIT,
+            ClusterCommand.KindCase.REPORT_OPERATION);
+
+    private final StateLimits limits;
     private final PublishedStates published;
     private final RaftNode raft;
     private final CommandQueue queue;
@@ -93,6 +106,8 @@ public final class MasterGrpcService extends MasterServiceGrpc.MasterServiceImpl
         this.registry = registry;
         this.duties = duties;
         this.allocator = allocator;
+        this.limits =
+                new StateLimits(allocator::configured, Runtime.getRuntime().maxMemory());
         this.clock = clock;
     }
 
@@ -175,7 +190,12 @@ public final class MasterGrpcService extends MasterServiceGrpc.MasterServiceImpl
                     new CheckedCommands((decider, timeout) -> queue.execute(source, decider, timeout), checks);
             ClusterState state;
             try {
-                state = checked.execute(decider(command), COMMAND_TIMEOUT);
+                Decider decider = decider(command);
+                state = checked.execute(
+                        UNLIMITED.contains(command.getKindCase())
+                                ? decider
+                                : before -> limits.check(before, decider.decide(before)),
+                        COMMAND_TIMEOUT);
             } catch (SearchException failure) {
                 if (failure.code() != ErrorCode.STALE_PRIMARY && failure.code() != ErrorCode.UNAVAILABLE_SHARDS) {
                     throw failure;

@@ -8,6 +8,7 @@ import io.diagon.protocol.mapping.FieldType;
 import io.diagon.protocol.mapping.IndexMapping;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class MappingRulesTest {
@@ -52,6 +53,19 @@ class MappingRulesTest {
         check(five, TITLE, AUTHOR, alias("a", "title"));
         assertThatThrownBy(() -> check(five, TITLE, AUTHOR, alias("a", "title"), alias("b", "title")))
                 .hasMessage("Limit of total fields [5] has been exceeded");
+    }
+
+    @Test
+    void limitsTheLengthOfAllFullNames() {
+        List<FieldMapping> fields = IntStream.range(0, 60)
+                .mapToObj(i -> field("f" + i, FieldType.LONG))
+                .toList();
+        check(field("n".repeat(40_000), FieldType.LONG));
+        refuses(
+                "Limit of total length of field names",
+                field("n".repeat(40_000), FieldType.OBJECT).toBuilder()
+                        .addAllProperties(fields)
+                        .build());
     }
 
     @Test

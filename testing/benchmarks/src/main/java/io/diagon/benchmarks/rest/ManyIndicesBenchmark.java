@@ -22,7 +22,12 @@ public final class ManyIndicesBenchmark {
 
     private final SearchServer server;
 
-    private ManyIndicesBenchmark(SearchServer server) {
+    private ManyIndicesBenchmark(SearchServer server) throws IOException, InterruptedException {
+        server.endpoint()
+                .send(
+                        "PUT",
+                        "/_cluster/settings",
+                        "{\"persistent\": {\"cluster.max_shards_per_node\": " + INDICES + "}}");
         this.server = server;
     }
 
@@ -32,12 +37,6 @@ public final class ManyIndicesBenchmark {
             new ManyIndicesBenchmark(diagon).run("Diagon");
         }
         try (SearchServer openSearch = OpenSearchServer.start(1, "2g")) {
-            openSearch
-                    .endpoint()
-                    .send(
-                            "PUT",
-                            "/_cluster/settings",
-                            "{\"persistent\": {\"cluster.max_shards_per_node\": " + INDICES + "}}");
             new ManyIndicesBenchmark(openSearch).run("OpenSearch");
         }
     }

@@ -1,0 +1,174 @@
+package io.diagon.master.index;
+
+import com.google.protobuf.MessageLite;
+import io.diagon.cluster.ClusterState;
+import io.diagon.error.ErrorCode;
+import io.diagon.error.SearchException;
+import io.diagon.master.state.Decision;
+import io.diagon.protocol.cluster.IndexMetadata;
+import io.diagon.protocol.cluster.IndexTemplate;
+import io.diagon.protocol.cluster.NodeRole;
+import io.diagon.protocol.lifecycle.Policy;
+import io.diagon.protocol.mapping.FieldMapping;
+import io.diagon.protocol.mapping.IndexMapping;
+import io.diagon.protocol.record.ClusterRecord;
+import io.diagon.settings.ClusterSettings;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+
+/**
+ * Rejects changes that would make the cluster state too large: {@code cluster.max_state_size} and {@code cluster.max_shards_per_node}. Every node holds
+ * the whole state, so one user could otherwise fill the heap of all. A change that adds nothing passes even above a limit.
+ *
+ * <p>The totals follow the changes of the state, so a check does not look at unchanged indices. Used by the thread of the command queue.
+ */
+public final class StateLimits {
+    /** The heap of a parsed field and of a shard copy, without their texts. */
+    private static final int FIELD_BYTES = 250;
+
+    private static final int COPY_BYTES = 300;
+
+    private final Supplier<Map<String, String>> configured;
+    private final long heapBytes;
+    private final Map<String, Size> sizes = new HashMap<>();
+    private Size total = Size.NONE;
+    private ClusterState counted = ClusterState.UNKNOWN;
+
+    /** @param bytes an estimate of the heap */
+    private record Size(long bytes, long openCopies) {
+        static final Size NONE = new Size(0, 0);
+
+        static Size of(IndexMetadata index) {
+            long copies = index.getNumberOfShards() * (index.getNumberOfReplicas() + 1L);
+            return new Size(
+                    heap(index, index.getMapping()) + copies * COPY_BYTES,
+                    index.getState() == IndexMetadata.State.OPEN ? copies : 0);
+        }
+
+        Size plus(Size other) {
+            return new Size(bytes + other.bytes, openCopies + other.openCopies);
+        }
+
+        Size minus(Size other) {
+            return new Size(bytes - other.bytes, openCopies - other.openCopies);
+        }
+    }
+
+    /** @param configured settings from the masters' configuration; settings in the cluster state override them */
+    public StateLimits(Supplier<Map<String, String>> configured, long heapBytes) {
+        this.configured = configured;
+        this.heapBytes = heapBytes;
+    }
+
+    /**
+     * Returns the decision if it stays within the limits.
+     *
+     * @throws SearchException VALIDATION otherwise
+     */
+    public Decision check(ClusterState state, Decision decision) {
+        count(state);
+        Map<String, String> settings = new HashMap<>(configured.get());
+        settings.putAll(state.settings());
+        Size added = added(state, decision);
+        long dataNodes = state.nodes().values().stream()
+                .filter(node -> node.getRolesList().contains(NodeRole.DATA))
+                .count();
+        long maxCopies = dataNodes * ClusterSettings.MAX_SHARDS_PER_NODE.in(settings);
+        // As in OpenSearch, indices may be created before the first data node joins.
+        if (added.openCopies > 0 && dataNodes > 0 && total.openCopies + added.openCopies > maxCopies) {
+            throw exceeded(
+                    "this action would add [" + added.openCopies + "] total shards, but this cluster currently has ["
+                            + total.openCopies + "]/[" + maxCopies + "] maximum shards open");
+        }
+        long bytes = total.bytes + definitionBytes(state);
+        long maxBytes = ClusterSettings.MAX_STATE_SIZE.in(settings).of(heapBytes);
+        if (added.bytes > 0 && bytes + added.bytes > maxBytes) {
+            throw exceeded(
+                    "this action would add [" + added.bytes + "] bytes to the cluster state, but it currently has ["
+                            + bytes + "]/[" + maxBytes + "] bytes of [" + ClusterSettings.MAX_STATE_SIZE.name() + "]");
+        }
+        return decision;
+    }
+
+    private void count(ClusterState state) {
+        Set<String> changed = state.indicesChangedSince(counted).orElseGet(() -> {
+            Set<String> all = new HashSet<>(sizes.keySet());
+            all.addAll(state.table().byUuid().keySet());
+            return all;
+        });
+        for (String uuid : changed) {
+            total = total.minus(Objects.requireNonNullElse(sizes.remove(uuid), Size.NONE));
+            state.indexByUuid(uuid).map(Size::of).ifPresent(size -> {
+                sizes.put(uuid, size);
+                total = total.plus(size);
+            });
+        }
+        counted = state;
+    }
+
+    private Size added(ClusterState state, Decision decision) {
+        Map<String, Size> after = new HashMap<>();
+        long definitions = 0;
+        for (ClusterRecord record : decision.records()) {
+            switch (record.getKindCase()) {
+                case INDEX_PUT -> after.put(record.getIndexPut().getUuid(), Size.of(record.getIndexPut()));
+                case INDEX_REMOVED -> after.put(record.getIndexRemoved(), Size.NONE);
+                case TEMPLATE_PUT -> definitions += heap(record.getTemplatePut());
+                case CODE_PUT -> definitions += heap(record.getCodePut());
+                case POLICY_PUT -> {
+                    Policy policy = record.getPolicyPut();
+                    Policy old = state.policy(policy.getKind(), policy.getName());
+                    definitions += heap(policy) - (old == null ? 0 : heap(old));
+                }
+                default -> {}
+            }
+        }
+        Size added = new Size(definitions, 0);
+        for (Map.Entry<String, Size> index : after.entrySet()) {
+            added = added.plus(index.getValue()).minus(sizes.getOrDefault(index.getKey(), Size.NONE));
+        }
+        return added;
+    }
+
+    private static long definitionBytes(ClusterState state) {
+        return Stream.<Collection<? extends MessageLite>>of(
+                        state.templates().values(),
+                        state.storedCode().values(),
+                        state.policies().values())
+                .flatMap(Collection::stream)
+                .mapToLong(StateLimits::heap)
+                .sum();
+    }
+
+    private static long heap(MessageLite definition) {
+        return heap(
+                definition,
+                definition instanceof IndexTemplate template
+                        ? template.getDefinition().getMapping()
+                        : IndexMapping.getDefaultInstance());
+    }
+
+    /** A node holds a text twice while it receives or stores the state. */
+    private static long heap(MessageLite message, IndexMapping mapping) {
+        return 2L * message.getSerializedSize() + FIELD_BYTES * fields(mapping.getPropertiesList());
+    }
+
+    private static long fields(List<FieldMapping> siblings) {
+        long count = siblings.size();
+        for (FieldMapping field : siblings) {
+            count += field.getFieldsCount() + fields(field.getPropertiesList());
+        }
+        return count;
+    }
+
+    private static SearchException exceeded(String reason) {
+        return new SearchException(ErrorCode.VALIDATION, "Validation Failed: 1: " + reason + ";");
+    }
+}

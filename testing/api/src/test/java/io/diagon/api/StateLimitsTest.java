@@ -1,0 +1,52 @@
+package io.diagon.api;
+
+import io.diagon.testing.ClusterContents;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+/** No user can make the cluster state too large for the nodes. */
+class StateLimitsTest extends SharedClusterTest {
+    @AfterEach
+    void empty() {
+        ClusterContents.delete(rest);
+    }
+
+    private static String document(int fields, int nameLength) {
+        return IntStream.range(0, fields)
+                .mapToObj(i -> "\"" + i + "n".repeat(nameLength) + "\": 1")
+                .collect(Collectors.joining(",", "{", "}"));
+    }
+
+    @Test
+    void unassignedCopiesCountTowardsTheLimitOfShards() {
+        String index = "{\"settings\": {\"number_of_shards\": %d, \"number_of_replicas\": %d}}";
+        assertBadRequest("PUT", "/huge", index.formatted(1024, 100), "[0]/[1000] maximum shards open");
+        rest.put("/_cluster/settings", "{\"persistent\": {\"cluster.max_shards_per_node\": 3}}");
+        rest.put("/first", index.formatted(1, 1));
+
+        assertBadRequest("PUT", "/second/_doc/1", "{}", "would add [2] total shards");
+        assertBadRequest("PUT", "/first/_settings", "{\"number_of_replicas\": 3}", "validation_exception");
+        rest.post("/first/_close", "");
+        rest.put("/second/_doc/1", "{}");
+        assertBadRequest("POST", "/first/_open", "", "[2]/[3]");
+    }
+
+    @Test
+    void newFieldsFailWhileTheStateIsFull() {
+        rest.put("/_cluster/settings", "{\"persistent\": {\"cluster.max_state_size\": \"200kb\"}}");
+        rest.put("/first/_doc/1", document(60, 1000));
+
+        assertBadRequest("PUT", "/second/_doc/1", document(60, 1000), "cluster.max_state_size");
+        rest.put("/first/_doc/2", document(60, 1000));
+        rest.ok("DELETE", "/first", "");
+        rest.put("/second/_doc/1", document(60, 1000));
+    }
+
+    @Test
+    void aDocumentWithVeryLongFieldNamesIsRejected() {
+        assertBadRequest("PUT", "/names/_doc/1", document(60, 40_000), "total length of field names");
+        rest.put("/names/_doc/1", document(1, 40_000));
+    }
+}
