@@ -130,6 +130,7 @@ public final class Authenticator implements AutoCloseable {
                                 user.backendRoles(),
                                 user.opendistroSecurityRoles(),
                                 attributes,
+                                attributes.keySet(), // only administrators write them
                                 current.resources);
                     });
                 });
@@ -171,7 +172,7 @@ public final class Authenticator implements AutoCloseable {
                         Privileges.of(
                                 token.clusterPermissions(),
                                 token.indexPermissions(),
-                                new UserVariables(_ -> null),
+                                new UserVariables(_ -> null, _ -> false),
                                 current.resources)));
     }
 
@@ -207,6 +208,7 @@ public final class Authenticator implements AutoCloseable {
                                 subject.backendRoles(),
                                 List.of(),
                                 subject.attributes(),
+                                subject.lists(),
                                 known),
                         Math.min(subject.expiresMillis(), clock.getAsLong() + TOKEN_RECHECK.toMillis()));
             }

@@ -61,8 +61,16 @@ public final class JwtVerifier {
     private @Nullable JWSKeySelector<SecurityContext> published;
     private long nextDiscovery = System.nanoTime();
 
-    /** @param expiresMillis since the epoch */
-    record Subject(String name, List<String> backendRoles, Map<String, String> attributes, long expiresMillis) {}
+    /**
+     * @param lists the names of the attributes whose claims are arrays
+     * @param expiresMillis since the epoch
+     */
+    record Subject(
+            String name,
+            List<String> backendRoles,
+            Map<String, String> attributes,
+            Set<String> lists,
+            long expiresMillis) {}
 
     /** Fails if the settings are not valid. */
     public JwtVerifier(AuthenticationConfig.Issuer issuer) {
@@ -131,6 +139,10 @@ public final class JwtVerifier {
                 name,
                 roles,
                 attributes,
+                json.keySet().stream()
+                        .filter(claim -> json.get(claim) instanceof List)
+                        .map(claim -> "attr.jwt." + claim)
+                        .collect(Collectors.toSet()),
                 claims.getExpirationTime() == null
                         ? Long.MAX_VALUE
                         : claims.getExpirationTime().toInstant().toEpochMilli()));

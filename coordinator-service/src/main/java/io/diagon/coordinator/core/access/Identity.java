@@ -7,6 +7,7 @@ import io.diagon.coordinator.core.access.resources.UserVariables;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
@@ -35,13 +36,17 @@ public record Identity(
         return new Identity(realm, name, List.of(), Collections.emptySortedSet(), Map.of(), privileges);
     }
 
-    /** @param ownRoles the roles that the user has without a mapping */
+    /**
+     * @param ownRoles the roles that the user has without a mapping
+     * @param lists the names of the attributes that hold several values
+     */
     public static Identity of(
             String realm,
             String name,
             List<String> backendRoles,
             List<String> ownRoles,
             Map<String, String> attributes,
+            Set<String> lists,
             SecuritySnapshot resources) {
         Map<String, Resource.Role> known = resources.all(ResourceKind.ROLES);
         SortedSet<String> roles = Stream.concat(ownRoles.stream(), resources.mappedRoles(name, backendRoles))
@@ -55,7 +60,7 @@ public record Identity(
                 definitions.stream()
                         .flatMap(role -> role.indexPermissions().stream())
                         .toList(),
-                UserVariables.of(name, backendRoles, roles, attributes),
+                UserVariables.of(name, backendRoles, roles, attributes, lists),
                 resources);
         return new Identity(realm, name, backendRoles, roles, attributes, privileges);
     }

@@ -25,7 +25,7 @@ public final class ResourceRules {
     /** A higher cost than 14 would hold up all other logins for seconds. */
     private static final Pattern BCRYPT = Pattern.compile("\\$2[aby]\\$(0[4-9]|1[0-4])\\$[./0-9A-Za-z]{53}");
 
-    private static final UserVariables EXAMPLE = new UserVariables(_ -> "1");
+    private static final UserVariables EXAMPLE = new UserVariables(_ -> "1", _ -> true);
 
     private ResourceRules() {}
 

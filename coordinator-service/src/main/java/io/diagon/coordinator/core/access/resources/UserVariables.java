@@ -5,7 +5,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -17,22 +19,34 @@ import tools.jackson.databind.JsonNode;
 /**
  * Replaces variables such as {@code ${user.name}} in roles. Users may have chosen their values, so no value can change the structure of a pattern
  * or of a query. A text with a variable that the user lacks has no result, and permits nothing.
+ *
+ * @param isList whether a variable holds several JSON values. This must never depend on the text of a value that users choose
  */
-public record UserVariables(Function<String, @Nullable String> values) {
+public record UserVariables(Function<String, @Nullable String> values, Predicate<String> isList) {
+    private static final Set<String> ROLES = Set.of("user.roles", "user_roles", "user.securityRoles");
     private static final Pattern VARIABLE = Pattern.compile("\\$\\{([^}]*)}");
 
     /** A JSON string, or a variable outside of one. */
     private static final Pattern TOKEN = Pattern.compile("\"(?:[^\"\\\\]++|\\\\.)*+\"|" + VARIABLE.pattern());
 
-    /** @param attributes by names such as {@code attr.internal.department} */
+    /**
+     * @param attributes by names such as {@code attr.internal.department}
+     * @param lists the names of the attributes that hold several values
+     */
     public static UserVariables of(
-            String name, Collection<String> backendRoles, Collection<String> roles, Map<String, String> attributes) {
-        return new UserVariables(variable -> switch (variable) {
-            case "user.name", "user_name" -> name;
-            case "user.roles", "user_roles" -> inner(backendRoles);
-            case "user.securityRoles" -> inner(roles);
-            default -> attributes.get(variable);
-        });
+            String name,
+            Collection<String> backendRoles,
+            Collection<String> roles,
+            Map<String, String> attributes,
+            Set<String> lists) {
+        return new UserVariables(
+                variable -> switch (variable) {
+                    case "user.name", "user_name" -> name;
+                    case "user.roles", "user_roles" -> inner(backendRoles);
+                    case "user.securityRoles" -> inner(roles);
+                    default -> attributes.get(variable);
+                },
+                variable -> ROLES.contains(variable) || lists.contains(variable));
     }
 
     public Optional<String> inPattern(String pattern) {
@@ -44,7 +58,7 @@ public record UserVariables(Function<String, @Nullable String> values) {
         return Optional.of(replace(pattern, NamePatterns.isRegex(pattern) ? Pattern::quote : value -> value));
     }
 
-    /** Outside of a string, a variable stands for a list of values, as in {@code "terms": {"team": [${user.roles}]}}. */
+    /** Outside of a string, a list stands for its values, as in {@code "terms": {"team": [${user.roles}]}}. */
     public Optional<String> inQuery(String json) {
         if (valuesIn(json).anyMatch(Objects::isNull)) {
             return Optional.empty();
@@ -52,7 +66,9 @@ public record UserVariables(Function<String, @Nullable String> values) {
         return Optional.of(TOKEN.matcher(json)
                 .replaceAll(token -> Matcher.quoteReplacement(replace(
                         token.group(),
-                        token.group().startsWith("\"") ? UserVariables::inner : UserVariables::asList))));
+                        token.group(1) == null
+                                ? UserVariables::inner
+                                : isList.test(token.group(1)) ? UserVariables::asList : UserVariables::asString))));
     }
 
     private Stream<@Nullable String> valuesIn(String text) {
@@ -63,6 +79,10 @@ public record UserVariables(Function<String, @Nullable String> values) {
         return VARIABLE.matcher(text)
                 .replaceAll(variable -> Matcher.quoteReplacement(
                         escape.apply(Objects.requireNonNull(values.apply(variable.group(1))))));
+    }
+
+    private static String asString(String value) {
+        return inner(List.of(value));
     }
 
     private static String asList(String value) {
