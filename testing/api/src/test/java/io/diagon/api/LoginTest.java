@@ -17,6 +17,7 @@ import com.nimbusds.jwt.PlainJWT;
 import com.nimbusds.jwt.SignedJWT;
 import com.sun.net.httpserver.HttpServer;
 import io.diagon.testing.Poll;
+import io.diagon.testing.Repository;
 import io.diagon.testing.RestClient;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -126,6 +127,30 @@ class LoginTest extends SecureClusterTest {
                         from("10.0.0.4", victim),
                         from("10.0.0.3", ADMIN))))
                 .containsExactly(429, 429, 200, 200);
+    }
+
+    @Test
+    void guessingDoesNotKeepOtherUsersOfTheAddressOut() {
+        Client newcomer = user("newcomer", "{}");
+
+        assertThat(statuses(Stream.concat(
+                                IntStream.range(0, 30).mapToObj(i -> Client.basic("nobody" + i, "guess")),
+                                Stream.of(newcomer))
+                        .map(client -> from("10.0.0.6", client))))
+                .doesNotContain(429)
+                .endsWith(200);
+    }
+
+    @Test
+    void theAuditLogNamesTheIndicesOfALongPath() {
+        ADMIN.ok("PUT", "/audited-index", "");
+        from("10.0.0.7", ADMIN).ok("DELETE", "/" + "none*,".repeat(100) + "audited-ind*", "");
+
+        Poll.until(
+                "the log has the index",
+                () -> Repository.read(directory.resolve("audit.json"))
+                        .lines()
+                        .anyMatch(line -> line.contains("10.0.0.7") && line.contains("[\"audited-index\"]")));
     }
 
     @Test

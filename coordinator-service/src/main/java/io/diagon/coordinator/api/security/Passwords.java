@@ -31,7 +31,8 @@ import org.springframework.security.crypto.bcrypt.BCrypt;
 
 /**
  * Checks passwords. bcrypt takes about 60 ms, so results are cached, and one thread does all checks. Addresses with failed logins get a second thread
- * that mostly sleeps: guessing then takes a twentieth of a core, and does not delay the first login of anybody else. Thread-safe.
+ * that mostly sleeps: guessing then takes a twentieth of a core. The first attempts for a name never wait there, because many users may share
+ * an address. Thread-safe.
  */
 public final class Passwords implements AutoCloseable {
     private static final int COST = 10;
@@ -44,6 +45,7 @@ public final class Passwords implements AutoCloseable {
     static final int MAX_GUESSES = 10;
 
     private static final int FAILURES_OF_SUSPECT = 3;
+    private static final int FIRST_ATTEMPTS = 2;
     private static final int PAUSE_FACTOR = 19;
     private static final Duration WINDOW = Duration.ofMinutes(5);
     private static final int CACHED = 20_000;
@@ -59,6 +61,7 @@ public final class Passwords implements AutoCloseable {
             Caffeine.newBuilder().maximumSize(CACHED).executor(Runnable::run).build();
     private final Cache<String, Set<String>> guesses;
     private final Cache<String, Integer> failures;
+    private volatile long lastCheckNanos;
 
     public Passwords(LongSupplier nanoClock) {
         guesses = Caffeine.newBuilder()
@@ -114,20 +117,25 @@ public final class Passwords implements AutoCloseable {
         // A guess counts before it is checked. Otherwise a client could try the cache without waiting for bcrypt.
         Set<String> tried = guesses.get(client, _ -> ConcurrentHashMap.newKeySet());
         tried.add(key);
-        return results.get(key, _ -> start(address, password, Objects.requireNonNullElse(hash, unknownHash)))
-                .whenComplete((isRight, rejected) -> {
-                    if (rejected != null) {
-                        results.invalidate(key);
-                    } else if (isRight) {
-                        tried.remove(key);
-                    }
-                });
+        boolean isFirst = tried.size() <= FIRST_ATTEMPTS;
+        return results.get(key, _ -> start(address, password, hash, isFirst)).whenComplete((isRight, rejected) -> {
+            if (rejected != null) {
+                results.invalidate(key);
+            } else if (isRight) {
+                tried.remove(key);
+            }
+        });
     }
 
-    private CompletableFuture<Boolean> start(String address, String password, String hash) {
+    private CompletableFuture<Boolean> start(String address, String password, @Nullable String hash, boolean isFirst) {
         CompletableFuture<Boolean> result = new CompletableFuture<>();
         BooleanSupplier check = () -> {
-            boolean isRight = password.getBytes(UTF_8).length <= MAX_BYTES && BCrypt.checkpw(password, hash);
+            long start = System.nanoTime();
+            // A password that is too long is checked too, so that all checks take the same time.
+            boolean fits = password.getBytes(UTF_8).length <= MAX_BYTES;
+            boolean isRight =
+                    BCrypt.checkpw(fits ? password : "", Objects.requireNonNullElse(hash, unknownHash)) && fits;
+            lastCheckNanos = System.nanoTime() - start;
             if (!isRight) {
                 failures.asMap().merge(address, 1, Integer::sum);
             }
@@ -135,8 +143,10 @@ public final class Passwords implements AutoCloseable {
             return isRight;
         };
         submit(normal, result, () -> {
-            if (failures.asMap().getOrDefault(address, 0) < FAILURES_OF_SUSPECT) {
+            if (failures.asMap().getOrDefault(address, 0) < FAILURES_OF_SUSPECT || (isFirst && hash != null)) {
                 var _ = check.getAsBoolean();
+            } else if (isFirst) { // there is no end of unknown names, so they only seem to be checked
+                var _ = result.completeOnTimeout(false, lastCheckNanos, TimeUnit.NANOSECONDS);
             } else {
                 submit(paced, result, () -> pauseIfWrong(check));
             }

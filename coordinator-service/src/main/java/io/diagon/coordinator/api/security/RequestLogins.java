@@ -5,6 +5,8 @@ import io.diagon.coordinator.core.access.Access;
 import io.diagon.coordinator.core.access.Action;
 import io.diagon.coordinator.core.access.AuditLog;
 import io.diagon.coordinator.core.access.Identity;
+import io.diagon.coordinator.core.index.IndexOptions;
+import io.diagon.coordinator.core.index.IndexResolver;
 import io.diagon.coordinator.http.RestSecurity;
 import io.diagon.error.SearchException;
 import io.netty.channel.Channel;
@@ -101,6 +103,16 @@ public final class RequestLogins implements RestSecurity {
                 && proxies.stream().anyMatch(network -> network.matches(new InetSocketAddress(address, 0)));
     }
 
+    private static List<String> matching(ClusterState state, String expression) {
+        try {
+            return IndexResolver.resolve(state, expression, new IndexOptions(true, true, true, true, true)).stream()
+                    .map(resolved -> resolved.index().getName())
+                    .toList();
+        } catch (SearchException invalid) {
+            return List.of(); // the handler rejects the request
+        }
+    }
+
     private record Refused(SearchException refusal) implements Login {
         @Override
         public Access authorize(Action action, String indices) {
@@ -116,6 +128,8 @@ public final class RequestLogins implements RestSecurity {
         /** Null if the request has no route. */
         private @Nullable Action action;
 
+        private List<String> matched = List.of();
+
         Accepted(Identity user, AuditLog.Request request) {
             this.user = user;
             this.request = request;
@@ -130,13 +144,16 @@ public final class RequestLogins implements RestSecurity {
                 }
             });
             access.checkExpression(state.get(), indices);
+            if (!indices.isEmpty() && audit.isLogged(ofRoute, request.method())) {
+                matched = matching(access.view(state.get()), indices);
+            }
             return access;
         }
 
         @Override
         public void answered(int status) {
             if (action != null) {
-                audit.answered(request, user, action, denials, status);
+                audit.answered(request, user, action, matched, denials, status);
             }
         }
     }

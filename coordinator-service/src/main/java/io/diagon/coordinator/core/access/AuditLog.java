@@ -6,6 +6,7 @@ import io.micrometer.core.instrument.MeterRegistry;
 import java.time.Instant;
 import java.util.Collection;
 import java.util.EnumMap;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
@@ -77,8 +78,17 @@ public final class AuditLog implements AutoCloseable {
         write(Category.FAILED_LOGIN, request, claimedName, status, Map.of());
     }
 
-    /** @param denials the parts of the request that were refused */
-    public void answered(Request request, Identity user, Action action, Collection<String> denials, int status) {
+    /**
+     * @param indices those that the path of the request matched. They are logged in full, because a long path is shortened
+     * @param denials the parts of the request that were refused
+     */
+    public void answered(
+            Request request,
+            Identity user,
+            Action action,
+            List<String> indices,
+            Collection<String> denials,
+            int status) {
         if (!denials.isEmpty() || isLogged(action, request.method)) {
             write(
                     denials.isEmpty() ? Category.GRANTED_PRIVILEGES : Category.MISSING_PRIVILEGES,
@@ -90,12 +100,15 @@ public final class AuditLog implements AutoCloseable {
                             user.realm(),
                             "audit_request_privilege",
                             action.permission(),
+                            "audit_trace_resolved_indices",
+                            indices,
                             "audit_missing_privileges",
                             denials.stream().map(AuditLog::shortened).toList()));
         }
     }
 
-    private boolean isLogged(Action action, String method) {
+    /** Whether a permitted request is logged. */
+    public boolean isLogged(Action action, String method) {
         boolean reads = method.equals("GET")
                 || method.equals("HEAD")
                 || action.permission().startsWith("indices:data/read");
