@@ -40,6 +40,32 @@ class SecureSnapshotTest extends SecureClusterTest {
     }
 
     @Test
+    void todaysAliasesAndDataStreamsDecideAboutARestore() {
+        ADMIN.ok("PUT", "/_index_template/hr", "{\"index_patterns\": [\"hr\"], \"data_stream\": {}}");
+        ADMIN.ok("POST", "/hr/_doc", "{\"@timestamp\": 1}");
+        ADMIN.ok("PUT", "/t-former", "{\"aliases\": {\"granted\": {}}}");
+        List.of("t-later", "t-deleted", "t-open").forEach(index -> ADMIN.ok("PUT", "/" + index, ""));
+        ADMIN.ok("PUT", "/_snapshot/r/aliases?wait_for_completion=true", "{\"indices\": \"hr,t-*\"}");
+        ADMIN.ok("DELETE", "/t-former/_alias/granted", "");
+        ADMIN.ok("PUT", "/t-later/_alias/restricted", "");
+        ADMIN.ok("DELETE", "/t-deleted", "");
+        Client restorer = user("restorer", """
+            {"cluster_permissions": ["cluster:admin/snapshot/*"],
+             "index_permissions": [
+               {"index_patterns": ["copy*", "granted", ".ds-*", "t-later", "t-deleted", "t-open"], "allowed_actions": ["*"]},
+               {"index_patterns": ["hr", "restricted"], "allowed_actions": ["read"], "dls": "{\\"match_none\\": {}}"}]}""");
+        String body = """
+            {"indices": "%s", "include_aliases": false, "rename_pattern": ".+", "rename_replacement": "copy"}""";
+
+        for (String index : List.of(".ds-hr-000001", "t-later", "t-former", "t-deleted")) {
+            assertThat(restorer.status("POST", "/_snapshot/r/aliases/_restore", body.formatted(index)))
+                    .as(index)
+                    .isEqualTo(403);
+        }
+        restorer.ok("POST", "/_snapshot/r/aliases/_restore?wait_for_completion=true", body.formatted("t-open"));
+    }
+
+    @Test
     void aUserCopiesOnlyWhatTheyMayReadInFull() {
         ADMIN.ok("PUT", "/_snapshot/r/all?wait_for_completion=true", "{\"include_security\": true}");
         Client operator = user("operator", """

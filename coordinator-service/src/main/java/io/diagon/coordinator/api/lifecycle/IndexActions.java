@@ -3,6 +3,8 @@ package io.diagon.coordinator.api.lifecycle;
 import io.diagon.coordinator.api.lifecycle.IndexCondition.Measure;
 import io.diagon.coordinator.api.snapshot.SnapshotCommands;
 import io.diagon.coordinator.api.snapshot.SnapshotOptions;
+import io.diagon.coordinator.core.access.Access;
+import io.diagon.coordinator.core.access.Action;
 import io.diagon.coordinator.core.admin.ShardBroadcast;
 import io.diagon.coordinator.core.index.AliasJson;
 import io.diagon.coordinator.core.index.IndexOptions;
@@ -105,6 +107,35 @@ final class IndexActions {
                 });
             default -> throw options.error(ErrorCode.UNSUPPORTED_OPERATION, "action is not supported [" + name + "]");
         };
+    }
+
+    /** Requires the permissions that the same request of the REST API would need. */
+    static void authorize(String name, Json options, IndexMetadata index, Access access) {
+        switch (name) {
+            case "rollover" -> {
+                access.require(Action.ROLLOVER, index);
+                Rollovers.successor(index)
+                        .ifPresent(next -> access.require(
+                                Action.ROLLOVER,
+                                IndexMetadata.newBuilder().setName(next).build()));
+            }
+            case "read_only", "read_write", "replica_count", "index_priority", "allocation" ->
+                access.require(Action.PUT_SETTINGS, index);
+            case "force_merge" -> {
+                access.require(Action.PUT_SETTINGS, index);
+                access.require(Action.FORCE_MERGE, index);
+            }
+            case "snapshot" -> access.require(Action.CREATE_SNAPSHOT);
+            case "alias" -> {
+                access.require(Action.CHANGE_ALIASES, index);
+                aliasChanges(options.required("actions"))
+                        .forEach(change -> access.checkAlias(change.getAlias(), index));
+            }
+            case "open" -> access.require(Action.OPEN_INDEX, index);
+            case "close" -> access.require(Action.CLOSE_INDEX, index);
+            case "delete" -> access.require(Action.DELETE_INDEX, index);
+            default -> throw new IllegalStateException("no permission is known for the action [" + name + "]");
+        }
     }
 
     private static IndexAction only(Json options, IndexAction action, String... members) {
@@ -235,7 +266,7 @@ final class IndexActions {
         };
     }
 
-    private static IndexAction aliases(Json actions) {
+    private static List<UpdateAliasesCommand.Action> aliasChanges(Json actions) {
         List<UpdateAliasesCommand.Action> changes = new ArrayList<>();
         for (Json action : actions.asList()) {
             action.allowOnly("alias action", "add", "remove");
@@ -253,6 +284,11 @@ final class IndexActions {
                                             body.with("alias", null).with("aliases", null)))
                                     .build())));
         }
+        return changes;
+    }
+
+    private static IndexAction aliases(Json actions) {
+        List<UpdateAliasesCommand.Action> changes = aliasChanges(actions);
         return (index, cluster) -> {
             cluster.commands()
                     .updateAliases(

@@ -1,9 +1,11 @@
 package io.diagon.coordinator.api.lifecycle;
 
 import io.diagon.coordinator.api.lifecycle.IndexCondition.Measure;
+import io.diagon.coordinator.core.access.Access;
 import io.diagon.dsl.json.Json;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
+import io.diagon.protocol.cluster.IndexMetadata;
 import io.diagon.protocol.lifecycle.Policy;
 import io.diagon.settings.TimeValues;
 import io.diagon.settings.ValueType;
@@ -41,7 +43,13 @@ public record IndexPolicy(String defaultState, Map<String, State> states, List<T
      * @param backoff {@code exponential}, {@code linear} or {@code constant}
      */
     public record Step(
-            String name, IndexAction action, long timeoutMillis, int retries, String backoff, long delayMillis) {
+            String name,
+            Json options,
+            IndexAction action,
+            long timeoutMillis,
+            int retries,
+            String backoff,
+            long delayMillis) {
         /** How long to wait after this number of failures. */
         long delayMillis(int failures) {
             return (long) (delayMillis
@@ -105,6 +113,13 @@ public record IndexPolicy(String defaultState, Map<String, State> states, List<T
         return parsed;
     }
 
+    /** Fails unless the user may do all actions to the index. The policy runs without a user, so it must not lend the rights of its author. */
+    void authorize(IndexMetadata index, Access access) {
+        states.values()
+                .forEach(state ->
+                        state.actions.forEach(step -> IndexActions.authorize(step.name, step.options, index, access)));
+    }
+
     public State state(String name) {
         State state = states.get(name);
         if (state == null) {
@@ -132,6 +147,7 @@ public record IndexPolicy(String defaultState, Map<String, State> states, List<T
         retry.allowOnly("retry", "count", "backoff", "delay");
         return new Step(
                 name,
+                step.required(name),
                 IndexActions.parse(name, step.required(name)),
                 step.find("timeout")
                         .map(time -> TimeValues.millis(time.asText(), "timeout"))

@@ -73,6 +73,8 @@ final class ManagedIndexEndpoint implements RestEndpoint {
     private RestResponse add(RestRequest request) {
         request.json().allowOnly("add", "policy_id");
         Policy policy = policy(request.json());
+        IndexPolicy parsed = IndexPolicy.of(policy);
+        resolve(request).forEach(index -> parsed.authorize(index, request.access()));
         return update(request, _ -> true, managed -> {
             require(
                     !managed.hasPolicy(),
@@ -94,6 +96,7 @@ final class ManagedIndexEndpoint implements RestEndpoint {
         body.allowOnly("change_policy", "policy_id", "state", "include");
         Policy policy = policy(body);
         IndexPolicy parsed = IndexPolicy.of(policy);
+        resolve(request).forEach(index -> parsed.authorize(index, request.access()));
         String state = body.find("state").map(Json::asText).orElse("");
         parsed.state(state.isEmpty() ? parsed.defaultState() : state);
         List<String> included =
@@ -118,6 +121,9 @@ final class ManagedIndexEndpoint implements RestEndpoint {
     private RestResponse retry(RestRequest request) {
         Json body = request.optionalJson();
         body.allowOnly("retry", "state");
+        resolve(request).stream()
+                .filter(index -> index.getManaged().hasPolicy())
+                .forEach(index -> IndexPolicy.of(index.getManaged().getPolicy()).authorize(index, request.access()));
         return update(request, _ -> true, managed -> {
             require(managed.getFailed(), "This index is not in failed state.");
             ManagedIndex.Builder next = managed.toBuilder()

@@ -49,7 +49,7 @@ final class RolloverEndpoint implements RestEndpoint {
                 body.find("conditions").map(Rollovers::parseConditions).orElse(List.of()),
                 body.with("conditions", null));
         request.access().checkName(commands.state(), plan.oldIndex().getName());
-        if (request.hasVariable("new_index")) {
+        if (plan.command().hasIndex()) { // the permission on a data stream covers its backing indices
             request.access().checkName(commands.state(), plan.newIndex());
         }
         plan.command()

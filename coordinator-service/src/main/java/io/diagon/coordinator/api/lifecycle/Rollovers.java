@@ -18,6 +18,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -84,9 +85,7 @@ public final class Rollovers {
             }
             name = DataStreams.indexName(target, old.getBacking().getGeneration() + 1);
         } else {
-            String provided = newName.isEmpty()
-                    ? next(old.getProvidedName().isEmpty() ? old.getName() : old.getProvidedName())
-                    : newName;
+            String provided = newName.isEmpty() ? next(providedName(old)) : newName;
             name = DateMathNames.resolve(provided, now);
             command.setIndex(
                     CreateIndexParser.parse(name, definition).setProvidedName(provided.equals(name) ? "" : provided));
@@ -102,6 +101,17 @@ public final class Rollovers {
         Map<String, Boolean> met = new LinkedHashMap<>();
         conditions.forEach(condition -> met.put(condition.text(), condition.isMet(old, () -> shards, now)));
         return new Plan(command.build(), old, name, met);
+    }
+
+    /** The name that a rollover without a target would create now; empty for a data stream, and for a name without a number. */
+    static Optional<String> successor(IndexMetadata index) {
+        return Optional.of(providedName(index))
+                .filter(name -> !index.hasBacking() && NUMBERED.matcher(name).matches())
+                .map(name -> DateMathNames.resolve(next(name), System.currentTimeMillis()));
+    }
+
+    private static String providedName(IndexMetadata index) {
+        return index.getProvidedName().isEmpty() ? index.getName() : index.getProvidedName();
     }
 
     private static String next(String name) {

@@ -83,6 +83,8 @@ public final class Restores {
         RestoreCommand.Builder command = RestoreCommand.newBuilder().setGlobal(named.getGlobal());
         Map<String, Snapshot.Index> entries =
                 snapshot.getIndicesList().stream().collect(Collectors.toMap(Snapshot.Index::getName, entry -> entry));
+        Map<String, IndexMetadata> saved =
+                metadata.getIndicesList().stream().collect(Collectors.toMap(IndexMetadata::getName, index -> index));
         Set<String> names = new LinkedHashSet<>();
         for (IndexMetadata source : select(metadata, body)) {
             IndexMetadata index = restored(source, body)
@@ -92,7 +94,7 @@ public final class Restores {
             if (!names.add(index.getName())) {
                 throw refused("several indices are renamed into the same index [" + index.getName() + "]");
             }
-            authorize(source, index, access);
+            authorize(Objects.requireNonNull(saved.get(source.getName())), index, access);
             command.addIndices(index);
         }
         // Users and roles are a change of their own. They are checked first and stored last, so that a refusal of
@@ -108,8 +110,9 @@ public final class Restores {
         return List.copyOf(names);
     }
 
-    private void authorize(IndexMetadata source, IndexMetadata index, Access access) {
-        access.checkCopy(source, index.hasBacking() ? index.getBacking().getDataStream() : index.getName());
+    private void authorize(IndexMetadata saved, IndexMetadata index, Access access) {
+        access.checkRestore(
+                commands.state(), saved, index.hasBacking() ? index.getBacking().getDataStream() : index.getName());
         index.getAliasesMap()
                 .keySet()
                 .forEach(alias -> access.checkAlias(

@@ -9,6 +9,7 @@ import io.diagon.protocol.cluster.IndexMetadata;
 import io.diagon.protocol.common.ShardId;
 import io.diagon.protocol.search.SearchContext;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
@@ -98,7 +99,7 @@ public record Access(Identity user, Action action, Consumer<String> denials) {
         }
     }
 
-    /** Checks a restore or a resize. The copy has none of the rules of its source, so the user must be allowed to read all of the source. */
+    /** Checks a resize. The copy has none of the rules of its source, so the user must be allowed to read all of the source. */
     public void checkCopy(IndexMetadata source, String target) {
         Privileges privileges = user.privileges();
         if (!privileges.permits(Action.SEARCH, source)
@@ -107,6 +108,28 @@ public record Access(Identity user, Action action, Consumer<String> denials) {
         }
         if (!privileges.permits(Action.CREATE_INDEX, target)) {
             throw to(Action.CREATE_INDEX).denied(target);
+        }
+    }
+
+    /**
+     * Checks a restore. Today's aliases decide who may read the source, because those in the snapshot may have been removed or added since. A deleted
+     * index has no aliases that could tell its rules, so only users without any rules may restore it.
+     *
+     * @param saved the index as the snapshot has it, with its data stream
+     */
+    public void checkRestore(ClusterState state, IndexMetadata saved, String target) {
+        Privileges privileges = user.privileges();
+        Optional<IndexMetadata> current = state.indexByUuid(saved.getUuid());
+        if (!privileges.rules(saved).equals(IndexRules.NONE) || (current.isEmpty() && privileges.hasRules())) {
+            throw to(Action.SEARCH).denied(saved.getName());
+        }
+        checkCopy(current.orElseGet(() -> saved.toBuilder().clearAliases().build()), target);
+    }
+
+    /** Checks an action that runs later without the user, such as that of a policy. */
+    public void require(Action other, IndexMetadata index) {
+        if (!user.privileges().permits(other, index)) {
+            throw to(other).denied(index.getName());
         }
     }
 

@@ -58,7 +58,7 @@ public final class Privileges {
         this.cluster = cluster;
         this.grants = grants;
         this.maskingKey = maskingKey;
-        boolean hasRules = grants.stream().anyMatch(grant -> !grant.rules.equals(IndexRules.NONE));
+        boolean hasRules = hasRules();
         for (Grant grant : grants) {
             somewhere.addAll(grant.actions);
             if (grant.hasAllNames && !hasRules) {
@@ -125,6 +125,11 @@ public final class Privileges {
     boolean permits(Action action, IndexMetadata index) {
         return grants.stream().anyMatch(grant -> grant.permits(action) && grant.covers(index))
                 && (!action.needsWholeIndex() || rules(index).equals(IndexRules.NONE));
+    }
+
+    /** Whether the user has document or field rules on any index. */
+    boolean hasRules() {
+        return grants.stream().anyMatch(grant -> !grant.rules.equals(IndexRules.NONE));
     }
 
     IndexRules rules(IndexMetadata index) {

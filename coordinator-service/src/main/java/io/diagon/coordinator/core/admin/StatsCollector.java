@@ -2,11 +2,14 @@ package io.diagon.coordinator.core.admin;
 
 import io.diagon.cluster.ClusterState;
 import io.diagon.coordinator.core.cluster.NodeClient;
+import io.diagon.dsl.FieldCatalog;
 import io.diagon.error.SearchException;
 import io.diagon.metrics.ProcessCounters;
 import io.diagon.protocol.cluster.IndexMetadata;
 import io.diagon.protocol.cluster.Node;
 import io.diagon.protocol.cluster.NodeRole;
+import io.diagon.protocol.shard.EngineStats;
+import io.diagon.protocol.shard.FieldBytes;
 import io.diagon.protocol.shard.NodeSamples;
 import io.diagon.protocol.shard.NodeSamplesRequest;
 import io.diagon.protocol.shard.NodeStats;
@@ -17,9 +20,11 @@ import io.diagon.protocol.shard.ShardStats;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -83,7 +88,33 @@ public final class StatsCollector {
         ShardBroadcast.shardsByNode(state, indices, false)
                 .forEach((node, shards) -> requests.put(
                         node, NodeStatsRequest.newBuilder().addAllShards(shards).build()));
-        return collect(requests, TIMEOUT);
+        Collected collected = collect(requests, TIMEOUT);
+        collected.nodes().replaceAll((_, stats) -> withMappedFields(stats, state));
+        return collected;
+    }
+
+    /** The state of a user lacks the fields that are hidden from them. Statistics must not name these. */
+    private static NodeStats withMappedFields(NodeStats stats, ClusterState state) {
+        NodeStats.Builder visible = stats.toBuilder();
+        for (ShardStats.Builder shard : visible.getShardsBuilderList()) {
+            EngineStats engine = shard.getEngine();
+            if (engine.getCompletionCount() + engine.getFielddataCount() > 0) {
+                Set<String> mapped = new HashSet<>();
+                state.indexByUuid(shard.getShard().getIndexUuid())
+                        .ifPresent(
+                                index -> FieldCatalog.forEachField(index.getMapping(), (name, _) -> mapped.add(name)));
+                shard.getEngineBuilder()
+                        .clearCompletion()
+                        .addAllCompletion(only(mapped, engine.getCompletionList()))
+                        .clearFielddata()
+                        .addAllFielddata(only(mapped, engine.getFielddataList()));
+            }
+        }
+        return visible.build();
+    }
+
+    private static List<FieldBytes> only(Set<String> names, List<FieldBytes> fields) {
+        return fields.stream().filter(field -> names.contains(field.getField())).toList();
     }
 
     /** Collects the statistics of all shards, all data nodes and masters, and this node. */
