@@ -28,8 +28,11 @@ import org.jspecify.annotations.Nullable;
 
 /** Authenticates and authorizes each request, and reports it to the audit log. */
 public final class RequestLogins implements RestSecurity {
-    /** Wrong credentials are answered late, so that a client that tries again at once makes few requests. */
-    private static final long FAILURE_DELAY_MILLIS = 500;
+    /**
+     * Wrong credentials are answered this long after their arrival. So a client that tries again at once makes few requests, and does not see how long the
+     * check took.
+     */
+    private static final long FAILURE_DELAY_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
     private static final int MAX_LOGGED_DENIALS = 10;
 
@@ -58,6 +61,7 @@ public final class RequestLogins implements RestSecurity {
         AuditLog.Request logged = new AuditLog.Request(
                 clientAddress(request, channel), request.method().name(), request.uri());
         CompletableFuture<Login> login = new CompletableFuture<>();
+        long refuseAt = System.nanoTime() + FAILURE_DELAY_NANOS;
         var _ = authenticator
                 .authenticate(header, logged.address(), request.uri())
                 .whenComplete((user, failure) -> {
@@ -75,8 +79,8 @@ public final class RequestLogins implements RestSecurity {
                     var _ = channel.eventLoop()
                             .schedule(
                                     () -> login.complete(new Refused(refusal)),
-                                    FAILURE_DELAY_MILLIS,
-                                    TimeUnit.MILLISECONDS);
+                                    refuseAt - System.nanoTime(),
+                                    TimeUnit.NANOSECONDS);
                 });
         return login;
     }
