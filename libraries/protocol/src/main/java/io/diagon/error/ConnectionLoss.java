@@ -7,7 +7,6 @@ import java.net.ConnectException;
 import java.net.NoRouteToHostException;
 import java.net.UnknownHostException;
 import java.nio.channels.ClosedChannelException;
-import java.util.List;
 
 /**
  * Tells whether a call failed because its connection broke during the call, as it does when the process of the node dies. Connections that could
@@ -16,14 +15,20 @@ import java.util.List;
 public final class ConnectionLoss {
     /** The description that gRPC uses when the peer closed the connection without an HTTP/2 GOAWAY. */
     private static final String CLOSED = "Network closed";
-    /** Failures before the call was sent. */
-    private static final List<Class<? extends IOException>> NOT_SENT = List.of(
-            ConnectException.class,
-            NoRouteToHostException.class,
-            UnknownHostException.class,
-            ClosedChannelException.class);
 
     private ConnectionLoss() {}
+
+    /** Whether no connection was opened, so that the call can not have been sent. The address of a deleted pod has no route, and refuses nothing. */
+    public static boolean beforeConnecting(Throwable failure) {
+        for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
+            if (cause instanceof ConnectException
+                    || cause instanceof NoRouteToHostException
+                    || cause instanceof UnknownHostException) {
+                return true;
+            }
+        }
+        return false;
+    }
 
     /** @param failure the failure of the call, or an exception that has it as a cause */
     public static boolean duringCall(Throwable failure) {
@@ -37,7 +42,7 @@ public final class ConnectionLoss {
                 String description = status.getDescription();
                 broken = description != null && description.startsWith(CLOSED);
             } else if (cause instanceof IOException transport) {
-                return NOT_SENT.stream().noneMatch(kind -> kind.isInstance(transport));
+                return !beforeConnecting(transport) && !(transport instanceof ClosedChannelException);
             }
         }
         return broken;

@@ -1,6 +1,7 @@
 package io.diagon.master.rpc;
 
 import io.diagon.cluster.ClusterState;
+import io.diagon.error.ConnectionLoss;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.GrpcFailures;
 import io.diagon.error.SearchException;
@@ -11,7 +12,6 @@ import io.diagon.protocol.shard.ShardAdminServiceGrpc;
 import io.grpc.ManagedChannel;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
-import java.net.ConnectException;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -78,8 +78,7 @@ public final class DefinitionChecks implements CheckedCommands.Check, AutoClosea
     }
 
     private static boolean wasNeverSent(StatusRuntimeException failure) {
-        return failure.getStatus().getCause() instanceof ConnectException
-                || failure.getStatus().getCode() == Status.Code.UNIMPLEMENTED;
+        return ConnectionLoss.beforeConnecting(failure) || failure.getStatus().getCode() == Status.Code.UNIMPLEMENTED;
     }
 
     private void closeChannelsExcept(List<Node> nodes) {

@@ -7,6 +7,7 @@ import io.diagon.coordinator.core.cluster.CrashingRequests;
 import io.diagon.coordinator.core.cluster.NodeClient;
 import io.diagon.coordinator.core.write.BulkExecutor.BulkItemResponse;
 import io.diagon.coordinator.core.write.BulkExecutor.BulkOptions;
+import io.diagon.error.ConnectionLoss;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.protocol.cluster.IndexMetadata;
@@ -17,7 +18,6 @@ import io.diagon.protocol.node.NodeBulkResponse;
 import io.diagon.protocol.node.ShardBulk;
 import io.diagon.protocol.node.ShardBulkResult;
 import io.diagon.protocol.node.ShardWriteServiceGrpc;
-import java.net.ConnectException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -198,7 +198,8 @@ final class BulkAttempt {
     private void onNodeFailure(Node node, Collection<List<RoutedItem>> shards, SearchException cause) {
         boolean isDisconnected = cause.code() == ErrorCode.NODE_NOT_CONNECTED;
         hasLostNode |= isDisconnected;
-        boolean wasNotSent = cause.code() == ErrorCode.CIRCUIT_OPEN || (isDisconnected && isConnectionRefused(cause));
+        boolean wasNotSent =
+                cause.code() == ErrorCode.CIRCUIT_OPEN || (isDisconnected && ConnectionLoss.beforeConnecting(cause));
         for (List<RoutedItem> items : shards) {
             for (RoutedItem item : items) {
                 SearchException refusal = crashes.onFailure(item::fingerprint, node, cause, true);
@@ -213,16 +214,6 @@ final class BulkAttempt {
                 }
             }
         }
-    }
-
-    /** Whether no connection was established, so that the request can not have been sent. */
-    private static boolean isConnectionRefused(Throwable failure) {
-        for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
-            if (cause instanceof ConnectException) {
-                return true;
-            }
-        }
-        return false;
     }
 
     private void fail(RoutedItem item, SearchException failure) {

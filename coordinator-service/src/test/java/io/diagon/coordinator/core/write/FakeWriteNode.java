@@ -22,7 +22,7 @@ import io.grpc.inprocess.InProcessServerBuilder;
 import io.grpc.stub.StreamObserver;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.net.ConnectException;
+import java.net.NoRouteToHostException;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
@@ -146,7 +146,7 @@ final class FakeWriteNode extends ShardWriteServiceGrpc.ShardWriteServiceImplBas
             case LOSE -> observer.onError(Status.UNAVAILABLE.asRuntimeException());
             case REFUSE ->
                 observer.onError(Status.UNAVAILABLE
-                        .withCause(new ConnectException("refused"))
+                        .withCause(new NoRouteToHostException())
                         .asRuntimeException());
             case ANSWER, CRASH, NOT_HERE, STALE, STALE_MIDWAY -> {
                 observer.onNext(response);
