@@ -23,7 +23,7 @@ public final class AllocationSettings {
         return new AllocationSettings(values);
     }
 
-    <T> T get(Setting<T> setting) {
+    public <T> T get(Setting<T> setting) {
         return setting.in(values);
     }
 

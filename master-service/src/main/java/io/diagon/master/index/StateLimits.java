@@ -4,6 +4,7 @@ import com.google.protobuf.MessageLite;
 import io.diagon.cluster.ClusterState;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
+import io.diagon.master.allocation.AllocationSettings;
 import io.diagon.master.state.Decision;
 import io.diagon.protocol.cluster.IndexMetadata;
 import io.diagon.protocol.cluster.IndexTemplate;
@@ -74,13 +75,12 @@ public final class StateLimits {
      */
     public Decision check(ClusterState state, Decision decision) {
         count(state);
-        Map<String, String> settings = new HashMap<>(configured.get());
-        settings.putAll(state.settings());
+        AllocationSettings settings = AllocationSettings.of(state, configured.get());
         Size added = added(state, decision);
         long dataNodes = state.nodes().values().stream()
                 .filter(node -> node.getRolesList().contains(NodeRole.DATA))
                 .count();
-        long maxCopies = dataNodes * ClusterSettings.MAX_SHARDS_PER_NODE.in(settings);
+        long maxCopies = dataNodes * settings.get(ClusterSettings.MAX_SHARDS_PER_NODE);
         // As in OpenSearch, indices may be created before the first data node joins.
         if (added.openCopies > 0 && dataNodes > 0 && total.openCopies + added.openCopies > maxCopies) {
             throw exceeded(
@@ -88,7 +88,7 @@ public final class StateLimits {
                             + total.openCopies + "]/[" + maxCopies + "] maximum shards open");
         }
         long bytes = total.bytes + definitionBytes(state);
-        long maxBytes = ClusterSettings.MAX_STATE_SIZE.in(settings).of(heapBytes);
+        long maxBytes = settings.get(ClusterSettings.MAX_STATE_SIZE).of(heapBytes);
         if (added.bytes > 0 && bytes + added.bytes > maxBytes) {
             throw exceeded(
                     "this action would add [" + added.bytes + "] bytes to the cluster state, but it currently has ["
