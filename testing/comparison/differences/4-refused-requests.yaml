@@ -121,7 +121,7 @@ differences:
     shows: {at: status, opensearch: 200, diagon: 400}
 
   classes-of-scripts:
-    case: '`MessageFormat`, `ChoiceFormat`, `Formatter`, `AttributedString`, `Bidi`, `RuleBasedCollator`, `Observable`, `Pattern.asPredicate`, `Matcher.usePattern`'
+    case: '`MessageFormat`, `ChoiceFormat`, `Formatter`, `AttributedString`, `Bidi`, `RuleBasedCollator`, `Observable`, `Pattern.asPredicate`, `Matcher.usePattern`, `DecimalFormat.setParseBigDecimal`'
     opensearch: available
     diagon: a compile error
     request: POST /_scripts/painless/_execute
