@@ -1,6 +1,7 @@
 #include "search/highlight/field_highlighter.h"
 
 #include <algorithm>
+#include <numeric>
 
 #include "base/error.h"
 #include "base/utf8.h"
@@ -34,6 +35,7 @@ class HighlightTermCollector final : public QueryVisitor {
   void visit_phrase(const FieldDef& field, const std::vector<std::vector<std::string>>& terms,
                     const std::vector<uint32_t>& positions, uint32_t slop) override {
     const uint32_t number = numbers_.try_emplace({&field, terms}, numbers_.size()).first->second;
+    if (terms.size() > 1) slops_.try_emplace(number, slop);
     if (accepts(field)) out_.phrases.push_back({terms, positions, slop, number});
   }
   void visit_expansion(const FieldDef& field, const std::vector<std::string>& terms) override {
@@ -48,7 +50,46 @@ class HighlightTermCollector final : public QueryVisitor {
     if (accepts(field)) out_.spans.push_back({field.name, terms, query, root});
   }
 
+  // For fvh, as Lucene's FieldQuery.expand: "a b" and "b c" also give "a b c", which matches as one phrase. It gets
+  // the number after that of the earlier one, so the later terms and phrases get other tags.
+  void join_overlapping_phrases() {
+    std::vector<const Key*> keys(numbers_.size());
+    for (const auto& [key, number] : numbers_) keys[number] = &key;
+    std::map<Key, uint32_t> renumbered;
+    std::vector<HighlightPhrase> joined;
+    auto join = [&](const FieldDef* field, const Terms& first, const Terms& second, uint32_t slop) {
+      for (size_t shared = std::min(first.size(), second.size()) - 1; shared > 0; --shared) {
+        auto rest = second.begin() + static_cast<std::ptrdiff_t>(shared);
+        if (renumbered.size() > keys.size() + kMaxClauses ||
+            !std::equal(second.begin(), rest, first.end() - (rest - second.begin())))
+          continue;
+        Terms terms = first;
+        terms.insert(terms.end(), rest, second.end());
+        auto [at, added] = renumbered.try_emplace({field, terms}, renumbered.size());
+        std::vector<uint32_t> positions(terms.size());
+        std::iota(positions.begin(), positions.end(), 0u);
+        if (added && accepts(*field)) joined.push_back({std::move(terms), std::move(positions), slop, at->second});
+      }
+    };
+    for (const Key* key : keys) {
+      renumbered.try_emplace(*key, renumbered.size());
+      auto own = slops_.find(numbers_.at(*key));
+      for (auto later = own; own != slops_.end() && ++later != slops_.end();) {
+        const auto& [field, terms] = *keys[later->first];
+        if (field != key->first || later->second != own->second) continue;
+        join(field, key->second, terms, own->second);
+        join(field, terms, key->second, own->second);
+      }
+    }
+    for (auto& [term, number] : out_.numbers) number = renumbered.at(*keys[number]);
+    for (HighlightPhrase& phrase : out_.phrases) phrase.number = renumbered.at(*keys[phrase.number]);
+    std::ranges::move(joined, std::back_inserter(out_.phrases));
+  }
+
  private:
+  using Terms = std::vector<std::vector<std::string>>;
+  using Key = std::pair<const FieldDef*, Terms>;
+
   bool accepts(const FieldDef& field) const { return only_.empty() || std::ranges::count(only_, &field) != 0; }
   void add_number(const FieldDef& field, const std::string& term) {
     const uint32_t number = numbers_.try_emplace({&field, {{term}}}, numbers_.size()).first->second;
@@ -58,7 +99,8 @@ class HighlightTermCollector final : public QueryVisitor {
   std::vector<const FieldDef*> only_;
   const FieldDef* expanded_;
   HighlightTerms& out_;
-  std::map<std::pair<const FieldDef*, std::vector<std::vector<std::string>>>, uint32_t> numbers_;
+  std::map<Key, uint32_t> numbers_;
+  std::map<uint32_t, uint32_t> slops_;  // of the phrases, by number
 };
 
 decltype(&highlight_unified) highlighter(const std::string& type) {
@@ -169,6 +211,7 @@ void FieldHighlighter::add_field(const QueryContext& context, const v1::Highligh
       const bool expands = added.highlight != highlight_fvh && source->has_terms();
       HighlightTermCollector collector(std::move(searched), expands ? source : nullptr, terms.terms);
       if (query != nullptr) Compiler(context, false, &collector).compile(positive_query, 1);
+      if (added.highlight == highlight_fvh) collector.join_overlapping_phrases();
     }
     fields_.push_back(std::move(added));
   }
