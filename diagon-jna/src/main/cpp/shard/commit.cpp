@@ -47,7 +47,21 @@ bool has_valid_numbers(const Commit& commit) {
   return true;
 }
 
-Commit read(const std::string& directory, bool required, bool remote) {
+Segment read_segment(const std::string& directory, const SectionFile& commit, const std::string& name, bool remote) {
+  auto live_generation = commit.array<uint64_t>("segment/" + name);
+  auto map = remote ? SectionFile::map_remote : SectionFile::map;
+  auto core = std::make_shared<const SegmentCore>(name, map(segment_path(directory, name)));
+  core->verify();
+  core->mark_committed();
+  std::shared_ptr<const BitSet> live;
+  if (live_generation.size() == 1 && live_generation[0] != 0) {
+    auto file = SectionFile::map(directory + "/" + live_file(name, live_generation[0]));
+    live = std::make_shared<const BitSet>(read_live(*file, *core));
+  }
+  return {std::move(core), std::move(live)};
+}
+
+Commit read(const std::string& directory, bool required, bool remote, std::vector<std::string>* dropped) {
   Commit commit;
   std::string path = directory + "/" + kCommitFile;
   if (!file_exists(path)) {
@@ -62,17 +76,14 @@ Commit read(const std::string& directory, bool required, bool remote) {
   commit.checkpoint = head[2];
   commit.max_seq_no = head[3];
   for (const std::string& name : file->children("segment/")) {
-    auto live_generation = file->array<uint64_t>("segment/" + name);
-    auto map = remote ? SectionFile::map_remote : SectionFile::map;
-    auto core = std::make_shared<const SegmentCore>(name, map(segment_path(directory, name)));
-    core->verify();
-    core->mark_committed();
-    std::shared_ptr<const BitSet> live;
-    if (live_generation.size() == 1 && live_generation[0] != 0) {
-      auto file_of_live = SectionFile::map(directory + "/" + live_file(name, live_generation[0]));
-      live = std::make_shared<const BitSet>(read_live(*file_of_live, *core));
+    try {
+      commit.segments.push_back(read_segment(directory, *file, name, remote));
+    } catch (const Error& error) {
+      if (dropped == nullptr || error.code() != ErrorCode::kCorruptIndex) throw;
+      auto docs = file->has("docs/" + name) ? file->array<uint64_t>("docs/" + name) : std::span<const uint64_t>();
+      dropped->push_back((docs.size() == 1 ? "[" + std::to_string(docs[0]) + "]" : "the") + " documents of segment [" +
+                         name + "]: " + error.what());
     }
-    commit.segments.emplace_back(std::move(core), std::move(live));
   }
   auto tombstones = file->array<Tombstone>("tombstones");
   auto id_ends = file->array<uint64_t>("tombstone_id_ends");
@@ -116,9 +127,10 @@ std::string merging_path(const std::string& directory, const std::string& name) 
   return directory + "/" + name + ".merging";
 }
 
-Commit read_commit(const std::string& directory, bool required, bool remote) {
-  Commit commit = read(directory, required, remote);
-  remove_others(directory, files_of(commit), {".seg", ".live", ".tmp", ".merging"});
+Commit read_commit(const std::string& directory, bool required, bool remote, std::vector<std::string>* dropped) {
+  Commit commit = read(directory, required, remote, dropped);
+  if (dropped == nullptr || dropped->empty())
+    remove_others(directory, files_of(commit), {".seg", ".live", ".tmp", ".merging"});
   return commit;
 }
 
@@ -157,6 +169,7 @@ void write_commit(const std::string& directory, const Commit& commit) {
       sync_file(path);
     }
     out.add_array("segment/" + name, std::vector<uint64_t>{live_generation});
+    out.add_array("docs/" + name, std::vector<uint64_t>{segment.live_doc_count()});
   }
   std::vector<Tombstone> tombstones;
   std::vector<uint64_t> id_ends;
@@ -175,6 +188,6 @@ void write_commit(const std::string& directory, const Commit& commit) {
 }
 
 // Opening a section file verifies its checksum.
-void verify_commit(const std::string& directory, bool required) { read(directory, required, false); }
+void verify_commit(const std::string& directory, bool required) { read(directory, required, false, nullptr); }
 
 }  // namespace diagon

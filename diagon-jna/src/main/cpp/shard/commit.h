@@ -39,6 +39,7 @@ struct Tombstone {
 //
 //   head                 i64: generation, number of the next segment, checkpoint, highest sequence number
 //   segment/<name>       u64: generation of the .live file; 0 if there is none
+//   docs/<name>          u64: live documents of the segment, to tell what is lost with it; may be missing
 //   tombstones           a Tombstone for each deleted id
 //   tombstone_id_ends    u64: the end of each id in tombstone_ids
 //   tombstone_ids        the ids, one after the other
@@ -75,7 +76,9 @@ std::string merging_path(const std::string& directory, const std::string& name);
 // Reads the commit point of a directory, and removes the files that it does not name. Returns an empty commit if there
 // is none and `required` is false. Throws kCorruptIndex if the commit point, or a file that it names, is missing or
 // damaged. The segments of a remote commit are sparse files, see SectionFile::map_remote.
-Commit read_commit(const std::string& directory, bool required, bool remote = false);
+// With `dropped`, a damaged segment is left out and described there instead. Its files stay until the next commit.
+Commit read_commit(const std::string& directory, bool required, bool remote = false,
+                   std::vector<std::string>* dropped = nullptr);
 
 // The names of the files of the last commit. Reads only the commit point.
 std::vector<std::string> commit_files(const std::string& directory);

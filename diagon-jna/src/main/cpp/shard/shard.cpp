@@ -30,7 +30,9 @@ Shard::Shard(std::string directory, const v1::ShardConfig& config)
       max_merged_bytes_(config.max_merged_segment_bytes() == 0 ? uint64_t{5} << 30 : config.max_merged_segment_bytes()),
       schema_(schema_of(config)) {
   create_directories(directory_);
-  Commit commit = read_commit(directory_, config.committed(), config.remote());
+  Commit commit = read_commit(directory_, config.committed(), config.remote(),
+                              config.drop_damaged_segments() ? &dropped_segments_ : nullptr);
+  uncommitted_ = !dropped_segments_.empty();
   segments_ = std::move(commit.segments);
   tombstones_ = std::move(commit.tombstones);
   next_segment_ = commit.next_segment;
@@ -199,6 +201,7 @@ v1::EngineStats Shard::stats() const {
   };
   write(fielddata, stats.mutable_fielddata());
   write(completion, stats.mutable_completion());
+  stats.mutable_dropped_segments()->Add(dropped_segments_.begin(), dropped_segments_.end());
   stats.set_docs(docs);
   stats.set_deleted_docs(deleted);
   stats.set_segments(searchable->segment_count());

@@ -105,6 +105,7 @@ class Shard {
   std::atomic<uint64_t> commit_generation_{0};
   std::atomic<int64_t> committed_{-1};
   bool uncommitted_ = false;
+  std::vector<std::string> dropped_segments_;  // see ShardConfig.drop_damaged_segments
   uint64_t generation_ = 0;
 
   bool closed_ = false;

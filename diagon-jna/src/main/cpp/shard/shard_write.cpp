@@ -241,6 +241,7 @@ v1::GetResponse Shard::get(const v1::GetRequest& request) {
   if (request.refresh()) refresh();
   bool realtime = !request.has_realtime() || request.realtime();
   v1::GetResponse response;
+  size_t source_bytes = 0;
   for (const auto& wanted : request.documents()) {
     std::unique_lock lock(write_mutex_, std::defer_lock);
     auto take_lock = [&] { return request.no_wait() ? lock.try_lock() : (lock.lock(), true); };
@@ -259,6 +260,12 @@ v1::GetResponse Shard::get(const v1::GetRequest& request) {
       continue;
     }
     answer_get(wanted, *found, *answer);
+    source_bytes += answer->source().size();
+    if (request.max_source_bytes() > 0 && source_bytes > request.max_source_bytes()) {
+      response.set_next_source_bytes(answer->source().size());
+      response.mutable_documents()->RemoveLast();
+      break;
+    }
   }
   return response;
 }
