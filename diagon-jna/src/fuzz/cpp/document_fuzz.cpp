@@ -8,6 +8,7 @@
 #include "fuzz.h"
 #include "search/search.h"
 #include "shard/growing_mapping.h"
+#include "wire_mutator.h"
 
 extern "C" size_t LLVMFuzzerMutate(uint8_t* data, size_t size, size_t max_size);
 
@@ -116,6 +117,7 @@ extern "C" int LLVMFuzzerInitialize(int* argc, char*** argv) {
 }
 
 extern "C" size_t LLVMFuzzerCustomMutator(uint8_t* data, size_t size, size_t max_size, unsigned seed) {
+  if (seed % 32 == 1) return fuzz::copy_result(fuzz::enlarge(fuzz::view(data, size), seed), data, max_size);
   if (seed % 4 != 0) return LLVMFuzzerMutate(data, size, max_size);
   return fuzz::copy_result(DrawnDocument(seed).object(0), data, max_size);
 }

@@ -5,6 +5,7 @@
 #include <random>
 #include <string>
 #include <string_view>
+#include <tuple>
 #include <vector>
 
 extern "C" size_t LLVMFuzzerMutate(uint8_t* data, size_t size, size_t max_size);
@@ -18,6 +19,26 @@ inline std::string mutate_bytes(std::string_view bytes, size_t more) {
   return changed;
 }
 
+// Makes a text deep or long, which small mutations never do: repeats a part of it, or brackets around a part, up to
+// tens of thousands of times.
+inline std::string enlarge(std::string_view text, uint64_t seed) {
+  static constexpr std::pair<std::string_view, std::string_view> kBrackets[] = {
+      {"[", "]"}, {"(", ")"}, {"{\"a\":", "}"}, {"~", ""}, {"a.", ""}, {"GEOMETRYCOLLECTION(", ")"}};
+  constexpr size_t kMaxAddedBytes = 100'000;
+  std::mt19937_64 random(seed);
+  size_t begin = random() % 2 == 0 ? 0 : random() % (text.size() + 1);
+  size_t end = begin == 0 ? text.size() : begin + random() % (text.size() - begin + 1);
+  std::string_view part = text.substr(begin, end - begin);
+  auto [open, close] = kBrackets[random() % std::size(kBrackets)];
+  if (random() % 2 == 0) std::tie(open, close) = std::pair(part, std::string_view());
+  size_t times = std::min(size_t{1} << random() % 17, kMaxAddedBytes / (open.size() + close.size() + 1));
+  std::string out(text.substr(0, begin));
+  for (size_t i = 0; i < times; ++i) out += open;
+  out += part;
+  for (size_t i = 0; i < times; ++i) out += close;
+  return out += text.substr(end);
+}
+
 // Mutates protobuf messages so that they can still be parsed. Mutating random bytes would break most of them.
 class WireMutator {
  public:
@@ -29,7 +50,7 @@ class WireMutator {
     size_t at = random_() % fields->size();
     Field& field = (*fields)[at];
     switch (random_() % 8) {
-      case 0: fields->push_back(field); break;
+      case 0: fields->insert(fields->end(), random_() % 16 == 0 ? copies(field) : 1, Field(field)); break;
       case 1: fields->erase(fields->begin() + static_cast<std::ptrdiff_t>(at)); break;
       case 2: field.tag = (random_() % 40 + 1) << 3 | (field.tag & 7); break;
       case 3: field.payload = (*fields)[random_() % fields->size()].payload; break;
@@ -106,6 +127,9 @@ class WireMutator {
     }
     out += payload;
   }
+  size_t copies(const Field& field) {
+    return std::min(size_t{1} << random_() % 14, 100'000 / (field.payload.size() + 2));
+  }
   void change(Field& field, int depth) {
     uint64_t type = field.tag & 7;
     auto inner = type == kBytes && depth < kMostDepth ? parse(field.payload) : std::nullopt;
@@ -114,6 +138,8 @@ class WireMutator {
     } else if (type == kVarint) {
       field.payload.clear();
       append_varint(random_() % 4 == 0 ? random_() << (random_() % 64) : random_() % 8, field.payload);
+    } else if (type == kBytes && random_() % 8 == 0) {
+      field.payload = enlarge(field.payload, random_());
     } else {
       field.payload = mutate_bytes(field.payload, type == kBytes ? kMore : 0);
       // Strings must be valid UTF-8.

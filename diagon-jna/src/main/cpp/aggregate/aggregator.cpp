@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <array>
 
+#include "base/depth_guard.h"
 #include "base/error.h"
 #include "query/scorers/window_scorer.h"
 
@@ -51,6 +52,7 @@ static std::unique_ptr<Aggregator> make_any_terms(const v1::Aggregation& aggrega
 }
 
 static std::unique_ptr<Aggregator> make_any(const v1::Aggregation& a, const AggregationContext& context) {
+  const DepthGuard guard("the aggregation");
   if (!a.script_fields().empty()) return make_with_script_fields(a, context);
   switch (a.kind_case()) {
     case v1::Aggregation::kTerms: return make_any_terms(a, context);

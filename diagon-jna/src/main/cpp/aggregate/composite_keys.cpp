@@ -1,5 +1,7 @@
 #include "aggregate/composite_keys.h"
 
+#include "base/depth_guard.h"
+
 #include <algorithm>
 #include <bit>
 
@@ -8,6 +10,8 @@ namespace diagon {
 CompositeKeys::CompositeKeys(const google::protobuf::RepeatedPtrField<v1::KeySource>& specs, const char* aggregation,
                              const AggregationContext& context)
     : context_(context) {
+  if (specs.size() > DepthGuard::kMaxDepth)  // `combine` calls itself for each part, too often for a guard
+    reject_argument("a key may have at most [" + std::to_string(DepthGuard::kMaxDepth) + "] sources");
   uint32_t word = 0, used = 0;
   // Returns the shift of the next field, which never crosses a word.
   auto place = [&](uint32_t bits) {

@@ -76,6 +76,9 @@ class MappingCharFilter final : public CharFilter {
  private:
   static uint64_t edge(uint32_t node, char c) { return uint64_t{node} << 8 | static_cast<uint8_t>(c); }
   void add(const std::string& key, const std::string& value) {
+    constexpr size_t kMaxKeyBytes = 255;  // each byte of a text may be compared with so many
+    if (key.size() > kMaxKeyBytes)
+      reject_argument("the key of a mapping rule has more than [" + std::to_string(kMaxKeyBytes) + "] bytes");
     if (key.empty()) return;
     uint32_t node = 0;
     for (char c : key) node = next_.try_emplace(edge(node, c), static_cast<uint32_t>(next_.size() + 1)).first->second;

@@ -6,6 +6,7 @@
 #include <utility>
 #include <vector>
 
+#include "base/depth_guard.h"
 #include "base/error.h"
 #include "mapping/field_names.h"
 #include "mapping/join.h"
@@ -210,6 +211,7 @@ class DocumentWalker {
 
   // Adds all values in the object, at any depth.
   void flat_object(const FieldDef& field, const element& value, const std::string& path) {
+    const DepthGuard guard("the document");
     if (value.is_null()) return;
     if (value.is_array()) {
       const simdjson::dom::array items = value.get_array().value_unsafe();
@@ -229,6 +231,7 @@ class DocumentWalker {
 
   // Takes the next query of the field, which the coordinator has parsed. Arrays are transparent.
   void percolator_query(const FieldDef& field, const element& value) {
+    const DepthGuard guard("the document");
     if (options_.index_query == nullptr) return;
     if (value.is_array()) {
       const simdjson::dom::array items = value.get_array().value_unsafe();
@@ -250,6 +253,7 @@ class DocumentWalker {
 
   // An object with a number for each feature, or an array of such objects.
   void features(const FieldDef& field, const element& value) {
+    const DepthGuard guard("the document");
     if (value.is_array()) {
       const simdjson::dom::array items = value.get_array().value_unsafe();
       for (element item : items) features(field, item);
@@ -281,6 +285,7 @@ class DocumentWalker {
       return;
     }
     if (value.is_array() && !(field.type == v1::GEO_POINT && ValueParser::is_position(value))) {
+      const DepthGuard guard("the document");
       const simdjson::dom::array items = value.get_array().value_unsafe();
       for (element item : items) values(field, item);
       return;

@@ -102,6 +102,10 @@ void substitute(std::string& text, const std::string& name, const std::string& t
   }
 }
 
+// The master has the same limit for a whole mapping. Paths repeat the names of their objects, so a small document can
+// have gigabytes of them.
+constexpr size_t kMaxPathBytes = 2'000'000;
+
 [[noreturn]] void fail_mapping_conflict(std::string_view path) {
   throw Error(ErrorCode::kIllegalArgument,
               "can't merge a non object mapping [" + std::string(path) + "] with an object mapping");
@@ -123,6 +127,9 @@ void MissingFields::count(size_t fields) {
 v1::FieldMapping& MissingFields::place(std::string_view path, size_t depth) {
   auto [at, added] = places_.try_emplace(std::string(path), nullptr);
   if (!added) return *at->second;
+  path_bytes_ += path.size();
+  if (path_bytes_ > kMaxPathBytes)
+    reject_argument("Limit of total length of field names [" + std::to_string(kMaxPathBytes) + "] has been exceeded");
   size_t dot = path.rfind('.');
   auto* siblings = missing_.mutable_properties();
   if (dot != std::string_view::npos) {

@@ -3,6 +3,7 @@
 #include <optional>
 #include <string>
 
+#include "base/depth_guard.h"
 #include "base/error.h"
 
 namespace diagon {
@@ -15,6 +16,7 @@ struct JoinValue {
 };
 
 void read_member(std::string_view member, const element& value, const std::string& field, JoinValue& out) {
+  const DepthGuard guard("the document");
   if (value.is_array()) {
     const simdjson::dom::array items = value.get_array().value_unsafe();
     for (element item : items) read_member(member, item, field, out);

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "analysis/components.h"
+#include "base/depth_guard.h"
 #include "base/error.h"
 
 namespace diagon {
@@ -128,6 +129,7 @@ const Analyzer* Schema::shingled(const Analyzer* analyzer, uint32_t size) {
 }
 
 const FieldDef* Schema::add_field(const v1::FieldMapping& mapping, const std::string& name, const NestedDef* nested) {
+  const DepthGuard guard("the mapping");
   auto [at, added] = fields_.try_emplace(name);
   FieldDef& field = at->second;
   if (added) field.number = static_cast<uint32_t>(fields_.size() - 1);

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <string>
 
+#include "base/depth_guard.h"
 #include "base/error.h"
 #include "geo/shape.h"
 #include "values/geo_point.h"
@@ -202,6 +203,7 @@ void ShapeParser::parse_object(const Json& value, int depth, Geometry& shape) co
 }
 
 void ShapeParser::parse_coordinates(const Json& coordinates, Geometry& shape) const {
+  const DepthGuard guard("the shape");
   auto add_part = [&](const Json& part, Geometry::Type type) {
     shape.add_geometries()->set_type(type);
     parse_coordinates(part, *shape.mutable_geometries()->rbegin());

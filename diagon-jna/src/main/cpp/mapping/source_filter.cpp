@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "base/depth_guard.h"
 #include "mapping/schema.h"
 
 namespace diagon {
@@ -56,6 +57,7 @@ class Filter {
 
   // Returns whether anything is kept.
   bool add(const element& value, const std::string& path, bool included, std::string& out) const {
+    const DepthGuard guard("the document");
     if (value.is_object()) {
       object(value.get_object().value_unsafe(), path, included, out);
       return included || out != "{}";

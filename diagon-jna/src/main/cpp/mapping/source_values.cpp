@@ -2,12 +2,14 @@
 
 #include <algorithm>
 
+#include "base/depth_guard.h"
 #include "base/error.h"
 
 namespace diagon {
 namespace {
 
 void collect(simdjson::dom::element element, std::string_view path, std::vector<std::string>& out) {
+  const DepthGuard guard("the document");
   switch (element.type()) {
     case simdjson::dom::element_type::ARRAY:
       for (simdjson::dom::element child : simdjson::dom::array(element)) collect(child, path, out);

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "base/depth_guard.h"
 #include "base/error.h"
 #include "base/utf8.h"
 #include "geo/stored_shape.h"
@@ -93,6 +94,7 @@ GeoPoint parse_position(const simdjson::dom::object& members, bool heights) {
 }  // namespace
 
 GeoPoint ValueParser::point(const Json& value, bool heights) {
+  const DepthGuard guard("the document");
   if (value.is_string()) return parse_point(value.get_string().value_unsafe(), heights);
   if (is_position(value)) return parse_position(value.get_array().value_unsafe(), heights);
   if (value.is_object()) return parse_position(value.get_object().value_unsafe(), heights);
@@ -113,6 +115,7 @@ std::string ValueParser::preview(const Json& value) {
 }
 
 std::string ValueParser::geohashes(const Json& value, bool heights) {
+  const DepthGuard guard("the document");
   if (value.is_null()) return "";
   if (!value.is_array() || is_position(value)) {
     try {

@@ -3,6 +3,7 @@
 #include <array>
 #include <utility>
 
+#include "base/depth_guard.h"
 #include "query/clauses/clauses.h"
 #include "query/explain.h"
 #include "query/profiler.h"
@@ -53,6 +54,7 @@ WeightPtr Compiler::compile_filter(const v1::Query& query, Boosts boosts) {
 }
 
 WeightPtr Compiler::compile_kind(const v1::Query& query, float boost) {
+  const DepthGuard guard("the query");
   switch (query.kind_case()) {
     case v1::Query::kMatchAll: return match_all_weight(snapshot(), boost);
     case v1::Query::kMatchNone: return match_none_weight();

@@ -1,3 +1,4 @@
+#include "base/depth_guard.h"
 #include "query/explain.h"
 #include "values/number.h"
 
@@ -22,6 +23,7 @@ std::string terms_text(const v1::TermsQuery& terms) {
 }  // namespace
 
 std::string describe(const v1::Query& query) {
+  const DepthGuard guard("the query");
   switch (query.kind_case()) {
     case v1::Query::kMatchAll: return "*:*";
     case v1::Query::kTerm: return query.term().field() + ":" + text_of(query.term().value());

@@ -1,5 +1,7 @@
 #include "query/nested_objects.h"
 
+#include "base/depth_guard.h"
+
 #include <algorithm>
 
 namespace diagon {
@@ -9,6 +11,7 @@ using simdjson::dom::element;
 
 // Adds the objects at a path that may go through arrays, in the order of the document.
 void add_objects(const element& value, std::string_view path, std::vector<element>& out) {
+  const DepthGuard guard("the document");
   if (value.is_array()) {
     const simdjson::dom::array items = value.get_array().value_unsafe();
     for (element item : items) add_objects(item, path, out);

@@ -4,6 +4,7 @@
 #include <charconv>
 #include <unordered_map>
 
+#include "base/depth_guard.h"
 #include "base/error.h"
 #include "mapping/value_parser.h"
 #include "search/field_comparator.h"
@@ -144,6 +145,7 @@ void SourceFieldFetcher::add(std::string_view source, v1::FetchedDocument& out) 
 
 void SourceFieldFetcher::find_members(const Json& value, uint32_t depth, std::string& path,
                                       std::vector<std::vector<Found>>& out) const {
+  const DepthGuard guard("the document");
   if (value.is_array()) {
     const simdjson::dom::array items = value.get_array().value_unsafe();
     for (Json item : items) find_members(item, depth + 1, path, out);
@@ -167,6 +169,7 @@ void SourceFieldFetcher::find_members(const Json& value, uint32_t depth, std::st
 }
 
 void SourceFieldFetcher::find_values(const Field& field, const Json& value, uint32_t depth, std::vector<Found>& out) {
+  const DepthGuard guard("the document");
   if (value.is_array() && !(field.def.type == v1::GEO_POINT && ValueParser::is_position(value))) {
     const simdjson::dom::array items = value.get_array().value_unsafe();
     for (Json item : items) find_values(field, item, depth + 1, out);

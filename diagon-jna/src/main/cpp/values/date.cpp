@@ -11,6 +11,7 @@
 #include <map>
 #include <memory>
 
+#include "base/depth_guard.h"
 #include "base/error.h"
 
 namespace diagon {
@@ -230,6 +231,7 @@ bool scan_letter(Scanner& in, char letter, int width, Parts& p) {
 }
 
 bool scan_pattern(Scanner& in, std::string_view pattern, Parts& p) {
+  const DepthGuard guard("the date format");
   for (size_t i = 0; i < pattern.size();) {
     char c = pattern[i];
     if (c == '\'') {

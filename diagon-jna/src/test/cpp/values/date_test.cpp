@@ -26,6 +26,12 @@ int64_t math(const char* text, bool round_up = false, const ZoneRules& zone = Zo
   return parse_date_math(text, DateFormat("strict_date_optional_time||epoch_millis"), zone, kNow, round_up);
 }
 
+TEST(DateTest, DeeplyNestedOptionalSectionsAreRejected) {
+  auto nested = [](size_t depth) { return std::string(depth, '[') + "yyyy" + std::string(depth, ']'); };
+  EXPECT_THROW(read(nested(30'000).c_str(), "1970"), Error);
+  EXPECT_EQ(read(nested(100).c_str(), "1970"), 0);
+}
+
 TEST(DateTest, NamedFormatsAndPatternsParseDates) {
   EXPECT_EQ(read("strict_date_optional_time", "2020"), 1'577'836'800'000);
   EXPECT_EQ(read("strict_date_optional_time", "2020-02-29"), 1'582'934'400'000);

@@ -4,6 +4,7 @@
 
 #include <vector>
 
+#include "base/depth_guard.h"
 #include "base/error.h"
 #include "base/utf8.h"
 
@@ -14,7 +15,6 @@ using Id = RegexpNodes::Id;
 
 // The maximum nesting of parentheses and complements. Covers the default of index.max_regex_length and uses less than
 // half of a thread's stack.
-constexpr int kMaxNesting = 500;
 
 struct Flags {
   bool complement = false, interval = false, intersection = false, any_string = false, empty = false;
@@ -76,10 +76,9 @@ class Parser {
   }
 
   Id parse_union() {
-    if (++depth_ > kMaxNesting) fail("nested too deeply");
+    const DepthGuard guard("the regular expression");
     std::vector<Id> parts{parse_intersection()};
     while (take('|')) parts.push_back(parse_intersection());
-    --depth_;
     return parts.size() == 1 ? parts[0] : nodes_.alternation(std::move(parts));
   }
   Id parse_intersection() {
@@ -123,10 +122,8 @@ class Parser {
   }
   Id parse_complement() {
     if (flags_.complement && take('~')) {
-      if (++depth_ > kMaxNesting) fail("nested too deeply");
-      Id id = nodes_.complement(parse_complement());
-      --depth_;
-      return id;
+      const DepthGuard guard("the regular expression");
+      return nodes_.complement(parse_complement());
     }
     if (!take('[')) return parse_simple();
     bool negated = take('^');
@@ -260,7 +257,6 @@ class Parser {
   RegexpNodes& nodes_;
   std::u32string text_;
   size_t at_ = 0;
-  int depth_ = 0;
 };
 
 }  // namespace

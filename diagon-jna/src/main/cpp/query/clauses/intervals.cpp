@@ -1,5 +1,6 @@
 #include <algorithm>
 
+#include "base/depth_guard.h"
 #include "base/utf8.h"
 #include "query/automata/fuzzy_terms_enum.h"
 #include "query/automata/regexp.h"
@@ -46,6 +47,7 @@ class RuleCompiler {
  private:
   PositionClause compile_kind(const v1::IntervalsRule& rule, const FieldDef& field, const FieldDef& analyzed,
                               const FieldDef* searched) {
+    const DepthGuard guard("the rule");
     auto inner = [&](const auto& rules, std::vector<uint32_t>& sources) {
       std::vector<PositionClause> clauses;
       for (const auto& one : rules) {

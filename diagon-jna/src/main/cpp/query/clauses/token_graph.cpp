@@ -2,6 +2,8 @@
 
 #include "query/clauses/clauses.h"
 
+#include "base/depth_guard.h"
+
 namespace diagon {
 namespace {
 
@@ -14,6 +16,7 @@ struct WordEdge {
 
 // Adds the words of each path between two positions to `out`.
 void add_paths(const std::vector<WordEdge>& edges, uint32_t from, uint32_t end, Words& words, std::vector<Words>& out) {
+  const DepthGuard guard("the graph of tokens");
   if (from == end) {
     if (out.size() == kMaxClauses)
       throw Error(ErrorCode::kTooManyClauses, "maxClauseCount is set to " + std::to_string(kMaxClauses));

@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <cstring>
 
+#include "base/depth_guard.h"
 #include "mapping/value_range.h"
 #include "query/clauses/clauses.h"
 #include "segment/segment.h"
@@ -79,6 +80,7 @@ class TermExtractor {
   explicit TermExtractor(Compiler& compiler) : compiler_(compiler) {}
 
   NeededTerms of(const v1::Query& query) {
+    const DepthGuard guard("the query");
     switch (query.kind_case()) {
       case v1::Query::kMatchNone: return impossible();
       case v1::Query::kTerm:

@@ -6,6 +6,7 @@
 #include <algorithm>
 #include <array>
 
+#include "base/depth_guard.h"
 #include "base/error.h"
 #include "mapping/schema.h"
 #include "mapping/source_filter.h"
@@ -40,6 +41,7 @@ class FieldRules::SourceWriter {
   SourceWriter(const FieldRules& rules, std::string& out) : rules_(rules), out_(out) {}
 
   bool write(simdjson::dom::element value, const std::string& path) {
+    const DepthGuard guard("the document");
     const bool visible = rules_.is_in_source(path);
     if (value.is_object())
       return write_object(value.get_object().value_unsafe(), path + ".") || visible || rules_.mapped_.contains(path);

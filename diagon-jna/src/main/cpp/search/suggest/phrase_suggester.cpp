@@ -6,6 +6,7 @@
 #include <set>
 
 #include "analysis/analyzer.h"
+#include "base/depth_guard.h"
 #include "base/error.h"
 #include "base/utf8.h"
 #include "mapping/schema.h"
@@ -64,6 +65,7 @@ class PhraseSearch {
 
  private:
   void extend(size_t at, uint32_t errors, double score) {
+    const DepthGuard guard("the phrase");
     if (++steps_ % 64 == 0 && context_.deadline->expired()) in_time_ = false;
     if (!in_time_) return;
     if (at == text_.size()) {
