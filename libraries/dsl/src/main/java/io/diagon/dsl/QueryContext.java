@@ -4,6 +4,7 @@ import io.diagon.cluster.ClusterState;
 import io.diagon.dsl.json.Json;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
+import io.diagon.memory.MemoryAccount;
 import io.diagon.protocol.script.Script;
 import io.diagon.script.Scripts;
 
@@ -19,19 +20,28 @@ public final class QueryContext {
     private final InnerHitsDefinitions innerHits = new InnerHitsDefinitions();
     private final ClusterState state;
     private final VectorContext vectors;
+    private final MemoryAccount memory;
     private int depth;
 
-    public QueryContext(FieldCatalog fields, long nowMillis) {
-        this(fields, nowMillis, false);
+    public QueryContext(FieldCatalog fields, long nowMillis, MemoryAccount memory) {
+        this(fields, nowMillis, false, memory);
     }
 
     /** @param lenientQueryStrings whether query strings ignore values that do not fit the type of a field, unless they say otherwise */
-    public QueryContext(FieldCatalog fields, long nowMillis, boolean lenientQueryStrings) {
-        this(fields, nowMillis, lenientQueryStrings, ClusterState.UNKNOWN, VectorContext.NONE, document -> {
-            throw new SearchException(
-                    ErrorCode.ILLEGAL_ARGUMENT,
-                    "the query can not refer to a document here [" + document.index() + "/" + document.id() + "]");
-        });
+    public QueryContext(FieldCatalog fields, long nowMillis, boolean lenientQueryStrings, MemoryAccount memory) {
+        this(
+                fields,
+                nowMillis,
+                lenientQueryStrings,
+                ClusterState.UNKNOWN,
+                VectorContext.NONE,
+                document -> {
+                    throw new SearchException(
+                            ErrorCode.ILLEGAL_ARGUMENT,
+                            "the query can not refer to a document here [" + document.index() + "/" + document.id()
+                                    + "]");
+                },
+                memory);
     }
 
     /** @param state has the stored scripts; unknown if the query is stored itself, and its scripts are looked up when it runs */
@@ -41,13 +51,20 @@ public final class QueryContext {
             boolean lenientQueryStrings,
             ClusterState state,
             VectorContext vectors,
-            IndexedDocuments documents) {
+            IndexedDocuments documents,
+            MemoryAccount memory) {
+        this.memory = memory;
         this.vectors = vectors;
         this.state = state;
         this.fields = fields;
         this.nowMillis = nowMillis;
         this.lenientQueryStrings = lenientQueryStrings;
         this.documents = documents;
+    }
+
+    /** Pays for the JSON that a query expands to, or reads from documents. */
+    public MemoryAccount memory() {
+        return memory;
     }
 
     public ClusterState state() {

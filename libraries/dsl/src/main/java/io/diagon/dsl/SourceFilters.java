@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import io.diagon.dsl.json.DocumentJson;
 import io.diagon.dsl.json.Json;
 import io.diagon.error.ErrorCode;
+import io.diagon.memory.MemoryAccount;
 import io.diagon.protocol.common.SourceFilter;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JsonGenerator;
@@ -45,11 +46,11 @@ public final class SourceFilters {
     }
 
     /** Parses the value that the parser has reached, and moves to its end. */
-    public static @Nullable SourceFilter parse(JsonParser parser) {
+    public static @Nullable SourceFilter parse(JsonParser parser, MemoryAccount memory) {
         ByteString.Output value = ByteString.newOutput();
         try (JsonGenerator json = DocumentJson.FACTORY.createGenerator(ObjectWriteContext.empty(), value)) {
             json.copyCurrentStructure(parser);
         }
-        return parse(Json.parse(value.toByteString().toByteArray()));
+        return parse(Json.parse(value.toByteString(), memory));
     }
 }

@@ -10,6 +10,7 @@ import io.diagon.ingest.pipeline.PipelineParser;
 import io.diagon.ingest.pipeline.ProcessorFailure;
 import io.diagon.ingest.processors.Processors;
 import io.diagon.ingest.processors.TextEmbedder;
+import io.diagon.memory.MemoryAccount;
 import io.diagon.protocol.cluster.StoredCode;
 import io.diagon.script.ScriptThreads;
 import io.diagon.script.Scripts;
@@ -108,7 +109,11 @@ public final class IngestPipelines implements AutoCloseable {
         }
         OperationStats stats = old == null ? new OperationStats() : old.pipeline.stats();
         return new Parsed(
-                definition, parser.parse(definition.getId(), JsonMaps.readObject(definition.getDefinition()), stats));
+                definition,
+                parser.parse(
+                        definition.getId(),
+                        JsonMaps.readObject(definition.getDefinition(), MemoryAccount.ofDefinition()),
+                        stats));
     }
 
     /** @throws SearchException ILLEGAL_ARGUMENT if there is no such pipeline */
@@ -142,7 +147,8 @@ public final class IngestPipelines implements AutoCloseable {
 
     /** @throws SearchException if the pipeline can not be stored */
     public void check(StoredCode pipeline) {
-        int processors = call(() -> parse(pipeline.getId(), JsonMaps.readObject(pipeline.getDefinition())))
+        int processors = call(() -> parse(
+                        pipeline.getId(), JsonMaps.readObject(pipeline.getDefinition(), MemoryAccount.ofDefinition())))
                 .size();
         int most = ClusterSettings.MAX_INGEST_PROCESSORS.in(state.get().settings());
         if (processors > most) {

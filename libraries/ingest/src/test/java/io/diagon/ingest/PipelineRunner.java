@@ -10,6 +10,7 @@ import io.diagon.protocol.cluster.ClusterStateMessage;
 import io.diagon.protocol.cluster.StoredCode;
 import io.diagon.script.Scripts;
 import io.diagon.script.runtime.JsonMaps;
+import io.diagon.script.sandbox.Sandbox;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -24,7 +25,7 @@ final class PipelineRunner {
     }
 
     static Map<String, @Nullable Object> map(String json) {
-        return JsonMaps.readObject(ByteString.copyFromUtf8(json.replace('\'', '"')));
+        return JsonMaps.readObject(ByteString.copyFromUtf8(json.replace('\'', '"')), Sandbox.account());
     }
 
     PipelineRunner store(String id, String definition) {

@@ -36,21 +36,13 @@ public final class Wildcards {
 
     /** Whether a text exists that matches both patterns. */
     public static boolean overlap(String one, String other) {
-        // [i][j]: whether the rest of one from i on and the rest of other from j on overlap
-        boolean[][] overlaps = new boolean[one.length() + 2][other.length() + 2];
-        overlaps[one.length()][other.length()] = true;
-        for (int i = one.length(); i >= 0; i--) {
-            for (int j = other.length(); j >= 0; j--) {
-                char a = i < one.length() ? one.charAt(i) : 0;
-                char b = j < other.length() ? other.charAt(j) : 0;
-                if (a == '*' || b == '*') {
-                    overlaps[i][j] =
-                            (i < one.length() && overlaps[i + 1][j]) || (j < other.length() && overlaps[i][j + 1]);
-                } else if (a != 0 && a == b) {
-                    overlaps[i][j] = overlaps[i + 1][j + 1];
-                }
-            }
+        if (!isPattern(one) || !isPattern(other)) {
+            return isPattern(one) ? matches(one, other) : matches(other, one);
         }
-        return overlaps[0][0];
+        // A star of each takes up the middle of the other, so only their beginnings and their ends can differ.
+        int head = Math.min(one.indexOf('*'), other.indexOf('*'));
+        int tail = Math.min(one.length() - one.lastIndexOf('*'), other.length() - other.lastIndexOf('*')) - 1;
+        return one.regionMatches(0, other, 0, head)
+                && one.regionMatches(one.length() - tail, other, other.length() - tail, tail);
     }
 }

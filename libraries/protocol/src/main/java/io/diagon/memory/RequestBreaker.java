@@ -3,19 +3,18 @@ package io.diagon.memory;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import java.util.Locale;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.LongSupplier;
 
 /**
- * The request circuit breaker of OpenSearch: it counts the heap of all requests and rejects a reservation that would exceed the limit.
+ * The request circuit breaker of OpenSearch: it counts the heap of all requests and rejects a reservation that would exceed the limit, or the {@link FairShare} of its user.
  * Thread-safe.
  */
 public final class RequestBreaker {
     private static final String[] UNITS = {"b", "kb", "mb", "gb", "tb"};
 
     private final LongSupplier limit;
-    private final AtomicLong used = new AtomicLong();
+    private final FairShare share = new FairShare();
     private final LongAdder tripped = new LongAdder();
 
     /** @param limit the current limit in bytes; read at every reservation */
@@ -23,35 +22,36 @@ public final class RequestBreaker {
         this.limit = limit;
     }
 
-    /** A breaker that never trips. */
-    public static RequestBreaker unlimited() {
-        return new RequestBreaker(() -> Long.MAX_VALUE);
+    /** Starts counting the memory of work that belongs to no user. */
+    public RequestMemory open() {
+        return open(FairShare.NO_USER);
     }
 
     /** Starts counting the memory of a request. */
-    public RequestMemory open() {
-        return new RequestMemory(this);
+    public RequestMemory open(String user) {
+        return new RequestMemory(this, user);
     }
 
-    void add(long bytes, String label) {
-        long wanted = used.addAndGet(bytes);
+    void add(String user, long bytes, String label) {
         long most = limit.getAsLong();
-        if (wanted > most) {
-            used.addAndGet(-bytes);
+        if (!share.tryAcquire(user, bytes, most)) {
             tripped.increment();
+            long wanted = share.used() + bytes;
             throw new SearchException(
                     ErrorCode.CIRCUIT_BREAKING,
                     "[request] Data too large, data for [" + label + "] would be [" + wanted + "/" + size(wanted)
-                            + "], which is larger than the limit of [" + most + "/" + size(most) + "]");
+                            + "], which is larger than "
+                            + (wanted > most || user.isEmpty() ? "" : "one user's share of ") + "the limit of [" + most
+                            + "/" + size(most) + "]");
         }
     }
 
-    void release(long bytes) {
-        used.addAndGet(-bytes);
+    void release(String user, long bytes) {
+        share.release(user, bytes);
     }
 
     public long usedBytes() {
-        return used.get();
+        return share.used();
     }
 
     public long limitBytes() {

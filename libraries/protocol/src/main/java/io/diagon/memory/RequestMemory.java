@@ -4,22 +4,31 @@ import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 
 /** The heap that one request has reserved in the breaker. {@link #close} releases it. Thread-safe. */
-public final class RequestMemory implements AutoCloseable {
+public final class RequestMemory implements MemoryAccount, AutoCloseable {
     private final RequestBreaker breaker;
     private final List<RequestMemory> parts = new ArrayList<>();
     private final List<Runnable> onClose = new ArrayList<>();
+    private final String user;
+    private final CompletableFuture<Boolean> abandoned = new CompletableFuture<>();
     private long held;
     private boolean closed;
 
-    RequestMemory(RequestBreaker breaker) {
+    RequestMemory(RequestBreaker breaker, String user) {
         this.breaker = breaker;
+        this.user = user;
+    }
+
+    /** The user whose share the request uses; see {@link FairShare#NO_USER}. */
+    public String user() {
+        return user;
     }
 
     /** Memory of a part of the request that can be released earlier. It is released with the request at the latest. */
     public synchronized RequestMemory part() {
-        RequestMemory part = breaker.open();
+        RequestMemory part = breaker.open(user);
         parts.add(part);
         if (closed) {
             part.close();
@@ -27,16 +36,12 @@ public final class RequestMemory implements AutoCloseable {
         return part;
     }
 
-    /**
-     * Reserves memory. Fails with CIRCUIT_BREAKING if all requests together would exceed the limit.
-     *
-     * @param label describes the bytes in the error message
-     */
+    @Override
     public synchronized void add(long bytes, String label) {
         if (closed) {
             throw new SearchException(ErrorCode.TASK_CANCELLED, "request was answered already");
         }
-        breaker.add(bytes, label);
+        breaker.add(user, bytes, label);
         held += bytes;
     }
 
@@ -47,6 +52,16 @@ public final class RequestMemory implements AutoCloseable {
         } else {
             onClose.add(action);
         }
+    }
+
+    /** The client has gone. The memory stays reserved until the work has ended. */
+    public void abandon() {
+        abandoned.complete(true);
+    }
+
+    /** Runs the action when the client has gone before the answer. */
+    public void onAbandon(Runnable action) {
+        var _ = abandoned.thenRun(action);
     }
 
     /** How much is reserved now. */
@@ -69,7 +84,7 @@ public final class RequestMemory implements AutoCloseable {
     public synchronized void close() {
         if (!closed) {
             closed = true;
-            breaker.release(held);
+            breaker.release(user, held);
             parts.forEach(RequestMemory::close);
             onClose.forEach(Runnable::run);
         }

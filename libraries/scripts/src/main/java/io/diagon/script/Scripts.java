@@ -78,7 +78,7 @@ public final class Scripts {
             return script;
         }
         Map<String, @Nullable Object> definition =
-                JsonMaps.readObject(stored(state, script).getDefinition());
+                JsonMaps.readObject(stored(state, script).getDefinition(), Sandbox.account());
         return script.toBuilder()
                 .setLang(String.valueOf(definition.get("lang")))
                 .setSource(String.valueOf(definition.get("source")))
@@ -87,7 +87,9 @@ public final class Scripts {
 
     /** Returns a new map each time, because scripts may change it. */
     public static Map<String, @Nullable Object> params(Script script) {
-        return script.getParams().isEmpty() ? new HashMap<>() : JsonMaps.readObject(script.getParams());
+        return script.getParams().isEmpty()
+                ? new HashMap<>()
+                : JsonMaps.readObject(script.getParams(), Sandbox.account());
     }
 
     public CompiledScript compile(Script script) {

@@ -39,7 +39,7 @@ public final class UpdateScript {
 
     public Result run(Script script, Map<String, @Nullable Object> ctx, ByteString source) {
         Sandbox.checkDeadline();
-        ctx.put("_source", JsonMaps.readObject(source));
+        ctx.put("_source", JsonMaps.readObject(source, Sandbox.account()));
         Map<String, @Nullable Object> changed = scripts.change(script, ctx);
         if (!(changed.remove("_source") instanceof Map<?, ?> fields)) {
             throw new SearchException(ErrorCode.ILLEGAL_ARGUMENT, "[ctx._source] must be an object");

@@ -4,6 +4,7 @@ import io.diagon.dsl.FieldCatalog;
 import io.diagon.dsl.QueryContext;
 import io.diagon.dsl.ScriptParser;
 import io.diagon.dsl.json.Json;
+import io.diagon.memory.MemoryAccount;
 import io.diagon.protocol.aggregation.Aggregation;
 import io.diagon.protocol.common.ValueFormat;
 import io.diagon.protocol.mapping.FieldType;
@@ -48,7 +49,8 @@ final class ScriptAggregations {
             Script script = context.script(body.required(key), kind);
             Map<String, @Nullable Object> params = Scripts.params(script);
             if (shared != null) {
-                JsonMaps.readObject(ScriptParser.params("params", shared)).forEach(params::putIfAbsent);
+                JsonMaps.readObject(ScriptParser.params("params", shared), MemoryAccount.ofDefinition())
+                        .forEach(params::putIfAbsent);
             }
             return script.toBuilder().setParams(JsonMaps.write(params));
         };

@@ -3,8 +3,7 @@ package io.diagon.dsl.json;
 import com.google.protobuf.ByteString;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
-import io.diagon.memory.RequestBreaker;
-import io.diagon.memory.RequestMemory;
+import io.diagon.memory.MemoryAccount;
 import io.diagon.protocol.common.Value;
 import java.math.BigInteger;
 import java.util.ArrayList;
@@ -55,13 +54,8 @@ public record Json(Kind kind, Map<String, Json> members, List<Json> elements, St
     private static final String LONG_RANGE = "long (" + Long.MIN_VALUE + " - " + Long.MAX_VALUE + ")";
     private static final BigInteger UNSIGNED_LIMIT = BigInteger.ONE.shiftLeft(64);
 
-    /** Parses a small or trusted body without accounting for its memory. */
-    public static Json parse(byte[] body) {
-        return parse(ByteString.copyFrom(body), RequestBreaker.unlimited().open());
-    }
-
-    /** Throws CIRCUIT_BREAKING if the tree takes too much memory. Its size stays accounted for until {@code memory} is closed. */
-    public static Json parse(ByteString body, RequestMemory memory) {
+    /** Throws CIRCUIT_BREAKING if the tree takes more memory than the account allows. */
+    public static Json parse(ByteString body, MemoryAccount memory) {
         return new JsonReader(memory).read(body);
     }
 

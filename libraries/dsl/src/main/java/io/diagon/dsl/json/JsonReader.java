@@ -3,7 +3,7 @@ package io.diagon.dsl.json;
 import com.google.protobuf.ByteString;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
-import io.diagon.memory.RequestMemory;
+import io.diagon.memory.MemoryAccount;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -32,22 +32,14 @@ final class JsonReader {
     private static final int VALUE_BYTES = 96;
 
     private static final int MEMBER_BYTES = 112;
-    /** Memory is accounted for in steps of this size. Most bodies are smaller, so they never touch the circuit breaker. */
-    private static final int STEP_BYTES = 256 << 10;
+    private final MemoryAccount memory;
 
-    private final RequestMemory memory;
-    private int unaccounted;
-
-    JsonReader(RequestMemory memory) {
-        this.memory = memory;
+    JsonReader(MemoryAccount memory) {
+        this.memory = memory.inSteps();
     }
 
     private void account(int bytes) {
-        unaccounted += bytes;
-        if (unaccounted >= STEP_BYTES) {
-            memory.add(unaccounted, "<request_body>");
-            unaccounted = 0;
-        }
+        memory.add(bytes, "<request_body>");
     }
 
     Json read(ByteString body) {

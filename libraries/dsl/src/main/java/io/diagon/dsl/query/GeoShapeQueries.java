@@ -107,7 +107,7 @@ final class GeoShapeQueries {
         if (source == null) {
             throw indexed.error(ErrorCode.ILLEGAL_ARGUMENT, "Shape with ID [" + id + "] not found");
         }
-        Json value = Json.parse(source.toByteArray());
+        Json value = Json.parse(source, context.memory());
         for (String name : path.split("\\.", -1)) {
             value = value.members().get(name);
             if (value == null) {

@@ -1,5 +1,6 @@
 package io.diagon.dsl.query;
 
+import com.google.protobuf.ByteString;
 import io.diagon.dsl.QueryContext;
 import io.diagon.dsl.QueryParameters;
 import io.diagon.dsl.json.ClosestName;
@@ -144,7 +145,7 @@ public final class QueryParser {
         } catch (IllegalArgumentException malformed) {
             throw encoded.error(ErrorCode.PARSING, "[wrapper] query is not Base64");
         }
-        return parseNested(Json.parse(json), context);
+        return parseNested(Json.parse(ByteString.copyFrom(json), context.memory()), context);
     }
 
     private static Query matchAll(Json body, QueryContext context) {

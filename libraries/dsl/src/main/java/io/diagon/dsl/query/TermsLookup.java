@@ -46,7 +46,7 @@ final class TermsLookup {
                         text(members, "index"), text(members, "id"), text(members, "routing"), "", null));
         return source == null || source.isEmpty()
                 ? List.of()
-                : Json.parse(source.toByteArray()).valuesAt(text(members, "path"));
+                : Json.parse(source, context.memory()).valuesAt(text(members, "path"));
     }
 
     private static String text(Map<String, Json> members, String name) {

@@ -4,7 +4,6 @@ import io.diagon.dsl.json.Json;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.protocol.query.Geometry;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -14,18 +13,31 @@ import org.jspecify.annotations.Nullable;
 final class Wkt {
     private static final Pattern TOKEN = Pattern.compile("\\s*([(),]|[^\\s(),]+)");
 
+    /** About 300,000 points. A shape takes ten times the memory of its text. */
+    private static final int MAX_TOKENS = 1_000_000;
+
     private final Json source;
     private final boolean coerce;
-    private final List<String> tokens = new ArrayList<>();
-    private int position;
+    private final Matcher tokens;
+    /** The next token; null: the text has ended. */
+    private @Nullable String ahead;
+
+    private int count;
 
     private Wkt(Json source, boolean coerce) {
         this.source = source;
         this.coerce = coerce;
-        Matcher matcher = TOKEN.matcher(source.text());
-        while (matcher.lookingAt()) {
-            tokens.add(matcher.group(1));
-            matcher.region(matcher.end(), matcher.regionEnd());
+        this.tokens = TOKEN.matcher(source.text());
+        advance();
+    }
+
+    private void advance() {
+        if (++count > MAX_TOKENS) {
+            throw source.error(ErrorCode.ILLEGAL_ARGUMENT, "the WKT string has more than [" + MAX_TOKENS + "] tokens");
+        }
+        ahead = tokens.lookingAt() ? tokens.group(1) : null;
+        if (ahead != null) {
+            tokens.region(tokens.end(), tokens.regionEnd());
         }
     }
 
@@ -33,7 +45,7 @@ final class Wkt {
     static @Nullable Geometry parse(Json text, boolean coerce) {
         Wkt wkt = new Wkt(text, coerce);
         Geometry shape = wkt.tagged(0);
-        if (wkt.position < wkt.tokens.size()) {
+        if (wkt.ahead != null) {
             throw wkt.parsing("expected end of WKT string but found additional text: " + wkt.next("word"));
         }
         return shape;
@@ -137,7 +149,7 @@ final class Wkt {
     }
 
     private boolean isAtNumber() {
-        return position < tokens.size() && !"(),".contains(tokens.get(position));
+        return ahead != null && !"(),".contains(ahead);
     }
 
     private boolean hasNext() {
@@ -156,10 +168,12 @@ final class Wkt {
     }
 
     private String next(String wanted) {
-        if (position == tokens.size()) {
+        String token = ahead;
+        if (token == null) {
             throw parsing("expected " + wanted + " but found: END-OF-STREAM");
         }
-        return tokens.get(position++);
+        advance();
+        return token;
     }
 
     private SearchException parsing(String reason) {

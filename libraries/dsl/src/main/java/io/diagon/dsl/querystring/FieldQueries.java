@@ -5,6 +5,7 @@ import io.diagon.dsl.Queries;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.index.Wildcards;
+import io.diagon.memory.MemoryAccount;
 import io.diagon.protocol.common.Value;
 import io.diagon.protocol.mapping.FieldType;
 import io.diagon.protocol.query.DisMaxQuery;
@@ -30,11 +31,15 @@ import org.jspecify.annotations.Nullable;
 final class FieldQueries {
     /** Patterns that expand to more fields are rejected. */
     private static final int MAX_FIELDS = Queries.MAX_CLAUSES;
+    /** The heap of a query without its texts. */
+    private static final int QUERY_BYTES = 256;
 
     private final QueryStringOptions options;
     private final FieldCatalog catalog;
+    private final MemoryAccount memory;
 
-    FieldQueries(QueryStringOptions options, FieldCatalog catalog) {
+    FieldQueries(QueryStringOptions options, FieldCatalog catalog, MemoryAccount memory) {
+        this.memory = memory.inSteps();
         this.options = options;
         this.catalog = catalog;
     }
@@ -132,7 +137,7 @@ final class FieldQueries {
         if (tieBreaker != null) {
             multi.setTieBreaker(tieBreaker);
         }
-        return Query.newBuilder().setMultiMatch(multi).build();
+        return charged(Query.newBuilder().setMultiMatch(multi).build());
     }
 
     Query wildcard(@Nullable String field, String pattern) {
@@ -232,10 +237,16 @@ final class FieldQueries {
                 : List.of(FieldAndBoost.newBuilder().setField(field).build());
     }
 
-    private static Query withBoost(FieldAndBoost field, Query.Builder query) {
+    private Query withBoost(FieldAndBoost field, Query.Builder query) {
         if (field.hasBoost()) {
             query.setBoost(field.getBoost());
         }
-        return query.build();
+        return charged(query.build());
+    }
+
+    /** Each clause is repeated for each field, so the queries can be thousands of times as large as the text. */
+    private Query charged(Query query) {
+        memory.add(QUERY_BYTES + 2L * query.getSerializedSize(), "<query_string>");
+        return query;
     }
 }

@@ -84,7 +84,8 @@ public final class QueryStringQueries {
         if (options.escapes()) {
             query = query.replaceAll("[-+!():^\\[\\]\"{}~*?|&/\\\\]", "\\\\$0");
         }
-        return new LuceneQueryParser(query, options, new FieldQueries(options, context.fields())).parse();
+        return new LuceneQueryParser(query, options, new FieldQueries(options, context.fields(), context.memory()))
+                .parse();
     }
 
     public static Query simpleQueryString(Json body, QueryContext context) {
@@ -109,7 +110,7 @@ public final class QueryStringQueries {
             throw body.error(ErrorCode.PARSING, "[simple_query_string] query text missing");
         }
         Query.Builder query = new SimpleQueryParser(
-                        text.asText(), options, new FieldQueries(options, context.fields()), features)
+                        text.asText(), options, new FieldQueries(options, context.fields(), context.memory()), features)
                 .parse().toBuilder();
         Json minimum = body.members().get("minimum_should_match");
         if (minimum != null && query.hasBool()) {

@@ -2,6 +2,7 @@ package io.diagon.dsl.reduce;
 
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
+import io.diagon.memory.MemoryAccount;
 import io.diagon.protocol.aggregation.Aggregation;
 import io.diagon.protocol.aggregation.PartialAggregation;
 import io.diagon.protocol.aggregation.PercentilesAggregation;
@@ -19,7 +20,11 @@ import org.jspecify.annotations.Nullable;
  * partial result it returns the result of an empty index.
  */
 public final class AggregationReducer {
+    /** The heap of a result for which no shard has sent anything. All others are about as large as their parts, which are paid for. */
+    private static final int EMPTY_RESULT_BYTES = 160;
+
     private final int maxBuckets;
+    private final MemoryAccount memory;
     private final IdentityHashMap<Aggregation, RangePartial> ranges = new IdentityHashMap<>();
     /** The formats of aggregations, for empty buckets that no shard has returned. */
     private final IdentityHashMap<Aggregation, ValueFormat> formats = new IdentityHashMap<>();
@@ -27,7 +32,8 @@ public final class AggregationReducer {
     private long buckets;
 
     /** @param maxBuckets how many buckets may be merged, with those that {@code min_doc_count} removes then ({@code search.max_buckets}) */
-    public AggregationReducer(int maxBuckets) {
+    public AggregationReducer(int maxBuckets, MemoryAccount memory) {
+        this.memory = memory.inSteps();
         this.maxBuckets = maxBuckets;
     }
 
@@ -53,6 +59,9 @@ public final class AggregationReducer {
     PartialAggregation merge(Aggregation aggregation, List<PartialAggregation> partials) {
         if (partials.size() == 1 && isMetric(aggregation)) {
             return partials.getFirst();
+        }
+        if (partials.isEmpty()) {
+            addResults(1);
         }
         PartialAggregation.Builder merged = PartialAggregation.newBuilder();
         partials.stream()
@@ -161,6 +170,11 @@ public final class AggregationReducer {
             ranges.putIfAbsent(aggregation, shards.getFirst());
         }
         return ranges.get(aggregation);
+    }
+
+    /** Pays for results that no shard has sent. Throws CIRCUIT_BREAKING. */
+    public void addResults(long count) {
+        memory.add(count * EMPTY_RESULT_BYTES, "<reduce_aggs>");
     }
 
     /** Throws TOO_MANY_BUCKETS if the response would have more than the maximum. */

@@ -2,6 +2,7 @@ package io.diagon.dsl.reduce;
 
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
+import io.diagon.memory.MemoryAccount;
 import io.diagon.protocol.aggregation.Aggregation;
 import io.diagon.protocol.aggregation.PartialAggregation;
 import io.diagon.protocol.aggregation.StatsPartial;
@@ -58,7 +59,8 @@ public final class MetricValues {
                 Percentiles.results(aggregation, partial).applyAsDouble(number(property));
             case SCRIPTED_METRIC -> {
                 if (property.equals("value")
-                        && JsonMaps.read(partial.getScriptedMetric().getValue()) instanceof Number number) {
+                        && JsonMaps.read(partial.getScriptedMetric().getValue(), MemoryAccount.ofDefinition())
+                                instanceof Number number) {
                     yield number.doubleValue();
                 }
                 throw unknown(property);

@@ -1,5 +1,6 @@
 package io.diagon.dsl.reduce;
 
+import io.diagon.memory.MemoryAccount;
 import io.diagon.protocol.aggregation.Aggregation;
 import io.diagon.protocol.aggregation.PartialAggregation;
 import io.diagon.protocol.aggregation.TermsAggregation;
@@ -32,8 +33,8 @@ public final class PartialReduce {
     }
 
     /** @param shards for each shard, its partial results in the order of the request */
-    public List<PartialAggregation> merge(List<List<PartialAggregation>> shards) {
-        return new AggregationReducer(Integer.MAX_VALUE).mergeSubAggregations(aggregations, shards);
+    public List<PartialAggregation> merge(List<List<PartialAggregation>> shards, MemoryAccount memory) {
+        return new AggregationReducer(Integer.MAX_VALUE, memory).mergeSubAggregations(aggregations, shards);
     }
 
     /** Lets the aggregation keep the buckets that have too few documents so far, and add no empty ones. */

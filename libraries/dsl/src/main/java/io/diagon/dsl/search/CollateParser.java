@@ -1,5 +1,6 @@
 package io.diagon.dsl.search;
 
+import com.google.protobuf.ByteString;
 import io.diagon.cluster.ClusterState;
 import io.diagon.dsl.QueryContext;
 import io.diagon.dsl.ScriptParser;
@@ -7,11 +8,11 @@ import io.diagon.dsl.json.Json;
 import io.diagon.dsl.query.QueryParser;
 import io.diagon.dsl.template.Template;
 import io.diagon.error.ErrorCode;
+import io.diagon.memory.MemoryAccount;
 import io.diagon.protocol.query.Query;
 import io.diagon.protocol.search.Collate;
 import io.diagon.protocol.search.PhraseSuggester;
 import io.diagon.script.runtime.JsonMaps;
-import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -40,8 +41,9 @@ public final class CollateParser {
         Json query = body.members().get("query");
         if (query != null) {
             Json params = body.members().get("params");
-            Map<String, @Nullable Object> model =
-                    params == null ? new HashMap<>() : JsonMaps.readObject(params.toBytes());
+            Map<String, @Nullable Object> model = params == null
+                    ? new HashMap<>()
+                    : JsonMaps.readObject(params.toBytes(), MemoryAccount.ofDefinition());
             model.put("suggestion", SUGGESTION);
             String rendered = Template.of(ScriptParser.template(query), state).render(model::get);
             suggester.setCollate(collate.addAllQuery(List.of(rendered.split(SUGGESTION, -1))));
@@ -59,7 +61,9 @@ public final class CollateParser {
     public static Query queryFor(String phrase, Collate collate, QueryContext context) {
         StringBuilder escaped = new StringBuilder();
         JsonStringEncoder.getInstance().quoteAsString(phrase, escaped);
+        long length = collate.getSerializedSize() + (long) escaped.length() * collate.getQueryCount();
+        context.memory().add(3 * length, "<collate>"); // the text, its bytes, and the query
         String query = String.join(escaped, collate.getQueryList());
-        return QueryParser.parseNested(Json.parse(query.getBytes(StandardCharsets.UTF_8)), context);
+        return QueryParser.parseNested(Json.parse(ByteString.copyFromUtf8(query), context.memory()), context);
     }
 }

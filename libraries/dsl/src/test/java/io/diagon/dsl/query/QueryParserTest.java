@@ -3,11 +3,13 @@ package io.diagon.dsl.query;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.google.protobuf.ByteString;
 import io.diagon.dsl.FieldCatalog;
 import io.diagon.dsl.QueryContext;
 import io.diagon.dsl.json.Json;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
+import io.diagon.memory.MemoryAccount;
 import io.diagon.protocol.mapping.FieldMapping;
 import io.diagon.protocol.mapping.FieldType;
 import io.diagon.protocol.mapping.IndexMapping;
@@ -188,8 +190,13 @@ class QueryParserTest {
                 .addProperties(field("title", FieldType.TEXT))
                 .addProperties(field("tag", FieldType.KEYWORD))
                 .build();
-        QueryContext context = new QueryContext(new FieldCatalog(() -> List.of(mapping)), 0);
-        return QueryParser.parseNested(Json.parse(json.replace('\'', '"').getBytes(StandardCharsets.UTF_8)), context);
+        QueryContext context =
+                new QueryContext(new FieldCatalog(() -> List.of(mapping)), 0, MemoryAccount.ofDefinition());
+        return QueryParser.parseNested(
+                Json.parse(
+                        ByteString.copyFrom(json.replace('\'', '"').getBytes(StandardCharsets.UTF_8)),
+                        MemoryAccount.ofDefinition()),
+                context);
     }
 
     private static void assertRejected(String json, ErrorCode code, String reason) {

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.within;
 
 import com.google.protobuf.ByteString;
 import io.diagon.error.SearchException;
+import io.diagon.memory.MemoryAccount;
 import io.diagon.protocol.aggregation.Aggregation;
 import io.diagon.protocol.aggregation.BucketOrder;
 import io.diagon.protocol.aggregation.CardinalityPartial;
@@ -49,8 +50,9 @@ class AggregationReducerTest {
             StatsPartial one = stats(values).getStats();
             Collections.shuffle(shards, random);
 
-            StatsPartial merged =
-                    new AggregationReducer(10).merge(stats, shards).getStats();
+            StatsPartial merged = new AggregationReducer(10, MemoryAccount.ofDefinition())
+                    .merge(stats, shards)
+                    .getStats();
 
             assertThat(merged.getCount()).as("seed %d", seed).isEqualTo(one.getCount());
             assertThat(merged.getMin()).isEqualTo(one.getMin());
@@ -79,8 +81,9 @@ class AggregationReducerTest {
                     .build());
         }
 
-        TDigest merged = new TDigest(
-                new AggregationReducer(10).merge(percentiles, shards).getPercentiles());
+        TDigest merged = new TDigest(new AggregationReducer(10, MemoryAccount.ofDefinition())
+                .merge(percentiles, shards)
+                .getPercentiles());
 
         double last = -1.7e308;
         for (int percent = 0; percent <= 100; percent++) {
@@ -110,7 +113,8 @@ class AggregationReducerTest {
             }
             Aggregation request = nested;
 
-            assertThatThrownBy(() -> new AggregationReducer(65_535).merge(request, List.of()))
+            assertThatThrownBy(() ->
+                            new AggregationReducer(65_535, MemoryAccount.ofDefinition()).merge(request, List.of()))
                     .isInstanceOf(SearchException.class)
                     .hasMessageContaining("Trying to create too many buckets");
         }
@@ -132,9 +136,10 @@ class AggregationReducerTest {
                 }
                 shards.add(terms(counts, 0, 0));
             }
-            PartialAggregation flat = new AggregationReducer(1000).merge(terms, shards);
+            PartialAggregation flat = new AggregationReducer(1000, MemoryAccount.ofDefinition()).merge(terms, shards);
             Collections.shuffle(shards, random);
-            PartialAggregation shuffled = new AggregationReducer(1000).merge(terms, shards);
+            PartialAggregation shuffled =
+                    new AggregationReducer(1000, MemoryAccount.ofDefinition()).merge(terms, shards);
 
             assertThat(shuffled).as("seed %d", seed).isEqualTo(flat);
             Map<String, Long> counts = new TreeMap<>();
@@ -150,7 +155,7 @@ class AggregationReducerTest {
         PartialAggregation first = terms(Map.of("a", 10L, "b", 5L), 7, 5);
         PartialAggregation second = terms(Map.of("a", 4L, "c", 3L), 2, 3);
 
-        TermsPartial merged = new AggregationReducer(10)
+        TermsPartial merged = new AggregationReducer(10, MemoryAccount.ofDefinition())
                 .merge(terms(1), List.of(first, second))
                 .getTerms();
 
@@ -173,7 +178,7 @@ class AggregationReducerTest {
         PartialAggregation first = histogram(new double[] {0, 15}, 1, 2);
         PartialAggregation second = histogram(new double[] {0}, 4);
 
-        HistogramPartial merged = new AggregationReducer(100)
+        HistogramPartial merged = new AggregationReducer(100, MemoryAccount.ofDefinition())
                 .merge(histogram, List.of(first, second))
                 .getHistogram();
 
@@ -208,8 +213,9 @@ class AggregationReducerTest {
                         .addSubAggregations(known))
                 .build();
 
-        HistogramPartial merged =
-                new AggregationReducer(10).merge(histogram, List.of(shard)).getHistogram();
+        HistogramPartial merged = new AggregationReducer(10, MemoryAccount.ofDefinition())
+                .merge(histogram, List.of(shard))
+                .getHistogram();
 
         assertThat(merged.getDocCountsList()).containsExactly(1L, 0L, 1L);
         RangePartial empty = merged.getSubAggregations(1).getRange();
@@ -272,7 +278,9 @@ class AggregationReducerTest {
                     .setPercentiles(TDigest.merge(List.of(shard), 100))
                     .build());
         }
-        return new AggregationReducer(10).merge(aggregation, digests).getPercentiles();
+        return new AggregationReducer(10, MemoryAccount.ofDefinition())
+                .merge(aggregation, digests)
+                .getPercentiles();
     }
 
     /** Returns the fraction of the values below the quantile. */
@@ -303,8 +311,9 @@ class AggregationReducerTest {
                 shards.add(
                         PartialAggregation.newBuilder().setCardinality(partial).build());
             }
-            long estimate = HyperLogLog.estimate(
-                    new AggregationReducer(10).merge(aggregation, shards).getCardinality());
+            long estimate = HyperLogLog.estimate(new AggregationReducer(10, MemoryAccount.ofDefinition())
+                    .merge(aggregation, shards)
+                    .getCardinality());
             assertThat((double) estimate).isCloseTo(distinct, within(distinct <= 2048 ? 0 : distinct * 0.02));
         }
     }

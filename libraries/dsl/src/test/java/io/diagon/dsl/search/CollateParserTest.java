@@ -3,10 +3,12 @@ package io.diagon.dsl.search;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.google.protobuf.ByteString;
 import io.diagon.cluster.ClusterState;
 import io.diagon.dsl.FieldCatalog;
 import io.diagon.dsl.QueryContext;
 import io.diagon.dsl.json.Json;
+import io.diagon.memory.MemoryAccount;
 import io.diagon.protocol.query.Query;
 import io.diagon.protocol.search.PhraseSuggester;
 import java.nio.charset.StandardCharsets;
@@ -30,8 +32,10 @@ class CollateParserTest {
         PhraseSuggester suggester = parse(
                 "{\"query\": " + query
                         + ", \"params\": {\"field\": \"f\", \"x\": \"5\\\"\", \"missing\": null, \"suggestion\": \"ignored\"}}");
-        Query parsed =
-                CollateParser.queryFor(phrase, suggester.getCollate(), new QueryContext(new FieldCatalog(List::of), 0));
+        Query parsed = CollateParser.queryFor(
+                phrase,
+                suggester.getCollate(),
+                new QueryContext(new FieldCatalog(List::of), 0, MemoryAccount.ofDefinition()));
         assertThat(parsed.getTerm().getField()).isEqualTo("f");
         return parsed.getTerm().getValue().getStringValue();
     }
@@ -60,7 +64,10 @@ class CollateParserTest {
 
     private static PhraseSuggester parse(String collate) {
         PhraseSuggester.Builder suggester = PhraseSuggester.newBuilder();
-        CollateParser.parse(Json.parse(collate.getBytes(StandardCharsets.UTF_8)), suggester, ClusterState.UNKNOWN);
+        CollateParser.parse(
+                Json.parse(ByteString.copyFrom(collate.getBytes(StandardCharsets.UTF_8)), MemoryAccount.ofDefinition()),
+                suggester,
+                ClusterState.UNKNOWN);
         return suggester.build();
     }
 }

@@ -3,10 +3,12 @@ package io.diagon.dsl.search;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.google.protobuf.ByteString;
 import io.diagon.dsl.FieldCatalog;
 import io.diagon.dsl.json.Json;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
+import io.diagon.memory.MemoryAccount;
 import io.diagon.protocol.mapping.FieldMapping;
 import io.diagon.protocol.mapping.FieldType;
 import io.diagon.protocol.mapping.IndexMapping;
@@ -47,7 +49,9 @@ class SearchAfterParserTest {
         IndexMapping mapping = IndexMapping.newBuilder()
                 .addProperties(FieldMapping.newBuilder().setName("big").setType(FieldType.UNSIGNED_LONG))
                 .build();
-        Json values = Json.parse(("[" + value + "]").getBytes(StandardCharsets.UTF_8));
+        Json values = Json.parse(
+                ByteString.copyFrom(("[" + value + "]").getBytes(StandardCharsets.UTF_8)),
+                MemoryAccount.ofDefinition());
         SortField sort = SortField.newBuilder().setField("big").build();
         return SearchAfterParser.parse(values, List.of(sort), new FieldCatalog(() -> List.of(mapping)))
                 .get(0);

@@ -2,6 +2,7 @@ package io.diagon.ingest.document;
 
 import io.diagon.error.SearchException;
 import io.diagon.script.runtime.JsonMaps;
+import io.diagon.script.sandbox.Sandbox;
 import java.time.ZoneOffset;
 import java.time.ZonedDateTime;
 import java.util.ArrayList;
@@ -16,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 /** A document on its way through pipelines. Used by one thread. */
 public final class IngestDocument {
     /** Without a limit, a few processors that copy a field into itself would fill the memory. */
-    private static final long MAX_ADDED_CHARACTERS = 64 << 20;
+    private static final long MAX_ADDED_CHARACTERS = Sandbox.MAX_BYTES;
 
     private static final long MAX_SECONDS = 60;
 

@@ -6,6 +6,7 @@ import io.diagon.dsl.template.Template;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.ingest.document.Values;
+import io.diagon.memory.MemoryAccount;
 import io.diagon.protocol.common.Failure;
 import io.diagon.protocol.script.Script;
 import io.diagon.script.runtime.JsonMaps;
@@ -170,7 +171,7 @@ public final class ProcessorOptions {
         Map<String, @Nullable Object> script = new LinkedHashMap<>(values);
         script.keySet().retainAll(Set.of("id", "source", "inline", "lang", "params", "options"));
         values.keySet().removeAll(script.keySet());
-        return ScriptParser.script(Json.parse(JsonMaps.write(script).toByteArray()), context);
+        return ScriptParser.script(Json.parse(JsonMaps.write(script), MemoryAccount.ofDefinition()), context);
     }
 
     /** The name of a field that may be a template. */

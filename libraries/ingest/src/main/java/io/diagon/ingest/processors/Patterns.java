@@ -9,6 +9,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.opensearch.dissect.DissectException;
 import org.opensearch.dissect.DissectParser;
@@ -31,6 +33,10 @@ public final class Patterns {
             (delay, task) -> CompletableFuture.delayedExecutor(delay, TimeUnit.MILLISECONDS)
                     .execute(task));
 
+    private static final Pattern REFERENCE = Pattern.compile("%\\{([A-z0-9]+)");
+    private static final int MAX_EXPANDED_LENGTH = 200_000;
+    private static final int MAX_LEVELS = 100;
+
     private Patterns() {}
 
     /** The patterns that every {@code grok} processor knows, by name. */
@@ -50,6 +56,12 @@ public final class Patterns {
         Map<String, @Nullable Object> own = options.optionalMap("pattern_definitions");
         if (own != null) {
             own.forEach((name, definition) -> definitions.put(name, String.valueOf(definition)));
+        }
+        if (expandedLength(combined(patterns, traces), definitions, new HashMap<>(), 0) > MAX_EXPANDED_LENGTH) {
+            throw options.error(
+                    "patterns",
+                    "with their definitions, they have more than [" + MAX_EXPANDED_LENGTH + "] characters or ["
+                            + MAX_LEVELS + "] levels");
         }
         Grok grok;
         try {
@@ -71,6 +83,24 @@ public final class Patterns {
                 }
             }
         };
+    }
+
+    /**
+     * The length of a pattern in which all references are replaced by their definitions. It can double with each level.
+     *
+     * @param known the lengths of the definitions so far. Circular ones count as empty, since Grok refuses them.
+     */
+    private static double expandedLength(
+            String pattern, Map<String, String> definitions, Map<String, Double> known, int level) {
+        double length = level > MAX_LEVELS ? Double.POSITIVE_INFINITY : pattern.length();
+        for (Matcher reference = REFERENCE.matcher(pattern); length <= MAX_EXPANDED_LENGTH && reference.find(); ) {
+            String name = reference.group(1);
+            if (known.putIfAbsent(name, 0.0) == null) {
+                known.put(name, expandedLength(definitions.getOrDefault(name, ""), definitions, known, level + 1));
+            }
+            length += known.getOrDefault(name, 0.0);
+        }
+        return length;
     }
 
     /** One expression with an alternative for each pattern. If the match is traced, each is a group with its position as its name. */

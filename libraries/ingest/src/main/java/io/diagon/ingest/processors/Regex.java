@@ -15,6 +15,9 @@ import java.util.regex.PatternSyntaxException;
  * character. Expressions without operators can not take long, and do not pay for it.
  */
 public final class Regex {
+    /** A part takes 50 bytes of heap, however short it is. */
+    private static final int MAX_PARTS = 500_000;
+
     private static final long MAX_NANOS = TimeUnit.SECONDS.toNanos(1);
     private static final String OPERATORS = "\\[](){}.*+?^$|";
 
@@ -44,6 +47,13 @@ public final class Regex {
 
     /** Like {@link String#split(String, int)}. */
     public String[] split(String text, int limit) {
+        if (text.length() > MAX_PARTS
+                && pattern.splitAsStream(limited(text))
+                        .skip(MAX_PARTS)
+                        .findFirst()
+                        .isPresent()) {
+            throw Errors.invalid("the text has more than [" + MAX_PARTS + "] parts");
+        }
         return pattern.split(limited(text), limit);
     }
 

@@ -31,6 +31,9 @@ public final class LibraryCalls {
     private static final long MAX_COMPARISONS = 1_000_000_000;
     private static final int ELEMENT_BYTES = 8;
     private static final int CALL_COST = 20;
+    /** The heap that a letter of a date pattern takes when it is compiled, and when it is written. */
+    private static final int PATTERN_BYTES = 64;
+
     private static final Pattern FORMAT = Pattern.compile("%(?:\\d++\\$)?[-#+ 0,(<]*+(\\d*+)\\.?(\\d*+)");
 
     /** These visit all that their receiver contains, even if the arguments are scalars. */
@@ -102,17 +105,21 @@ public final class LibraryCalls {
             bytes += size(argument);
             areScalars &= argument instanceof String || argument instanceof Number;
         }
+        // A builder keeps its arguments, and its formatter writes them all in one call.
+        if (receiver instanceof DateTimeFormatterBuilder) {
+            long formats = Arrays.stream(arguments)
+                    .filter(DateTimeFormatter.class::isInstance)
+                    .mapToLong(format -> String.valueOf(format).length())
+                    .sum();
+            Sandbox.reserve(
+                    (bytes + formats) * PATTERN_BYTES + (long) (name.equals("padNext") ? greatestInt(arguments) : 0));
+        }
         boolean isShallow = areScalars && !VISITING.contains(name);
         long own =
                 switch (receiver) {
                     case Collection<?> _, Map<?, ?> _, BitSet _ when INSERTING.contains(name) -> 0;
                     case Collection<?> elements when isShallow -> elements.size();
                     case Map<?, ?> map when isShallow -> map.size();
-                    case DateTimeFormatterBuilder _ ->
-                        Arrays.stream(arguments)
-                                .filter(DateTimeFormatter.class::isInstance)
-                                .mapToLong(format -> String.valueOf(format).length())
-                                .sum();
                     case null, default -> size(receiver);
                 };
         Sandbox.expect(own
@@ -156,6 +163,7 @@ public final class LibraryCalls {
                         .mapToDouble(length -> Math.max(0, intOf(length)) + 2)
                         .reduce(ELEMENT_BYTES, (one, other) -> one * other);
             case "new BitSet", "setLength" -> receiver instanceof Map ? 0 : greatestInt(arguments);
+            case "ofPattern", "new SimpleDateFormat", "applyPattern" -> (double) bytes * PATTERN_BYTES;
             case "nCopies" -> arguments.length == 0 ? 0 : Math.max(0, intOf(arguments[0])) * ELEMENT_BYTES;
             case "join" ->
                 arguments.length == 0

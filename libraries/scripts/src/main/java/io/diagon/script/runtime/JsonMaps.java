@@ -3,7 +3,7 @@ package io.diagon.script.runtime;
 import com.google.protobuf.ByteString;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
-import io.diagon.memory.RequestMemory;
+import io.diagon.memory.MemoryAccount;
 import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.util.ArrayList;
@@ -29,8 +29,10 @@ public final class JsonMaps {
     /** The heap that a byte of JSON takes as a map. It is about 3 for texts, and 20 for empty objects. */
     public static final int HEAP_BYTES = 8;
 
-    /** Smaller documents are not accounted for, because few are in memory at the same time. */
-    private static final int SMALL_BYTES = 256 << 10;
+    /** The heap of a value with its place in a list or a map, without its text. */
+    private static final int VALUE_BYTES = 64;
+
+    private static final String LABEL = "<document>";
 
     /** Deeper documents are rejected, because the code for them is recursive. */
     public static final int MAX_DEPTH = 1000;
@@ -47,28 +49,23 @@ public final class JsonMaps {
 
     private JsonMaps() {}
 
-    /** Accounts for the heap that a document takes while it is a map. */
-    public static void account(ByteString json, RequestMemory memory) {
-        if (json.size() > SMALL_BYTES) {
-            memory.add((long) json.size() * HEAP_BYTES, "<document>");
-        }
-    }
-
     /** Reads an object. Fails with PARSE if the JSON is something else or malformed. */
-    public static Map<String, @Nullable Object> readObject(ByteString json) {
-        if (read(json) instanceof Map<?, ?> map) {
+    public static Map<String, @Nullable Object> readObject(ByteString json, MemoryAccount memory) {
+        if (read(json, memory) instanceof Map<?, ?> map) {
             return cast(map);
         }
         throw new SearchException(ErrorCode.PARSE, "Failed to parse content to map");
     }
 
-    /** Reads a value of any type. */
-    public static @Nullable Object read(ByteString json) {
+    /** Reads a value of any type. Fails with CIRCUIT_BREAKING if it takes more memory than the account allows. */
+    public static @Nullable Object read(ByteString json, MemoryAccount memory) {
+        MemoryAccount charges = memory.inSteps();
+        charges.add(2L * json.size(), LABEL); // a copy of the bytes, and the texts
         try (JsonParser parser = FACTORY.createParser(ObjectReadContext.empty(), json.toByteArray())) {
             if (parser.nextToken() == null) {
                 throw new SearchException(ErrorCode.PARSE, "request body or source parameter is required");
             }
-            return value(parser);
+            return value(parser, charges);
         } catch (JacksonException malformed) {
             throw SearchException.causedBy(
                     new SearchException(ErrorCode.JSON_PARSE, malformed.getOriginalMessage()),
@@ -88,14 +85,16 @@ public final class JsonMaps {
         return (List<@Nullable Object>) list;
     }
 
-    private static @Nullable Object value(JsonParser parser) {
+    private static @Nullable Object value(JsonParser parser, MemoryAccount charges) {
+        charges.add(parser.currentToken().isNumeric() ? VALUE_BYTES / 2 : VALUE_BYTES, LABEL);
         return switch (parser.currentToken()) {
             case START_OBJECT -> {
                 Map<String, @Nullable Object> map = new LinkedHashMap<>();
                 while (parser.nextToken() != JsonToken.END_OBJECT) {
                     String name = parser.currentName();
                     parser.nextToken();
-                    if (map.put(name, value(parser)) != null) {
+                    charges.add(VALUE_BYTES, LABEL);
+                    if (map.put(name, value(parser, charges)) != null) {
                         throw new SearchException(ErrorCode.PARSE, "Duplicate field '" + name + "'");
                     }
                 }
@@ -104,7 +103,7 @@ public final class JsonMaps {
             case START_ARRAY -> {
                 List<@Nullable Object> list = new ArrayList<>();
                 while (parser.nextToken() != JsonToken.END_ARRAY) {
-                    list.add(value(parser));
+                    list.add(value(parser, charges));
                 }
                 yield list;
             }

@@ -3,6 +3,7 @@ package io.diagon.script.sandbox;
 import com.sun.management.ThreadMXBean;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
+import io.diagon.memory.MemoryAccount;
 import java.lang.management.ManagementFactory;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
@@ -55,6 +56,11 @@ public final class Sandbox {
 
     private static Sandbox current() {
         return ((SandboxThread) Thread.currentThread()).sandbox;
+    }
+
+    /** Pays for one input of user code, such as a document. The threads that run such code are few. */
+    public static MemoryAccount account() {
+        return MemoryAccount.upTo(MAX_BYTES);
     }
 
     /** Runs the scripts of a request. They fail once it is overdue. */

@@ -119,7 +119,7 @@ final class DocumentLookup extends AbstractMap<String, ScriptDocValues<?>> {
         if (source == null) {
             ByteString json = block().source(document);
             Sandbox.expect((long) json.size() * JsonMaps.HEAP_BYTES);
-            source = json.isEmpty() ? Map.of() : JsonMaps.readObject(json);
+            source = json.isEmpty() ? Map.of() : JsonMaps.readObject(json, Sandbox.account());
         }
         return source;
     }

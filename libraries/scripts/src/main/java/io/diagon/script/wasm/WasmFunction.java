@@ -15,6 +15,7 @@ import com.dylibso.chicory.wasm.types.Instruction;
 import com.dylibso.chicory.wasm.types.MemoryLimits;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
+import io.diagon.memory.MemoryAccount;
 import io.diagon.protocol.cluster.StoredCode;
 import io.diagon.script.runtime.JsonMaps;
 import io.diagon.script.runtime.ScriptErrors;
@@ -59,6 +60,7 @@ public final class WasmFunction {
         this.heapBytes = 2 * code.getModule().size()
                 + INSTRUCTION_HEAP_BYTES * (int) instructions().count();
         checkFeatures();
+        OperandStacks.check(module);
         checkExport();
         this.machines = ((ClassLoadingCollector) Compiler.builder(module)
                         .withInterpreterFallback(InterpreterFallback.FAIL)
@@ -71,7 +73,8 @@ public final class WasmFunction {
 
     /** Compiles one module at a time, because that takes much memory. Fails with ILLEGAL_ARGUMENT. */
     public static synchronized WasmFunction compile(StoredCode code) {
-        UdfSignature signature = UdfSignature.parse(JsonMaps.readObject(code.getDefinition()));
+        UdfSignature signature =
+                UdfSignature.parse(JsonMaps.readObject(code.getDefinition(), MemoryAccount.ofDefinition()));
         try {
             return new WasmFunction(code, signature);
         } catch (RuntimeException | LinkageError | AssertionError | StackOverflowError invalid) {

@@ -25,7 +25,7 @@ public final class PipelineReducer {
     private final Scripts scripts;
     private long scriptResultBytes;
 
-    /** @param limits counts the buckets that predictions add */
+    /** @param limits counts the results of pipelines, and the buckets that predictions add */
     public PipelineReducer(AggregationReducer limits, Scripts scripts) {
         this.scripts = scripts;
         this.limits = limits;
@@ -93,6 +93,7 @@ public final class PipelineReducer {
             if (!pipeline.hasPipeline()) {
                 continue;
             }
+            limits.addResults(buckets.all.size());
             if (BucketMetrics.isComputedBy(pipeline.getPipeline())) {
                 for (Bucket bucket : buckets.all) {
                     bucket.results()
