@@ -1,8 +1,11 @@
 package io.diagon.membership;
 
+import io.diagon.cluster.ClusterState;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.GrpcFailures;
 import io.diagon.error.SearchException;
+import io.diagon.protocol.cluster.ClusterCommand;
+import io.diagon.protocol.cluster.CommandResponse;
 import io.diagon.protocol.cluster.MasterServiceGrpc;
 import io.diagon.protocol.cluster.MasterServiceGrpc.MasterServiceBlockingStub;
 import io.grpc.ManagedChannel;
@@ -29,6 +32,7 @@ public final class LeaderClient implements AutoCloseable {
 
     private final Supplier<List<String>> addresses;
     private final Function<String, ManagedChannel> open;
+    private final Supplier<ClusterState> known;
     private final Map<String, ManagedChannel> channels = new ConcurrentHashMap<>();
     private final CountDownLatch closed = new CountDownLatch(1);
     /** The address of the last known leader; empty before the first call. */
@@ -37,14 +41,27 @@ public final class LeaderClient implements AutoCloseable {
     /**
      * @param addresses the current gRPC addresses of the masters as {@code host:port}, the most likely leader first; never empty
      * @param open opens a channel to an address
+     * @param known the newest cluster state of this node
      */
-    public LeaderClient(Supplier<List<String>> addresses, Function<String, ManagedChannel> open) {
+    public LeaderClient(
+            Supplier<List<String>> addresses, Function<String, ManagedChannel> open, Supplier<ClusterState> known) {
+        this.known = known;
         this.addresses = addresses;
         this.open = open;
     }
 
-    /**
-     * Calls the leader and retries on other masters until the total timeout. The call must be idempotent, since it may run twice.
+    ClusterState knownState() {
+        return known.get();
+    }
+
+    /** Like {@link #call}. The masters of another cluster reject the command. */
+    public CommandResponse execute(ClusterCommand command, Duration deadline, Duration totalTimeout) {
+        ClusterCommand named =
+                command.toBuilder().setClusterUuid(known.get().clusterUuid()).build();
+        return call(deadline, totalTimeout, stub -> stub.execute(named));
+    }
+
+    /** * Calls the leader and retries on other masters until the total timeout. The call must be idempotent, since it may run twice.
      *
      * @param deadline for a single attempt
      * @param totalTimeout for all attempts; {@link Duration#ZERO}: try each address once

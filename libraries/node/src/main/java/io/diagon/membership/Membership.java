@@ -1,5 +1,6 @@
 package io.diagon.membership;
 
+import io.diagon.cluster.ClusterState;
 import io.diagon.error.SearchException;
 import io.diagon.protocol.cluster.HeartbeatRequest;
 import io.diagon.protocol.cluster.HeartbeatResponse;
@@ -22,6 +23,7 @@ public final class Membership implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Membership.class);
     private static final Duration CALL_TIMEOUT = Duration.ofSeconds(3);
     private static final Duration MAX_RETRY_PAUSE = Duration.ofMillis(500);
+    private static final Duration LOG_INTERVAL = Duration.ofMinutes(1);
     private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(6);
 
     private final LeaderClient master;
@@ -38,8 +40,10 @@ public final class Membership implements AutoCloseable {
     private volatile boolean mayRejoin = true;
     /** The node as the master last registered it. Used by the heartbeat thread only. */
     private @Nullable Node registered;
-    /** Whether the current failure is already logged. Used by the heartbeat thread only. */
-    private boolean failureLogged;
+    /** When a failure is logged next, by {@link System#nanoTime}. Used by the heartbeat thread only. */
+    private long nextLog = System.nanoTime();
+
+    private volatile Runnable onStaleState = () -> {};
 
     /**
      * @param node the current description of the node
@@ -75,6 +79,11 @@ public final class Membership implements AutoCloseable {
         return connected;
     }
 
+    /** @param listener runs when a heartbeat shows that the leader has a newer cluster state than this node; must not block */
+    public void onStaleState(Runnable listener) {
+        onStaleState = listener;
+    }
+
     /** @param allowed whether the node registers again when the master does not know it any more */
     public void allowRejoin(boolean allowed) {
         mayRejoin = allowed;
@@ -105,8 +114,11 @@ public final class Membership implements AutoCloseable {
             HeartbeatResponse response = master.call(CALL_TIMEOUT, Duration.ZERO, stub -> stub.heartbeat(request));
             if (!connected) {
                 connected = true;
-                failureLogged = false;
+                nextLog = System.nanoTime();
                 LOG.info("connected to a master");
+            }
+            if (!master.knownState().reaches(response.getTerm(), response.getVersion())) {
+                onStaleState.run();
             }
             if (response.getUnknownNode() && mayRejoin) {
                 LOG.info("master does not know this node any more, registering again [{}]", self.getName());
@@ -116,8 +128,8 @@ public final class Membership implements AutoCloseable {
             return interval;
         } catch (SearchException e) {
             connected = false;
-            if (!failureLogged) {
-                failureLogged = true;
+            if (System.nanoTime() - nextLog >= 0) {
+                nextLog = System.nanoTime() + LOG_INTERVAL.toNanos();
                 // Masters may start after the other nodes and have to elect a leader, so the first failure is not an
                 // error.
                 LOG.atLevel(registered == null ? Level.INFO : Level.ERROR)
@@ -130,11 +142,17 @@ public final class Membership implements AutoCloseable {
     }
 
     private void register(Node self, HeartbeatRequest report) {
-        RegisterRequest request = RegisterRequest.newBuilder()
+        ClusterState known = master.knownState();
+        RegisterRequest.Builder request = RegisterRequest.newBuilder()
                 .setNode(self)
                 .addAllShards(report.getShardsList())
-                .build();
-        master.call(CALL_TIMEOUT, Duration.ZERO, stub -> stub.register(request));
+                .setClusterUuid(known.clusterUuid())
+                .setTerm(known.term())
+                .setVersion(known.version());
+        while (master.call(CALL_TIMEOUT, Duration.ZERO, stub -> stub.register(request.build()))
+                .getNeedsState()) {
+            request.setState(known.toMessage());
+        }
         registered = self;
         joined = true;
         firstRegistration.countDown();

@@ -1,6 +1,7 @@
 package io.diagon.tls;
 
 import io.diagon.protocol.cluster.ClusterCommand;
+import io.diagon.protocol.cluster.DanglingIndicesServiceGrpc;
 import io.diagon.protocol.cluster.HeartbeatRequest;
 import io.diagon.protocol.cluster.MasterServiceGrpc;
 import io.diagon.protocol.cluster.NodeRole;
@@ -87,6 +88,7 @@ final class TransportPolicy extends ServerTransportFilter implements ServerInter
         return switch (service) {
             case ShardSearchServiceGrpc.SERVICE_NAME,
                     ShardWriteServiceGrpc.SERVICE_NAME,
+                    DanglingIndicesServiceGrpc.SERVICE_NAME,
                     RepositoryServiceGrpc.SERVICE_NAME -> roles.contains(NodeRole.COORDINATOR);
             case ReplicationServiceGrpc.SERVICE_NAME -> roles.contains(NodeRole.DATA);
             case ShardAdminServiceGrpc.SERVICE_NAME ->

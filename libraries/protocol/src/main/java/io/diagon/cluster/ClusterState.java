@@ -33,6 +33,7 @@ import org.pcollections.TreePMap;
 /**
  * The cluster state: nodes, indices, routing, cluster settings, templates and the code of users. Immutable. States are ordered by (term, version).
  *
+ * @param adoptedUuid an earlier cluster whose nodes may join this one; empty: none
  * @param nodes by id
  * @param table the indices and their routing
  * @param templates by kind and name
@@ -42,6 +43,7 @@ import org.pcollections.TreePMap;
 public record ClusterState(
         String clusterName,
         String clusterUuid,
+        String adoptedUuid,
         long term,
         long version,
         String masterNodeId,
@@ -71,6 +73,7 @@ public record ClusterState(
         return new ClusterState(
                 message.getClusterName(),
                 message.getClusterUuid(),
+                message.getAdoptedUuid(),
                 message.getTerm(),
                 message.getVersion(),
                 message.getMasterNodeId(),
@@ -90,6 +93,7 @@ public record ClusterState(
         return ClusterStateMessage.newBuilder()
                 .setClusterName(clusterName)
                 .setClusterUuid(clusterUuid)
+                .setAdoptedUuid(adoptedUuid)
                 .setTerm(term)
                 .setVersion(version)
                 .setMasterNodeId(masterNodeId)
@@ -114,6 +118,7 @@ public record ClusterState(
         return new ClusterState(
                 clusterName,
                 clusterUuid,
+                adoptedUuid,
                 term,
                 version,
                 masterNodeId,
@@ -244,6 +249,22 @@ public record ClusterState(
         return nodes.values().stream()
                 .filter(node -> node.getRolesList().contains(role))
                 .min(Comparator.comparingLong(Node::getJoinedMillis));
+    }
+
+    /** Whether a node of the given cluster belongs to this one. A node with an empty uuid has never joined a cluster, and may join any. */
+    public boolean admits(String uuid) {
+        return uuid.isEmpty() || uuid.equals(clusterUuid) || uuid.equals(adoptedUuid);
+    }
+
+    /** Tells an operator why a node does not join the masters. Both arguments are cluster uuids. */
+    public static String refusal(String own, String masters) {
+        return "the node belongs to the cluster [" + own + "], and the masters to [" + masters
+                + "]; if the masters have lost their volumes, start them with [diagon.cluster.adopt=" + own + "]";
+    }
+
+    /** Whether a node that has the other state takes this one instead. */
+    public boolean replaces(ClusterState other) {
+        return clusterUuid.equals(other.clusterUuid) ? newerThan(other) : known() && admits(other.clusterUuid);
     }
 
     public boolean known() {

@@ -5,6 +5,7 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import io.diagon.cluster.ClusterState.CodeKey;
 import io.diagon.cluster.ClusterState.PolicyKey;
 import io.diagon.cluster.ClusterState.TemplateKey;
+import io.diagon.protocol.cluster.IndexMetadata;
 import io.diagon.protocol.cluster.IndexTemplate;
 import io.diagon.protocol.cluster.Node;
 import io.diagon.protocol.cluster.StateChange;
@@ -15,6 +16,7 @@ import io.diagon.protocol.record.RecordBatch;
 import io.diagon.protocol.snapshot.SnapshotState;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -25,6 +27,7 @@ public final class ClusterStateBuilder {
 
     private String clusterName;
     private String clusterUuid;
+    private String adoptedUuid;
     private ByteString secret;
     private String masterNodeId;
     private final SortedMap<String, Node> nodes;
@@ -41,6 +44,7 @@ public final class ClusterStateBuilder {
 
         clusterName = state.clusterName();
         clusterUuid = state.clusterUuid();
+        adoptedUuid = state.adoptedUuid();
         secret = state.secret();
         masterNodeId = state.masterNodeId();
         nodes = new TreeMap<>(state.nodes());
@@ -90,6 +94,7 @@ public final class ClusterStateBuilder {
         return new ClusterState(
                 builder.clusterName,
                 builder.clusterUuid,
+                builder.adoptedUuid,
                 change.getTerm(),
                 change.getVersion(),
                 builder.masterNodeId,
@@ -110,11 +115,17 @@ public final class ClusterStateBuilder {
             case CLUSTER_NAMED -> {
                 clusterName = record.getClusterNamed().getName();
                 clusterUuid = record.getClusterNamed().getUuid();
+                adoptedUuid = record.getClusterNamed().getAdoptedUuid();
                 secret = record.getClusterNamed().getSecret();
             }
             case NODE_PUT -> nodes.put(record.getNodePut().getId(), record.getNodePut());
             case NODE_REMOVED -> nodes.remove(record.getNodeRemoved());
             case INDEX_PUT -> change(record.getIndexPut().getUuid(), table.with(record.getIndexPut()));
+            case SHARDS_PUT -> {
+                IndexMetadata shards = record.getShardsPut();
+                IndexMetadata index = Objects.requireNonNull(table.byUuid().get(shards.getUuid()));
+                change(shards.getUuid(), table.with(withShards(index, shards)));
+            }
             case INDEX_REMOVED -> change(record.getIndexRemoved(), table.without(record.getIndexRemoved()));
             case ROUTING_PUT -> change(record.getRoutingPut().getIndexUuid(), table.with(record.getRoutingPut()));
             case SNAPSHOTS_PUT -> snapshots = record.getSnapshotsPut();
@@ -139,6 +150,17 @@ public final class ClusterStateBuilder {
             case SECURITY_CHANGED -> {} // only the version changes, which wakes the coordinators
             case KIND_NOT_SET -> throw new IllegalStateException("unknown record, written by a newer version");
         }
+    }
+
+    /** The index with the primary terms, the in-sync sets and the recovery source of {@code shards}. */
+    public static IndexMetadata withShards(IndexMetadata index, IndexMetadata shards) {
+        IndexMetadata.Builder changed = index.toBuilder()
+                .clearPrimaryTerms()
+                .addAllPrimaryTerms(shards.getPrimaryTermsList())
+                .clearInSync()
+                .addAllInSync(shards.getInSyncList())
+                .clearRecoverySource();
+        return (shards.hasRecoverySource() ? changed.setRecoverySource(shards.getRecoverySource()) : changed).build();
     }
 
     private void change(String indexUuid, IndexTable next) {

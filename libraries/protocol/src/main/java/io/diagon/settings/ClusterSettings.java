@@ -3,6 +3,7 @@ package io.diagon.settings;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -92,6 +93,13 @@ public final class ClusterSettings {
     public static final Setting<HeapLimit> MAX_STATE_SIZE =
             Setting.dynamic("cluster.max_state_size", "25%", HeapLimit::parse);
 
+    /** A master as {@code id@host:raftPort:grpcPort}. */
+    public static final Pattern MASTER = Pattern.compile("([^@\\s]+)@([^:\\s]+):(\\d{1,5}):(\\d{1,5})");
+
+    /** The leader adds and removes masters until the Raft group has these; empty: the group stays as it is. */
+    public static final Setting<List<String>> MASTERS =
+            Setting.dynamic("cluster.masters", "", ClusterSettings::masters);
+
     public static final Setting<Boolean> ISM_ENABLED =
             Setting.dynamic("plugins.index_state_management.enabled", "true", ValueType.bool());
 
@@ -131,6 +139,7 @@ public final class ClusterSettings {
                                     ISM_INTERVAL,
                                     MAX_SHARDS_PER_NODE,
                                     MAX_STATE_SIZE,
+                                    MASTERS,
                                     REQUEST_MEMORY))
                     .toList(),
             groups());
@@ -160,6 +169,28 @@ public final class ClusterSettings {
                 .map(String::trim)
                 .filter(one -> !one.isEmpty())
                 .toList();
+    }
+
+    private static List<String> masters(String text, String setting) {
+        List<String> masters = list(text, setting);
+        if (!masters.stream().allMatch(MASTER.asMatchPredicate())
+                || masters.stream()
+                                .map(master -> master.substring(0, master.indexOf('@')))
+                                .distinct()
+                                .count()
+                        < masters.size()) {
+            throw new SearchException(
+                    ErrorCode.ILLEGAL_ARGUMENT,
+                    "[" + setting + "] must name each master once, as id@host:raftPort:grpcPort, not [" + text + "]");
+        }
+        return masters;
+    }
+
+    /** The settings that another cluster may take over. It has other masters. */
+    public static Map<String, String> portable(Map<String, String> settings) {
+        Map<String, String> portable = new HashMap<>(settings);
+        portable.remove(MASTERS.name());
+        return portable;
     }
 
     public static SettingCatalogue catalogue() {

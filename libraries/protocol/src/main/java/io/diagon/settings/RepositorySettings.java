@@ -45,6 +45,9 @@ public final class RepositorySettings {
     public static final Setting<Integer> MAX_RETRIES = Setting.fixed("max_retries", "8", ValueType.integer(0, 100));
     public static final Setting<Duration> READ_TIMEOUT = Setting.fixed("read_timeout", "50s", ValueType.duration("1s"));
 
+    /** Every change of a snapshot records all repositories. */
+    private static final int MAX_BYTES = 4096;
+
     private static final List<Setting<?>> COMMON = List.of(READONLY, SNAPSHOT_RATE, RESTORE_RATE, COMPRESS);
     /** The first setting of a type is required. */
     private static final Map<String, List<Setting<?>>> BY_TYPE = Map.of(
@@ -76,6 +79,9 @@ public final class RepositorySettings {
         List<Setting<?>> own = BY_TYPE.get(repository.getType());
         if (own == null) {
             throw invalid(repository, "repository type [" + repository.getType() + "] does not exist");
+        }
+        if (repository.getSerializedSize() > MAX_BYTES) {
+            throw invalid(repository, "its settings have more than [" + MAX_BYTES + "] bytes");
         }
         if (repository.getSettingsOrDefault(own.getFirst().name(), "").isEmpty()) {
             throw invalid(repository, "missing " + own.getFirst().name());

@@ -73,7 +73,7 @@ final class AllocationDeciders {
                 : Verdict.YES;
     }
 
-    /** Retries a failed allocation after a growing delay. Gives up after {@code index.allocation.max_retries}, until an operator asks for a retry. */
+    /** Retries a failed allocation after a growing delay. After {@code index.allocation.max_retries}, a primary waits for an operator. An unassigned replica is tried again every few minutes: that costs a recovery, but the shard does not stay without it after a full disk or a network fault. */
     private static final class MaxRetryDecider extends AllocationDecider {
         private static final long FIRST_BACKOFF_MILLIS = 250;
         /** Limits the backoff to about four minutes. */
@@ -99,13 +99,20 @@ final class AllocationDeciders {
                 return yes();
             }
             int maxRetries = IndexSettings.MAX_RETRIES.in(index.metadata().getSettingsMap());
+            long backoffMillis = FIRST_BACKOFF_MILLIS << Math.min(failures, MAX_DOUBLINGS);
+            boolean isDue = round.nowMillis() >= copy.getUnassignedMillis() + backoffMillis;
+            if (failures >= maxRetries
+                    && isDue
+                    && !copy.getPrimary()
+                    && copy.getState() == ShardRouting.State.UNASSIGNED) {
+                return yes("replica has waited after [" + failures + "] failed allocation attempts");
+            }
             if (failures >= maxRetries) {
                 return no("shard has exceeded the maximum number of retries [" + maxRetries
                         + "] on failed allocation attempts - manually call [/_cluster/reroute?retry_failed=true] to retry, ["
                         + copy.getUnassignedDetails() + "]");
             }
-            long backoffMillis = FIRST_BACKOFF_MILLIS << Math.min(failures, MAX_DOUBLINGS);
-            return round.nowMillis() < copy.getUnassignedMillis() + backoffMillis
+            return !isDue
                     ? throttle("waits before the next attempt after [" + failures + "] failed attempts")
                     : yes("shard has no more than [" + maxRetries + "] failed allocation attempts");
         }

@@ -11,7 +11,7 @@ import java.util.Optional;
  *
  * @param disks by node id; a node without an entry has sent no report yet
  * @param copies by allocation id: the copies on the nodes' disks, without failed ones
- * @param allocationIds the inverse of {@code copies}
+ * @param allocationIds the inverse of {@code copies}, with the failed ones
  * @param sizes bytes of the largest copy of each shard
  */
 public record ClusterReports(
@@ -49,10 +49,11 @@ public record ClusterReports(
             disks.put(nodeId, disk);
             for (LocalShard shard : shards) {
                 ShardKey key = ShardKey.of(shard.getShard());
-                if (!shard.getState().equals("FAILED")
-                        && !shard.getAllocationId().isEmpty()) {
+                if (!shard.getAllocationId().isEmpty()) {
                     CopyOnDisk copy = new CopyOnDisk(key, nodeId);
-                    copies.put(shard.getAllocationId(), copy);
+                    if (!shard.getState().equals("FAILED")) {
+                        copies.put(shard.getAllocationId(), copy);
+                    }
                     allocationIds.put(copy, shard.getAllocationId());
                 }
                 sizes.merge(key, shard.getStoreBytes(), Math::max);

@@ -55,8 +55,20 @@ public final class HandoffDecider {
                                 .setPrimary(true)
                                 .setState(ShardRouting.State.STARTED)
                                 .build())
-                : promoteReplica(shards, primary, target, nowMillis);
+                : promoteReplica(shards, primary, target, command.getRequiredFreeBytes() > 0, nowMillis);
         return new Decision(List.of(Decision.put(after.build()), Decision.put(RoutingChanges.routing(index, routing))));
+    }
+
+    /** @throws SearchException ILLEGAL_ARGUMENT if the primary asks because its disk is full, and the target's is too */
+    public static void requireSpace(ClusterReports reports, PrimaryHandoffCommand command) {
+        long free = reports.nodeOf(command.getTargetAllocationId())
+                .map(node -> reports.disk(node).free())
+                .orElse(0L);
+        if (free < command.getRequiredFreeBytes()) {
+            throw new SearchException(
+                    ErrorCode.ILLEGAL_ARGUMENT,
+                    "the disk of the target is full [" + command.getTargetAllocationId() + "]");
+        }
     }
 
     private static boolean canTakeOver(ShardRouting primary, ShardRouting copy) {
@@ -65,9 +77,9 @@ public final class HandoffDecider {
                 : !copy.getPrimary() && ShardCopies.isActive(copy);
     }
 
-    /** The node of the previous primary is shutting down: its copy becomes an unassigned replica. */
+    /** The node of the previous primary is shutting down, or its disk is full: its copy becomes an unassigned replica. */
     private static List<ShardRouting> promoteReplica(
-            List<ShardRouting> shards, ShardRouting primary, ShardRouting target, long nowMillis) {
+            List<ShardRouting> shards, ShardRouting primary, ShardRouting target, boolean isDiskFull, long nowMillis) {
         List<ShardRouting> after = new ArrayList<>(shards);
         after.set(shards.indexOf(target), target.toBuilder().setPrimary(true).build());
         return RoutingChanges.removeCopy(
@@ -75,8 +87,8 @@ public final class HandoffDecider {
                 primary,
                 previous -> RoutingChanges.unassign(
                         previous.toBuilder().setPrimary(false).build(),
-                        RoutingChanges.NODE_LEFT,
-                        "node [" + primary.getNodeId() + "] is shutting down",
+                        isDiskFull ? "ALLOCATION_FAILED" : RoutingChanges.NODE_LEFT,
+                        "node [" + primary.getNodeId() + (isDiskFull ? "] has a full disk" : "] is shutting down"),
                         nowMillis));
     }
 }

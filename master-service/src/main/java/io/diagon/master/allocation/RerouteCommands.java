@@ -137,7 +137,11 @@ final class RerouteCommands {
         index.setInSync(primary.getShard(), List.of(allocationId));
         PrimaryShardAllocator.openExisting(
                 index, primary, new PrimaryShardAllocator.CopyOnDisk(allocationId, node.getId()));
-        return List.of(done(step, "operations that the copy on [" + node.getName() + "] does not have are lost"));
+        ShardRouting assigned = index.primary(primary.getShard());
+        index.replace(assigned, assigned.toBuilder().setSalvage(true).build());
+        return List.of(done(
+                step,
+                "operations that the copy on [" + node.getName() + "] does not have, and its damaged parts, are lost"));
     }
 
     private List<AllocationDecision> allocateEmptyPrimary(Step step, MutableIndexRouting index, Node node) {

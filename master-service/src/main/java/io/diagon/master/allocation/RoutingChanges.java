@@ -106,6 +106,7 @@ public final class RoutingChanges {
                 .clearAllocationId()
                 .clearRelocatingNodeId()
                 .clearCreateEmpty()
+                .clearSalvage()
                 .setUnassignedReason(reason)
                 .setUnassignedDetails(details)
                 .setUnassignedMillis(nowMillis);

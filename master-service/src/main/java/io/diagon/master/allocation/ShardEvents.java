@@ -93,6 +93,7 @@ public final class ShardEvents {
                 .clearFailedAllocations()
                 .clearLastNodeId()
                 .setCreateEmpty(false)
+                .clearSalvage()
                 .build();
     }
 

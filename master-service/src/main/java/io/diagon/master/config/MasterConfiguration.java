@@ -3,13 +3,13 @@ package io.diagon.master.config;
 import io.diagon.kubernetes.DynamicSettings;
 import io.diagon.master.allocation.Allocator;
 import io.diagon.master.allocation.FloodStage;
+import io.diagon.master.discovery.Adoption;
 import io.diagon.master.discovery.NodeRegistry;
 import io.diagon.master.leader.LeaderDuties;
 import io.diagon.master.rpc.ClientConnections;
 import io.diagon.master.rpc.DefinitionChecks;
 import io.diagon.master.rpc.MasterGrpcService;
 import io.diagon.master.rpc.PublishedStates;
-import io.diagon.master.state.ClusterStateMachine;
 import io.diagon.master.state.CommandQueue;
 import io.diagon.master.state.RaftNode;
 import io.diagon.master.state.RaftPeers;
@@ -54,17 +54,13 @@ public class MasterConfiguration {
 
     @Bean
     RaftPeers raftPeers(MasterProperties properties) {
-        String self = properties.node().name();
-        if (!properties.raft().peers().isEmpty()) {
-            return RaftPeers.parse(self, properties.raft().peers());
-        }
-        return new RaftPeers(
-                self,
-                List.of(new RaftPeers.Peer(
-                        self,
+        return RaftPeers.of(
+                new RaftPeers.Peer(
+                        properties.node().name(),
                         properties.node().host(),
                         properties.raft().port(),
-                        properties.grpc().port())));
+                        properties.grpc().port()),
+                properties.raft().peers());
     }
 
     @Bean(destroyMethod = "close")
@@ -89,11 +85,6 @@ public class MasterConfiguration {
                 properties.raft().electionTimeout());
         node.start();
         return node;
-    }
-
-    @Bean
-    ClusterStateMachine clusterStateMachine(RaftNode raft) {
-        return raft.stateMachine();
     }
 
     /**
@@ -190,6 +181,7 @@ public class MasterConfiguration {
 
     @Bean
     BindableService masterService(
+            MasterProperties properties,
             RaftNode raft,
             CommandQueue commands,
             NodeRegistry registry,
@@ -197,8 +189,10 @@ public class MasterConfiguration {
             Allocator allocator,
             DefinitionChecks checks,
             PublishedStates published) {
+        Adoption adoption =
+                new Adoption(properties.cluster().adopt(), properties.cluster().adoptWait(), commands);
         return new MasterGrpcService(
-                raft, commands, registry, duties, allocator, checks, published, System::currentTimeMillis);
+                raft, commands, registry, adoption, duties, allocator, checks, published, System::currentTimeMillis);
     }
 
     /** Tells coordinators the statistics of this process. Data nodes have the other methods of the service. */

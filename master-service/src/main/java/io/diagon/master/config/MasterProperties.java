@@ -32,9 +32,16 @@ public record MasterProperties(
             @DefaultValue("master-0") String name,
             @DefaultValue("127.0.0.1") String host) {}
 
-    public record ClusterProperties(@DefaultValue("diagon") String name) {}
+    /**
+     * @param adopt the uuid of a cluster that has lost its masters; its nodes may join, and bring their indices
+     * @param adoptWait how long the adoption waits for a data node of that cluster
+     */
+    public record ClusterProperties(
+            @DefaultValue("diagon") String name,
+            @DefaultValue("") String adopt,
+            @DefaultValue("2m") Duration adoptWait) {}
 
-    /** @param peers every master as {@code id@host:raftPort:grpcPort}; empty if this is the only master */
+    /** @param peers every master as {@code id@host:raftPort:grpcPort}; empty if this is the only master. A master that is not among them waits until it is added. */
     public record RaftProperties(
             @DefaultValue("9302") int port,
             @DefaultValue({}) List<String> peers,

@@ -78,6 +78,21 @@ public final class NodeRegistry {
         nodeIds.forEach(id -> heartbeats.put(id, noHeartbeat(nanoTime.getAsLong())));
     }
 
+    /** Whether this leader still waits for the first heartbeat of the node. */
+    public boolean isUnheard(String nodeId) {
+        Heartbeat last = heartbeats.get(nodeId);
+        return last != null && last.ephemeralId().isEmpty();
+    }
+
+    /** A node that this leader has not heard from does not accept connections. It gets the short timeout. */
+    public void unreachable(String nodeId) {
+        heartbeats.computeIfPresent(
+                nodeId,
+                (_, last) -> last.ephemeralId().isEmpty()
+                        ? new Heartbeat("", last.receivedNanos(), () -> false, List.of(), 0, 0)
+                        : last);
+    }
+
     public void remove(String nodeId) {
         heartbeats.remove(nodeId);
     }

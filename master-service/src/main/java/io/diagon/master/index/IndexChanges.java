@@ -33,6 +33,7 @@ public final class IndexChanges {
 
     public static Decision putMapping(ClusterState state, PutMappingCommand command) {
         List<ClusterRecord> records = new ArrayList<>();
+        long addedBytes = 0;
         for (String uuid : command.getIndexUuidsList()) {
             IndexMetadata index = InPlaceSplit.listed(state, find(state, uuid));
             IndexMapping merged = MappingMerge.merge(
@@ -40,6 +41,8 @@ public final class IndexChanges {
             if (merged.equals(index.getMapping())) {
                 continue;
             }
+            addedBytes += StateLimits.heap(merged) - StateLimits.heap(index.getMapping());
+            StateLimits.requireRoomToDecide(addedBytes);
             long version = index.getMappingVersion() + 1;
             // The new index of a split gets the same documents, so it needs the same fields.
             for (IndexMetadata each : Stream.concat(Stream.of(index), InPlaceSplit.target(state, index).stream())

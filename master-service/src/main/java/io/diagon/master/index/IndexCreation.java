@@ -155,6 +155,19 @@ public final class IndexCreation {
         return Decision.of(Decision.put(index.build()), Decision.put(routing.build()));
     }
 
+    /** Adds a dangling index. It keeps its in-sync sets, by which its primaries are found on the disks of the data nodes. */
+    public static Decision importDangling(ClusterState state, IndexMetadata index, long nowMillis) {
+        if (state.indexByUuid(index.getUuid()).isPresent()) {
+            return Decision.NOTHING;
+        }
+        checkFreeName(state, index.getName());
+        return Decision.inSequence(
+                state,
+                List.of(
+                        before -> add(before, index.toBuilder(), "DANGLING_INDEX_IMPORTED", nowMillis),
+                        _ -> Decision.of(Decision.put(index))));
+    }
+
     /** The definition of the command, over that of the templates that match the name. */
     private static IndexDefinition withTemplates(ClusterState state, CreateIndexCommand command) {
         IndexDefinition own = IndexDefinition.newBuilder()

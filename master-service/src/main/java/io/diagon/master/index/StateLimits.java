@@ -35,6 +35,8 @@ public final class StateLimits {
     private static final int FIELD_BYTES = 250;
 
     private static final int COPY_BYTES = 300;
+    /** One record has them all. */
+    private static final int MAX_REPOSITORIES = 1000;
 
     private final Supplier<Map<String, String>> configured;
     private final long heapBytes;
@@ -49,7 +51,7 @@ public final class StateLimits {
         static Size of(IndexMetadata index) {
             long copies = index.getNumberOfShards() * (index.getNumberOfReplicas() + 1L);
             return new Size(
-                    heap(index, index.getMapping()) + copies * COPY_BYTES,
+                    heap(index, index.getMapping()) + copies * COPY_BYTES + definitionOfShards(index),
                     index.getState() == IndexMetadata.State.OPEN ? copies : 0);
         }
 
@@ -121,6 +123,11 @@ public final class StateLimits {
                 case INDEX_PUT -> after.put(record.getIndexPut().getUuid(), Size.of(record.getIndexPut()));
                 case INDEX_REMOVED -> after.put(record.getIndexRemoved(), Size.NONE);
                 case TEMPLATE_PUT -> definitions += heap(record.getTemplatePut());
+                case SNAPSHOTS_PUT -> {
+                    if (record.getSnapshotsPut().getRepositoriesCount() > MAX_REPOSITORIES) {
+                        throw exceeded("a cluster may have at most [" + MAX_REPOSITORIES + "] repositories");
+                    }
+                }
                 case CODE_PUT -> definitions += heap(record.getCodePut());
                 case POLICY_PUT -> {
                     Policy policy = record.getPolicyPut();
@@ -153,6 +160,25 @@ public final class StateLimits {
                 definition instanceof IndexTemplate template
                         ? template.getDefinition().getMapping()
                         : IndexMapping.getDefaultInstance());
+    }
+
+    /** Each shard has the definition of its index in the memory of its engine. A quarter counts, since shards spread over the nodes. */
+    private static long definitionOfShards(IndexMetadata index) {
+        return ((long) index.getMapping().getSerializedSize()
+                        + index.getAnalysis().getSerializedSize())
+                * (index.getNumberOfShards() - 1)
+                / 4;
+    }
+
+    static long heap(IndexMapping mapping) {
+        return heap(mapping, mapping);
+    }
+
+    /** Ends a decision on many indices that would fill the heap before {@link #check} sees it. */
+    static void requireRoomToDecide(long addedBytes) {
+        if (addedBytes > Runtime.getRuntime().maxMemory() / 4) {
+            throw exceeded("this action would add more than [" + addedBytes + "] bytes to the cluster state");
+        }
     }
 
     /** A node holds a text twice while it receives or stores the state. */

@@ -1,6 +1,7 @@
 package io.diagon.master.leader;
 
 import io.diagon.cluster.ClusterState;
+import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.master.allocation.Allocator;
 import io.diagon.master.allocation.FloodStage;
@@ -19,14 +20,21 @@ import io.diagon.metrics.LatencyBuckets;
 import io.diagon.protocol.cluster.Node;
 import io.diagon.protocol.cluster.NodeRole;
 import io.diagon.protocol.record.ClusterRecord;
+import io.diagon.settings.ClusterSettings;
 import io.micrometer.core.instrument.Counter;
+import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Timer;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.Socket;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
@@ -36,7 +44,6 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import org.slf4j.event.Level;
 
 /**
  * The periodic tasks of the leader: update the list of masters, remove unresponsive nodes, and allocate shards. All tasks run on one thread. On
@@ -51,6 +58,8 @@ public final class LeaderDuties implements AutoCloseable {
     /** A round that changes more leaves the other indices to the next one, so that its Raft entry does not grow with the cluster. */
     private static final int ALLOCATION_BYTES = 1 << 20;
 
+    private static final Duration LOG_INTERVAL = Duration.ofMinutes(1);
+    private static final Duration PROBE_INTERVAL = Duration.ofSeconds(1);
     private static final long NOT_LEADER = -1;
 
     private final RaftNode raft;
@@ -68,6 +77,9 @@ public final class LeaderDuties implements AutoCloseable {
             Thread.ofPlatform().name("leader-duties").daemon().factory());
     /** The current addresses of the other masters, by id. */
     private final Map<String, MasterAddresses> masterAddresses = new HashMap<>();
+
+    /** When the failure of each failing duty was logged last, by {@link System#nanoTime}. */
+    private final Map<String, Long> failing = new ConcurrentSkipListMap<>();
 
     private long leaderTerm = NOT_LEADER;
     private long nextRound = System.nanoTime();
@@ -102,6 +114,9 @@ public final class LeaderDuties implements AutoCloseable {
         this.lostNodes = Counter.builder("diagon.cluster.nodes.lost")
                 .description("nodes that were removed because they sent no heartbeat")
                 .register(meters);
+        Gauge.builder("diagon.cluster.duties.failing", failing, Map::size)
+                .description("periodic tasks of the master whose last run failed")
+                .register(meters);
     }
 
     /** Changes the heartbeat timeouts while the master runs. */
@@ -110,8 +125,7 @@ public final class LeaderDuties implements AutoCloseable {
     }
 
     public void start(Duration interval) {
-        var _ = timer.scheduleWithFixedDelay(
-                () -> runSafely(this::runAll), 0, interval.toMillis(), TimeUnit.MILLISECONDS);
+        var _ = timer.scheduleWithFixedDelay(this::runAll, 0, interval.toMillis(), TimeUnit.MILLISECONDS);
     }
 
     /** Runs the tasks soon, because something has changed that unassigned shards may wait for. */
@@ -119,45 +133,86 @@ public final class LeaderDuties implements AutoCloseable {
         if (isWaking.compareAndSet(false, true)) {
             timer.execute(() -> {
                 isWaking.set(false);
-                runSafely(this::runAll);
+                runAll();
             });
         }
     }
 
+    /** The duties whose last run failed, in the order of their names. */
+    public List<String> failing() {
+        return List.copyOf(failing.keySet());
+    }
+
     private void runAll() {
+        run("raft_log", raft::reopenFailedLog);
+        run("election", this::runIfLeader);
+    }
+
+    private void runIfLeader() {
         boolean leads = raft.leads();
         long term = raft.term();
         // The term also changes if leadership was lost and won again since the last run. Nodes sent their heartbeats
         // elsewhere meanwhile.
         if (leads && term != leaderTerm) {
             registry.reset(raft.stateMachine().current().nodes().keySet());
+            raft.stateMachine().current().nodes().values().stream()
+                    .filter(node -> node.getRolesList().contains(NodeRole.DATA))
+                    .forEach(this::probe);
             execute(state -> Membership.elected(state, self, clusterName, clock.getAsLong()));
             LOG.info("elected as leader [{}] in term [{}]", self.getName(), term);
         } else if (!leads && leaderTerm != NOT_LEADER) {
             LOG.info("no longer leader [{}]", self.getName());
+            failing.keySet().retainAll(Set.of("raft_log"));
         }
         leaderTerm = leads ? term : NOT_LEADER;
         if (leads) {
-            runSafely(this::updateMasters);
-            runSafely(this::removeUnresponsiveNodes);
-            runSafely(() -> executeIfNeeded(state -> InPlaceSplit.advance(state, clock.getAsLong())));
-            runSafely(() -> executeIfNeeded(state -> RepositoryOperations.failLostShards(state, clock.getAsLong())));
+            run("list_masters", this::updateMasters);
+            run("change_masters", this::changeMasters);
+            run("remove_nodes", this::removeUnresponsiveNodes);
+            run("split", () -> executeIfNeeded(state -> InPlaceSplit.advance(state, clock.getAsLong())));
+            run(
+                    "snapshots",
+                    () -> executeIfNeeded(state -> RepositoryOperations.failLostShards(state, clock.getAsLong())));
             if (System.nanoTime() - nextFullRound >= 0) {
                 runFullRound();
             } else if (System.nanoTime() - nextRound >= 0) {
-                runSafely(() -> executeIfNeeded(state ->
-                        allocate(() -> allocator.allocateUnassigned(state, registry.reports(), clock.getAsLong()))));
+                run(
+                        "allocation",
+                        () -> executeIfNeeded(state -> allocate(
+                                () -> allocator.allocateUnassigned(state, registry.reports(), clock.getAsLong()))));
                 nextRound = afterPause(
                         raft.stateMachine().current().table().recovering().size());
             }
         }
     }
 
+    /** A new leader has no connection of a node yet whose end would show that the node is gone, so it opens one. */
+    private void probe(Node node) {
+        Duration timeout = timeouts.disconnected();
+        Thread.startVirtualThread(() -> {
+            try {
+                while (raft.leads() && registry.isUnheard(node.getId())) {
+                    try (Socket socket = new Socket()) {
+                        socket.connect(
+                                new InetSocketAddress(node.getHost(), node.getGrpcPort()), (int) timeout.toMillis());
+                    }
+                    Thread.sleep(PROBE_INTERVAL);
+                }
+            } catch (IOException | InterruptedException gone) {
+                registry.unreachable(node.getId());
+            }
+        });
+    }
+
     private void runFullRound() {
-        runSafely(() -> executeIfNeeded(state -> floodStage.decide(state, registry.reports())));
-        runSafely(() -> executeIfNeeded(state -> IndexChanges.autoExpandReplicas(state, clock.getAsLong())));
-        runSafely(() -> executeIfNeeded(
-                state -> allocate(() -> allocator.allocate(state, registry.reports(), clock.getAsLong()))));
+        run("flood_stage", () -> executeIfNeeded(state -> floodStage.decide(state, registry.reports())));
+        run(
+                "auto_expand_replicas",
+                () -> executeIfNeeded(state -> IndexChanges.autoExpandReplicas(state, clock.getAsLong())));
+        run(
+                "allocation",
+                () -> executeIfNeeded(
+                        state -> allocate(() -> allocator.allocate(state, registry.reports(), clock.getAsLong()))));
         nextFullRound = afterPause(raft.stateMachine().current().indices().size());
     }
 
@@ -165,16 +220,30 @@ public final class LeaderDuties implements AutoCloseable {
         return System.nanoTime() + PAUSE_PER_HUNDRED_INDICES.toNanos() * (indices / 100);
     }
 
-    /** A task that fails does not stop the other tasks. */
-    private static void runSafely(Runnable task) {
+    /** A duty that fails does not stop the others. Its failure is logged once a minute. */
+    private void run(String duty, Runnable task) {
         try {
             task.run();
-        } catch (SearchException failure) {
-            LOG.atLevel(failure.code().retryable() ? Level.DEBUG : Level.ERROR)
-                    .log("leader duties failed: {}", failure.getMessage());
+            if (failing.remove(duty) != null) {
+                LOG.info("duty works again [{}]", duty);
+            }
         } catch (RuntimeException failure) {
-            LOG.error("leader duties failed", failure);
+            if (failure instanceof SearchException known && known.code() == ErrorCode.NOT_MASTER) {
+                return;
+            }
+            Long logged = failing.get(duty);
+            if (logged == null || System.nanoTime() - logged > LOG_INTERVAL.toNanos()) {
+                failing.put(duty, System.nanoTime());
+                LOG.error("duty failed [{}]", duty, failure);
+            }
         }
+    }
+
+    private void changeMasters() {
+        raft.reconfigure(
+                RaftPeers.parse(
+                        ClusterSettings.MASTERS.in(raft.stateMachine().current().settings())),
+                timeouts.disconnected());
     }
 
     private void updateMasters() {

@@ -92,7 +92,7 @@ public final class MasterCollector implements MultiCollector {
         samples.gauge("diagon_raft_term", "current Raft term", raft.term());
         samples.gauge("diagon_raft_applied_index", "last applied log entry", raft.appliedIndex());
         samples.gauge("diagon_raft_committed_index", "last log entry that a majority has", raft.committedIndex());
-        samples.gauge("diagon_raft_peers", "configured masters", raft.groupSize());
+        samples.gauge("diagon_raft_peers", "masters in the Raft group", raft.groupSize());
         if (leads) {
             samples.gauge(
                     "diagon_raft_peers_alive",

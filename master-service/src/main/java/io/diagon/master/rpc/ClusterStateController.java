@@ -4,6 +4,7 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.util.JsonFormat;
 import io.diagon.cluster.ClusterState;
 import io.diagon.master.state.ClusterStateMachine;
+import io.diagon.master.state.RaftNode;
 import io.diagon.protocol.cluster.WatchStateResponse;
 import io.diagon.tls.NetworkSettings;
 import java.nio.charset.StandardCharsets;
@@ -32,15 +33,17 @@ import org.springframework.web.bind.annotation.RestController;
 public final class ClusterStateController {
     private static final String PROTOBUF = "application/x-protobuf";
     private static final String UPDATE = "application/vnd.diagon.update+protobuf";
-    private static final Pattern ETAG = Pattern.compile("\"(.*)-\\d+-(\\d{1,18})\"");
+    private static final Pattern ETAG = Pattern.compile("\"(.*)-(\\d{1,18})-(\\d{1,18})\"");
     private static final long MAX_WAIT_MILLIS = 60_000;
 
+    private final RaftNode raft;
     private final ClusterStateMachine stateMachine;
     private final PublishedStates published;
 
-    public ClusterStateController(ClusterStateMachine stateMachine, PublishedStates published) {
+    public ClusterStateController(RaftNode raft, PublishedStates published) {
         this.published = published;
-        this.stateMachine = stateMachine;
+        this.raft = raft;
+        this.stateMachine = raft.stateMachine();
     }
 
     @GetMapping("/cluster/state")
@@ -51,6 +54,12 @@ public final class ClusterStateController {
             @RequestHeader(name = "If-None-Match", required = false) @Nullable String ifNoneMatch)
             throws InterruptedException, InvalidProtocolBufferException {
         ClusterState state = stateMachine.current();
+        Matcher known = ETAG.matcher(ifNoneMatch == null ? "" : ifNoneMatch);
+        boolean hasEtag = known.matches();
+        if (hasEtag
+                && raft.hasNoNewsFor(known.group(1), Long.parseLong(known.group(2)), Long.parseLong(known.group(3)))) {
+            return ResponseEntity.status(HttpStatus.SERVICE_UNAVAILABLE).build();
+        }
         boolean unchanged = false;
         if (after != null) {
             try {
@@ -58,7 +67,7 @@ public final class ClusterStateController {
                 long millis = Math.clamp(Duration.parse("PT" + wait).toMillis(), 0, MAX_WAIT_MILLIS);
                 long term = Long.parseLong(parts[0]);
                 long version = Long.parseLong(parts[1]);
-                state = stateMachine.await(term, version, millis);
+                state = stateMachine.await(hasEtag ? known.group(1) : "", term, version, millis);
                 unchanged = state.term() < term || (state.term() == term && state.version() <= version);
             } catch (RuntimeException malformed) {
                 return ResponseEntity.badRequest()
@@ -76,9 +85,8 @@ public final class ClusterStateController {
         if (ifNoneMatch == null ? unchanged : etag.equals(ifNoneMatch)) {
             return ResponseEntity.status(HttpStatus.NOT_MODIFIED).eTag(etag).build();
         }
-        Matcher known = ETAG.matcher(ifNoneMatch == null ? "" : ifNoneMatch);
-        if (accept.contains(UPDATE) && known.matches()) {
-            WatchStateResponse update = state.updateFor(known.group(1), Long.parseLong(known.group(2)))
+        if (accept.contains(UPDATE) && hasEtag) {
+            WatchStateResponse update = state.updateFor(known.group(1), Long.parseLong(known.group(3)))
                     .build();
             published.count(update.hasState());
             return ResponseEntity.ok()

@@ -7,6 +7,7 @@ import io.diagon.error.SearchException;
 import io.diagon.master.allocation.Allocator;
 import io.diagon.master.allocation.HandoffDecider;
 import io.diagon.master.allocation.ShardEvents;
+import io.diagon.master.discovery.Adoption;
 import io.diagon.master.discovery.Membership;
 import io.diagon.master.discovery.NodeRegistry;
 import io.diagon.master.discovery.ShutdownDecider;
@@ -86,6 +87,7 @@ public final class MasterGrpcService extends MasterServiceGrpc.MasterServiceImpl
     private final CommandQueue queue;
     private final DefinitionChecks checks;
     private final NodeRegistry registry;
+    private final Adoption adoption;
     private final LeaderDuties duties;
     private final Allocator allocator;
     private final LongSupplier clock;
@@ -94,6 +96,7 @@ public final class MasterGrpcService extends MasterServiceGrpc.MasterServiceImpl
             RaftNode raft,
             CommandQueue queue,
             NodeRegistry registry,
+            Adoption adoption,
             LeaderDuties duties,
             Allocator allocator,
             DefinitionChecks checks,
@@ -104,6 +107,7 @@ public final class MasterGrpcService extends MasterServiceGrpc.MasterServiceImpl
         this.checks = checks;
         this.published = published;
         this.registry = registry;
+        this.adoption = adoption;
         this.duties = duties;
         this.allocator = allocator;
         this.limits =
@@ -115,6 +119,10 @@ public final class MasterGrpcService extends MasterServiceGrpc.MasterServiceImpl
     public void register(RegisterRequest request, StreamObserver<RegisterResponse> observer) {
         answer(observer, () -> {
             requireLeader();
+            ClusterState current = raft.stateMachine().current();
+            if (!current.admits(request.getClusterUuid()) && !adoption.adopt(current, request)) {
+                return RegisterResponse.newBuilder().setNeedsState(true).build();
+            }
             Node node = request.getNode();
             ClusterState state = queue.execute(
                     "node_join", before -> Membership.joined(before, node, clock.getAsLong()), COMMAND_TIMEOUT);
@@ -155,8 +163,12 @@ public final class MasterGrpcService extends MasterServiceGrpc.MasterServiceImpl
     @Override
     public void watchState(WatchStateRequest request, StreamObserver<WatchStateResponse> observer) {
         answer(observer, () -> {
+            if (raft.hasNoNewsFor(request.getClusterUuid(), request.getTerm(), request.getVersion())) {
+                throw new SearchException(ErrorCode.NOT_MASTER, "this master knows no leader");
+            }
             long wait = Math.clamp(request.getWaitMillis(), 0, MAX_WAIT_MILLIS);
-            ClusterState state = raft.stateMachine().await(request.getTerm(), request.getVersion(), wait);
+            ClusterState state =
+                    raft.stateMachine().await(request.getClusterUuid(), request.getTerm(), request.getVersion(), wait);
             boolean otherCluster = !request.getClusterUuid().isEmpty()
                     && !request.getClusterUuid().equals(state.clusterUuid());
             boolean newer = state.term() > request.getTerm()
@@ -180,6 +192,7 @@ public final class MasterGrpcService extends MasterServiceGrpc.MasterServiceImpl
     public void execute(ClusterCommand command, StreamObserver<CommandResponse> observer) {
         answer(observer, () -> {
             requireLeader();
+            Adoption.requireMember(raft.stateMachine().current(), command.getClusterUuid());
             if (command.hasReroute()) {
                 CommandResponse answer = reroute(command.getReroute());
                 duties.wake();
@@ -221,6 +234,7 @@ public final class MasterGrpcService extends MasterServiceGrpc.MasterServiceImpl
         String uuid = randomUuid();
         return switch (command.getKindCase()) {
             case CREATE_INDEX -> state -> IndexCreation.create(state, command.getCreateIndex(), uuid, now);
+            case IMPORT_INDEX -> state -> IndexCreation.importDangling(state, command.getImportIndex(), now);
             case ROLLOVER -> state -> Rollover.decide(state, command.getRollover(), uuid, now);
             case RESIZE -> state -> Resize.decide(state, command.getResize(), uuid, now);
             case REPORT_SPLIT -> state -> InPlaceSplit.report(state, command.getReportSplit(), now);
@@ -247,7 +261,11 @@ public final class MasterGrpcService extends MasterServiceGrpc.MasterServiceImpl
             case SHARDS_STARTED -> state -> ShardEvents.started(state, command.getShardsStarted());
             case SHARD_FAILED -> state -> ShardEvents.failed(state, command.getShardFailed(), now);
             case NODE_SHUTDOWN -> state -> ShutdownDecider.decide(state, command.getNodeShutdown(), now);
-            case PRIMARY_HANDOFF -> state -> HandoffDecider.decide(state, command.getPrimaryHandoff(), now);
+            case PRIMARY_HANDOFF ->
+                state -> {
+                    HandoffDecider.requireSpace(registry.reports(), command.getPrimaryHandoff());
+                    return HandoffDecider.decide(state, command.getPrimaryHandoff(), now);
+                };
             case PUT_TEMPLATE -> state -> TemplateChanges.put(state, command.getPutTemplate());
             case DELETE_TEMPLATE -> state -> TemplateChanges.delete(state, command.getDeleteTemplate());
             case CHANGE_SECURITY -> {
@@ -313,6 +331,7 @@ public final class MasterGrpcService extends MasterServiceGrpc.MasterServiceImpl
             requireLeader();
             return PendingTasksResponse.newBuilder()
                     .addAllTasks(queue.pendingTasks())
+                    .addAllFailingDuties(duties.failing())
                     .build();
         });
     }

@@ -19,6 +19,7 @@ import io.diagon.protocol.cluster.RestoreCommand;
 import io.diagon.protocol.cluster.UpdateClusterSettingsCommand;
 import io.diagon.protocol.lifecycle.Policy;
 import io.diagon.protocol.lifecycle.RecoverySource;
+import io.diagon.settings.ClusterSettings;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -80,7 +81,7 @@ public final class Restore {
         steps.add(state -> ClusterSettingsChange.update(
                 state,
                 UpdateClusterSettingsCommand.newBuilder()
-                        .putAllPersistent(global.getPersistentSettingsMap())
+                        .putAllPersistent(ClusterSettings.portable(global.getPersistentSettingsMap()))
                         .build()));
         // Composable templates need their components.
         global.getTemplatesList().stream()

@@ -30,6 +30,7 @@ import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.storage.FileInfo;
 import org.apache.ratis.server.storage.RaftStorage;
+import org.apache.ratis.statemachine.StateMachine;
 import org.apache.ratis.statemachine.StateMachineStorage;
 import org.apache.ratis.statemachine.TransactionContext;
 import org.apache.ratis.statemachine.impl.BaseStateMachine;
@@ -40,8 +41,8 @@ import org.apache.ratis.util.MD5FileUtil;
 import org.jspecify.annotations.Nullable;
 
 /** Builds the cluster state and the security state from the Raft log. A snapshot is a {@link ClusterStateMessage} and a {@link StoredSecurityState} in one file. Thread-safe. */
-public final class ClusterStateMachine extends BaseStateMachine {
-    private final SimpleStateMachineStorage storage = new SimpleStateMachineStorage();
+public final class ClusterStateMachine {
+    private volatile SimpleStateMachineStorage storage = new SimpleStateMachineStorage();
     private final ReentrantLock lock = new ReentrantLock();
     private final Condition changed = lock.newCondition();
     private volatile ClusterState current = ClusterState.UNKNOWN;
@@ -59,12 +60,13 @@ public final class ClusterStateMachine extends BaseStateMachine {
         return current;
     }
 
-    /** Waits until the state is newer than the given term and version, at most {@code waitMillis}. Returns the current state in both cases. */
-    public ClusterState await(long term, long version, long waitMillis) throws InterruptedException {
+    /** Waits until the state is newer than the given one or belongs to another cluster, at most {@code waitMillis}. Returns the current state. */
+    public ClusterState await(String clusterUuid, long term, long version, long waitMillis)
+            throws InterruptedException {
         long remaining = TimeUnit.MILLISECONDS.toNanos(waitMillis);
         lock.lock();
         try {
-            while (remaining > 0 && !stopping && !newer(term, version)) {
+            while (remaining > 0 && !stopping && !differs(clusterUuid, term, version)) {
                 remaining = changed.awaitNanos(remaining);
             }
             return current;
@@ -84,16 +86,11 @@ public final class ClusterStateMachine extends BaseStateMachine {
         }
     }
 
-    private boolean newer(long term, long version) {
+    /** Whether the state is newer than the given one, or belongs to another cluster. */
+    boolean differs(String clusterUuid, long term, long version) {
         ClusterState state = current;
-        return state.term() > term || (state.term() == term && state.version() > version);
-    }
-
-    @Override
-    public void notifyLeaderChanged(RaftGroupMemberId self, @Nullable RaftPeerId leader) {
-        if (leader != null) {
-            leadersSeen.increment();
-        }
+        boolean isOther = state.known() && !clusterUuid.isEmpty() && !clusterUuid.equals(state.clusterUuid());
+        return isOther || state.term() > term || (state.term() == term && state.version() > version);
     }
 
     /** The number of elections after the first one. An election counts even if the same master wins again. */
@@ -122,98 +119,126 @@ public final class ClusterStateMachine extends BaseStateMachine {
         }
     }
 
-    @Override
-    public void initialize(RaftServer server, RaftGroupId groupId, RaftStorage raftStorage) throws IOException {
-        super.initialize(server, groupId, raftStorage);
-        storage.init(raftStorage);
-        load();
+    /** The state machine for one Raft server. It replaces the state by the one in that server's files. */
+    StateMachine newApplier(Runnable onLogFailure) {
+        return new Applier(onLogFailure);
     }
 
-    @Override
-    public void pause() {
-        getLifeCycle().transition(LifeCycle.State.PAUSING);
-        getLifeCycle().transition(LifeCycle.State.PAUSED);
-    }
+    private final class Applier extends BaseStateMachine {
+        private final Runnable onLogFailure;
 
-    @Override
-    public void reinitialize() throws IOException {
-        load();
-        if (getLifeCycleState() == LifeCycle.State.PAUSED) {
-            getLifeCycle().transition(LifeCycle.State.STARTING);
-            getLifeCycle().transition(LifeCycle.State.RUNNING);
+        Applier(Runnable onLogFailure) {
+            this.onLogFailure = onLogFailure;
         }
-    }
 
-    private void load() throws IOException {
-        SingleFileSnapshotInfo snapshot = storage.loadLatestSnapshot();
-        if (snapshot == null) {
-            return;
+        @Override
+        public void notifyLogFailed(Throwable cause, @Nullable LogEntryProto entry) {
+            onLogFailure.run();
         }
-        File file = snapshot.getFile().getPath().toFile();
-        MD5Hash digest = snapshot.getFile().getFileDigest();
-        if (digest != null) {
-            MD5FileUtil.verifySavedMD5(file, digest);
-        }
-        byte[] bytes = Files.readAllBytes(file.toPath());
-        security = StoredSecurityState.parseFrom(bytes).getState();
-        publish(ClusterState.of(ClusterStateMessage.parseFrom(bytes)));
-        setLastAppliedTermIndex(snapshot.getTermIndex());
-    }
 
-    @Override
-    public long takeSnapshot() throws IOException {
-        TermIndex last;
-        SecurityState users;
-        ClusterState state;
-        lock.lock();
-        try {
-            last = getLastAppliedTermIndex();
-            users = security;
-            state = current;
-        } finally {
-            lock.unlock();
+        @Override
+        public void notifyLeaderChanged(RaftGroupMemberId self, @Nullable RaftPeerId leader) {
+            if (leader != null) {
+                leadersSeen.increment();
+            }
         }
-        File file = storage.getSnapshotFile(last.getTerm(), last.getIndex());
-        // The file gets its final name only after it is complete. Otherwise a half-written file would be the latest
-        // snapshot after a crash.
-        Path part = file.toPath().resolveSibling(file.getName() + ".part");
-        try (FileOutputStream out = new FileOutputStream(part.toFile())) {
-            state.toMessage().writeTo(out);
-            StoredSecurityState.newBuilder().setState(users).build().writeTo(out);
-            out.getFD().sync();
+
+        @Override
+        public void initialize(RaftServer server, RaftGroupId groupId, RaftStorage raftStorage) throws IOException {
+            super.initialize(server, groupId, raftStorage);
+            storage = new SimpleStateMachineStorage();
+            storage.init(raftStorage);
+            security = SecurityState.getDefaultInstance();
+            publish(ClusterState.UNKNOWN);
+            load();
         }
-        Files.move(part, file.toPath(), StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
-        MD5Hash digest = MD5FileUtil.computeAndSaveMd5ForFile(file);
-        storage.updateLatestSnapshot(new SingleFileSnapshotInfo(new FileInfo(file.toPath(), digest), last));
-        return last.getIndex();
-    }
 
-    @Override
-    public StateMachineStorage getStateMachineStorage() {
-        return storage;
-    }
+        @Override
+        public void pause() {
+            getLifeCycle().transition(LifeCycle.State.PAUSING);
+            getLifeCycle().transition(LifeCycle.State.PAUSED);
+        }
 
-    @Override
-    public CompletableFuture<Message> applyTransaction(TransactionContext transaction) {
-        LogEntryProto entry = transaction.getLogEntry();
-        try {
-            RecordBatch batch = RecordBatch.parseFrom(
-                    entry.getStateMachineLogEntry().getLogData().toByteArray());
+        @Override
+        public void reinitialize() throws IOException {
+            load();
+            if (getLifeCycleState() == LifeCycle.State.PAUSED) {
+                getLifeCycle().transition(LifeCycle.State.STARTING);
+                getLifeCycle().transition(LifeCycle.State.RUNNING);
+            }
+        }
+
+        private void load() throws IOException {
+            SingleFileSnapshotInfo snapshot = storage.loadLatestSnapshot();
+            if (snapshot == null) {
+                return;
+            }
+            File file = snapshot.getFile().getPath().toFile();
+            MD5Hash digest = snapshot.getFile().getFileDigest();
+            if (digest != null) {
+                MD5FileUtil.verifySavedMD5(file, digest);
+            }
+            byte[] bytes = Files.readAllBytes(file.toPath());
+            security = StoredSecurityState.parseFrom(bytes).getState();
+            publish(ClusterState.of(ClusterStateMessage.parseFrom(bytes)));
+            setLastAppliedTermIndex(snapshot.getTermIndex());
+        }
+
+        @Override
+        public long takeSnapshot() throws IOException {
+            TermIndex last;
+            SecurityState users;
+            ClusterState state;
             lock.lock();
             try {
-                updateLastAppliedTermIndex(entry.getTerm(), entry.getIndex());
-                for (ClusterRecord record : batch.getRecordsList()) {
-                    if (record.hasSecurityChanged()) {
-                        security = SecurityChanges.apply(security, record.getSecurityChanged());
-                    }
-                }
-                publish(ClusterStateBuilder.apply(current, batch, entry.getTerm()));
+                last = getLastAppliedTermIndex();
+                users = security;
+                state = current;
             } finally {
                 lock.unlock();
             }
-            return CompletableFuture.completedFuture(Message.EMPTY);
-        } catch (InvalidProtocolBufferException malformed) {
-            return CompletableFuture.failedFuture(malformed);
+            File file = storage.getSnapshotFile(last.getTerm(), last.getIndex());
+            // The file gets its final name only after it is complete. Otherwise a half-written file would be the latest
+            // snapshot after a crash.
+            Path part = file.toPath().resolveSibling(file.getName() + ".part");
+            try (FileOutputStream out = new FileOutputStream(part.toFile())) {
+                state.toMessage().writeTo(out);
+                StoredSecurityState.newBuilder().setState(users).build().writeTo(out);
+                out.getFD().sync();
+            }
+            Files.move(part, file.toPath(), StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+            MD5Hash digest = MD5FileUtil.computeAndSaveMd5ForFile(file);
+            storage.updateLatestSnapshot(new SingleFileSnapshotInfo(new FileInfo(file.toPath(), digest), last));
+            return last.getIndex();
+        }
+
+        @Override
+        public StateMachineStorage getStateMachineStorage() {
+            return storage;
+        }
+
+        @Override
+        public CompletableFuture<Message> applyTransaction(TransactionContext transaction) {
+            LogEntryProto entry = transaction.getLogEntry();
+            try {
+                RecordBatch batch = RecordBatch.parseFrom(
+                        entry.getStateMachineLogEntry().getLogData().toByteArray());
+                lock.lock();
+                try {
+                    updateLastAppliedTermIndex(entry.getTerm(), entry.getIndex());
+                    for (ClusterRecord record : batch.getRecordsList()) {
+                        if (record.hasSecurityChanged()) {
+                            security = SecurityChanges.apply(security, record.getSecurityChanged());
+                        }
+                    }
+                    publish(ClusterStateBuilder.apply(current, batch, entry.getTerm()));
+                } finally {
+                    lock.unlock();
+                }
+                return CompletableFuture.completedFuture(Message.EMPTY);
+            } catch (InvalidProtocolBufferException malformed) {
+                return CompletableFuture.failedFuture(malformed);
+            }
         }
     }
 

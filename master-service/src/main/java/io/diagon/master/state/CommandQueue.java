@@ -6,7 +6,6 @@ import io.diagon.error.SearchException;
 import io.diagon.master.state.Decision.Decider;
 import io.diagon.metrics.LatencyBuckets;
 import io.diagon.protocol.cluster.PendingTask;
-import io.diagon.protocol.record.RecordBatch;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Timer;
 import java.time.Duration;
@@ -141,10 +140,10 @@ public final class CommandQueue implements AutoCloseable {
                     ErrorCode.PROCESS_CLUSTER_EVENT_TIMEOUT,
                     "an earlier change is not yet committed by a majority of masters");
         }
-        Decision decision = decider.decide(raft.stateMachine().current());
+        ClusterState state = raft.stateMachine().current();
+        Decision decision = decider.decide(state);
         if (!decision.records().isEmpty()) {
-            raft.replicate(
-                    RecordBatch.newBuilder().addAllRecords(decision.records()).build(), COMMIT_TIMEOUT);
+            raft.replicate(decision.toBatch(state), COMMIT_TIMEOUT);
         }
         return raft.stateMachine().current();
     }

@@ -8,7 +8,9 @@ import io.diagon.protocol.cluster.Node;
 import io.diagon.protocol.record.ClusterRecord;
 import io.diagon.protocol.record.RecordBatch;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -46,6 +48,34 @@ public record Decision(List<ClusterRecord> records) {
             next = step.applyTo(next);
         }
         return new Decision(records);
+    }
+
+    /**
+     * The records for the Raft log. An index of which only the shards change is recorded without its definition, so that the loss of a node
+     * costs the same with large mappings as with small ones.
+     */
+    public RecordBatch toBatch(ClusterState state) {
+        RecordBatch.Builder batch = RecordBatch.newBuilder();
+        Set<String> redefined = new HashSet<>();
+        for (ClusterRecord record : records) {
+            IndexMetadata index = record.getIndexPut();
+            String uuid = record.hasIndexPut() ? index.getUuid() : record.getIndexRemoved();
+            boolean changesOnlyShards = record.hasIndexPut()
+                    && !redefined.contains(uuid)
+                    && state.indexByUuid(uuid)
+                            .filter(known ->
+                                    ClusterStateBuilder.withShards(known, index).equals(index))
+                            .isPresent();
+            if (changesOnlyShards) {
+                batch.addRecordsBuilder()
+                        .setShardsPut(ClusterStateBuilder.withShards(
+                                IndexMetadata.newBuilder().setUuid(uuid).build(), index));
+            } else {
+                redefined.add(uuid);
+                batch.addRecords(record);
+            }
+        }
+        return batch.build();
     }
 
     /** The state that this decision would make. */

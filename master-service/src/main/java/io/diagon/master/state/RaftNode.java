@@ -6,15 +6,21 @@ import io.diagon.protocol.record.RecordBatch;
 import java.io.File;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.apache.ratis.conf.Parameters;
 import org.apache.ratis.conf.RaftProperties;
 import org.apache.ratis.grpc.GrpcConfigKeys;
@@ -28,6 +34,7 @@ import org.apache.ratis.protocol.RaftGroup;
 import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
+import org.apache.ratis.protocol.SetConfigurationRequest;
 import org.apache.ratis.protocol.TransferLeadershipRequest;
 import org.apache.ratis.server.DivisionInfo;
 import org.apache.ratis.server.RaftServer;
@@ -50,6 +57,9 @@ public final class RaftNode implements AutoCloseable {
     /** Limits one batch of records. The log's buffers are larger, since the log adds its own headers. */
     private static final int MAX_ENTRY_BYTES = 30 << 20;
 
+    /** Room for a segment of the log. */
+    private static final long REOPEN_FREE_BYTES = 8 << 20;
+
     private static final int SNAPSHOT_EVERY = 1000;
     private static final Duration TRANSFER_TIMEOUT = Duration.ofSeconds(3);
 
@@ -62,7 +72,17 @@ public final class RaftNode implements AutoCloseable {
     private final RaftPeers peers;
     private final boolean isSecure;
     private final ClusterStateMachine stateMachine;
-    private final RaftServer server;
+    private final File directory;
+    private final RaftProperties properties;
+    private final Parameters parameters = new Parameters();
+    private final ReentrantLock lifecycle = new ReentrantLock();
+    private volatile RaftServer server;
+    private volatile boolean hasLogFailed;
+    /** Guarded by {@link #lifecycle}. */
+    private boolean isClosed;
+
+    private CompletableFuture<RaftClientReply> reconfiguration = CompletableFuture.completedFuture(null);
+    private volatile @Nullable String reconfigurationFailure;
     private final ClientId clientId = ClientId.randomId();
     private final AtomicLong callIds = new AtomicLong();
     private volatile CompletableFuture<RaftClientReply> lastReply = CompletableFuture.completedFuture(null);
@@ -77,25 +97,36 @@ public final class RaftNode implements AutoCloseable {
             throws IOException {
         this.peers = peers;
         this.stateMachine = new ClusterStateMachine();
-        List<RaftPeer> group = peers.peers().stream()
-                .map(peer -> RaftPeer.newBuilder()
-                        .setId(peer.id())
-                        .setAddress(peer.raftAddress())
-                        .build())
-                .toList();
         this.isSecure = network.tls != null;
-        RaftProperties properties = properties(peers.selfPeer(), directory, electionTimeout, snapshotEvery);
+        this.directory = directory;
+        this.properties = properties(peers.self(), directory, electionTimeout, snapshotEvery);
         GrpcConfigKeys.Server.setHost(properties, network.host);
-        Parameters parameters = new Parameters();
+
         if (network.tls != null) {
             GrpcConfigKeys.TLS.setConf(parameters, network.tls);
         }
-        this.server = RaftServer.newBuilder()
-                .setServerId(RaftPeerId.valueOf(peers.self()))
-                .setGroup(RaftGroup.valueOf(GROUP, group))
+        this.server = newServer();
+    }
+
+    private RaftServer newServer() throws IOException {
+        boolean isPeer = peers.peers().contains(peers.self());
+        if (!isPeer) {
+            LOG.info(
+                    "diagon.raft.peers does not name this master [{}]: it takes part when cluster.masters does",
+                    peers.self().id());
+        }
+        return RaftServer.newBuilder()
+                .setServerId(RaftPeerId.valueOf(peers.self().id()))
+                .setGroup(RaftGroup.valueOf(
+                        GROUP,
+                        isPeer
+                                ? peers.peers().stream()
+                                        .map(RaftPeers.Peer::toRatis)
+                                        .toList()
+                                : List.of()))
                 .setProperties(properties)
                 .setParameters(parameters)
-                .setStateMachine(stateMachine)
+                .setStateMachine(stateMachine.newApplier(() -> hasLogFailed = true))
                 .setOption(RaftStorage.StartupOption.RECOVER)
                 .build();
     }
@@ -141,6 +172,97 @@ public final class RaftNode implements AutoCloseable {
         server.start();
     }
 
+    /**
+     * Ratis gives up for good after a failed write to its log. This opens the log anew, as a restart would, once the disk has space. It does
+     * nothing while the log works.
+     *
+     * @throws SearchException DISK_FULL or IO while the log cannot be opened
+     */
+    public void reopenFailedLog() {
+        lifecycle.lock();
+        try {
+            if (!hasLogFailed || isClosed) {
+                return;
+            }
+            server.close();
+            if (directory.getUsableSpace() < REOPEN_FREE_BYTES) {
+                throw new SearchException(ErrorCode.DISK_FULL, "the disk of the Raft log is full [" + directory + "]");
+            }
+            lastReply = CompletableFuture.completedFuture(null);
+            server = newServer();
+            server.start();
+            hasLogFailed = false;
+            LOG.info("the Raft log is open again");
+        } catch (IOException failure) {
+            throw new SearchException(ErrorCode.IO, "the Raft log can not be opened [" + directory + "]", failure);
+        } finally {
+            lifecycle.unlock();
+        }
+    }
+
+    /**
+     * Starts the next step towards the wanted group: adds one master, or removes one. Ratis counts a new master only when it has caught up. Does
+     * not wait. For one thread.
+     *
+     * @param maxSilence a master that has not answered for longer counts as lost
+     * @throws SearchException ILLEGAL_STATE if the last step has failed, or the next one would lose the majority
+     */
+    public void reconfigure(List<RaftPeers.Peer> wanted, Duration maxSilence) {
+        List<RaftPeer> next = new ArrayList<>(group());
+        Set<RaftPeerId> ids =
+                wanted.stream().map(peer -> peer.toRatis().getId()).collect(Collectors.toSet());
+        Optional<RaftPeer> added = wanted.stream()
+                .map(RaftPeers.Peer::toRatis)
+                .filter(peer -> !next.contains(peer))
+                .findFirst();
+        Set<String> alive = Stream.concat(Stream.of(peers.self()), followers(maxSilence).stream())
+                .map(RaftPeers.Peer::id)
+                .collect(Collectors.toSet());
+        Optional<RaftPeer> removed = next.stream()
+                .filter(peer -> !wanted.isEmpty() && !ids.contains(peer.getId()))
+                .min(Comparator.comparing(peer -> alive.contains(peer.getId().toString())));
+        if (added.isEmpty() && removed.isEmpty()) {
+            reconfigurationFailure = null;
+            return;
+        }
+        if (added.isPresent()) {
+            next.add(added.get());
+        } else {
+            next.remove(removed.get());
+            if (2
+                            * next.stream()
+                                    .filter(peer -> alive.contains(peer.getId().toString()))
+                                    .count()
+                    <= next.size()) {
+                throw new SearchException(
+                        ErrorCode.ILLEGAL_STATE, "most of the masters that would remain do not answer " + ids);
+            }
+        }
+        if (reconfiguration.isDone()) {
+            try {
+                reconfiguration = server.setConfigurationAsync(new SetConfigurationRequest(
+                                clientId, server.getId(), GROUP, callIds.incrementAndGet(), next))
+                        .whenComplete((reply, failure) -> reconfigurationFailure = failure != null
+                                ? failure.toString()
+                                : reply.isSuccess() ? null : String.valueOf(reply.getException()));
+            } catch (IOException failure) {
+                reconfigurationFailure = failure.toString();
+            }
+        }
+        if (reconfigurationFailure != null) {
+            throw new SearchException(
+                    ErrorCode.ILLEGAL_STATE, "the masters can not become " + ids + ": " + reconfigurationFailure);
+        }
+    }
+
+    private Collection<RaftPeer> group() {
+        try {
+            return server.getDivision(GROUP).getRaftConf().getCurrentPeers();
+        } catch (IOException notStarted) {
+            return List.of();
+        }
+    }
+
     public boolean isSecure() {
         return isSecure;
     }
@@ -175,13 +297,24 @@ public final class RaftNode implements AutoCloseable {
         }
     }
 
-    /** The number of configured masters. */
+    /** The number of masters in the Raft group. */
     public int groupSize() {
-        return peers.peers().size();
+        return group().size();
     }
 
+    /** Empty also on a master that is not in the group. Ratis keeps the last leader of one that was removed. */
     public Optional<RaftPeers.Peer> leader() {
-        return info().map(DivisionInfo::getLeaderId).flatMap(id -> peers.find(id.toString()));
+        return info().filter(_ -> group().stream().anyMatch(peer -> peer.getId().equals(server.getId())))
+                .map(DivisionInfo::getLeaderId)
+                .flatMap(id -> peers.find(id.toString(), stateMachine.current()));
+    }
+
+    /**
+     * Whether a node with this cluster state should ask another master for newer ones. A master without a leader learns of no changes, and the
+     * others may go on without it, as after its restart. It still hands out the state that it has.
+     */
+    public boolean hasNoNewsFor(String clusterUuid, long term, long version) {
+        return leader().isEmpty() && !stateMachine.differs(clusterUuid, term, version);
     }
 
     /** The other masters that answered this leader within the given time, the most recent answer first. Empty if this master is not the leader. */
@@ -190,13 +323,16 @@ public final class RaftNode implements AutoCloseable {
                 .flatMap(role -> role.getLeaderInfo().getFollowerInfoList().stream())
                 .filter(follower -> follower.getLastRpcElapsedTimeMs() <= maxSilence.toMillis())
                 .sorted(Comparator.comparingLong(ServerRpcProto::getLastRpcElapsedTimeMs))
-                .flatMap(follower -> peers.find(follower.getId().getId().toStringUtf8()).stream())
+                .flatMap(follower ->
+                        peers.find(follower.getId().getId().toStringUtf8(), stateMachine.current()).stream())
                 .toList();
     }
 
     private Optional<DivisionInfo> info() {
         try {
-            return Optional.of(server.getDivision(GROUP).getInfo());
+            return hasLogFailed
+                    ? Optional.empty()
+                    : Optional.of(server.getDivision(GROUP).getInfo());
         } catch (IOException notStarted) {
             return Optional.empty();
         }
@@ -250,7 +386,8 @@ public final class RaftNode implements AutoCloseable {
     }
 
     private SearchException notMaster() {
-        return new SearchException(ErrorCode.NOT_MASTER, "not the master [" + peers.self() + "]");
+        return new SearchException(
+                ErrorCode.NOT_MASTER, "not the master [" + peers.self().id() + "]");
     }
 
     /**
@@ -316,6 +453,12 @@ public final class RaftNode implements AutoCloseable {
     @Override
     public void close() throws IOException {
         transferLeadership();
-        server.close();
+        lifecycle.lock();
+        try {
+            isClosed = true;
+            server.close();
+        } finally {
+            lifecycle.unlock();
+        }
     }
 }

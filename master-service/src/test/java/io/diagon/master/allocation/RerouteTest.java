@@ -162,15 +162,30 @@ class RerouteTest {
         assertThat(cluster.primary("films", 0).getCreateEmpty()).isFalse();
     }
 
-    @Test
-    void retriesFailedShardsOnRequest() {
+    private void useUpTheRetriesOfTheReplica() {
         for (int failure = 0; failure < 5; failure++) {
-            fail(replica(), 0);
             cluster.now += 60_000;
             cluster.allocate();
+            fail(replica(), 0);
         }
+        cluster.allocate();
         assertThat(replica().getState()).isEqualTo(State.UNASSIGNED);
         assertThat(explain(false).getCanAllocate()).isEqualTo("no");
+    }
+
+    @Test
+    void retriesAReplicaByItselfAfterAWhile() {
+        useUpTheRetriesOfTheReplica();
+
+        cluster.now += 300_000;
+        cluster.allocate();
+
+        assertThat(replica().getState()).isEqualTo(State.INITIALIZING);
+    }
+
+    @Test
+    void retriesFailedShardsOnRequest() {
+        useUpTheRetriesOfTheReplica();
 
         cluster.allocator
                 .reroute(

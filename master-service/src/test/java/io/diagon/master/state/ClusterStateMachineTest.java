@@ -11,10 +11,10 @@ class ClusterStateMachineTest {
     @Test
     void stopWaitingEndsLongPolls() throws Exception {
         ClusterStateMachine machine = new ClusterStateMachine();
-        FutureTask<ClusterState> waiting = new FutureTask<>(() -> machine.await(0, 0, TimeUnit.HOURS.toMillis(1)));
+        FutureTask<ClusterState> waiting = new FutureTask<>(() -> machine.await("", 0, 0, TimeUnit.HOURS.toMillis(1)));
         Thread.ofVirtual().start(waiting);
         machine.stopWaiting();
         assertThat(waiting.get(1, TimeUnit.MINUTES).known()).isFalse();
-        assertThat(machine.await(0, 0, TimeUnit.HOURS.toMillis(1)).known()).isFalse();
+        assertThat(machine.await("", 0, 0, TimeUnit.HOURS.toMillis(1)).known()).isFalse();
     }
 }

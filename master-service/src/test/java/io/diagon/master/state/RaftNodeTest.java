@@ -218,6 +218,17 @@ class RaftNodeTest {
     }
 
     @Test
+    void aMasterWithoutALeaderSendsWatchersToTheOthers() throws Exception {
+        List<String> peers = peers(3);
+        RaftNode alone = start("m0", peers);
+        assertThat(alone.hasNoNewsFor("", 1, 1)).isTrue();
+
+        var _ = start("m1", peers);
+
+        await(() -> !alone.hasNoNewsFor("", 1, 1));
+    }
+
+    @Test
     void electsALeaderWhileAHostNameCannotBeResolved() throws Exception {
         List<String> peers = new ArrayList<>(peers(2));
         peers.add("m2@m2.masters.invalid:9302:20002");
@@ -258,7 +269,7 @@ class RaftNodeTest {
     private RaftNode start(String id, List<String> peers, int snapshotEvery, Duration electionTimeout)
             throws IOException {
         RaftNode node = new RaftNode(
-                RaftPeers.parse(id, peers),
+                RaftPeers.of(new RaftPeers.Peer(id, "", 0, 0), peers),
                 new RaftNode.Network("127.0.0.1", null),
                 directory.resolve(id).toFile(),
                 electionTimeout,
