@@ -9,6 +9,7 @@ import io.diagon.datanode.admission.ShortTasks;
 import io.diagon.datanode.admission.ThreadPools;
 import io.diagon.datanode.cluster.AppliedState;
 import io.diagon.datanode.cluster.ClusterStateWatcher;
+import io.diagon.datanode.cluster.DanglingIndices;
 import io.diagon.datanode.cluster.GrpcMasterGateway;
 import io.diagon.datanode.cluster.MasterGateway;
 import io.diagon.datanode.cluster.NodeIdentity;
@@ -28,6 +29,7 @@ import io.diagon.datanode.quarantine.JournaledEngines;
 import io.diagon.datanode.replication.PrimaryGroups;
 import io.diagon.datanode.replication.ReplicaSession;
 import io.diagon.datanode.repository.Repositories;
+import io.diagon.datanode.rpc.DanglingIndicesGrpcService;
 import io.diagon.datanode.rpc.GrpcReplicaConnections;
 import io.diagon.datanode.rpc.HandlerExecutors;
 import io.diagon.datanode.rpc.ReplicationGrpcService;
@@ -107,6 +109,7 @@ public final class DataNode implements AutoCloseable {
     private final ShardRegistry shards = new ShardRegistry();
     private final AppliedState state = new AppliedState();
     private final StateFile stateFile;
+    private final DanglingIndices dangling;
     private final ThreadPools pools;
     private final ShortTasks shortTasks = new ShortTasks();
     private final ExecutorService virtualThreads = Executors.newVirtualThreadPerTaskExecutor();
@@ -147,7 +150,8 @@ public final class DataNode implements AutoCloseable {
             BindableService write,
             BindableService replication,
             BindableService admin,
-            BindableService repository) {}
+            BindableService repository,
+            BindableService dangling) {}
 
     /**
      * Locks the data directory. Everything else begins with {@link #start}.
@@ -170,17 +174,18 @@ public final class DataNode implements AutoCloseable {
         this.journal = crashes.inspect(settings.data().resolve("calls"));
         EngineProvider engines = new JournaledEngines(plain, journal);
         this.diskSpace = new DiskSpace(settings.data());
-        this.stateFile = new StateFile(settings.data());
+        this.stateFile = new StateFile(settings.data().resolve("cluster-state"));
+        this.dangling = new DanglingIndices(settings.data(), state, store, shards);
         this.pools = ThreadPools.of(settings.limits());
         this.timer = new ScheduledThreadPoolExecutor(
                 2, Thread.ofPlatform().name("diagon-timer-", 0).daemon().factory());
         MasterAddresses masters = MasterAddresses.of(settings.masters());
         Function<String, ManagedChannel> toMaster = address -> channels.apply(NodeRole.MASTER, address);
-        this.heartbeats = new LeaderClient(masters::current, toMaster);
+        this.heartbeats = new LeaderClient(masters::current, toMaster, state::current);
         this.membership = new Membership(heartbeats, this::node, this::report, HEARTBEAT_INTERVAL);
         this.stateWatcher = new ClusterStateWatcher(
-                new LeaderClient(masters::current, toMaster), membership, state, this::applyState);
-        this.commands = new LeaderClient(masters::current, toMaster);
+                new LeaderClient(masters::current, toMaster, state::current), membership, state, this::applyState);
+        this.commands = new LeaderClient(masters::current, toMaster, state::current);
         this.readers = new OpenReaders(leases, settings.limits().openReaders(), System::nanoTime);
         this.cache = new RequestCache(settings.limits().requestCacheBytes());
         this.maintenance = new MaintenanceScheduler(shards, pools.maintenance()::execute, pools.merge()::execute);
@@ -271,6 +276,7 @@ public final class DataNode implements AutoCloseable {
                 pools.write(),
                 new ScriptPool(pools.updateScript(), scripts),
                 sources.pressure(),
+                breaker,
                 writes,
                 metrics);
         return new Services(
@@ -291,7 +297,8 @@ public final class DataNode implements AutoCloseable {
                         nodeStatistics,
                         pools.analyze(),
                         pools.admin()::execute),
-                new RepositoryGrpcService(repositories));
+                new RepositoryGrpcService(repositories),
+                new DanglingIndicesGrpcService(dangling));
     }
 
     public Services services() {
@@ -311,6 +318,7 @@ public final class DataNode implements AutoCloseable {
                 .addService(services.replication())
                 .addService(services.admin())
                 .addService(services.repository())
+                .addService(services.dangling())
                 .build()
                 .start());
     }
@@ -348,6 +356,7 @@ public final class DataNode implements AutoCloseable {
 
     private void applyState(ClusterState before, ClusterState newest) {
         long start = System.nanoTime();
+        dangling.keepIfAdopted(before, newest);
         reconciler.confirm();
         connections.retain(newest.nodes().values());
         sweep.changed(before, newest);

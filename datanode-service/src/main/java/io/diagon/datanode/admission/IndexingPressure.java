@@ -25,7 +25,7 @@ public final class IndexingPressure {
         void close();
     }
 
-    /** Reserves memory for a request. A request larger than the limit is accepted when it is alone; otherwise it could never succeed. */
+    /** Reserves memory for a request. A request larger than the limit is accepted when it is alone, since it could never succeed otherwise. The request breaker still applies. */
     public Permit acquire(long bytes) {
         diskSpace.requireFree(bytes);
         long before = current.getAndAdd(bytes);
@@ -39,6 +39,11 @@ public final class IndexingPressure {
         }
         total.add(bytes);
         return () -> current.addAndGet(-bytes);
+    }
+
+    /** The free space with which a node like this one accepts the request, and some more after it. */
+    public long requiredFreeBytes(long bytes) {
+        return 2 * diskSpace.reservedBytes() + bytes;
     }
 
     public long limitBytes() {

@@ -23,6 +23,8 @@ public final class WorkerPool implements AutoCloseable {
     private final int queueCapacity;
     private final ThreadPoolExecutor executor;
     private final LongAdder rejected = new LongAdder();
+    /** The executor has one placeholder for each of these tasks. */
+    private final FairQueue ofUsers = new FairQueue();
 
     public WorkerPool(String name, int threads, int queueCapacity) {
         this(
@@ -54,6 +56,23 @@ public final class WorkerPool implements AutoCloseable {
         }
         try {
             executor.execute(task);
+        } catch (RejectedExecutionException closed) {
+            throw rejection();
+        }
+    }
+
+    /** Like {@link #execute(Runnable)}, but users share the queue fairly; see {@link FairShare#NO_USER}. */
+    public void execute(String user, Runnable task) {
+        if (user.isEmpty()) {
+            execute(task);
+            return;
+        }
+        int free = queueCapacity - queued();
+        if (free <= 0 || !ofUsers.offer(user, task, free)) {
+            throw rejection();
+        }
+        try {
+            executor.execute(() -> ofUsers.take().run());
         } catch (RejectedExecutionException closed) {
             throw rejection();
         }
@@ -107,6 +126,7 @@ public final class WorkerPool implements AutoCloseable {
     /** Calls the action for each task that waits in the queue. A thread may take the task at the same time. */
     public void forEachQueued(Consumer<Runnable> action) {
         executor.getQueue().forEach(action);
+        ofUsers.tasks().forEach(action);
     }
 
     public int active() {

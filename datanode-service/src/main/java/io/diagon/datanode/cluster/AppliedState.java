@@ -19,10 +19,9 @@ public final class AppliedState {
         offer(kept);
     }
 
-    /** Takes the state if it is newer, or belongs to another cluster. Returns whether it was taken. */
+    /** Takes the state if it {@link ClusterState#replaces} the current one. Returns whether it was taken. */
     synchronized boolean offer(ClusterState state) {
-        boolean otherCluster = current.known() && !current.clusterUuid().equals(state.clusterUuid());
-        if (!otherCluster && !state.newerThan(current)) {
+        if (!state.replaces(current)) {
             return false;
         }
         current = state;

@@ -87,7 +87,7 @@ public final class AssignmentPlan {
                 inSync(index, copy));
         LocalCopy view = local.get(key);
         if (view == null || view.state() == ShardState.CLOSED || view.state() == ShardState.FAILED) {
-            actions.add(new ShardAction.Open(id, index, assignment, copy.getCreateEmpty()));
+            actions.add(new ShardAction.Open(id, index, assignment, copy.getCreateEmpty(), copy.getSalvage()));
             return;
         }
         if (mustReopen(view, copy)) {

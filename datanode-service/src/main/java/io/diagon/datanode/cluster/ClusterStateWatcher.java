@@ -17,7 +17,8 @@ import org.slf4j.LoggerFactory;
 /** Follows the cluster state by long polls. While no master answers, the node continues with the last known state. */
 public final class ClusterStateWatcher implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ClusterStateWatcher.class);
-    private static final Duration POLL = Duration.ofSeconds(30);
+    /** Short, because a poll does not notice that its master is gone with its host. An idle poll costs less than a heartbeat. */
+    private static final Duration POLL = Duration.ofSeconds(3);
     /** Time for the response, in addition to the time that the master may hold the poll. */
     private static final Duration RESPONSE_TIME = Duration.ofSeconds(3);
 
@@ -82,12 +83,6 @@ public final class ClusterStateWatcher implements AutoCloseable {
             ClusterState newest = known.updated(response).orElse(null);
             if (newest == null) {
                 return Duration.ZERO;
-            }
-            if (known.known() && !known.clusterUuid().equals(newest.clusterUuid())) {
-                LOG.warn(
-                        "master belongs to another cluster [{}], previous cluster [{}]",
-                        newest.clusterUuid(),
-                        known.clusterUuid());
             }
             if (state.offer(newest)) {
                 onState.accept(known, newest);

@@ -39,7 +39,7 @@ public final class GrpcMasterGateway implements MasterGateway {
                         .setMapping(fields)
                         .setDynamic(true))
                 .build();
-        CommandResponse answer = master.call(MAPPING_ATTEMPT, MAPPING_TIMEOUT, stub -> stub.execute(command));
+        CommandResponse answer = master.execute(command, MAPPING_ATTEMPT, MAPPING_TIMEOUT);
         if (answer.hasFailure()) {
             throw new SearchException(answer.getFailure());
         }
@@ -75,7 +75,7 @@ public final class GrpcMasterGateway implements MasterGateway {
                         .setPrimaryTerm(primaryTerm)
                         .setReason(ShardReports.shortened(reason)))
                 .build();
-        CommandResponse answer = master.call(REMOVAL_ATTEMPT, Duration.ZERO, stub -> stub.execute(command));
+        CommandResponse answer = master.execute(command, REMOVAL_ATTEMPT, Duration.ZERO);
         if (answer.hasFailure()) {
             SearchException failure = new SearchException(answer.getFailure());
             if (failure.code() == ErrorCode.STALE_PRIMARY) {
@@ -88,17 +88,23 @@ public final class GrpcMasterGateway implements MasterGateway {
 
     @Override
     public boolean handOffPrimary(
-            ShardId shard, String allocationId, String nodeId, long primaryTerm, String targetAllocationId) {
+            ShardId shard,
+            String allocationId,
+            String nodeId,
+            long primaryTerm,
+            String targetAllocationId,
+            long requiredFreeBytes) {
         ClusterCommand command = ClusterCommand.newBuilder()
                 .setPrimaryHandoff(PrimaryHandoffCommand.newBuilder()
                         .setShard(shard)
                         .setAllocationId(allocationId)
                         .setNodeId(nodeId)
                         .setPrimaryTerm(primaryTerm)
-                        .setTargetAllocationId(targetAllocationId))
+                        .setTargetAllocationId(targetAllocationId)
+                        .setRequiredFreeBytes(requiredFreeBytes))
                 .build();
         try {
-            CommandResponse answer = master.call(HANDOFF_ATTEMPT, HANDOFF_TIMEOUT, stub -> stub.execute(command));
+            CommandResponse answer = master.execute(command, HANDOFF_ATTEMPT, HANDOFF_TIMEOUT);
             return !answer.hasFailure() || ErrorCode.of(answer.getFailure().getCode()) == ErrorCode.STALE_PRIMARY;
         } catch (SearchException rejectedOrNoAnswer) {
             return false;

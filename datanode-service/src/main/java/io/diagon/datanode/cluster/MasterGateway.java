@@ -26,5 +26,10 @@ public interface MasterGateway {
      * the master may have made the change.
      */
     boolean handOffPrimary(
-            ShardId shard, String allocationId, String nodeId, long primaryTerm, String targetAllocationId);
+            ShardId shard,
+            String allocationId,
+            String nodeId,
+            long primaryTerm,
+            String targetAllocationId,
+            long requiredFreeBytes);
 }

@@ -9,8 +9,12 @@ import io.diagon.protocol.common.ShardId;
 public sealed interface ShardAction {
     ShardKey key();
 
-    /** Opens a shard that is assigned to this node. */
-    record Open(ShardId shard, IndexMetadata index, ShardAssignment assignment, boolean createEmpty)
+    /**
+     * Opens a shard that is assigned to this node.
+     *
+     * @param salvage whether an operator accepts the loss of the damaged parts of the copy
+     */
+    record Open(ShardId shard, IndexMetadata index, ShardAssignment assignment, boolean createEmpty, boolean salvage)
             implements ShardAction {
         @Override
         public ShardKey key() {

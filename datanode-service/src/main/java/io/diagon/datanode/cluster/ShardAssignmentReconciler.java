@@ -3,6 +3,7 @@ package io.diagon.datanode.cluster;
 import io.diagon.cluster.ShardKey;
 import io.diagon.datanode.recovery.RecoveryProgress;
 import io.diagon.datanode.shard.IndexShard;
+import io.diagon.datanode.shard.Salvage;
 import io.diagon.datanode.shard.ShardObserver;
 import io.diagon.datanode.shard.ShardRegistry;
 import io.diagon.datanode.shard.ShardSource;
@@ -173,6 +174,9 @@ public final class ShardAssignmentReconciler implements IndexShard.FailureListen
                 key,
                 open.index().hasRecoverySource() && open.assignment().primary() ? opening.filling() : executor,
                 () -> {
+                    if (open.salvage()) {
+                        Salvage.allow(store, key);
+                    }
                     shard.open(
                             open.index(),
                             open.createEmpty(),

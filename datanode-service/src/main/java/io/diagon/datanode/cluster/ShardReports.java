@@ -118,7 +118,7 @@ final class ShardReports {
 
     private void call(String key, ClusterCommand command) {
         try {
-            CommandResponse answer = master.call(ATTEMPT, Duration.ZERO, stub -> stub.execute(command));
+            CommandResponse answer = master.execute(command, ATTEMPT, Duration.ZERO);
             if (answer.hasFailure()) {
                 LOG.warn(
                         "master refused the report [{}]: {}",

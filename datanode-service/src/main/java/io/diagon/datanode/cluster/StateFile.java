@@ -18,15 +18,14 @@ import org.slf4j.LoggerFactory;
  */
 public final class StateFile {
     private static final Logger LOG = LoggerFactory.getLogger(StateFile.class);
-    private static final String NAME = "cluster-state";
 
     private final Path file;
     private ClusterState written = ClusterState.UNKNOWN;
     /** How many more bytes of changes the file may get. */
     private long room;
 
-    public StateFile(Path data) {
-        this.file = data.resolve(NAME);
+    public StateFile(Path file) {
+        this.file = file;
     }
 
     public ClusterState read() {

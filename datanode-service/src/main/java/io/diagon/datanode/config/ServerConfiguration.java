@@ -44,6 +44,11 @@ class ServerConfiguration {
         return node.services().repository();
     }
 
+    @Bean
+    BindableService danglingIndicesService(DataNode node) {
+        return node.services().dangling();
+    }
+
     /** Services have no interceptors: each would cost time in every call. */
     @Bean
     GrpcServiceConfigurer plainServices() {

@@ -52,14 +52,17 @@ public final class DiskSpace {
         return directory.getUsableSpace();
     }
 
-    /**
-     * Fails if the bytes do not fit beside the reserved space. Costs one system call.
+    public long reservedBytes() {
+        return Math.min(totalBytes() / RESERVED_FRACTION, MAX_RESERVED_BYTES);
+    }
+
+    /** * Fails if the bytes do not fit beside the reserved space. Costs one system call.
      *
      * @throws SearchException {@code DISK_FULL}
      */
     public void requireFree(long bytes) {
         long total = totalBytes();
-        long reserved = Math.min(total / RESERVED_FRACTION, MAX_RESERVED_BYTES);
+        long reserved = reservedBytes();
         long free = freeBytes();
         if (total > 0 && free - bytes < reserved) {
             throw new SearchException(

@@ -88,6 +88,11 @@ public final class RecoveryProgress {
         }
     }
 
+    /** @param losses a sentence for each part of the copy that a salvage has given up */
+    public synchronized void salvaged(List<String> losses) {
+        content.addAllLosses(losses);
+    }
+
     /** Counts operations from the log of a primary. */
     public synchronized void replayedLocally(long operations) {
         if (local()) {

@@ -169,6 +169,11 @@ public final class PrimaryGroups {
         handoff.handOffAll(state, this::all, timeout);
     }
 
+    /** See {@link PrimaryHandoff#handOffFull}. */
+    public boolean handOffFull(PrimaryGroup group, long requiredFreeBytes) {
+        return handoff.handOffFull(state.get(), group, requiredFreeBytes);
+    }
+
     /** The largest number of operations that the in-sync copies of a primary lack. */
     public long maxLag() {
         return all().stream().mapToLong(PrimaryGroup::lag).max().orElse(0);

@@ -13,6 +13,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -21,12 +22,13 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Makes an in-sync copy the primary in place of the copy on this node, when the primary relocates or its node shuts down. Thread-safe.
+ * Makes an in-sync copy the primary in place of the copy on this node, when the primary relocates, its node shuts down or its disk is full. Thread-safe.
  *
  * <p>A handoff takes the write lock of the shard, waits until all operations are acknowledged, and asks the master. Writes wait meanwhile. After a
  * handoff they are rejected before they change anything, and the coordinator retries them on the new primary. Without a handoff they continue. A lost
@@ -41,6 +43,7 @@ public final class PrimaryHandoff {
     private final String nodeId;
     private final MasterGateway master;
     private final Set<PrimaryGroup> underWay = ConcurrentHashMap.newKeySet();
+    private final Map<PrimaryGroup, CompletableFuture<Boolean>> attemptsOnFullDisk = new ConcurrentHashMap<>();
 
     PrimaryHandoff(String nodeId, MasterGateway master) {
         this.nodeId = nodeId;
@@ -64,6 +67,10 @@ public final class PrimaryHandoff {
 
     /** A started in-sync copy on another node, if that node is not shutting down. */
     public static Optional<String> shutdownTarget(ClusterState state, ShardId shard, String nodeId) {
+        return targets(state, shard, nodeId).findFirst();
+    }
+
+    private static Stream<String> targets(ClusterState state, ShardId shard, String nodeId) {
         Optional<IndexMetadata> index = state.indexByUuid(shard.getIndexUuid());
         return copies(state, shard).stream()
                 .filter(ShardCopies::isActive)
@@ -73,8 +80,7 @@ public final class PrimaryHandoff {
                         && index.get()
                                 .getInSync(shard.getNumber())
                                 .getAllocationIdsList()
-                                .contains(id))
-                .findFirst();
+                                .contains(id));
     }
 
     /** Whether a copy is recovering on another node that is not shutting down. */
@@ -97,6 +103,10 @@ public final class PrimaryHandoff {
 
     /** Starts a handoff in the background, unless one is under way. The result tells whether the copy here is no longer the primary. */
     CompletableFuture<Boolean> start(PrimaryGroup group, String target) {
+        return start(group, target, 0);
+    }
+
+    private CompletableFuture<Boolean> start(PrimaryGroup group, String target, long requiredFreeBytes) {
         CompletableFuture<Boolean> done = new CompletableFuture<>();
         if (!underWay.add(group)) {
             done.complete(false);
@@ -104,7 +114,7 @@ public final class PrimaryHandoff {
         }
         Thread.ofVirtual().name("diagon-handoff").start(() -> {
             try {
-                done.complete(handOff(group, target));
+                done.complete(handOff(group, target, requiredFreeBytes));
             } finally {
                 underWay.remove(group);
                 done.complete(false);
@@ -113,7 +123,7 @@ public final class PrimaryHandoff {
         return done;
     }
 
-    private boolean handOff(PrimaryGroup group, String target) {
+    private boolean handOff(PrimaryGroup group, String target, long requiredFreeBytes) {
         IndexShard shard = group.shard();
         try {
             if (!shard.writeLock().tryLock(TIMEOUT_MILLIS, TimeUnit.MILLISECONDS)) {
@@ -124,7 +134,7 @@ public final class PrimaryHandoff {
             return false;
         }
         try {
-            return handOffLocked(shard, group, target);
+            return handOffLocked(shard, group, target, requiredFreeBytes);
         } catch (SearchException e) {
             LOG.info(
                     "primary is not handed off [{}][{}]: {}",
@@ -137,7 +147,7 @@ public final class PrimaryHandoff {
         }
     }
 
-    private boolean handOffLocked(IndexShard shard, PrimaryGroup group, String target) {
+    private boolean handOffLocked(IndexShard shard, PrimaryGroup group, String target, long requiredFreeBytes) {
         if (!shard.assignment().primary() || shard.assignment().primaryTerm() != group.term()) {
             return true;
         }
@@ -146,8 +156,8 @@ public final class PrimaryHandoff {
         if (!group.isInSync(target)) {
             return false;
         }
-        boolean done =
-                master.handOffPrimary(shard.id(), shard.assignment().allocationId(), nodeId, group.term(), target);
+        boolean done = master.handOffPrimary(
+                shard.id(), shard.assignment().allocationId(), nodeId, group.term(), target, requiredFreeBytes);
         if (done) {
             group.stop("another copy is the primary");
             LOG.info(
@@ -159,7 +169,26 @@ public final class PrimaryHandoff {
     }
 
     /**
-     * Hands off all primaries of this node in parallel, before it shuts down. Waits for copies that are recovering on other nodes, because they can
+     * Hands off a primary whose disk is full, to a copy whose node has this many free bytes. Returns whether the copy here is no longer the primary.
+     * Concurrent callers share an attempt, and a failed one is not repeated for a second.
+     */
+    boolean handOffFull(ClusterState state, PrimaryGroup group, long requiredFreeBytes) {
+        CompletableFuture<Boolean> own = new CompletableFuture<>();
+        CompletableFuture<Boolean> other = attemptsOnFullDisk.putIfAbsent(group, own);
+        if (other != null) {
+            return other.join();
+        }
+        try {
+            own.complete(targets(state, group.shard().id(), nodeId)
+                    .anyMatch(target -> start(group, target, requiredFreeBytes).join()));
+            return own.join();
+        } finally {
+            own.complete(false);
+            CompletableFuture.delayedExecutor(1, TimeUnit.SECONDS).execute(() -> attemptsOnFullDisk.remove(group));
+        }
+    }
+
+    /** * Hands off all primaries of this node in parallel, before it shuts down. Waits for copies that are recovering on other nodes, because they can
      * take over when they are in sync. The master replaces the remaining primaries when the node is gone.
      */
     void handOffAll(Supplier<ClusterState> state, Supplier<List<PrimaryGroup>> groups, Duration timeout) {

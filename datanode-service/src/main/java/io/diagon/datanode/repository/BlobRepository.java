@@ -187,7 +187,7 @@ public final class BlobRepository {
         for (int attempt = 1; ; attempt++) {
             ReadableByteChannel opened = call(name, store -> store.read(name, 0, Long.MAX_VALUE));
             try (InputStream blob = Channels.newInputStream(opened)) {
-                byte[] content = blob.readAllBytes();
+                byte[] content = readMetadata(blob);
                 int length = content.length - Integer.BYTES;
                 if (length < 1
                         || ByteBuffer.wrap(content).getInt(length)
@@ -195,13 +195,25 @@ public final class BlobRepository {
                     throw new IOException("checksum does not match");
                 }
                 InputStream message = new ByteArrayInputStream(content, 1, length - 1);
-                return parser.parseFrom(content[0] == 1 ? new GZIPInputStream(message) : message);
+                return content[0] == 1
+                        ? parser.parseFrom(readMetadata(new GZIPInputStream(message)))
+                        : parser.parseFrom(message);
             } catch (IOException e) {
                 if (attempt == READ_ATTEMPTS) { // a broken connection looks like a damaged blob
                     throw failure(name, e);
                 }
             }
         }
+    }
+
+    /** Whoever can write to the repository decides on the size of a blob, also after it is decompressed. */
+    private static byte[] readMetadata(InputStream blob) throws IOException {
+        int limit = (int) Math.min(Runtime.getRuntime().maxMemory() / 16, 1 << 30);
+        byte[] content = blob.readNBytes(limit + 1);
+        if (content.length > limit) {
+            throw new IOException("metadata take more than a sixteenth of the heap [" + limit + "] bytes");
+        }
+        return content;
     }
 
     /** Waits, and fails if the repository is closed. */

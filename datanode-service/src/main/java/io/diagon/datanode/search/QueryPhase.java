@@ -184,7 +184,7 @@ public final class QueryPhase {
     private record Task(List<ShardQuery> queries) implements Runnable {
         void enqueue(WorkerPool threads) {
             try {
-                threads.execute(this);
+                threads.execute(queries.getFirst().shared.request.getUser(), this);
             } catch (SearchException refused) {
                 queries.forEach(query -> query.answer(() -> query.failed(refused)));
             }

@@ -92,13 +92,15 @@ public final class IndexShard {
         }
         observer = watching;
         try {
-            ShardOpener opener = new ShardOpener(this, store, source, new DynamicMappingWriter(mappings));
+            DynamicMappingWriter writes = new DynamicMappingWriter(mappings);
+            ShardOpener opener = new ShardOpener(this, store, source, writes);
             ShardRecord known = opener.findCopy(createEmpty);
             if (known == null) {
                 recovery.empty();
             }
             recovery.stage(ShardRecovery.Stage.INDEX);
             replicationState.begin(known);
+            new Salvage(this, source, writes).runIfBegun(index);
             OpenedShard result = opener.open(index, createEmpty, replicationState.record());
             writeLock.lock();
             try {

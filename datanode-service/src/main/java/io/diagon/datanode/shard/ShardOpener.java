@@ -68,7 +68,9 @@ final class ShardOpener {
 
     private static SearchException markedFailure(ErrorCode code, String what, CorruptionMarker marker) {
         return new SearchException(
-                code, what + ": " + marker.getReason() + "; delete [" + marker.getPath() + "] to have it opened again");
+                code,
+                what + ": " + marker.getReason() + "; delete [" + marker.getPath()
+                        + "] to have it opened again, or get the intact documents back with the reroute command [allocate_stale_primary]");
     }
 
     OpenedShard open(IndexMetadata index, boolean createEmpty, ReplicationState.StoredRecord record) {

@@ -116,11 +116,15 @@ public final class ShardStore {
         ShardRecord known = records.get(key);
         if (known != null) {
             mark(known.getShard(), known.getAllocationId(), CorruptionMarker.Cause.QUARANTINED, reason);
-            try {
-                Files.deleteIfExists(directory(key).resolve(CRASHES));
-            } catch (IOException e) {
-                LOG.warn("crash records can not be deleted [{}]", key, e);
-            }
+            forgetCrashes(key);
+        }
+    }
+
+    void forgetCrashes(ShardKey key) {
+        try {
+            Files.deleteIfExists(directory(key).resolve(CRASHES));
+        } catch (IOException e) {
+            LOG.warn("crash records can not be deleted [{}]", key, e);
         }
     }
 
@@ -257,6 +261,7 @@ public final class ShardStore {
             }
             DurableFiles.sync(aside);
             DurableFiles.sync(directory(key));
+            Files.deleteIfExists(directory(key).resolve(Salvage.RECORD));
             Files.deleteIfExists(directory(key).resolve(RECORD));
             records.remove(key);
             markers.remove(key);

@@ -8,6 +8,7 @@ import io.diagon.protocol.cluster.ClusterCommand;
 import io.diagon.protocol.cluster.CommandResponse;
 import io.diagon.protocol.cluster.NodeShutdownCommand;
 import java.time.Duration;
+import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -16,6 +17,8 @@ import org.slf4j.LoggerFactory;
 final class ShutdownRequests {
     private static final Logger LOG = LoggerFactory.getLogger(ShutdownRequests.class);
     private static final Duration CALL = Duration.ofSeconds(2);
+    private static final Duration ELECTION_TIME = Duration.ofSeconds(10);
+    private static final Duration RETRY_PAUSE = Duration.ofMillis(200);
     private static final Duration STATE_TIMEOUT = Duration.ofSeconds(3);
 
     /** Only {@link #GRANTED} is a permission. */
@@ -49,9 +52,16 @@ final class ShutdownRequests {
         return send(self.toBuilder().setDrain(true).build(), true);
     }
 
-    /** Tells the master that the node has left the cluster and may come back. */
+    /** Tells the master that the node has left the cluster and may come back. Outlasts a change of the leader: masters may restart at the same time. */
     Reply reportGone() {
-        return send(self.toBuilder().setGone(true).build(), false);
+        long end = System.nanoTime() + ELECTION_TIME.toNanos();
+        Reply reply;
+        while ((reply = send(self.toBuilder().setGone(true).build(), false)) == Reply.NO_ANSWER
+                && System.nanoTime() - end < 0
+                && !Thread.currentThread().isInterrupted()) {
+            LockSupport.parkNanos(RETRY_PAUSE.toNanos());
+        }
+        return reply;
     }
 
     /** Tells the master that the node is gone for good. The master rejects this while it knows of a copy on the node. */
@@ -63,7 +73,7 @@ final class ShutdownRequests {
         ClusterCommand command =
                 ClusterCommand.newBuilder().setNodeShutdown(leaving).build();
         try {
-            CommandResponse answer = master.call(CALL, Duration.ZERO, stub -> stub.execute(command));
+            CommandResponse answer = master.execute(command, CALL, Duration.ZERO);
             if (answer.hasFailure()) {
                 logRejection(answer.getFailure().getReason());
                 return Reply.REJECTED;

@@ -241,7 +241,7 @@ public final class SnapshotRunner implements AutoCloseable {
     private void report(OperationReport.Builder report) {
         ClusterCommand command =
                 ClusterCommand.newBuilder().setReportOperation(report).build();
-        CommandResponse answer = master.call(REPORT_TIMEOUT, Duration.ZERO, stub -> stub.execute(command));
+        CommandResponse answer = master.execute(command, REPORT_TIMEOUT, Duration.ZERO);
         if (answer.hasFailure()) {
             throw new SearchException(answer.getFailure());
         }

@@ -279,7 +279,7 @@ final class ShardSplit implements Runnable {
         ClusterCommand command =
                 ClusterCommand.newBuilder().setReportSplit(report).build();
         try {
-            var _ = context.master().call(REPORT_PAUSE.multipliedBy(3), Duration.ZERO, stub -> stub.execute(command));
+            var _ = context.master().execute(command, REPORT_PAUSE.multipliedBy(3), Duration.ZERO);
         } catch (SearchException e) {
             LOG.debug("report of a split was not delivered [{}]", source.key(), e);
         }

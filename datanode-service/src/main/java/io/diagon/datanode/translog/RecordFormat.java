@@ -56,12 +56,16 @@ final class RecordFormat {
     }
 
     static int recordChecksum(int length, byte[] payload, int offset, int payloadLength) {
+        return recordChecksum(length, ByteBuffer.wrap(payload, offset, payloadLength));
+    }
+
+    static int recordChecksum(int length, ByteBuffer payload) {
         CRC32C crc = new CRC32C();
         crc.update(length >>> 24);
         crc.update(length >>> 16);
         crc.update(length >>> 8);
         crc.update(length);
-        crc.update(payload, offset, payloadLength);
+        crc.update(payload);
         return (int) crc.getValue();
     }
 

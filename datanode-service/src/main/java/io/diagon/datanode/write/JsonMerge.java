@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
+import io.diagon.memory.MemoryAccount;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
@@ -18,6 +19,8 @@ import tools.jackson.databind.node.ObjectNode;
 /** Merges a partial document into a document: objects field by field; all other values are replaced. Numbers keep every digit. */
 final class JsonMerge {
     private static final int MAX_NUMBER_LENGTH = 10_000;
+    private static final int SMALL_BYTES = 4 << 10;
+    private static final int VALUE_BYTES = 64;
 
     private final JsonMapper mapper = JsonMapper.builder(JsonFactory.builder()
                     .streamReadConstraints(StreamReadConstraints.builder()
@@ -31,7 +34,8 @@ final class JsonMerge {
 
     /** The merged document, or null if the partial one changes nothing. */
     @Nullable
-    ByteString merge(ByteString document, ByteString partial) {
+    ByteString merge(ByteString document, ByteString partial, MemoryAccount memory) {
+        memory.add(heapBytes(document) + heapBytes(partial), "<update>");
         try {
             ObjectNode target = object(document);
             if (!merge(target, object(partial))) {
@@ -41,6 +45,19 @@ final class JsonMerge {
         } catch (JacksonException e) {
             throw new SearchException(ErrorCode.MAPPER_PARSING, "failed to parse: " + e.getOriginalMessage(), e);
         }
+    }
+
+    /** An upper bound for the tree, the buffers of the parser, and the result. Small documents are not scanned. */
+    private static long heapBytes(ByteString json) {
+        long values = json.size() / 2;
+        if (json.size() > SMALL_BYTES) {
+            values = 0;
+            for (ByteString.ByteIterator bytes = json.iterator(); bytes.hasNext(); ) {
+                byte next = bytes.nextByte();
+                values += next == ',' || next == ':' || next == '{' || next == '[' ? 1 : 0;
+            }
+        }
+        return 6L * json.size() + VALUE_BYTES * values;
     }
 
     private ObjectNode object(ByteString json) {

@@ -7,8 +7,12 @@ import io.diagon.datanode.shard.IndexShard;
 import io.diagon.engine.ShardEngine;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
+import io.diagon.memory.MemoryAccount;
+import io.diagon.memory.RequestBreaker;
+import io.diagon.memory.RequestMemory;
 import io.diagon.protocol.write.GetRequest;
 import io.diagon.protocol.write.GetResponse;
+import io.diagon.protocol.write.Update;
 import io.diagon.protocol.write.WriteBatch;
 import io.diagon.protocol.write.WriteBatchResult;
 import io.diagon.protocol.write.WriteOperation;
@@ -16,16 +20,23 @@ import io.diagon.protocol.write.WriteResult;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashSet;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Set;
-import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Applies the operations of one bulk request to the engine of a primary. They are split into runs, so that an update sees what earlier operations did
  * to its document. The caller holds the write lock of the shard, so an update has no conflicts and is never retried.
+ *
+ * <p>Small updates can rewrite large documents. So {@link #run} ends after a part, which the caller replicates before it runs the next.
  */
-final class PrimaryBatch implements PrimaryGroup.Batch {
+final class PrimaryBatch implements PrimaryGroup.Batch, AutoCloseable {
+    /** The sources that a part rewrites, and that one call of the engine reads. Larger parts save few syncs of the log. */
+    private static final int PART_BYTES = 4 << 20;
+
+    private static final String LABEL = "<update>";
+
     private final IndexShard shard;
     private final ShardEngine engine;
     private final WorkerPool pool;
@@ -33,7 +44,14 @@ final class PrimaryBatch implements PrimaryGroup.Batch {
     private final UpdateTranslator updates;
     private final List<WriteOperation> operations;
     private final @Nullable WriteResult[] results;
-    private final List<WriteOperation> applied = new ArrayList<>();
+    private List<WriteOperation> applied = new ArrayList<>();
+    private final RequestBreaker breaker;
+    /** Pays for the sources in the results. */
+    private final MemoryAccount response;
+    /** Pays for the sources of the current part. */
+    private RequestMemory part;
+
+    private int next;
     private boolean begun;
     /** Whether an engine call failed that may have applied some of its operations. */
     private boolean broken;
@@ -43,7 +61,12 @@ final class PrimaryBatch implements PrimaryGroup.Batch {
             WorkerPool pool,
             DynamicMappingWriter writes,
             UpdateTranslator updates,
-            List<WriteOperation> operations) {
+            List<WriteOperation> operations,
+            RequestBreaker breaker,
+            MemoryAccount response) {
+        this.breaker = breaker;
+        this.response = response;
+        this.part = breaker.open();
         this.shard = shard;
         this.engine = shard.engine();
         this.pool = pool;
@@ -56,12 +79,21 @@ final class PrimaryBatch implements PrimaryGroup.Batch {
     @Override
     public void run() {
         begun = true;
-        int from = 0;
-        while (from < operations.size()) {
-            int to = endOfRun(from);
-            run(from, to);
-            from = to;
+        applied = new ArrayList<>();
+        part.close();
+        part = breaker.open();
+        while (!isDone() && part.bytes() < 2 * PART_BYTES) {
+            next = run(next, endOfRun(next));
         }
+    }
+
+    boolean isDone() {
+        return next == operations.size();
+    }
+
+    @Override
+    public void close() {
+        part.close();
     }
 
     /** Whether any operation may have been applied. */
@@ -69,7 +101,7 @@ final class PrimaryBatch implements PrimaryGroup.Batch {
         return begun;
     }
 
-    /** One result for each operation, after {@link #run} has returned. */
+    /** One result for each operation, when the batch {@link #isDone}. */
     @SuppressWarnings("NullAway") // every slot is filled by the run it lies in
     List<WriteResult> results() {
         return Arrays.asList(results);
@@ -106,45 +138,75 @@ final class PrimaryBatch implements PrimaryGroup.Batch {
         return to;
     }
 
-    private void run(int from, int to) {
+    /** Returns the position of the first operation that it has not applied, because its document was too much to read. */
+    private int run(int from, int to) {
         List<Integer> positions = new ArrayList<>(to - from);
         List<WriteOperation> batch = new ArrayList<>(to - from);
-        List<Integer> updatePositions = IntStream.range(from, to)
-                .filter(i -> operations.get(i).getType() == WriteOperation.Type.UPDATE)
-                .boxed()
-                .toList();
-        GetResponse documents = updatePositions.isEmpty() ? GetResponse.getDefaultInstance() : read(updatePositions);
-        int nextUpdate = 0;
-        for (int i = from; i < to; i++) {
-            WriteOperation operation = operations.get(i);
-            WriteOperation translated = operation.getType() == WriteOperation.Type.UPDATE
-                    ? translate(i, documents.getDocuments(nextUpdate++))
-                    : operation;
+        Iterator<GetResponse.Document> documents;
+        try {
+            documents = read(from, to).iterator();
+        } catch (SearchException tooLarge) {
+            if (tooLarge.code() != ErrorCode.CIRCUIT_BREAKING) {
+                throw tooLarge;
+            }
+            results[from] = DynamicMappingWriter.failed(tooLarge.toFailure());
+            return from + 1;
+        }
+        int end = from;
+        for (; end < to; end++) {
+            WriteOperation operation = operations.get(end);
+            if (isUpdate(operation) && !documents.hasNext()) {
+                break;
+            }
+            WriteOperation translated = isUpdate(operation) ? translate(end, documents.next()) : operation;
             if (translated != null) {
-                positions.add(i);
+                positions.add(end);
                 batch.add(translated);
             }
         }
         if (!batch.isEmpty()) {
             write(positions, batch);
         }
+        return end;
     }
 
-    private GetResponse read(List<Integer> positions) {
-        GetRequest.Builder request = GetRequest.newBuilder().setRealtime(true);
-        for (int position : positions) {
-            request.addDocumentsBuilder()
-                    .setId(operations.get(position).getId())
-                    .setSource(true);
+    private static boolean isUpdate(WriteOperation operation) {
+        return operation.getType() == WriteOperation.Type.UPDATE;
+    }
+
+    /** The documents of the first updates in the range; at least one if it begins with an update. */
+    private List<GetResponse.Document> read(int from, int to) {
+        GetRequest.Builder request = GetRequest.newBuilder().setRealtime(true).setMaxSourceBytes(PART_BYTES);
+        operations.subList(from, to).stream()
+                .filter(PrimaryBatch::isUpdate)
+                .forEach(update ->
+                        request.addDocumentsBuilder().setId(update.getId()).setSource(true));
+        if (request.getDocumentsCount() == 0) {
+            return List.of();
         }
-        return pool.call(() -> engine.get(request.build()));
+        GetResponse response = pool.call(() -> engine.get(request.build()));
+        if (response.getDocumentsCount() == 0 && isUpdate(operations.get(from))) {
+            part.add(2 * response.getNextSourceBytes(), LABEL);
+            request.setMaxSourceBytes(response.getNextSourceBytes());
+            response = pool.call(() -> engine.get(request.build()));
+        }
+        return response.getDocumentsList();
     }
 
     private @Nullable WriteOperation translate(int position, GetResponse.Document current) {
-        try {
-            return switch (updates.translate(operations.get(position), current)) {
+        Update update = operations.get(position).getUpdate();
+        try (RequestMemory tree = breaker.open()) {
+            return switch (updates.translate(operations.get(position), current, tree)) {
                 case UpdateTranslator.Write write -> {
-                    if (!operations.get(position).getUpdate().getTranslateOnly()) {
+                    long bytes = 2L
+                            * write.operation()
+                                    .getSource()
+                                    .size(); // the source, and its record in the log or the response
+                    part.add(bytes, LABEL);
+                    if (update.getReturnSource() || update.getTranslateOnly()) {
+                        response.add(bytes, LABEL);
+                    }
+                    if (!update.getTranslateOnly()) {
                         yield write.operation();
                     }
                     results[position] = WriteResult.newBuilder()
@@ -154,6 +216,7 @@ final class PrimaryBatch implements PrimaryGroup.Batch {
                     yield null;
                 }
                 case UpdateTranslator.Finished finished -> {
+                    response.add(2L * finished.result().getSource().size(), LABEL);
                     results[position] = finished.result();
                     if (finished.result().getOutcome() == WriteResult.Outcome.NOOP) {
                         shard.counters().noopUpdates.increment();

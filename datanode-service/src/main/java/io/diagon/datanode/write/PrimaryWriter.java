@@ -12,6 +12,8 @@ import io.diagon.datanode.shard.ShardObserver;
 import io.diagon.datanode.shard.ShardRegistry;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
+import io.diagon.memory.RequestBreaker;
+import io.diagon.memory.RequestMemory;
 import io.diagon.protocol.node.RefreshPolicy;
 import io.diagon.protocol.node.ShardBulk;
 import io.diagon.protocol.node.ShardBulkResult;
@@ -23,12 +25,15 @@ import io.diagon.protocol.write.WriteOperation;
  */
 public final class PrimaryWriter {
     private static final long DEFAULT_TIMEOUT_MILLIS = 60_000;
+    /** The heap of an operation besides its bytes: the message, its copy for the log, and its result. */
+    private static final int OPERATION_BYTES = 512;
 
     private final ShardRegistry shards;
     private final PrimaryGroups groups;
     private final WorkerPool pool;
     private final ScriptPool scripts;
     private final IndexingPressure pressure;
+    private final RequestBreaker breaker;
     private final DynamicMappingWriter writes;
 
     private final ShardObserver observer;
@@ -39,6 +44,7 @@ public final class PrimaryWriter {
             WorkerPool pool,
             ScriptPool scripts,
             IndexingPressure pressure,
+            RequestBreaker breaker,
             DynamicMappingWriter writes,
             ShardObserver observer) {
         this.shards = shards;
@@ -46,6 +52,7 @@ public final class PrimaryWriter {
         this.pool = pool;
         this.scripts = scripts;
         this.pressure = pressure;
+        this.breaker = breaker;
         this.writes = writes;
         this.observer = observer;
     }
@@ -57,7 +64,9 @@ public final class PrimaryWriter {
         long timeout = timeoutMillis > 0 ? timeoutMillis : DEFAULT_TIMEOUT_MILLIS;
         PrimaryBatch batch = null;
         boolean done = false;
-        try (IndexingPressure.Permit permit = pressure.acquire(bulk.getSerializedSize())) {
+        try (IndexingPressure.Permit permit = admit(bulk);
+                RequestMemory memory = breaker.open()) {
+            memory.add(2L * bulk.getSerializedSize() + (long) OPERATION_BYTES * bulk.getOperationsCount(), "<bulk>");
             requireIds(bulk);
             IndexShard shard = shards.awaitStarted(bulk.getShard(), timeout);
             PrimaryGroup group = groups.of(shard, timeout);
@@ -67,7 +76,9 @@ public final class PrimaryWriter {
                     pool,
                     writes,
                     new UpdateTranslator(scripts, bulk.getShard().getIndexName()),
-                    bulk.getOperationsList());
+                    bulk.getOperationsList(),
+                    breaker,
+                    memory);
             ShardBulkResult result = write(shard.maintenance(), group, batch, refresh, timeout);
             done = true;
             return result;
@@ -77,7 +88,26 @@ public final class PrimaryWriter {
                     .setMaybeApplied(batch != null && batch.begun())
                     .build();
         } finally {
+            if (batch != null) {
+                batch.close();
+            }
             observer.indexed(bulk.getOperationsCount(), System.nanoTime() - start, !done);
+        }
+    }
+
+    /** A primary on a full disk hands its role to a copy with space. The coordinator then retries the write there. */
+    private IndexingPressure.Permit admit(ShardBulk bulk) {
+        try {
+            return pressure.acquire(bulk.getSerializedSize());
+        } catch (SearchException refused) {
+            if (refused.code() == ErrorCode.DISK_FULL
+                    && groups.handOffFull(
+                            groups.of(shards.get(bulk.getShard()), 0),
+                            pressure.requiredFreeBytes(bulk.getSerializedSize()))) {
+                throw new SearchException(
+                        ErrorCode.STALE_PRIMARY, "another copy is the primary, because the disk is full", refused);
+            }
+            throw refused;
         }
     }
 
@@ -87,8 +117,11 @@ public final class PrimaryWriter {
             PrimaryBatch batch,
             RefreshPolicy refresh,
             long timeoutMillis) {
-        int copies = group.replicate(batch, timeoutMillis);
-        observer.acknowledged(batch.applied().size());
+        int copies = Integer.MAX_VALUE;
+        do {
+            copies = Math.min(copies, group.replicate(batch, timeoutMillis));
+            observer.acknowledged(batch.applied().size());
+        } while (!batch.isDone());
         boolean forced = refresh(maintenance, group, refresh, timeoutMillis);
         return ShardBulkResult.newBuilder()
                 .addAllResults(batch.results())

@@ -5,6 +5,7 @@ import io.diagon.datanode.admission.ScriptPool;
 import io.diagon.datanode.admission.WorkerPool;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
+import io.diagon.memory.MemoryAccount;
 import io.diagon.protocol.write.GetResponse;
 import io.diagon.protocol.write.Update;
 import io.diagon.protocol.write.WriteOperation;
@@ -41,8 +42,9 @@ final class UpdateTranslator {
     /** There is nothing to write. */
     record Finished(WriteResult result) implements Translation {}
 
-    Translation translate(WriteOperation operation, GetResponse.Document current) {
-        return current.getFound() ? change(operation, current) : insert(operation);
+    /** @param memory pays for the trees of a merge; a script has the limits of its sandbox */
+    Translation translate(WriteOperation operation, GetResponse.Document current, MemoryAccount memory) {
+        return current.getFound() ? change(operation, current, memory) : insert(operation);
     }
 
     private Translation insert(WriteOperation operation) {
@@ -75,7 +77,7 @@ final class UpdateTranslator {
                 .build());
     }
 
-    private Translation change(WriteOperation operation, GetResponse.Document current) {
+    private Translation change(WriteOperation operation, GetResponse.Document current, MemoryAccount memory) {
         Update update = operation.getUpdate();
         requireExpected(operation, current);
         if (current.getSource().isEmpty()) {
@@ -100,7 +102,7 @@ final class UpdateTranslator {
                 default -> new Finished(unchanged(update, current));
             };
         }
-        ByteString merged = MERGE.merge(current.getSource(), update.getPartialDocument());
+        ByteString merged = MERGE.merge(current.getSource(), update.getPartialDocument(), memory);
         if (merged == null) {
             if (!update.hasDetectNoop() || update.getDetectNoop()) {
                 return new Finished(unchanged(update, current));

@@ -17,7 +17,12 @@ public class FakeMasterGateway implements MasterGateway {
 
     @Override
     public boolean handOffPrimary(
-            ShardId shard, String allocationId, String nodeId, long primaryTerm, String targetAllocationId) {
+            ShardId shard,
+            String allocationId,
+            String nodeId,
+            long primaryTerm,
+            String targetAllocationId,
+            long requiredFreeBytes) {
         return false;
     }
 }

@@ -3,6 +3,7 @@ package io.diagon.datanode.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.diagon.cluster.ClusterState;
 import io.diagon.error.SearchException;
 import io.diagon.membership.LeaderClient;
 import io.diagon.membership.MasterAddresses;
@@ -40,7 +41,8 @@ class LeaderClientTest {
                     host -> found,
                     Runnable::run,
                     () -> clock.addAndGet(Duration.ofSeconds(1).toNanos()))::current,
-            this::channel);
+            this::channel,
+            () -> ClusterState.UNKNOWN);
 
     private ManagedChannel channel(String address) {
         ManagedChannel channel = new BackoffCountingChannel(

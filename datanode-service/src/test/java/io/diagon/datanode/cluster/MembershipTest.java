@@ -2,6 +2,7 @@ package io.diagon.datanode.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.diagon.cluster.ClusterState;
 import io.diagon.membership.LeaderClient;
 import io.diagon.membership.Membership;
 import io.diagon.protocol.cluster.HeartbeatRequest;
@@ -78,7 +79,8 @@ class MembershipTest {
     private LeaderClient client() {
         return new LeaderClient(
                 () -> List.of("127.0.0.1:9301"),
-                address -> InProcessChannelBuilder.forName(name).build());
+                address -> InProcessChannelBuilder.forName(name).build(),
+                () -> ClusterState.UNKNOWN);
     }
 
     @AfterEach

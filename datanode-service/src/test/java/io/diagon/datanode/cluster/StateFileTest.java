@@ -40,13 +40,13 @@ class StateFileTest {
 
     @Test
     void everyWrittenStateIsReadBackAlsoIfSomeWereSkipped() {
-        StateFile file = new StateFile(data);
+        StateFile file = new StateFile(data.resolve("cluster-state"));
         ClusterState state = first();
         for (int number = 0; number < 100; number++) {
             state = withIndex(state, number);
             if (number % 3 != 0) {
                 file.write(state);
-                assertThat(new StateFile(data).read()).isEqualTo(state);
+                assertThat(new StateFile(data.resolve("cluster-state")).read()).isEqualTo(state);
             }
         }
     }
@@ -57,7 +57,7 @@ class StateFileTest {
         for (int number = 0; number < 1000; number++) {
             before = withIndex(before, number);
         }
-        StateFile file = new StateFile(data);
+        StateFile file = new StateFile(data.resolve("cluster-state"));
         Path path = data.resolve("cluster-state");
         file.write(before);
         long size = Files.size(path);
@@ -67,7 +67,7 @@ class StateFileTest {
         byte[] content = Files.readAllBytes(path);
         assertThat(content.length - size).isBetween(1L, 100L);
         Files.write(path, Arrays.copyOf(content, content.length - 1));
-        assertThat(new StateFile(data).read()).isEqualTo(before);
+        assertThat(new StateFile(data.resolve("cluster-state")).read()).isEqualTo(before);
     }
 
     @Test

@@ -18,6 +18,7 @@ import io.diagon.datanode.shard.ShardObserver;
 import io.diagon.datanode.shard.ShardRegistry;
 import io.diagon.datanode.shard.ShardStore;
 import io.diagon.datanode.write.PrimaryWriter;
+import io.diagon.memory.RequestBreaker;
 import io.diagon.protocol.cluster.ClusterStateMessage;
 import io.diagon.protocol.cluster.InSyncCopies;
 import io.diagon.protocol.cluster.IndexMetadata;
@@ -86,6 +87,7 @@ final class RecordedCopies implements AutoCloseable {
                 pool,
                 new ScriptPool(WorkerPool.sandboxed("script", 1, 10), new Scripts(_ -> ClusterState.UNKNOWN)),
                 new IndexingPressure(Long.MAX_VALUE, diskSpace),
+                new RequestBreaker(() -> Long.MAX_VALUE),
                 writes,
                 ShardObserver.NONE);
         here.put(open(disk, PRIMARY, new RememberingEngine.Provider(faults)));

@@ -275,7 +275,7 @@ class QueryPhaseTest {
     }
 
     private static ResponseMemory memory() {
-        return new ResponseMemory(RequestBreaker.unlimited());
+        return new ResponseMemory(new RequestBreaker(() -> Long.MAX_VALUE));
     }
 
     private ShardResult query(NodeQueryRequest.Builder request) {

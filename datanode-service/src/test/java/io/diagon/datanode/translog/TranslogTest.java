@@ -37,6 +37,27 @@ class TranslogTest {
     }
 
     @Test
+    void aFlippedBitCostsADamagedLogOneOperationAtMost() throws IOException {
+        try (Translog log = open()) {
+            log.append(operations(0, 3));
+            log.roll();
+            log.sync(log.append(operations(3, 6)));
+        }
+        for (Path file : List.of(file(1), file(2))) {
+            byte[] bytes = Files.readAllBytes(file);
+            for (int at = 0; at < bytes.length; at++) {
+                byte[] damaged = bytes.clone();
+                damaged[at] ^= (byte) (1 << at % 8);
+                Files.write(file, damaged);
+                List<Long> found = new ArrayList<>();
+                DamagedLog.read(directory, operation -> found.add(operation.getSeqNo()));
+                assertThat(found).as("byte %d of %s", at, file).isSorted().hasSizeBetween(5, 6);
+            }
+            Files.write(file, bytes);
+        }
+    }
+
+    @Test
     void unsyncedEndIsCutOff() throws IOException {
         Translog log = open();
         log.sync(log.append(operations(0, 3)));

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
 import io.diagon.error.SearchException;
+import io.diagon.memory.MemoryAccount;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
@@ -38,7 +39,8 @@ class JsonMergeTest {
     }
 
     private @Nullable String merged(String document, String partial) {
-        ByteString result = merge.merge(ByteString.copyFromUtf8(document), ByteString.copyFromUtf8(partial));
+        ByteString result = merge.merge(
+                ByteString.copyFromUtf8(document), ByteString.copyFromUtf8(partial), MemoryAccount.ofDefinition());
         return result == null ? null : result.toStringUtf8();
     }
 }

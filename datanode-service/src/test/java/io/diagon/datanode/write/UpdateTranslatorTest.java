@@ -9,6 +9,7 @@ import io.diagon.datanode.admission.ScriptPool;
 import io.diagon.datanode.admission.WorkerPool;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
+import io.diagon.memory.MemoryAccount;
 import io.diagon.protocol.write.GetResponse;
 import io.diagon.protocol.write.Update;
 import io.diagon.protocol.write.WriteOperation;
@@ -47,7 +48,7 @@ class UpdateTranslatorTest {
     void updateWithoutChangesIsANoop() {
         Update.Builder same = Update.newBuilder().setPartialDocument(json("{\"a\":1}"));
 
-        assertThat(translator.translate(update(same), PRESENT))
+        assertThat(translator.translate(update(same), PRESENT, MemoryAccount.ofDefinition()))
                 .isInstanceOfSatisfying(UpdateTranslator.Finished.class, finished -> {
                     assertThat(finished.result().getOutcome()).isEqualTo(WriteResult.Outcome.NOOP);
                     assertThat(finished.result().getVersion()).isEqualTo(3);
@@ -87,13 +88,14 @@ class UpdateTranslatorTest {
     }
 
     private void assertFails(ErrorCode code, WriteOperation operation, GetResponse.Document current) {
-        assertThatThrownBy(() -> translator.translate(operation, current))
+        assertThatThrownBy(() -> translator.translate(operation, current, MemoryAccount.ofDefinition()))
                 .isInstanceOfSatisfying(
                         SearchException.class, e -> assertThat(e.code()).isEqualTo(code));
     }
 
     private WriteOperation written(WriteOperation operation, GetResponse.Document current) {
-        return ((UpdateTranslator.Write) translator.translate(operation, current)).operation();
+        return ((UpdateTranslator.Write) translator.translate(operation, current, MemoryAccount.ofDefinition()))
+                .operation();
     }
 
     private static WriteOperation update(Update.Builder update) {
