@@ -1,5 +1,6 @@
 package io.diagon.coordinator.config;
 
+import com.google.protobuf.ByteString;
 import io.diagon.coordinator.api.lifecycle.IndexAction;
 import io.diagon.coordinator.api.lifecycle.ManagedIndices;
 import io.diagon.coordinator.api.lifecycle.Policies;
@@ -16,10 +17,10 @@ import io.diagon.coordinator.core.cluster.NodeClient;
 import io.diagon.coordinator.core.cluster.Registration;
 import io.diagon.coordinator.core.index.IndexCommands;
 import io.diagon.dsl.json.Json;
+import io.diagon.memory.MemoryAccount;
 import io.diagon.protocol.lifecycle.Policy;
 import io.diagon.protocol.snapshot.Repository;
 import io.micrometer.core.instrument.MeterRegistry;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -116,6 +117,8 @@ class LifecycleConfiguration {
     }
 
     private static Optional<Json> json(String text) {
-        return text.isEmpty() ? Optional.empty() : Optional.of(Json.parse(text.getBytes(StandardCharsets.UTF_8)));
+        return text.isEmpty()
+                ? Optional.empty()
+                : Optional.of(Json.parse(ByteString.copyFromUtf8(text), MemoryAccount.ofDefinition()));
     }
 }

@@ -7,6 +7,7 @@ import ch.qos.logback.core.encoder.EchoEncoder;
 import ch.qos.logback.core.rolling.RollingFileAppender;
 import ch.qos.logback.core.rolling.SizeAndTimeBasedRollingPolicy;
 import ch.qos.logback.core.util.FileSize;
+import io.diagon.cluster.ClusterState;
 import io.diagon.coordinator.api.security.Authenticator;
 import io.diagon.coordinator.api.security.Passwords;
 import io.diagon.coordinator.api.security.RequestLogins;
@@ -93,7 +94,8 @@ class SecurityConfiguration {
 
     @Bean
     SecuritySource securitySource(ClusterConfiguration.DiscoveryProperties discovery, GrpcChannels channels) {
-        return new SecuritySource(new LeaderClient(MasterAddresses.of(discovery.masters())::current, channels::open));
+        return new SecuritySource(new LeaderClient(
+                MasterAddresses.of(discovery.masters())::current, channels::open, () -> ClusterState.UNKNOWN));
     }
 
     @Bean

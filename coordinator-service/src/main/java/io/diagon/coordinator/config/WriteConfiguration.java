@@ -62,8 +62,8 @@ class WriteConfiguration {
     }
 
     @Bean(initMethod = "start")
-    SearchTasks searchTasks(TaskRegistry tasks, ClusterStateWatcher watcher) {
-        return new SearchTasks(tasks, watcher::current);
+    SearchTasks searchTasks(TaskRegistry tasks, ClusterStateWatcher watcher, SearchProperties properties) {
+        return new SearchTasks(tasks, watcher::current, properties.node().concurrentCalls());
     }
 
     @Bean

@@ -2,6 +2,7 @@ package io.diagon.coordinator.http;
 
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
+import io.diagon.memory.RequestMemory;
 import io.netty.channel.ChannelDuplexHandler;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelFutureListener;
@@ -44,6 +45,9 @@ final class HttpConnection extends ChannelDuplexHandler {
     private volatile @Nullable Incoming incoming;
 
     private volatile boolean isProcessing;
+    /** Of the request that is processed. */
+    private @Nullable RequestMemory processed;
+
     private volatile long lastRead = System.nanoTime();
     /** Whether a request waits for the check of its credentials. Nothing is read meanwhile. */
     private volatile boolean isLoggingIn;
@@ -170,7 +174,7 @@ final class HttpConnection extends ChannelDuplexHandler {
             headBytes().clear();
         }
         isRefused = !hasLoggedIn;
-        Incoming started = new Incoming(request, login, connections.bodies().open(), lastRead);
+        Incoming started = new Incoming(request, login, connections.bodies().open(login.user()), lastRead);
         incoming = started;
         try {
             if (request.decoderResult().isFailure()) {
@@ -218,6 +222,7 @@ final class HttpConnection extends ChannelDuplexHandler {
     /** @param rejection why the request is rejected; null: it is processed. The rest of a rejected request's body is discarded */
     private void process(Incoming current, @Nullable Exception rejection) {
         isProcessing = true;
+        processed = current.body().memory();
         boolean keepAlive = rejection == null && !connections.stopping() && HttpUtil.isKeepAlive(current.request());
         HttpResponseStream response = new HttpResponseStream(this, current.request(), keepAlive);
         connections
@@ -243,6 +248,7 @@ final class HttpConnection extends ChannelDuplexHandler {
         }
         ChannelFuture sent = context().writeAndFlush(last);
         isProcessing = false;
+        processed = null;
         if (keepAlive && !connections.stopping()) {
             drainQueue();
         } else if (incoming == null) {
@@ -270,6 +276,10 @@ final class HttpConnection extends ChannelDuplexHandler {
     private void dropQueue() {
         queued.forEach(ReferenceCountUtil::release);
         queued.clear();
+    }
+
+    boolean isMemoryShort() {
+        return connections.bodies().isMemoryShort();
     }
 
     boolean onLoop() {
@@ -338,6 +348,9 @@ final class HttpConnection extends ChannelDuplexHandler {
         Incoming current = incoming;
         if (current != null && !isProcessing) {
             current.body().close();
+        }
+        if (processed != null) {
+            processed.abandon();
         }
         dropQueue();
         ctx.fireChannelInactive();

@@ -30,6 +30,8 @@ final class HttpResponseStream extends OutputStream {
     private static final int PART_BYTES = 256 << 10;
     /** How long to wait for a client that does not read. */
     private static final long WRITE_TIMEOUT_SECONDS = 60;
+    /** The same while memory is short, since the response holds memory that other requests need. A client has to read 128 kB/s then. */
+    private static final long SHORT_WRITE_TIMEOUT_SECONDS = 2;
 
     private final HttpConnection connection;
     private final HttpRequest request;
@@ -104,10 +106,14 @@ final class HttpResponseStream extends OutputStream {
         size = 0;
     }
 
-    private static void awaitClient(ChannelFuture part) throws IOException {
+    private void awaitClient(ChannelFuture part) throws IOException {
         try {
-            if (!part.await(WRITE_TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
-                throw new IOException("the client does not read the response");
+            long waited = 0;
+            while (!part.await(SHORT_WRITE_TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
+                waited += SHORT_WRITE_TIMEOUT_SECONDS;
+                if (waited >= WRITE_TIMEOUT_SECONDS || connection.isMemoryShort()) {
+                    throw new IOException("the client does not read the response");
+                }
             }
         } catch (InterruptedException interrupted) {
             Thread.currentThread().interrupt();

@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
+import io.diagon.memory.FairShare;
 import io.diagon.memory.HeapArrays;
 import io.diagon.memory.RequestBreaker;
 import io.diagon.memory.RequestMemory;
@@ -12,7 +13,6 @@ import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.Arrays;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.zip.GZIPInputStream;
 
 /**
@@ -26,7 +26,7 @@ final class RequestBodies {
     private final long maxBytes;
     private final long maxInFlightBytes;
     private final RequestBreaker breaker;
-    private final AtomicLong inFlight = new AtomicLong();
+    private final FairShare inFlight = new FairShare();
 
     RequestBodies(long maxBytes, long maxInFlightBytes, RequestBreaker breaker) {
         this.maxBytes = maxBytes;
@@ -36,11 +36,15 @@ final class RequestBodies {
 
     /** One request body. Closing it releases the memory of the request. Used by one thread at a time. */
     final class Body implements AutoCloseable {
-        private final RequestMemory memory = breaker.open();
+        private final RequestMemory memory;
         private byte[] bytes = EMPTY;
         private int size;
         private long contentLength = -1;
         private long reserved;
+
+        private Body(String user) {
+            this.memory = breaker.open(user);
+        }
 
         /** Accounts for all other memory of the request too. */
         RequestMemory memory() {
@@ -100,8 +104,7 @@ final class RequestBodies {
         }
 
         private void reserve(long more) {
-            if (inFlight.addAndGet(more) > maxInFlightBytes) {
-                inFlight.addAndGet(-more);
+            if (!inFlight.tryAcquire(memory.user(), more, maxInFlightBytes)) {
                 throw new SearchException(
                         ErrorCode.REJECTED_EXECUTION,
                         "rejected execution of coordinating operation: request bodies in work exceed the limit ["
@@ -111,14 +114,14 @@ final class RequestBodies {
                 memory.add(more, "<http_request>");
                 reserved += more;
             } catch (SearchException full) {
-                inFlight.addAndGet(-more);
+                inFlight.release(memory.user(), more);
                 throw full;
             }
         }
 
         @Override
         public void close() {
-            inFlight.addAndGet(-reserved);
+            inFlight.release(memory.user(), reserved);
             reserved = 0;
             memory.close();
         }
@@ -130,11 +133,16 @@ final class RequestBodies {
                 "entity content is longer than the configured buffer limit [" + maxBytes + "]");
     }
 
-    Body open() {
-        return new Body();
+    Body open(String user) {
+        return new Body(user);
+    }
+
+    /** Whether requests hold more than half of the memory that they may. */
+    boolean isMemoryShort() {
+        return breaker.usedBytes() > breaker.limitBytes() / 2;
     }
 
     long inFlightBytes() {
-        return inFlight.get();
+        return inFlight.used();
     }
 }

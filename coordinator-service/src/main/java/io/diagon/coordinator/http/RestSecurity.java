@@ -3,6 +3,7 @@ package io.diagon.coordinator.http;
 import io.diagon.coordinator.core.access.Access;
 import io.diagon.coordinator.core.access.Action;
 import io.diagon.error.SearchException;
+import io.diagon.memory.FairShare;
 import io.netty.channel.Channel;
 import io.netty.handler.codec.http.HttpRequest;
 import java.util.concurrent.CompletableFuture;
@@ -30,6 +31,11 @@ public interface RestSecurity {
         /** Why the login has failed; null if it has not. */
         default @Nullable SearchException refusal() {
             return null;
+        }
+
+        /** The name of the user, for the {@link FairShare} of memory and queues. */
+        default String user() {
+            return FairShare.NO_USER;
         }
 
         default void answered(int status) {}

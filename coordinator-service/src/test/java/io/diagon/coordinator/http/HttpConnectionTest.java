@@ -31,6 +31,7 @@ import java.util.List;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
@@ -42,6 +43,7 @@ class HttpConnectionTest {
     private static final Parameter<String> NUMBER = Parameter.text("n");
 
     private static final int MAX_BYTES = 1000;
+    private static final int MEMORY_BYTES = 1 << 20;
     private static final int MAX_HEAD_BYTES = 200_000;
 
     /** Completes the responses to {@code /later}. */
@@ -49,6 +51,7 @@ class HttpConnectionTest {
 
     private final EventLoopGroup loop = new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory());
     private final HttpConnections connections = connections();
+    private final CountDownLatch abandoned = new CountDownLatch(1);
     private final StringBuilder received = new StringBuilder();
     private Channel server;
     private Socket client;
@@ -78,13 +81,22 @@ class HttpConnectionTest {
             throw new NoClassDefFoundError("missing");
         });
         routes.onNonBlocking(RestMethod.GET, "/later", Action.MAIN, request -> later(true));
+        routes.onNonBlocking(RestMethod.GET, "/search", Action.MAIN, request -> {
+            request.memory().onAbandon(abandoned::countDown);
+            return later(true);
+        });
+        routes.on(RestMethod.GET, "/page", Action.MAIN, request -> {
+            request.memory().add(MEMORY_BYTES * 3 / 4, "<hits>");
+            request.memory().onClose(abandoned::countDown);
+            return RestResponse.text("x".repeat(32 << 20));
+        });
         routes.onNonBlocking(RestMethod.GET, "/trouble", Action.MAIN, request -> later(false));
         return new HttpConnections(
                 new RestDispatcher(routes, new RestMetrics(new SimpleMeterRegistry())),
                 (request, _) -> request.uri().equals("/stranger")
                         ? CompletableFuture.completedFuture(new Refused(Authenticator.unauthorized()))
                         : RestSecurity.Login.UNRESTRICTED,
-                new RequestBodies(MAX_BYTES, 10 * MAX_BYTES, RequestBreaker.unlimited()),
+                new RequestBodies(MAX_BYTES, 10 * MAX_BYTES, new RequestBreaker(() -> MEMORY_BYTES)),
                 new HttpConnections.Limits(10, MAX_HEAD_BYTES, Duration.ofHours(1), Duration.ofHours(1)),
                 "/actuator",
                 loop);
@@ -177,6 +189,26 @@ class HttpConnectionTest {
         waiting.take().run();
         assertThat(received(text -> text.endsWith("now 4")))
                 .containsSubsequence("one", "now 2", "same thread", "now 4");
+    }
+
+    @Test
+    void aRequestIsAbandonedWhenItsClientGoes() throws IOException, InterruptedException {
+        send("GET /search HTTP/1.1\r\n\r\n");
+        var _ = waiting.take();
+        assertThat(abandoned.getCount()).isOne();
+
+        client.close();
+
+        assertThat(abandoned.await(1, TimeUnit.MINUTES)).isTrue();
+    }
+
+    @Test
+    void aClientThatDoesNotReadLosesItsMemoryWhenOthersNeedIt() throws IOException, InterruptedException {
+        send("GET /page HTTP/1.1\r\n\r\n");
+
+        assertThat(abandoned.await(50, TimeUnit.SECONDS))
+                .as("before the ordinary timeout")
+                .isTrue();
     }
 
     @Test

@@ -20,7 +20,8 @@ import org.junit.jupiter.api.Test;
 class RequestBodiesTest {
     private static final int MAX_BYTES = 100_000;
 
-    private final RequestBodies bodies = new RequestBodies(MAX_BYTES, 2 * MAX_BYTES + 1000, RequestBreaker.unlimited());
+    private final RequestBodies bodies =
+            new RequestBodies(MAX_BYTES, 2 * MAX_BYTES + 1000, new RequestBreaker(() -> Long.MAX_VALUE));
 
     private static byte[] gzip(byte[] body) throws IOException {
         ByteArrayOutputStream compressed = new ByteArrayOutputStream();
@@ -52,9 +53,9 @@ class RequestBodiesTest {
         for (int length : new int[] {0, 1, 8191, 8192, 8193, 16384, 50_000, MAX_BYTES}) {
             byte[] content = new byte[length];
             random.nextBytes(content);
-            try (RequestBodies.Body announced = bodies.open();
-                    RequestBodies.Body chunked = bodies.open();
-                    RequestBodies.Body compressed = bodies.open()) {
+            try (RequestBodies.Body announced = bodies.open("");
+                    RequestBodies.Body chunked = bodies.open("");
+                    RequestBodies.Body compressed = bodies.open("")) {
                 announced.checkLength(length);
                 send(content, announced, random);
                 assertThat(announced.content()).as("seed %s", seed).isEqualTo(ByteString.copyFrom(content));
@@ -74,13 +75,13 @@ class RequestBodiesTest {
     void rejectsTooLongBodies() throws IOException {
         byte[] content = new byte[MAX_BYTES + 1];
         Random random = new Random(1);
-        try (RequestBodies.Body body = bodies.open()) {
+        try (RequestBodies.Body body = bodies.open("")) {
             assertRefused(ErrorCode.CONTENT_TOO_LONG, () -> body.checkLength(content.length));
         }
-        try (RequestBodies.Body body = bodies.open()) {
+        try (RequestBodies.Body body = bodies.open("")) {
             assertRefused(ErrorCode.CONTENT_TOO_LONG, () -> send(content, body, random));
         }
-        try (RequestBodies.Body body = bodies.open()) {
+        try (RequestBodies.Body body = bodies.open("")) {
             send(gzip(content), body, random);
             assertRefused(ErrorCode.CONTENT_TOO_LONG, body::decompress);
         }
@@ -91,9 +92,9 @@ class RequestBodiesTest {
     void countsOnlyReceivedBytesTowardsTheTotalLimit() {
         byte[] content = new byte[MAX_BYTES];
         Random random = new Random(1);
-        try (RequestBodies.Body first = bodies.open();
-                RequestBodies.Body second = bodies.open();
-                RequestBodies.Body third = bodies.open()) {
+        try (RequestBodies.Body first = bodies.open("");
+                RequestBodies.Body second = bodies.open("");
+                RequestBodies.Body third = bodies.open("")) {
             first.checkLength(MAX_BYTES);
             send(new byte[10], first, random);
             assertThat(bodies.inFlightBytes()).isLessThan(10_000);

@@ -3,6 +3,7 @@ package io.diagon.coordinator.http;
 import com.google.protobuf.ByteString;
 import io.diagon.coordinator.core.access.Access;
 import io.diagon.dsl.json.Json;
+import io.diagon.memory.MemoryAccount;
 import io.diagon.memory.RequestBreaker;
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
@@ -30,7 +31,7 @@ public final class RestCalls {
         try (JsonGenerator generator = FACTORY.createGenerator(ObjectWriteContext.empty(), out)) {
             answer.body().write(generator);
         }
-        return Json.parse(out.toByteArray());
+        return Json.parse(ByteString.copyFrom(out.toByteArray()), MemoryAccount.ofDefinition());
     }
 
     public String text(String target) {
@@ -65,7 +66,7 @@ public final class RestCalls {
                             parts[0],
                             new ParameterValues(parameters),
                             bytes,
-                            RequestBreaker.unlimited().open(),
+                            new RequestBreaker(() -> Long.MAX_VALUE).open(),
                             Access.UNRESTRICTED));
             return answer instanceof RestResponse.PendingResponse waiting
                     ? waiting.pending().finish()

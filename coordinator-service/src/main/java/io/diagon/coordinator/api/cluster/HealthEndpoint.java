@@ -112,6 +112,7 @@ final class HealthEndpoint implements RestEndpoint {
     }
 
     private RestResponse health(RestRequest request) {
+        watcher.requireOwnCluster();
         Predicate<ClusterState> condition = condition(request);
         Duration timeout = request.get(TimeoutParameters.TIMEOUT, Duration.ofSeconds(30));
         long start = System.nanoTime();
@@ -226,6 +227,12 @@ final class HealthEndpoint implements RestEndpoint {
         json.writeNumberProperty("task_max_waiting_in_queue_millis", queue.maxWaitMillis());
         json.writeNumberProperty(
                 "active_shards_percent_as_number", health.counts().activePercent());
+        if (!queue.failingDuties().isEmpty()) {
+            // The reasons may name indices that the user may not see. They are in the log of the leader.
+            json.writeArrayPropertyStart("failing_cluster_manager_duties");
+            queue.failingDuties().forEach(json::writeString);
+            json.writeEndArray();
+        }
         if (!level.equals("cluster")) {
             json.writeObjectPropertyStart("indices");
             health.indices().forEach(index -> index(index, level.equals("shards"), json));

@@ -24,6 +24,7 @@ import io.diagon.dsl.json.RawJson;
 import io.diagon.dsl.search.SearchBodyParser;
 import io.diagon.index.DocumentRouter;
 import io.diagon.index.Wildcards;
+import io.diagon.memory.MemoryAccount;
 import io.diagon.protocol.cluster.IndexMetadata;
 import io.diagon.protocol.cluster.ShardRouting;
 import io.diagon.protocol.search.SearchBody;
@@ -66,7 +67,8 @@ final class SearchShardsEndpoint implements RestEndpoint {
         List<ResolvedIndex> indices =
                 IndexResolver.resolve(state, expression, IndexParameters.read(request, IndexParameters.OPEN));
         Preference preference = Preference.parse(request.get(PREFERENCE, ""));
-        Optional<SearchSlice> slice = request.hasBody() ? slice(request.json(), indices) : Optional.empty();
+        Optional<SearchSlice> slice =
+                request.hasBody() ? slice(request.json(), indices, request.memory()) : Optional.empty();
         record Shard(IndexMetadata index, List<ShardRouting> copies) {}
         List<Shard> shards = new ArrayList<>();
         for (ResolvedIndex index : indices) {
@@ -107,12 +109,12 @@ final class SearchShardsEndpoint implements RestEndpoint {
         });
     }
 
-    private static Optional<SearchSlice> slice(Json body, List<ResolvedIndex> indices) {
+    private static Optional<SearchSlice> slice(Json body, List<ResolvedIndex> indices, MemoryAccount memory) {
         long now = System.currentTimeMillis();
         FieldCatalog fields = new FieldCatalog(
                 () -> indices.stream().map(index -> index.index().getMapping()).toList());
         SearchBody.Builder search = SearchBodyParser.defaults(now);
-        SearchBodyParser.parse(body, search, new QueryContext(fields, now));
+        SearchBodyParser.parse(body, search, new QueryContext(fields, now, memory));
         return SearchSlice.of(search.getShard().getQuery());
     }
 
@@ -129,7 +131,7 @@ final class SearchShardsEndpoint implements RestEndpoint {
         }
         if (!index.aliasFilters().isEmpty()) {
             List<Json> filters = index.aliasFilters().stream()
-                    .map(filter -> QueryNormalizer.normalize(Json.parse(filter.toByteArray())))
+                    .map(filter -> QueryNormalizer.normalize(Json.parse(filter, MemoryAccount.ofDefinition())))
                     .toList();
             json.writeName("filter");
             RawJson.write(json, (filters.size() == 1 ? filters.getFirst() : QueryNormalizer.anyOf(filters)).toBytes());

@@ -48,8 +48,8 @@ final class BulkEndpoint implements RestEndpoint {
                 request.get(WriteParameters.REQUIRE_ALIAS, false),
                 request.find(WriteParameters.PIPELINE).orElse(null),
                 SourceParameters.ofUpdate(request));
-        BulkResponse bulk =
-                executor.executeBulk(BulkParser.parse(request.body(), defaults), WriteParameters.options(request));
+        BulkResponse bulk = executor.executeBulk(
+                BulkParser.parse(request.body(), defaults, request.memory()), WriteParameters.options(request));
         List<BulkItemResponse> responses = bulk.items();
         metrics.recordBulk(responses.size(), request.body().size());
         long took = Duration.ofNanos(System.nanoTime() - start).toMillis();

@@ -6,6 +6,7 @@ import io.diagon.coordinator.core.write.WriteValidation;
 import io.diagon.dsl.SourceFilters;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
+import io.diagon.memory.MemoryAccount;
 import io.diagon.protocol.common.SourceFilter;
 import io.diagon.protocol.write.WriteOperation;
 import java.util.ArrayList;
@@ -23,9 +24,14 @@ import tools.jackson.core.json.JsonFactory;
 public final class BulkParser {
     private static final JsonFactory FACTORY = new JsonFactory();
     private static final byte NEWLINE = '\n';
+    /** The heap of an item until its response is written, without its source: the operation, its route, its result or failure. */
+    private static final int ITEM_BYTES = 1024;
+    /** Items are charged in groups, because each charge contends for the breaker. */
+    private static final int ITEMS_PER_CHARGE = 64;
 
     private final Defaults defaults;
     private final ByteString body;
+    private final MemoryAccount memory;
     private final List<BulkItem> items = new ArrayList<>();
     private int position;
     private int line;
@@ -44,12 +50,14 @@ public final class BulkParser {
             @Nullable String pipeline,
             @Nullable SourceFilter returned) {}
 
-    private BulkParser(ByteString body, Defaults defaults) {
+    private BulkParser(ByteString body, Defaults defaults, MemoryAccount memory) {
+        this.memory = memory;
         this.body = body;
         this.defaults = defaults;
     }
 
-    public static List<BulkItem> parse(ByteString body, Defaults defaults) {
+    /** @throws SearchException CIRCUIT_BREAKING if the items take too much memory; none has been executed then */
+    public static List<BulkItem> parse(ByteString body, Defaults defaults, MemoryAccount memory) {
         if (body.isEmpty()) {
             throw new SearchException(ErrorCode.PARSING, "request body is required");
         }
@@ -57,7 +65,7 @@ public final class BulkParser {
             throw new SearchException(
                     ErrorCode.ILLEGAL_ARGUMENT, "The bulk request must be terminated by a newline [\\n]");
         }
-        return new BulkParser(body, defaults).items();
+        return new BulkParser(body, defaults, memory).items();
     }
 
     private List<BulkItem> items() {
@@ -66,16 +74,27 @@ public final class BulkParser {
             if (isBlank(actionLine)) {
                 continue;
             }
-            ActionLine parsed = ActionLine.parse(actionLine.toByteArray(), line, defaults);
-            items.add(
-                    parsed.type() == WriteOperation.Type.DELETE
-                            ? parsed.item(ByteString.EMPTY)
-                            : parsed.item(source()));
+            if (items.size() % ITEMS_PER_CHARGE == 0) {
+                memory.add(ITEMS_PER_CHARGE * (ITEM_BYTES + 2L * defaultsBytes()), "<bulk_items>");
+            }
+            if (actionLine.size()
+                    > ITEM_BYTES / 8) { // its values are copied into the operation, the response and the failure
+                memory.add(4L * actionLine.size(), "<bulk_items>");
+            }
+            ActionLine parsed = ActionLine.parse(actionLine.toByteArray(), line, defaults, memory);
+            items.add(parsed.item(parsed.type() == WriteOperation.Type.DELETE ? ByteString.EMPTY : source()));
         }
         if (items.isEmpty()) {
             throw new SearchException(ErrorCode.ACTION_REQUEST_VALIDATION, "Validation Failed: 1: no requests added;");
         }
         return items;
+    }
+
+    private int defaultsBytes() {
+        SourceFilter returned = defaults.returned();
+        return defaults.index().length()
+                + defaults.routing().length()
+                + (returned == null ? 0 : returned.getSerializedSize());
     }
 
     private ByteString source() {
@@ -111,6 +130,7 @@ public final class BulkParser {
     private static final class ActionLine {
         private final WriteOperation.Builder operation = WriteOperation.newBuilder();
         private final int line;
+        private final MemoryAccount memory;
         private String index;
         private boolean requireAlias;
         private @Nullable String pipeline;
@@ -118,7 +138,8 @@ public final class BulkParser {
         private @Nullable SourceFilter returned;
         private @Nullable SearchException rejection;
 
-        private ActionLine(int line, Defaults defaults) {
+        private ActionLine(int line, Defaults defaults, MemoryAccount memory) {
+            this.memory = memory;
             this.line = line;
             this.index = defaults.index;
             this.requireAlias = defaults.requireAlias;
@@ -127,8 +148,8 @@ public final class BulkParser {
             operation.setRouting(defaults.routing);
         }
 
-        static ActionLine parse(byte[] text, int line, Defaults defaults) {
-            ActionLine parsed = new ActionLine(line, defaults);
+        static ActionLine parse(byte[] text, int line, Defaults defaults, MemoryAccount memory) {
+            ActionLine parsed = new ActionLine(line, defaults, memory);
             try (JsonParser parser = FACTORY.createParser(ObjectReadContext.empty(), text)) {
                 parsed.read(parser);
             } catch (JacksonException malformed) {
@@ -146,7 +167,8 @@ public final class BulkParser {
         BulkItem item(ByteString source) {
             if (operation.getType() == WriteOperation.Type.UPDATE) {
                 try {
-                    operation.setUpdate(UpdateParser.parse(source, returned).setRetryOnConflict(retryOnConflict));
+                    operation.setUpdate(
+                            UpdateParser.parse(source, returned, memory).setRetryOnConflict(retryOnConflict));
                 } catch (SearchException malformed) {
                     rejection = rejection == null ? malformed : rejection;
                 }
@@ -180,7 +202,7 @@ public final class BulkParser {
                     continue;
                 }
                 if (name.equals("_source")) {
-                    returned = SourceFilters.parse(parser);
+                    returned = SourceFilters.parse(parser, memory);
                 } else if (value.isScalarValue()) {
                     readMember(name, parser);
                 } else {

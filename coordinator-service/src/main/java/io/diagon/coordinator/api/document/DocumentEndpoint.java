@@ -78,7 +78,7 @@ final class DocumentEndpoint implements RestEndpoint {
         if (!request.hasBody()) {
             throw new SearchException(ErrorCode.PARSING, "request body is required");
         }
-        Update.Builder update = UpdateParser.parse(request.body(), SourceParameters.ofUpdate(request))
+        Update.Builder update = UpdateParser.parse(request.body(), SourceParameters.ofUpdate(request), request.memory())
                 .setRetryOnConflict(request.get(RETRY_ON_CONFLICT, 0L).intValue());
         update.setDocAsUpsert(request.get(DOC_AS_UPSERT, update.getDocAsUpsert()));
         return write(request, operation(request, WriteOperation.Type.UPDATE).setUpdate(update));

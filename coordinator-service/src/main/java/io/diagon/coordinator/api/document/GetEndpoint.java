@@ -17,6 +17,7 @@ import io.diagon.coordinator.http.RestResponse;
 import io.diagon.coordinator.http.RestRoutes;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
+import io.diagon.memory.RequestMemory;
 import io.diagon.protocol.cluster.IndexMetadata;
 import io.diagon.protocol.write.GetRequest;
 import io.diagon.protocol.write.GetResponse;
@@ -65,7 +66,7 @@ final class GetEndpoint implements RestEndpoint {
             GetResponse.Document document = result.orThrow();
             return RestResponse.object(
                     document.getFound() ? 200 : 404,
-                    json -> writeMembers(result, source, request.view(watcher.current()), json));
+                    json -> writeMembers(result, source, request.view(watcher.current()), request.memory(), json));
         });
     }
 
@@ -114,7 +115,8 @@ final class GetEndpoint implements RestEndpoint {
     }
 
     /** Writes the members of a get response, also for {@code _mget}. */
-    static void writeMembers(GetResult result, SourceParameters source, ClusterState state, JsonGenerator json) {
+    static void writeMembers(
+            GetResult result, SourceParameters source, ClusterState state, RequestMemory memory, JsonGenerator json) {
         GetResponse.Document document = result.orThrow();
         json.writeStringProperty("_index", result.index());
         json.writeStringProperty("_id", result.item().document().getId());
@@ -136,7 +138,9 @@ final class GetEndpoint implements RestEndpoint {
         IndexMetadata index = state.indices().get(result.index());
         ByteString stored = document.getStoredFields().isEmpty() ? document.getSource() : document.getStoredFields();
         if (index != null && !source.storedFields().isEmpty() && !stored.isEmpty()) {
-            StoredFields.write(source.storedFields(), index.getMapping(), stored, json);
+            try (RequestMemory tree = memory.part()) {
+                StoredFields.write(source.storedFields(), index.getMapping(), stored, tree, json);
+            }
         }
     }
 }

@@ -17,6 +17,7 @@ import io.diagon.coordinator.http.RestRoutes;
 import io.diagon.dsl.json.Json;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
+import io.diagon.memory.RequestMemory;
 import io.diagon.protocol.write.GetRequest;
 import java.util.ArrayList;
 import java.util.List;
@@ -58,7 +59,7 @@ final class MultiGetEndpoint implements RestEndpoint {
             json.writeArrayPropertyStart("docs");
             for (int i = 0; i < results.size(); i++) {
                 json.writeStartObject();
-                writeDocument(results.get(i), items.get(i).source, state, json);
+                writeDocument(results.get(i), items.get(i).source, state, request.memory(), json);
                 json.writeEndObject();
             }
             json.writeEndArray();
@@ -85,10 +86,10 @@ final class MultiGetEndpoint implements RestEndpoint {
     }
 
     private static void writeDocument(
-            GetResult result, SourceParameters source, ClusterState state, JsonGenerator json) {
+            GetResult result, SourceParameters source, ClusterState state, RequestMemory memory, JsonGenerator json) {
         SearchException failure = result.failure();
         if (failure == null) {
-            GetEndpoint.writeMembers(result, source, state, json);
+            GetEndpoint.writeMembers(result, source, state, memory, json);
             return;
         }
         json.writeStringProperty("_index", result.index());

@@ -3,6 +3,7 @@ package io.diagon.coordinator.api.document;
 import com.google.protobuf.ByteString;
 import io.diagon.dsl.json.Json;
 import io.diagon.dsl.json.RawJson;
+import io.diagon.memory.MemoryAccount;
 import io.diagon.protocol.mapping.FieldMapping;
 import io.diagon.protocol.mapping.IndexMapping;
 import java.util.LinkedHashMap;
@@ -14,9 +15,10 @@ import tools.jackson.core.JsonGenerator;
 final class StoredFields {
     private StoredFields() {}
 
-    static void write(List<String> names, IndexMapping mapping, ByteString source, JsonGenerator json) {
+    static void write(
+            List<String> names, IndexMapping mapping, ByteString source, MemoryAccount memory, JsonGenerator json) {
         Map<String, List<Json>> fields = new LinkedHashMap<>();
-        Json document = Json.parse(source.toByteArray());
+        Json document = Json.parse(source, memory);
         for (String name : names) {
             List<Json> values = isStored(mapping.getPropertiesList(), name) ? document.valuesAt(name) : List.of();
             if (!values.isEmpty()) {

@@ -14,6 +14,7 @@ import io.diagon.dsl.Queries;
 import io.diagon.dsl.json.Json;
 import io.diagon.error.SearchException;
 import io.diagon.index.Wildcards;
+import io.diagon.memory.MemoryAccount;
 import io.diagon.protocol.cluster.IndexMetadata;
 import io.diagon.protocol.common.Value;
 import io.diagon.protocol.mapping.FieldMapping;
@@ -176,7 +177,7 @@ final class TermVectors {
         paths.forEach((field, path) -> {
             List<Json> values = document.valuesAt(path);
             if (!values.isEmpty()) {
-                terms.put(field, new FieldTerms(analyze(state, index, field, values, options)));
+                terms.put(field, new FieldTerms(analyze(state, index, field, values, options, rest.memory())));
             }
         });
         if (options.fieldStatistics() || options.termStatistics() || options.filter() != null) {
@@ -198,7 +199,12 @@ final class TermVectors {
     }
 
     private SortedMap<String, List<AnalyzeResponse.Token>> analyze(
-            ClusterState state, IndexMetadata index, String field, List<Json> values, TermVectorOptions options) {
+            ClusterState state,
+            IndexMetadata index,
+            String field,
+            List<Json> values,
+            TermVectorOptions options,
+            MemoryAccount memory) {
         AnalyzeRequest.Builder request =
                 AnalyzeRequest.newBuilder().setMaxTokenCount(IndexSettings.MAX_TOKEN_COUNT.in(index.getSettingsMap()));
         String analyzerName = options.analyzers().getOrDefault(field, "");
@@ -210,7 +216,7 @@ final class TermVectors {
         values.forEach(value -> request.addTexts(value.asText()));
         SortedMap<String, List<AnalyzeResponse.Token>> terms = new TreeMap<>();
         for (AnalyzeResponse.Token token :
-                analyzer.analyze(state, index, request.build()).getTokensList()) {
+                analyzer.analyze(state, index, request.build(), memory).getTokensList()) {
             terms.computeIfAbsent(token.getText(), term -> new ArrayList<>()).add(token);
         }
         return terms;

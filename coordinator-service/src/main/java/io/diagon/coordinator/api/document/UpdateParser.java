@@ -7,6 +7,7 @@ import io.diagon.dsl.json.ClosestName;
 import io.diagon.dsl.json.Json;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
+import io.diagon.memory.MemoryAccount;
 import io.diagon.protocol.common.SourceFilter;
 import io.diagon.protocol.script.Script;
 import io.diagon.protocol.write.Update;
@@ -21,7 +22,7 @@ import tools.jackson.core.json.JsonFactory;
 
 /** Parses the body of an update. Documents stay slices of the body. */
 public final class UpdateParser {
-    private static final int MAX_SCRIPT_BYTES = 1 << 20;
+
     private static final JsonFactory FACTORY = new JsonFactory();
 
     private static final Set<String> NAMES =
@@ -30,10 +31,10 @@ public final class UpdateParser {
     private UpdateParser() {}
 
     /** @param returned the fields of the new document that the response returns if the body has no {@code _source}; null: none */
-    public static Update.Builder parse(ByteString body, @Nullable SourceFilter returned) {
+    public static Update.Builder parse(ByteString body, @Nullable SourceFilter returned, MemoryAccount memory) {
         Update.Builder update = Update.newBuilder();
         setReturned(returned, update);
-        try (JsonParser parser = FACTORY.createParser(ObjectReadContext.empty(), body.toByteArray())) {
+        try (JsonParser parser = FACTORY.createParser(ObjectReadContext.empty(), body.newInput())) {
             if (parser.nextToken() != JsonToken.START_OBJECT) {
                 throw new SearchException(
                         ErrorCode.PARSING,
@@ -42,7 +43,7 @@ public final class UpdateParser {
             while (parser.nextToken() == JsonToken.PROPERTY_NAME) {
                 String name = parser.currentName();
                 parser.nextToken();
-                readMember(name, parser, body, update);
+                readMember(name, parser, body, update, memory);
             }
         } catch (JacksonException malformed) {
             throw new SearchException(ErrorCode.JSON_PARSE, malformed.getOriginalMessage());
@@ -57,35 +58,26 @@ public final class UpdateParser {
         return update;
     }
 
-    private static void readMember(String name, JsonParser parser, ByteString body, Update.Builder update) {
+    private static void readMember(
+            String name, JsonParser parser, ByteString body, Update.Builder update, MemoryAccount memory) {
         switch (name) {
             case "doc" -> update.setPartialDocument(slice(parser, body));
             case "upsert" -> update.setUpsert(slice(parser, body));
             case "doc_as_upsert" -> update.setDocAsUpsert(parser.getBooleanValue());
             case "detect_noop" -> update.setDetectNoop(parser.getBooleanValue());
-            case "_source" -> setReturned(SourceFilters.parse(parser), update);
+            case "_source" -> setReturned(SourceFilters.parse(parser, memory), update);
             case "scripted_upsert" -> update.setScriptedUpsert(parser.getBooleanValue());
             case "script" ->
                 update.setScript(ScriptParser.script(
                         parser.currentToken() == JsonToken.VALUE_STRING
                                 ? Json.scalar(Json.Kind.STRING, parser.getString())
-                                : script(slice(parser, body)),
+                                : Json.parse(slice(parser, body), memory),
                         Script.Context.UPDATE));
             default ->
                 throw new SearchException(
                         ErrorCode.PARSING,
                         "[UpdateRequest] unknown field [" + name + "]" + ClosestName.hint(name, NAMES));
         }
-    }
-
-    /** The tree is not accounted for, so its size is limited. */
-    private static Json script(ByteString json) {
-        if (json.size() > MAX_SCRIPT_BYTES) {
-            throw new SearchException(
-                    ErrorCode.ILLEGAL_ARGUMENT,
-                    "the script of an update and its [params] have more than [" + MAX_SCRIPT_BYTES + "] bytes");
-        }
-        return Json.parse(json.toByteArray());
     }
 
     private static void setReturned(@Nullable SourceFilter fields, Update.Builder update) {

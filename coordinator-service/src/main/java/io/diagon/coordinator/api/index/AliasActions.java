@@ -111,10 +111,13 @@ public final class AliasActions {
                                 view(access.to(Action.DELETE_INDEX), expression),
                                 expression,
                                 new IndexOptions(false, true, true, true, false))
-                        .forEach(index -> actions.add(UpdateAliasesCommand.Action.newBuilder()
-                                .setType(UpdateAliasesCommand.Action.Type.REMOVE_INDEX)
-                                .setIndexUuid(index.getUuid())
-                                .build()));
+                        .forEach(index -> {
+                            access.targets().accept(index.getName());
+                            actions.add(UpdateAliasesCommand.Action.newBuilder()
+                                    .setType(UpdateAliasesCommand.Action.Type.REMOVE_INDEX)
+                                    .setIndexUuid(index.getUuid())
+                                    .build());
+                        });
             default ->
                 throw namedAction.error(ErrorCode.PARSING, "[alias_action] unknown field [" + entry.getKey() + "]");
         }

@@ -59,10 +59,10 @@ final class AnalyzeEndpoint implements RestEndpoint {
         IndexMetadata index = request.hasVariable("index") ? index(state, request.variable("index")) : null;
         setLimits(analyze, index == null ? Map.of() : index.getSettingsMap());
         AnalyzeRequest whole = analyze.build();
-        AnalyzeResponse response = client.analyze(state, index, whole);
+        AnalyzeResponse response = client.analyze(state, index, whole, request.memory());
         if (request.json().members().containsKey("explain")
                 && request.json().members().get("explain").asBoolean()) {
-            return explain(whole, response, part -> client.analyze(state, index, part));
+            return explain(whole, response, part -> client.analyze(state, index, part, request.memory()));
         }
         return RestResponse.object(json -> writeTokens(response, false, json));
     }

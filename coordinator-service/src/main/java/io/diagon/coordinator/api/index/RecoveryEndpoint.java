@@ -92,6 +92,11 @@ final class RecoveryEndpoint implements RestEndpoint {
         json.writeNumberProperty("total_on_start", progress.getOperationsTotal());
         json.writeNumberProperty("total_time_in_millis", TimeUnit.NANOSECONDS.toMillis(progress.getTranslogNanos()));
         json.writeEndObject();
+        if (progress.getLossesCount() > 0) {
+            json.writeArrayPropertyStart("lost");
+            progress.getLossesList().forEach(json::writeString);
+            json.writeEndArray();
+        }
         json.writeObjectPropertyStart("verify_index");
         json.writeNumberProperty("check_index_time_in_millis", 0);
         json.writeNumberProperty("total_time_in_millis", 0);

@@ -14,7 +14,6 @@ import io.diagon.dsl.json.RawJson;
 import io.diagon.ingest.IngestPipelines;
 import io.diagon.ingest.processors.Patterns;
 import io.diagon.protocol.cluster.StoredCode;
-import io.diagon.script.runtime.JsonMaps;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -73,7 +72,7 @@ final class PipelineEndpoint implements RestEndpoint {
     }
 
     private RestResponse put(RestRequest request, StoredCode.Kind kind, Consumer<StoredCode> check) {
-        JsonMaps.account(request.body(), request.memory());
+
         StoredCode pipeline = StoredCode.newBuilder()
                 .setKind(kind)
                 .setId(request.variable("id"))

@@ -42,9 +42,9 @@ final class SimulateEndpoint implements RestEndpoint {
 
     private RestResponse simulate(RestRequest request) {
         boolean isVerbose = request.get(VERBOSE, false);
-        JsonMaps.account(request.body(), request.memory());
+
         List<Simulation.Result> results = pipelines.call(() -> Simulation.parse(
-                        JsonMaps.readObject(request.body()),
+                        JsonMaps.readObject(request.body(), request.memory()),
                         request.hasVariable("id") ? request.variable("id") : null,
                         pipelines)
                 .run(isVerbose, request.memory()));

@@ -115,9 +115,17 @@ final class IndexActions {
             case "rollover" -> {
                 access.require(Action.ROLLOVER, index);
                 Rollovers.successor(index)
-                        .ifPresent(next -> access.require(
-                                Action.ROLLOVER,
-                                IndexMetadata.newBuilder().setName(next).build()));
+                        .map(successor ->
+                                IndexMetadata.newBuilder().setName(successor).build())
+                        .ifPresent(next -> {
+                            access.require(Action.ROLLOVER, next);
+                            if (!index.hasBacking()) {
+                                access.require(Action.CREATE_INDEX, next);
+                                if (options.flag("copy_alias", false)) {
+                                    index.getAliasesMap().keySet().forEach(alias -> access.checkAlias(alias, next));
+                                }
+                            }
+                        });
             }
             case "read_only", "read_write", "replica_count", "index_priority", "allocation" ->
                 access.require(Action.PUT_SETTINGS, index);

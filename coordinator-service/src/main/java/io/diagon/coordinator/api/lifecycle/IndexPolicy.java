@@ -5,6 +5,7 @@ import io.diagon.coordinator.core.access.Access;
 import io.diagon.dsl.json.Json;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
+import io.diagon.memory.MemoryAccount;
 import io.diagon.protocol.cluster.IndexMetadata;
 import io.diagon.protocol.lifecycle.Policy;
 import io.diagon.settings.TimeValues;
@@ -73,7 +74,7 @@ public record IndexPolicy(String defaultState, Map<String, State> states, List<T
     public record Template(List<String> patterns, int priority) {}
 
     public static IndexPolicy of(Policy policy) {
-        return parse(Json.parse(policy.getDefinition().toByteArray()));
+        return parse(Json.parse(policy.getDefinition(), MemoryAccount.ofDefinition()));
     }
 
     public static IndexPolicy parse(Json policy) {

@@ -10,6 +10,7 @@ import io.diagon.coordinator.http.RestResponse;
 import io.diagon.coordinator.http.RestRoutes;
 import io.diagon.dsl.json.Json;
 import io.diagon.dsl.json.RawJson;
+import io.diagon.memory.MemoryAccount;
 import io.diagon.protocol.lifecycle.Policy;
 import io.diagon.protocol.lifecycle.PolicyRun;
 import java.util.List;
@@ -93,7 +94,7 @@ final class PolicyEndpoint implements RestEndpoint {
         policies.put(
                 policy.getKind(),
                 policy.getName(),
-                Json.parse(policy.getDefinition().toByteArray())
+                Json.parse(policy.getDefinition(), MemoryAccount.ofDefinition())
                         .with("enabled", Json.scalar(Json.Kind.BOOLEAN, Boolean.toString(isEnabled))),
                 policy.getSeqNo());
         return RestResponse.acknowledged(true);
@@ -126,7 +127,7 @@ final class PolicyEndpoint implements RestEndpoint {
     /** @param isWrapped whether the definition is inside a second {@code policy} object */
     private static void write(Policy policy, boolean isWrapped, JsonGenerator json) {
         boolean isIndex = policy.getKind() == Policy.Kind.INDEX;
-        Json definition = Json.parse(policy.getDefinition().toByteArray())
+        Json definition = Json.parse(policy.getDefinition(), MemoryAccount.ofDefinition())
                 .with(isIndex ? "policy_id" : "name", Json.scalar(Json.Kind.STRING, policy.getName()))
                 .with("last_updated_time", Json.scalar(Json.Kind.INTEGER, Long.toString(policy.getUpdatedMillis())));
         if (!isIndex) {

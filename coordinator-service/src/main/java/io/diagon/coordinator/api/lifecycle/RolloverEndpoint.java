@@ -51,6 +51,7 @@ final class RolloverEndpoint implements RestEndpoint {
         request.access().checkName(commands.state(), plan.oldIndex().getName());
         if (plan.command().hasIndex()) { // the permission on a data stream covers its backing indices
             request.access().checkName(commands.state(), plan.newIndex());
+            request.access().to(Action.CREATE_INDEX).checkName(commands.state(), plan.newIndex());
         }
         plan.command()
                 .getIndex()

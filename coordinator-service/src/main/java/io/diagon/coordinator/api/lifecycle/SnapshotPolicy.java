@@ -4,6 +4,7 @@ import io.diagon.coordinator.api.snapshot.SnapshotCommands;
 import io.diagon.coordinator.api.snapshot.SnapshotOptions;
 import io.diagon.dsl.json.Json;
 import io.diagon.error.ErrorCode;
+import io.diagon.memory.MemoryAccount;
 import io.diagon.protocol.lifecycle.Policy;
 import io.diagon.protocol.lifecycle.PolicyRun;
 import io.diagon.protocol.snapshot.Snapshot;
@@ -63,7 +64,7 @@ public record SnapshotPolicy(
     }
 
     public static SnapshotPolicy of(Policy policy) {
-        return parse(policy.getName(), Json.parse(policy.getDefinition().toByteArray()));
+        return parse(policy.getName(), Json.parse(policy.getDefinition(), MemoryAccount.ofDefinition()));
     }
 
     public static SnapshotPolicy parse(String name, Json policy) {
@@ -161,7 +162,7 @@ public record SnapshotPolicy(
 
     static boolean hasMade(Policy policy, Snapshot snapshot) {
         return !snapshot.getMetadata().isEmpty()
-                && Json.parse(snapshot.getMetadata().toByteArray())
+                && Json.parse(snapshot.getMetadata(), MemoryAccount.ofDefinition())
                         .find(OWNER)
                         .filter(owner -> owner.text().equals(policy.getName()))
                         .isPresent();

@@ -15,6 +15,7 @@ import io.diagon.dsl.json.Json;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.ingest.document.IngestDocument;
+import io.diagon.memory.MemoryAccount;
 import io.diagon.protocol.cluster.StoredCode;
 import io.diagon.protocol.script.Script;
 import io.diagon.script.ScriptThreads;
@@ -97,13 +98,15 @@ final class UdfEndpoint implements RestEndpoint {
             } catch (IllegalArgumentException malformed) {
                 throw new SearchException(ErrorCode.ILLEGAL_ARGUMENT, "[wasm] is not Base64", malformed);
             }
-            definition.putAll(JsonMaps.readObject(body.with("wasm", null).toBytes()));
+            definition.putAll(JsonMaps.readObject(body.with("wasm", null).toBytes(), MemoryAccount.ofDefinition()));
         }
         for (Parameter<String> member : List.of(FUNCTION, RETURNS, PARAMETERS, DESCRIPTION)) {
             request.find(member)
                     .ifPresent(text -> definition.put(
                             member.name(),
-                            member.equals(PARAMETERS) ? JsonMaps.read(ByteString.copyFromUtf8(text)) : text));
+                            member.equals(PARAMETERS)
+                                    ? JsonMaps.read(ByteString.copyFromUtf8(text), MemoryAccount.ofDefinition())
+                                    : text));
         }
         return StoredCode.newBuilder()
                 .setKind(StoredCode.Kind.UDF)
@@ -133,7 +136,7 @@ final class UdfEndpoint implements RestEndpoint {
 
     private static void write(StoredCode function, JsonGenerator json) {
         json.writeNumberProperty("version", function.getVersion());
-        JsonMaps.readObject(function.getDefinition())
+        JsonMaps.readObject(function.getDefinition(), MemoryAccount.ofDefinition())
                 .forEach((name, value) -> JsonMaps.write(value, json.writeName(name)));
         json.writeNumberProperty("size_in_bytes", function.getModule().size());
     }
@@ -146,12 +149,13 @@ final class UdfEndpoint implements RestEndpoint {
     private RestResponse test(RestRequest request) {
         Json body = request.json();
         body.allowOnly("_test", "document", "parameters");
-        IngestDocument document =
-                IngestDocument.of(JsonMaps.readObject(body.required("document").toBytes()));
+        IngestDocument document = IngestDocument.of(
+                JsonMaps.readObject(body.required("document").toBytes(), MemoryAccount.ofDefinition()));
         Script script = ScriptParser.udf(
                 body.with("name", Json.scalar(Json.Kind.STRING, request.variable("name"))), Script.Context.FIELD);
         ByteString result = threads.call(scripts -> JsonMaps.write(
                 new WasmCall(scripts.function(script), Scripts.params(script)).evaluate(document::valueOrNull)));
-        return RestResponse.object(json -> JsonMaps.write(JsonMaps.read(result), json.writeName("result")));
+        return RestResponse.object(
+                json -> JsonMaps.write(JsonMaps.read(result, MemoryAccount.ofDefinition()), json.writeName("result")));
     }
 }

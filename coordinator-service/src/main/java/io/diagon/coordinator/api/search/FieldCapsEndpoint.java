@@ -23,6 +23,7 @@ import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.index.FieldTypes;
 import io.diagon.index.Wildcards;
+import io.diagon.memory.MemoryAccount;
 import io.diagon.protocol.cluster.IndexMetadata;
 import io.diagon.protocol.mapping.FieldMapping;
 import io.diagon.protocol.mapping.FieldType;
@@ -70,8 +71,7 @@ final class FieldCapsEndpoint implements RestEndpoint {
                             && (!mapping.hasIndex() || mapping.getIndex()),
                     !isObject && FieldParameters.hasDocValues(mapping),
                     mapping.containsOtherParameters("meta")
-                            ? Json.parse(mapping.getOtherParametersOrThrow("meta")
-                                            .toByteArray())
+                            ? Json.parse(mapping.getOtherParametersOrThrow("meta"), MemoryAccount.ofDefinition())
                                     .members()
                             : Map.of());
         }

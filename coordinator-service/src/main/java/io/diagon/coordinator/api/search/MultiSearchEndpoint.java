@@ -76,7 +76,11 @@ class MultiSearchEndpoint implements RestEndpoint {
         long start = System.nanoTime();
         request.memory().add(HeapArrays.bytes(request.body().size()), "<request_body>");
         List<MultiSearchParser.Search> lines = MultiSearchParser.parse(
-                request.body().toByteArray(), request.variable("index", ""), request.parameters(), areTemplates);
+                request.body().toByteArray(),
+                request.variable("index", ""),
+                request.parameters(),
+                areTemplates,
+                request.memory());
         if (lines.isEmpty()) {
             throw new SearchException(ErrorCode.ACTION_REQUEST_VALIDATION, "Validation Failed: 1: no requests added;");
         }

@@ -6,6 +6,7 @@ import io.diagon.coordinator.http.ParameterValues;
 import io.diagon.dsl.json.Json;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
+import io.diagon.memory.MemoryAccount;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -18,13 +19,17 @@ import java.util.stream.Collectors;
 final class MultiSearchParser {
     record Search(SearchParameters parameters, ByteString body, boolean isTemplate) {}
 
+    /** The heap of a search that waits for its turn, with its parameters. */
+    private static final int SEARCH_BYTES = 1024;
+
     private MultiSearchParser() {}
 
     /**
      * @param indices the default if a header has no index
      * @param shared the URL parameters; a header can override them
      */
-    static List<Search> parse(byte[] lines, String indices, ParameterValues shared, boolean areTemplates) {
+    static List<Search> parse(
+            byte[] lines, String indices, ParameterValues shared, boolean areTemplates, MemoryAccount memory) {
         if (lines.length > 0 && lines[lines.length - 1] != '\n') {
             throw new SearchException(
                     ErrorCode.ILLEGAL_ARGUMENT, "The msearch request must be terminated by a newline [\\n]");
@@ -33,6 +38,7 @@ final class MultiSearchParser {
         int position = 0;
         while (position < lines.length) {
             int end = end(lines, position);
+            memory.add(SEARCH_BYTES + 3L * (end - position), "<msearch_headers>");
             byte[] header = Arrays.copyOfRange(lines, position, end);
             position = end + 1;
             if (position >= lines.length) {
@@ -44,7 +50,7 @@ final class MultiSearchParser {
             int bodyEnd = end(lines, position);
             ByteString body = UnsafeByteOperations.unsafeWrap(lines, position, bodyEnd - position);
             position = bodyEnd + 1;
-            searches.add(new Search(parameters(header, indices, shared), body, areTemplates));
+            searches.add(new Search(parameters(header, indices, shared, memory), body, areTemplates));
         }
         return searches;
     }
@@ -57,42 +63,45 @@ final class MultiSearchParser {
         return end;
     }
 
-    private static SearchParameters parameters(byte[] header, String indices, ParameterValues shared) {
+    private static SearchParameters parameters(
+            byte[] header, String indices, ParameterValues shared, MemoryAccount memory) {
         Map<String, String> values = new HashMap<>();
         String[] expression = {indices};
         if (!new String(header, StandardCharsets.UTF_8).isBlank()) {
-            Json.parse(header).members().forEach((key, value) -> {
-                if (value.isNull()) {
-                    return;
-                }
-                switch (key) {
-                    case "index", "indices" -> expression[0] = joined(value);
-                    case "search_type",
-                            "searchType",
-                            "preference",
-                            "routing",
-                            "expand_wildcards",
-                            "ignore_unavailable",
-                            "allow_no_indices",
-                            "ignore_throttled",
-                            "request_cache",
-                            "requestCache",
-                            "allow_partial_search_results",
-                            "cancel_after_time_interval",
-                            "ccs_minimize_roundtrips" ->
-                        values.put(
-                                switch (key) {
-                                    case "searchType" -> "search_type";
-                                    case "requestCache" -> "request_cache";
-                                    default -> key;
-                                },
-                                joined(value));
-                    default ->
-                        throw value.error(
-                                ErrorCode.ILLEGAL_ARGUMENT,
-                                "key [" + key + "] is not supported in the metadata section");
-                }
-            });
+            Json.parse(UnsafeByteOperations.unsafeWrap(header), memory)
+                    .members()
+                    .forEach((key, value) -> {
+                        if (value.isNull()) {
+                            return;
+                        }
+                        switch (key) {
+                            case "index", "indices" -> expression[0] = joined(value);
+                            case "search_type",
+                                    "searchType",
+                                    "preference",
+                                    "routing",
+                                    "expand_wildcards",
+                                    "ignore_unavailable",
+                                    "allow_no_indices",
+                                    "ignore_throttled",
+                                    "request_cache",
+                                    "requestCache",
+                                    "allow_partial_search_results",
+                                    "cancel_after_time_interval",
+                                    "ccs_minimize_roundtrips" ->
+                                values.put(
+                                        switch (key) {
+                                            case "searchType" -> "search_type";
+                                            case "requestCache" -> "request_cache";
+                                            default -> key;
+                                        },
+                                        joined(value));
+                            default ->
+                                throw value.error(
+                                        ErrorCode.ILLEGAL_ARGUMENT,
+                                        "key [" + key + "] is not supported in the metadata section");
+                        }
+                    });
         }
         return new SearchParameters(expression[0], shared.with(values));
     }

@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.CopyOnWriteArraySet;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
@@ -132,7 +133,7 @@ public final class RequestLogins implements RestSecurity {
         /** Null if the request has no route. */
         private @Nullable Action action;
 
-        private List<String> matched = List.of();
+        private final Set<String> matched = new ConcurrentSkipListSet<>();
 
         Accepted(Identity user, AuditLog.Request request) {
             this.user = user;
@@ -142,22 +143,31 @@ public final class RequestLogins implements RestSecurity {
         @Override
         public Access authorize(Action ofRoute, String indices) {
             action = ofRoute;
-            Access access = Access.toRoute(user, ofRoute, denial -> {
-                if (denials.size() < MAX_LOGGED_DENIALS) {
-                    denials.add(denial);
-                }
-            });
+            Access access = Access.toRoute(
+                    user,
+                    ofRoute,
+                    denial -> {
+                        if (denials.size() < MAX_LOGGED_DENIALS) {
+                            denials.add(denial);
+                        }
+                    },
+                    matched::add);
             access.checkExpression(state.get(), indices);
             if (!indices.isEmpty() && audit.isLogged(ofRoute, request.method())) {
-                matched = matching(access.view(state.get()), indices);
+                matched.addAll(matching(access.view(state.get()), indices));
             }
             return access;
         }
 
         @Override
+        public String user() {
+            return user.name();
+        }
+
+        @Override
         public void answered(int status) {
             if (action != null) {
-                audit.answered(request, user, action, matched, denials, status);
+                audit.answered(request, user, action, List.copyOf(matched), denials, status);
             }
         }
     }

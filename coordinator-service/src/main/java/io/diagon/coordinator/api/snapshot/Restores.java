@@ -25,6 +25,7 @@ import io.diagon.protocol.lifecycle.RecoverySource;
 import io.diagon.protocol.repository.SnapshotMetadata;
 import io.diagon.protocol.security.SecurityResource;
 import io.diagon.protocol.snapshot.Snapshot;
+import io.diagon.script.sandbox.EmptyMatches;
 import io.diagon.settings.IndexSettings;
 import io.diagon.settings.Setting;
 import io.diagon.settings.ValueType;
@@ -45,6 +46,7 @@ public final class Restores {
     /** A restore that waits ends when no primary has recovered for this long, because no node can take one. */
     private static final Duration STALL = Duration.ofSeconds(30);
 
+    private static final int MAX_RENAME_LENGTH = 1000;
     private static final Duration RENAME_TIME = Duration.ofSeconds(1);
 
     private final IndexCommands commands;
@@ -207,10 +209,13 @@ public final class Restores {
             return name;
         }
         long end = System.nanoTime() + RENAME_TIME.toNanos();
+        String pattern = body.required(prefix + "pattern").asText();
+        String replacement = body.required(prefix + "replacement").asText();
         try {
-            return Pattern.compile(body.required(prefix + "pattern").asText())
-                    .matcher(new TimedText(name, end))
-                    .replaceAll(body.required(prefix + "replacement").asText());
+            if (pattern.length() + replacement.length() > MAX_RENAME_LENGTH || EmptyMatches.areTooMany(pattern)) {
+                throw new IllegalArgumentException("it takes too long");
+            }
+            return Pattern.compile(pattern).matcher(new TimedText(name, end)).replaceAll(replacement);
         } catch (IllegalArgumentException | IndexOutOfBoundsException | StackOverflowError invalid) {
             throw new SearchException(
                     ErrorCode.ILLEGAL_ARGUMENT,

@@ -1,5 +1,6 @@
 package io.diagon.coordinator.api.tasks;
 
+import com.google.protobuf.ByteString;
 import io.diagon.cluster.ClusterState;
 import io.diagon.coordinator.core.admin.StatsCollector;
 import io.diagon.coordinator.core.admin.StatsCollector.Recovery;
@@ -15,6 +16,7 @@ import io.diagon.dsl.json.RawJson;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.index.Wildcards;
+import io.diagon.memory.MemoryAccount;
 import io.diagon.protocol.cluster.Node;
 import io.diagon.protocol.cluster.NodeRole;
 import io.diagon.protocol.shard.ShardRecovery;
@@ -55,6 +57,9 @@ public final class ClusterTasks {
     public static final ParameterSet SELECTION = ParameterSet.of(NODES, ACTIONS, DETAILED, PARENT_TASK_ID);
 
     private static final Logger LOG = LoggerFactory.getLogger(ClusterTasks.class);
+    /** For the tasks of one coordinator: about 10,000 of them. */
+    private static final long MAX_TREE_BYTES = 32 << 20;
+
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
     private final ClusterStateWatcher watcher;
@@ -174,7 +179,9 @@ public final class ClusterTasks {
     }
 
     private static Json describe(Task task, boolean detailed) {
-        return Json.parse(RawJson.bytes(json -> task.write(detailed, json)));
+        return Json.parse(
+                ByteString.copyFrom(RawJson.bytes(json -> task.write(detailed, json))),
+                MemoryAccount.upTo(MAX_TREE_BYTES));
     }
 
     /** The description of a running task; null if it has ended. */
@@ -252,8 +259,10 @@ public final class ClusterTasks {
                 .method(method, HttpRequest.BodyPublishers.noBody())
                 .build();
         try {
-            return Json.parse(client.send(request, HttpResponse.BodyHandlers.ofByteArray())
-                    .body());
+            return Json.parse(
+                    ByteString.copyFrom(client.send(request, HttpResponse.BodyHandlers.ofByteArray())
+                            .body()),
+                    MemoryAccount.upTo(MAX_TREE_BYTES));
         } catch (IOException | SearchException unavailable) {
             LOG.warn("coordinator does not tell its tasks [{}]: {}", node.getName(), unavailable.getMessage());
             return null;

@@ -17,20 +17,21 @@ import java.util.function.Consumer;
  *
  * @param action what the request does to its indices
  * @param denials gets each refusal for the audit log, also those of single items
+ * @param targets gets the indices that the body of a request names, for the audit log
  */
-public record Access(Identity user, Action action, Consumer<String> denials) {
+public record Access(Identity user, Action action, Consumer<String> denials, Consumer<String> targets) {
     /** For what the coordinator does on its own. */
-    public static final Access UNRESTRICTED = new Access(Identity.UNRESTRICTED, Action.SEARCH, _ -> {});
+    public static final Access UNRESTRICTED = new Access(Identity.UNRESTRICTED, Action.SEARCH, _ -> {}, _ -> {});
 
     /** Fails unless the user may use a route with this action. */
-    public static Access toRoute(Identity user, Action action, Consumer<String> denials) {
-        Access access = new Access(user, action.onIndices(), denials);
+    public static Access toRoute(Identity user, Action action, Consumer<String> denials, Consumer<String> targets) {
+        Access access = new Access(user, action.onIndices(), denials, targets);
         access.require(action);
         return access;
     }
 
     public Access to(Action other) {
-        return new Access(user, other, denials);
+        return new Access(user, other, denials, targets);
     }
 
     public boolean isUnrestricted() {

@@ -107,6 +107,9 @@ public enum Action {
     MANAGE_SEARCH_CONTEXTS(Scope.CLUSTER, "cluster:admin/search_contexts"),
     PUT_CLUSTER_SETTINGS(Scope.CLUSTER, "cluster:admin/settings/update"),
     REROUTE(Scope.CLUSTER, "cluster:admin/reroute"),
+    LIST_DANGLING(Scope.CLUSTER, "cluster:admin/indices/dangling/list"),
+    IMPORT_DANGLING(Scope.CLUSTER, "cluster:admin/indices/dangling/import"),
+    DELETE_DANGLING(Scope.CLUSTER, "cluster:admin/indices/dangling/delete"),
 
     // Templates and stored code
     PUT_TEMPLATE(Scope.CLUSTER, "indices:admin/template/put"),

@@ -128,8 +128,9 @@ public final class AuditLog implements AutoCloseable {
         event.put("audit_request_effective_user", shortened(user));
         event.put("audit_request_remote_address", request.address);
         event.put("audit_rest_request_method", shortened(request.method));
-        // Empty elements mean nothing, and must not push the others out of the line.
-        event.put("audit_rest_request_path", shortened(request.uri.split("\\?", 2)[0].replaceAll("//+", "/")));
+        // Empty elements mean nothing, and must not push the others out of the line. What was done is never cut off.
+        String path = request.uri.split("\\?", 2)[0].replaceAll("//+", "/");
+        event.put("audit_rest_request_path", category == Category.GRANTED_PRIVILEGES ? path : shortened(path));
         event.put("audit_rest_response_status", status);
         writer.execute(() -> lines.accept(ResourceKind.JSON.writeValueAsString(event)));
     }

@@ -9,6 +9,7 @@ import io.diagon.coordinator.core.cluster.RequestFingerprint;
 import io.diagon.coordinator.core.cluster.TrackedRequest;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
+import io.diagon.memory.MemoryAccount;
 import io.diagon.protocol.cluster.IndexMetadata;
 import io.diagon.protocol.cluster.Node;
 import io.diagon.protocol.cluster.NodeRole;
@@ -26,6 +27,9 @@ import org.jspecify.annotations.Nullable;
 public final class AnalyzeClient {
     private static final Duration LIMIT = Duration.ofSeconds(30);
 
+    /** The heap of a token without its texts, with its place in a list or a map. */
+    private static final long TOKEN_BYTES = 256;
+
     private final NodeClient client;
     private final CrashingRequests crashes;
 
@@ -35,7 +39,14 @@ public final class AnalyzeClient {
     }
 
     /** @param index the index whose analyzers and fields the request can use; null if any data node can answer */
-    public AnalyzeResponse analyze(ClusterState state, @Nullable IndexMetadata index, AnalyzeRequest request) {
+    public AnalyzeResponse analyze(
+            ClusterState state, @Nullable IndexMetadata index, AnalyzeRequest request, MemoryAccount memory) {
+        AnalyzeResponse response = call(state, index, request);
+        memory.add(response.getSerializedSize() + TOKEN_BYTES * response.getTokensCount(), "<tokens>");
+        return response;
+    }
+
+    private AnalyzeResponse call(ClusterState state, @Nullable IndexMetadata index, AnalyzeRequest request) {
         TrackedRequest tracked =
                 new TrackedRequest(crashes, () -> RequestFingerprint.of(index == null ? "" : index.getName(), request));
         SearchException failure = new SearchException(

@@ -45,6 +45,9 @@ public final class ClusterStateWatcher implements AutoCloseable {
     private volatile ClusterState current = ClusterState.UNKNOWN;
     private volatile boolean closed;
     private volatile boolean connected;
+    /** The uuid of the masters that answered last, if they belong to another cluster; otherwise empty. */
+    private volatile String otherCluster = "";
+
     private volatile long lastResponse = System.nanoTime();
     /** When the last refresh began. Guarded by {@code refreshing}. */
     private long refreshStarted = System.nanoTime();
@@ -147,8 +150,9 @@ public final class ClusterStateWatcher implements AutoCloseable {
                 ClusterState known = current();
                 boolean wait = longPoll && known.known();
                 long started = System.nanoTime();
-                source.fetch(known, wait ? interval : Duration.ZERO).ifPresent(this::accept);
-                connected = true;
+                source.fetch(known, wait ? interval : Duration.ZERO)
+                        .ifPresentOrElse(this::accept, () -> otherCluster = "");
+                connected = otherCluster.isEmpty();
                 lastResponse = System.nanoTime();
                 LOG.debug(
                         "polled the cluster state, now at term {} version {}",
@@ -173,13 +177,27 @@ public final class ClusterStateWatcher implements AutoCloseable {
         }
     }
 
-    /** Ignores states that are older than the current one, unless they belong to another cluster. */
+    /** @throws SearchException MASTER_NOT_DISCOVERED if the masters that answered last belong to another cluster */
+    public void requireOwnCluster() {
+        String other = otherCluster;
+        if (!other.isEmpty()) {
+            throw new SearchException(
+                    ErrorCode.MASTER_NOT_DISCOVERED,
+                    ClusterState.refusal(current().clusterUuid(), other));
+        }
+    }
+
+    /** Ignores states that are older than the current one, and those of another cluster. */
     void accept(ClusterState next) {
         lock.lock();
         try {
             ClusterState previous = current();
-            boolean sameCluster = next.clusterUuid().equals(previous.clusterUuid());
-            if (!next.known() || (sameCluster && !next.newerThan(previous))) {
+            String other = next.admits(previous.clusterUuid()) ? "" : next.clusterUuid();
+            if (!other.isEmpty() && !other.equals(otherCluster)) {
+                LOG.error("{}", ClusterState.refusal(previous.clusterUuid(), other));
+            }
+            otherCluster = other;
+            if (!next.replaces(previous)) {
                 return;
             }
             current = next;

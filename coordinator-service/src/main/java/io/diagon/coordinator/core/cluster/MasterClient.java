@@ -1,19 +1,25 @@
 package io.diagon.coordinator.core.cluster;
 
+import com.google.protobuf.Message;
 import io.diagon.cluster.ClusterState;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.membership.LeaderClient;
 import io.diagon.membership.MasterAddresses;
+import io.diagon.memory.RequestBreaker;
+import io.diagon.memory.RequestMemory;
 import io.diagon.protocol.cluster.ClusterCommand;
 import io.diagon.protocol.cluster.CommandResponse;
 import io.diagon.protocol.cluster.MasterServiceGrpc.MasterServiceBlockingStub;
 import io.diagon.protocol.cluster.NodeRole;
 import io.diagon.protocol.cluster.PendingTask;
 import io.diagon.protocol.cluster.PendingTasksRequest;
+import io.diagon.protocol.cluster.PendingTasksResponse;
 import io.grpc.ManagedChannel;
 import java.time.Duration;
+import java.util.Collection;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
@@ -25,8 +31,15 @@ public final class MasterClient implements AutoCloseable {
     /** The health of a cluster matters most when its master fails, so it waits only briefly for the master. */
     private static final Duration HEALTH_TIME = Duration.ofSeconds(1);
 
+    /** The heap of a value in a parsed command, on average. */
+    private static final long VALUE_BYTES = 96;
+
+    /** The heap that the commands of this coordinator take on the master, which has to parse a command before it can refuse it. */
+    private final RequestBreaker commandMemory = new RequestBreaker(() -> 32 << 20);
+
     private final ClusterStateWatcher watcher;
     private final LeaderClient leader;
+    private final AtomicBoolean isRefreshing = new AtomicBoolean();
 
     /**
      * @param configured gRPC addresses of the masters
@@ -35,11 +48,24 @@ public final class MasterClient implements AutoCloseable {
     public MasterClient(
             MasterAddresses configured, Function<String, ManagedChannel> open, ClusterStateWatcher watcher) {
         this.watcher = watcher;
-        this.leader = new LeaderClient(() -> addresses(watcher.current(), configured), open);
+        this.leader = new LeaderClient(() -> addresses(watcher.current(), configured), open, watcher::current);
     }
 
     LeaderClient leader() {
         return leader;
+    }
+
+    /** A long poll does not notice that its master is gone with its host. Heartbeats do, and call this. */
+    void refreshInBackground() {
+        if (isRefreshing.compareAndSet(false, true)) {
+            Thread.startVirtualThread(() -> {
+                try {
+                    var _ = watcher.refresh();
+                } finally {
+                    isRefreshing.set(false);
+                }
+            });
+        }
     }
 
     /** The addresses to try: the leader in the cluster state, the other masters in it, then the configured ones. */
@@ -56,12 +82,27 @@ public final class MasterClient implements AutoCloseable {
     /** Executes the command and waits until the new state is known here, so that the next request to this coordinator sees the change. */
     public CommandResponse execute(ClusterCommand command, Duration limit) {
         long end = System.nanoTime() + limit.toNanos();
-        CommandResponse answer = call(stub -> stub.execute(command), limit);
+        CommandResponse answer;
+        try (RequestMemory memory = commandMemory.open()) {
+            if (!command.hasRestore()) { // its indices come from a repository, and there may be any number of them
+                memory.add(2L * command.getSerializedSize() + VALUE_BYTES * values(command), "<cluster_command>");
+            }
+            answer = leader.execute(command, limit, limit);
+        }
         if (answer.hasFailure()) {
             throw new SearchException(answer.getFailure());
         }
         awaitState(answer.getTerm(), answer.getVersion(), end);
         return answer;
+    }
+
+    private static long values(Object value) {
+        return switch (value) {
+            case Message message -> 1 + values(message.getAllFields().values());
+            case Collection<?> elements ->
+                elements.stream().mapToLong(MasterClient::values).sum();
+            default -> 1;
+        };
     }
 
     /** Calls the leader and retries until the limit has passed. */
@@ -71,17 +112,21 @@ public final class MasterClient implements AutoCloseable {
 
     /** The commands that the leader executes or has queued, the oldest first. */
     public List<PendingTask> pendingTasks(Duration limit) {
-        return call(stub -> stub.listPendingTasks(PendingTasksRequest.getDefaultInstance()), limit)
-                .getTasksList();
+        return queue(limit).getTasksList();
+    }
+
+    private PendingTasksResponse queue(Duration limit) {
+        return call(stub -> stub.listPendingTasks(PendingTasksRequest.getDefaultInstance()), limit);
     }
 
     /**
      * The length of the leader's queue. Both values are -1 if no leader responds.
      *
      * @param maxWaitMillis how long the oldest command has waited
+     * @param failingDuties the periodic tasks of the leader whose last run failed
      */
-    public record QueueStats(int tasks, long maxWaitMillis) {
-        private static final QueueStats UNKNOWN = new QueueStats(-1, -1);
+    public record QueueStats(int tasks, long maxWaitMillis, List<String> failingDuties) {
+        private static final QueueStats UNKNOWN = new QueueStats(-1, -1, List.of());
     }
 
     /** Asks the leader, and never fails. */
@@ -90,9 +135,12 @@ public final class MasterClient implements AutoCloseable {
             return QueueStats.UNKNOWN;
         }
         try {
-            List<PendingTask> tasks = pendingTasks(HEALTH_TIME);
+            PendingTasksResponse queue = queue(HEALTH_TIME);
+            List<PendingTask> tasks = queue.getTasksList();
             return new QueueStats(
-                    tasks.size(), tasks.isEmpty() ? 0 : tasks.getFirst().getTimeInQueueMillis());
+                    tasks.size(),
+                    tasks.isEmpty() ? 0 : tasks.getFirst().getTimeInQueueMillis(),
+                    queue.getFailingDutiesList());
         } catch (SearchException unavailable) {
             return QueueStats.UNKNOWN;
         }

@@ -51,6 +51,7 @@ public final class Registration implements AutoCloseable {
                 .putAllAttributes(attributes)
                 .build();
         Membership started = new Membership(master.leader(), () -> node, HeartbeatRequest::newBuilder, interval);
+        started.onStaleState(master::refreshInBackground);
         started.start();
         membership = started;
     }
@@ -67,7 +68,7 @@ public final class Registration implements AutoCloseable {
             ClusterCommand.Builder gone = ClusterCommand.newBuilder();
             gone.getNodeShutdownBuilder().setNodeId(id).setEphemeralId(id).setGone(true);
             try {
-                master.call(stub -> stub.execute(gone.build()), LEAVE_TIMEOUT);
+                master.leader().execute(gone.build(), LEAVE_TIMEOUT, LEAVE_TIMEOUT);
             } catch (SearchException failure) {
                 LOG.debug("no master responds to the message that this node leaves: {}", failure.getMessage());
             }

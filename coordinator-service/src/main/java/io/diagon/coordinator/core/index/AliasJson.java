@@ -7,6 +7,7 @@ import io.diagon.dsl.json.Json;
 import io.diagon.dsl.query.QueryParser;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
+import io.diagon.memory.MemoryAccount;
 import io.diagon.protocol.cluster.AliasMetadata;
 import io.diagon.protocol.mapping.IndexMapping;
 import java.util.List;
@@ -106,9 +107,10 @@ public final class AliasJson {
         if (metadata.getFilter().isEmpty()) {
             return;
         }
-        QueryContext context = new QueryContext(new FieldCatalog(() -> List.of(mapping)), System.currentTimeMillis());
+        QueryContext context = new QueryContext(
+                new FieldCatalog(() -> List.of(mapping)), System.currentTimeMillis(), MemoryAccount.ofDefinition());
         try {
-            QueryParser.parse(Json.parse(metadata.getFilter().toByteArray()), context);
+            QueryParser.parse(Json.parse(metadata.getFilter(), context.memory()), context);
         } catch (SearchException failure) {
             throw new SearchException(
                     ErrorCode.ILLEGAL_ARGUMENT, "failed to parse filter for alias [" + alias + "]", failure);

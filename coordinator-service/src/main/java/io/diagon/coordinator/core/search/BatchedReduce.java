@@ -2,6 +2,7 @@ package io.diagon.coordinator.core.search;
 
 import io.diagon.coordinator.core.search.QueryPhase.ShardQueryResult;
 import io.diagon.dsl.reduce.PartialReduce;
+import io.diagon.memory.MemoryAccount;
 import io.diagon.protocol.aggregation.Aggregation;
 import io.diagon.protocol.aggregation.PartialAggregation;
 import java.util.ArrayList;
@@ -14,6 +15,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class BatchedReduce {
     private final int batchSize;
+    private final MemoryAccount memory;
     /** Null: the aggregations are merged once, when all shards have answered. */
     private final @Nullable PartialReduce reduce;
 
@@ -22,6 +24,7 @@ final class BatchedReduce {
 
     BatchedReduce(SearchPlan plan) {
         List<Aggregation> aggregations = plan.body().getShard().getAggregationsList();
+        memory = plan.request().memory();
         batchSize = plan.request().options().fanOut().batchedReduceSize();
         reduce = plan.shards().size() > batchSize && aggregations.stream().allMatch(PartialReduce::isPossible)
                 ? new PartialReduce(aggregations)
@@ -35,7 +38,7 @@ final class BatchedReduce {
             return result;
         }
         if (reduce != null && partials.size() == batchSize) {
-            List<PartialAggregation> merged = reduce.merge(partials);
+            List<PartialAggregation> merged = reduce.merge(partials, memory);
             partials.clear();
             partials.add(merged);
             phases++;

@@ -97,6 +97,7 @@ public final class QueryPhase {
             SearchPlan plan, NodeGroup group, List<ByteString> requests, Deadline deadline) {
         NodeQueryRequest.Builder request = NodeQueryRequest.newBuilder()
                 .setShardSearchRequest(requests.get(group.variant()))
+                .setUser(plan.request().caller().memory().user())
                 .setTimeoutMillis(deadline.shardMillis())
                 .setKeepAliveMillis(plan.body().getPitKeepAliveMillis())
                 .addAllStatsGroups(plan.body().getStatsGroupsList());

@@ -5,6 +5,7 @@ import io.diagon.coordinator.core.search.QueryPhase.ShardQueryResult;
 import io.diagon.coordinator.core.search.SearchMetrics.Phase;
 import io.diagon.dsl.reduce.AggregationReducer;
 import io.diagon.dsl.reduce.pipeline.PipelineReducer;
+import io.diagon.memory.MemoryAccount;
 import io.diagon.protocol.aggregation.PartialAggregation;
 import io.diagon.protocol.search.SearchBody;
 import io.diagon.script.ScriptThreads;
@@ -46,13 +47,14 @@ final class ReducePhase {
         run.requireAllShards("query", results.failures());
         run.request().memory().add(heapBytes(results), "<reduce_aggs>");
         SearchHits hits = TopHitsReducer.reduce(run.plan(), HybridReducer.reduce(body, results.shardResults()));
-        List<PartialAggregation> aggregations = reduceAggregations(body, results, hasScripts);
+        List<PartialAggregation> aggregations =
+                reduceAggregations(body, results, hasScripts, run.request().memory());
         return new SearchRun.Reduced(run, results, hits, aggregations, metrics.phase(Phase.REDUCE, start));
     }
 
     private List<PartialAggregation> reduceAggregations(
-            SearchBody body, QueryPhase.Results results, boolean hasScripts) {
-        AggregationReducer reducer = new AggregationReducer(planner.maxBuckets());
+            SearchBody body, QueryPhase.Results results, boolean hasScripts, MemoryAccount memory) {
+        AggregationReducer reducer = new AggregationReducer(planner.maxBuckets(), memory);
         List<PartialAggregation> merged = reducer.reduce(
                 body.getShard().getAggregationsList(), results.aggregations().partials(), metrics::merged);
         Function<Scripts, List<PartialAggregation>> pipelines =

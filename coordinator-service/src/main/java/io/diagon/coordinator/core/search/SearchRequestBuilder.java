@@ -83,8 +83,8 @@ final class SearchRequestBuilder {
                 return indices.stream().map(index -> index.index().getName()).toList();
             }
         };
-        QueryContext context =
-                new QueryContext(fields, nowMillis, lenientQueryStrings, now, vectors(indices), documents);
+        QueryContext context = new QueryContext(
+                fields, nowMillis, lenientQueryStrings, now, vectors(indices), documents, caller.memory());
         SearchBody.Builder search = SearchBodyParser.defaults(nowMillis);
         source.writeTo(search, context);
         SearchSteps steps =
@@ -161,7 +161,7 @@ final class SearchRequestBuilder {
     private static List<Query> filters(ResolvedIndex index, QueryContext context) {
         List<Query> filters = new ArrayList<>(index.aliasFilters().size());
         for (ByteString filter : index.aliasFilters()) {
-            filters.add(QueryParser.parse(Json.parse(filter.toByteArray()), context));
+            filters.add(QueryParser.parse(Json.parse(filter, context.memory()), context));
         }
         return filters;
     }

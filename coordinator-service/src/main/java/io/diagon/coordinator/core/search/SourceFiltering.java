@@ -2,6 +2,8 @@ package io.diagon.coordinator.core.search;
 
 import com.google.protobuf.ByteString;
 import io.diagon.dsl.json.DocumentJson;
+import io.diagon.error.ErrorCode;
+import io.diagon.error.SearchException;
 import io.diagon.index.Wildcards;
 import io.diagon.protocol.common.SourceFilter;
 import java.util.List;
@@ -16,6 +18,12 @@ import tools.jackson.core.filter.TokenFilter;
 /** Filters {@code _source} by includes and excludes. Works on JSON tokens, without building a tree. */
 public final class SourceFiltering {
     private static final ByteString EMPTY = ByteString.copyFromUtf8("{}");
+
+    /** Comparisons of characters that a source may cost: these, and {@link #STEPS_PER_BYTE} for each of its bytes. */
+    private static final long FREE_STEPS = 100_000_000;
+
+    private static final long STEPS_PER_BYTE = 2000;
+    private static final long STEPS_PER_YIELD = 1_000_000;
 
     private final List<String> includes;
     private final List<String> excludes;
@@ -33,7 +41,7 @@ public final class SourceFiltering {
         try (JsonParser parser = DocumentJson.FACTORY.createParser(ObjectReadContext.empty(), source.newInput());
                 JsonGenerator json = new FilteringGeneratorDelegate(
                         DocumentJson.FACTORY.createGenerator(ObjectWriteContext.empty(), out),
-                        new PathFilter("", includes.isEmpty(), false),
+                        new PathFilter("", includes.isEmpty(), false, new Budget(source.size())),
                         TokenFilter.Inclusion.INCLUDE_ALL_AND_PATH,
                         true)) {
             parser.nextToken();
@@ -43,13 +51,37 @@ public final class SourceFiltering {
         return filtered.isEmpty() ? EMPTY : filtered;
     }
 
+    /** Many long patterns on many long names would hold a carrier of the virtual threads for minutes. */
+    private static final class Budget {
+        private final long limit;
+        private long spent;
+
+        Budget(int sourceBytes) {
+            limit = FREE_STEPS + STEPS_PER_BYTE * sourceBytes;
+        }
+
+        void spend(long steps) {
+            if (spent / STEPS_PER_YIELD != (spent + steps) / STEPS_PER_YIELD) {
+                Thread.yield();
+            }
+            spent += steps;
+            if (spent > limit) {
+                throw new SearchException(
+                        ErrorCode.ILLEGAL_ARGUMENT,
+                        "the patterns of [_source] are too many or too long for the document");
+            }
+        }
+    }
+
     /** Knows its path, because patterns match whole paths: a {@code *} in them also matches dots. */
     private final class PathFilter extends TokenFilter {
         private final String path;
         private final boolean included;
         private final boolean inArray;
+        private final Budget budget;
 
-        PathFilter(String path, boolean included, boolean inArray) {
+        PathFilter(String path, boolean included, boolean inArray, Budget budget) {
+            this.budget = budget;
             this.inArray = inArray;
             this.path = path;
             this.included = included;
@@ -68,12 +100,12 @@ public final class SourceFiltering {
             if (!isIncluded && includes.stream().noneMatch(pattern -> mayMatchBelow(pattern, full + '.'))) {
                 return null;
             }
-            return new PathFilter(full, isIncluded, false);
+            return new PathFilter(full, isIncluded, false, budget);
         }
 
         @Override
         public TokenFilter includeElement(int index) {
-            return inArray ? this : new PathFilter(path, included, true);
+            return inArray ? this : new PathFilter(path, included, true, budget);
         }
 
         @Override
@@ -92,8 +124,13 @@ public final class SourceFiltering {
             return included;
         }
 
-        private static boolean matches(List<String> patterns, String path) {
+        private boolean matches(List<String> patterns, String path) {
             for (String pattern : patterns) {
+                int star = pattern.indexOf('*');
+                budget.spend(
+                        star < 0 || star == pattern.length() - 1
+                                ? Math.min(pattern.length(), path.length())
+                                : (long) pattern.length() * path.length());
                 if (Wildcards.matches(pattern, path)) {
                     return true;
                 }

@@ -2,6 +2,9 @@ package io.diagon.coordinator.core.tasks;
 
 import io.diagon.backpressure.SearchBackpressure;
 import io.diagon.cluster.ClusterState;
+import io.diagon.error.ErrorCode;
+import io.diagon.error.SearchException;
+import io.diagon.memory.FairShare;
 import io.diagon.memory.RequestMemory;
 import io.diagon.protocol.node.SearchStats;
 import io.diagon.settings.BackpressureSettings;
@@ -20,11 +23,15 @@ public final class SearchTasks implements AutoCloseable {
     private static final String ACTION = "indices:data/read/search";
 
     private final TaskRegistry tasks;
+    private final int callsPerNode;
+    private final FairShare running = new FairShare();
     private final SearchBackpressure backpressure;
     private final ScheduledThreadPoolExecutor timer = new ScheduledThreadPoolExecutor(
             1, Thread.ofPlatform().name("diagon-backpressure").daemon().factory());
 
-    public SearchTasks(TaskRegistry tasks, Supplier<ClusterState> state) {
+    /** @param callsPerNode the searches that may call one data node at a time. Users share them. */
+    public SearchTasks(TaskRegistry tasks, Supplier<ClusterState> state, int callsPerNode) {
+        this.callsPerNode = callsPerNode;
         this.tasks = tasks;
         timer.setRemoveOnCancelPolicy(true);
         this.backpressure = new SearchBackpressure(
@@ -53,6 +60,14 @@ public final class SearchTasks implements AutoCloseable {
      * @param parent the task that the search is a part of; null: none
      */
     public Task register(Supplier<String> description, RequestMemory memory, @Nullable Task parent) {
+        String user = memory.user();
+        if (!user.isEmpty() && parent == null) {
+            if (!running.tryAcquire(user, 1, callsPerNode)) {
+                throw new SearchException(
+                        ErrorCode.REJECTED_EXECUTION, "too many searches of the user are running [" + user + "]");
+            }
+            memory.onClose(() -> running.release(user, 1));
+        }
         Task task = tasks.register(ACTION, description, memory, parent);
         memory.onClose(() -> {
             backpressure.onHeapUsed(memory.totalBytes());

@@ -71,13 +71,14 @@ public final class TaskRegistry {
     }
 
     /**
-     * Lists a request as a task until it is answered.
+     * Lists a request as a task until it is answered. It is cancelled when its client goes.
      *
      * @param parent the task that the request is a part of; null: none
      */
     public Task register(String action, Supplier<String> description, RequestMemory memory, @Nullable Task parent) {
         Task task = register(action, description, json -> {}, parent);
         task.track(memory);
+        memory.onAbandon(task.cancellation()::cancel);
         memory.onClose(() -> running.remove(task.number()));
         return task;
     }

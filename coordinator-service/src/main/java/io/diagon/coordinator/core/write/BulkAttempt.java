@@ -22,9 +22,11 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -38,6 +40,10 @@ final class BulkAttempt {
 
     /** How many requests the operations that a node has crashed on are divided into. */
     private static final int MAX_PARTS = 16;
+    /** A larger bulk is sent in several parts, one after the other, since a node holds a call in memory before it can refuse it. */
+    private static final long CALL_BYTES = 16 << 20;
+    /** The heap of an operation on a data node, besides its bytes. */
+    private static final int OPERATION_BYTES = 512;
 
     private final NodeClient client;
     private final CrashingRequests crashes;
@@ -75,14 +81,14 @@ final class BulkAttempt {
         List<RoutedItem> harmless = bySuspect.getOrDefault(false, List.of());
         List<RoutedItem> suspects = bySuspect.getOrDefault(true, List.of());
         if (!harmless.isEmpty()) {
-            send(harmless);
+            sendInCalls(harmless);
         }
         int part = Math.ceilDiv(suspects.size(), MAX_PARTS);
         for (int from = 0; from < suspects.size(); from += part) {
             int to = Math.min(from + part, suspects.size());
             int retriesBefore = toRetry.size();
             hasLostNode = false;
-            send(suspects.subList(from, to));
+            sendInCalls(suspects.subList(from, to));
             // The next part would be sent to the same node. It can not be there any more.
             if (hasLostNode || toRetry.size() > retriesBefore) {
                 toRetry.addAll(suspects.subList(to, suspects.size()));
@@ -92,11 +98,37 @@ final class BulkAttempt {
         return toRetry;
     }
 
+    /** Keeps the order within a shard: once an item waits for a retry, the later ones of its shard do too. */
+    private void sendInCalls(List<RoutedItem> items) {
+        Set<ShardKey> waiting = new HashSet<>();
+        for (int next = 0; next < items.size(); ) {
+
+            List<RoutedItem> part = new ArrayList<>();
+            long total = 0;
+            for (; next < items.size() && total < CALL_BYTES; next++) {
+                RoutedItem item = items.get(next);
+                if (!waiting.isEmpty() && waiting.contains(shardOf(item))) {
+                    toRetry.add(item);
+                } else {
+                    part.add(item);
+                    total += OPERATION_BYTES + item.operation().getSerializedSize();
+                }
+            }
+            int retriesBefore = toRetry.size();
+            send(part);
+            toRetry.subList(retriesBefore, toRetry.size()).forEach(item -> waiting.add(shardOf(item)));
+        }
+    }
+
+    private static ShardKey shardOf(RoutedItem item) {
+        return new ShardKey(item.index().getUuid(), item.shard());
+    }
+
     private void send(List<RoutedItem> items) {
         Map<ShardKey, ActiveCopies> copies = new HashMap<>();
         Map<Node, Map<ShardKey, List<RoutedItem>>> itemsByNode = new LinkedHashMap<>();
         for (RoutedItem item : items) {
-            ShardKey shard = new ShardKey(item.index().getUuid(), item.shard());
+            ShardKey shard = shardOf(item);
             ActiveCopies active =
                     copies.computeIfAbsent(shard, key -> ActiveCopies.of(state, item.index(), item.shard()));
             Node primary = active.primary();

@@ -8,6 +8,7 @@ import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.ingest.IngestPipelines;
 import io.diagon.ingest.document.Metadata;
+import io.diagon.memory.MemoryAccount;
 import io.diagon.memory.RequestBreaker;
 import io.diagon.memory.RequestMemory;
 import io.diagon.protocol.write.Update;
@@ -79,9 +80,9 @@ final class DocumentIngestion {
                         "the pipelines of the request took longer than [" + IngestPipelines.MAX_TIME.toMinutes()
                                 + "m]");
             }
-            JsonMaps.account(item.operation().getSource(), memory);
-            JsonMaps.account(item.operation().getUpdate().getUpsert(), memory);
-            BulkItem changed = item.operation().getType() == WriteOperation.Type.UPDATE ? update(item) : document(item);
+            BulkItem changed = item.operation().getType() == WriteOperation.Type.UPDATE
+                    ? update(item, memory)
+                    : document(item, memory);
             if (changed != null) {
                 added.add(
                         Math.max(
@@ -99,9 +100,9 @@ final class DocumentIngestion {
     }
 
     /** Returns null if the document was dropped. */
-    private @Nullable BulkItem document(BulkItem item) {
+    private @Nullable BulkItem document(BulkItem item, MemoryAccount memory) {
         WriteOperation asked = item.operation();
-        Map<String, @Nullable Object> fields = run(asked.getSource(), names(item), item);
+        Map<String, @Nullable Object> fields = run(asked.getSource(), names(item), item, memory);
         if (fields == null) {
             return null;
         }
@@ -146,18 +147,18 @@ final class DocumentIngestion {
     }
 
     /** Runs the pipelines of what an update indexes if its document is missing. Returns null if that was dropped. */
-    private @Nullable BulkItem update(BulkItem item) {
+    private @Nullable BulkItem update(BulkItem item, MemoryAccount memory) {
         Update update = item.operation().getUpdate();
         Update.Builder changed = update.toBuilder();
         if (!update.getUpsert().isEmpty()) {
-            ByteString upsert = source(update.getUpsert(), names(item), item);
+            ByteString upsert = source(update.getUpsert(), names(item), item, memory);
             if (upsert == null) {
                 return null;
             }
             changed.setUpsert(upsert);
         }
         if (update.getDocAsUpsert()) { // like OpenSearch, without the pipeline of the request
-            ByteString document = source(update.getPartialDocument(), indices.of(item.index()), item);
+            ByteString document = source(update.getPartialDocument(), indices.of(item.index()), item, memory);
             if (document == null) {
                 return null;
             }
@@ -166,11 +167,12 @@ final class DocumentIngestion {
         return item.with(item.operation().toBuilder().setUpdate(changed).build());
     }
 
-    private @Nullable ByteString source(ByteString source, IndexPipelines.Names names, BulkItem item) {
+    private @Nullable ByteString source(
+            ByteString source, IndexPipelines.Names names, BulkItem item, MemoryAccount memory) {
         if (names.equals(IndexPipelines.Names.NONE)) {
             return source;
         }
-        Map<String, @Nullable Object> fields = run(source, names, item);
+        Map<String, @Nullable Object> fields = run(source, names, item, memory);
         if (fields == null) {
             return null;
         }
@@ -179,8 +181,9 @@ final class DocumentIngestion {
     }
 
     /** Returns the fields and the metadata after both pipelines, or null if one has dropped the document. */
-    private @Nullable Map<String, @Nullable Object> run(ByteString source, IndexPipelines.Names names, BulkItem item) {
-        Map<String, @Nullable Object> fields = JsonMaps.readObject(source);
+    private @Nullable Map<String, @Nullable Object> run(
+            ByteString source, IndexPipelines.Names names, BulkItem item, MemoryAccount memory) {
+        Map<String, @Nullable Object> fields = JsonMaps.readObject(source, memory);
         addMetadata(item, fields);
         if (!pipelines.run(names.first(), fields)) {
             return null;

@@ -29,17 +29,16 @@ import java.util.Set;
  * does not read the query DSL.
  */
 final class PercolatorQueries {
-    private final QueryContext context;
+    private final FieldCatalog fields;
+    private final boolean lenientQueryStrings;
     private final RequestBreaker breaker;
     /** The percolator fields, and the objects around them, by full name. */
     private final Map<String, FieldType> types = new HashMap<>();
 
     PercolatorQueries(IndexMetadata index, RequestBreaker breaker) {
         this.breaker = breaker;
-        context = new QueryContext(
-                new FieldCatalog(() -> List.of(index.getMapping())),
-                System.currentTimeMillis(),
-                IndexSettings.LENIENT_QUERY_STRINGS.in(index.getSettingsMap()));
+        fields = new FieldCatalog(() -> List.of(index.getMapping()));
+        lenientQueryStrings = IndexSettings.LENIENT_QUERY_STRINGS.in(index.getSettingsMap());
         addTypes("", index.getMapping().getPropertiesList());
     }
 
@@ -61,7 +60,12 @@ final class PercolatorQueries {
         List<PercolatorQuery> queries = new ArrayList<>();
         try (RequestMemory memory = breaker.open()) {
             Json source = Json.parse(operation.getSource(), memory);
-            addAll("", source, new HashSet<>(), queries);
+            addAll(
+                    "",
+                    source,
+                    new HashSet<>(),
+                    queries,
+                    new QueryContext(fields, System.currentTimeMillis(), lenientQueryStrings, memory));
         } catch (SearchException invalid) {
             throw new SearchException(Failure.newBuilder()
                     .setCode(ErrorCode.MAPPER_PARSING.number())
@@ -73,23 +77,30 @@ final class PercolatorQueries {
     }
 
     /** @param seen the percolator fields that the document, or nested document, has already */
-    private void addAll(String prefix, Json object, Set<String> seen, List<PercolatorQuery> queries) {
+    private void addAll(
+            String prefix, Json object, Set<String> seen, List<PercolatorQuery> queries, QueryContext context) {
         object.members().forEach((name, value) -> {
             String path = prefix + name;
             FieldType type = types.get(path);
             if (type != null) {
-                add(path, type, value, seen, queries);
+                add(path, type, value, seen, queries, context);
             } else if (types.keySet().stream().anyMatch(known -> known.startsWith(path + "."))) {
-                addAll(path + ".", value, seen, queries); // a name with dots
+                addAll(path + ".", value, seen, queries, context); // a name with dots
             }
         });
     }
 
-    private void add(String path, FieldType type, Json value, Set<String> seen, List<PercolatorQuery> queries) {
+    private void add(
+            String path,
+            FieldType type,
+            Json value,
+            Set<String> seen,
+            List<PercolatorQuery> queries,
+            QueryContext context) {
         if (value.isArray()) {
-            value.elements().forEach(element -> add(path, type, element, seen, queries));
+            value.elements().forEach(element -> add(path, type, element, seen, queries, context));
         } else if (type != FieldType.PERCOLATOR) {
-            addAll(path + ".", value, type == FieldType.NESTED ? new HashSet<>() : seen, queries);
+            addAll(path + ".", value, type == FieldType.NESTED ? new HashSet<>() : seen, queries, context);
         } else if (seen.add(path)) {
             ByteString query = QueryParser.parseNested(value, context).toByteString();
             queries.add(

@@ -3,10 +3,12 @@ package io.diagon.coordinator.api.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.google.protobuf.ByteString;
 import io.diagon.cluster.ClusterState;
 import io.diagon.dsl.json.Json;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
+import io.diagon.memory.MemoryAccount;
 import io.diagon.protocol.cluster.ClusterStateMessage;
 import io.diagon.protocol.cluster.IndexMetadata;
 import io.diagon.protocol.cluster.Node;
@@ -27,7 +29,9 @@ class RerouteParserTest {
 
     private static List<Step> parse(String commands) {
         String body = "{\"commands\": [" + commands + "]}";
-        return RerouteParser.parse(Json.parse(body.getBytes(StandardCharsets.UTF_8)), STATE);
+        return RerouteParser.parse(
+                Json.parse(ByteString.copyFrom(body.getBytes(StandardCharsets.UTF_8)), MemoryAccount.ofDefinition()),
+                STATE);
     }
 
     private static void assertRejected(String commands, ErrorCode code, String reason) {

@@ -2,7 +2,9 @@ package io.diagon.coordinator.api.lifecycle;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.protobuf.ByteString;
 import io.diagon.dsl.json.Json;
+import io.diagon.memory.MemoryAccount;
 import io.diagon.protocol.snapshot.Snapshot;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
@@ -46,9 +48,10 @@ class SnapshotPolicyTest {
 
     @Test
     void aCronScheduleFollowsItsTimeZone() {
-        Schedule nightly =
-                Schedule.parse(Json.parse("{\"cron\": {\"expression\": \"0 3 * * *\", \"timezone\": \"Europe/Berlin\"}}"
-                        .getBytes(StandardCharsets.UTF_8)));
+        Schedule nightly = Schedule.parse(Json.parse(
+                ByteString.copyFrom("{\"cron\": {\"expression\": \"0 3 * * *\", \"timezone\": \"Europe/Berlin\"}}"
+                        .getBytes(StandardCharsets.UTF_8)),
+                MemoryAccount.ofDefinition()));
         assertThat(Instant.ofEpochMilli(
                         nightly.next(Instant.parse("2026-07-01T01:00:00Z").toEpochMilli())))
                 .isEqualTo("2026-07-02T01:00:00Z");

@@ -97,7 +97,7 @@ class QueryPhaseTest {
 
     private static SearchRequest request(SearchOptions options) {
         return new SearchRequest(
-                Caller.of(Access.UNRESTRICTED, RequestBreaker.unlimited().open(), ByteString.EMPTY),
+                Caller.of(Access.UNRESTRICTED, new RequestBreaker(() -> Long.MAX_VALUE).open(), ByteString.EMPTY),
                 List.of(new SearchRequest.Target(INDEX, List.of(), Set.of())),
                 SearchBody.newBuilder()
                         .setShard(ShardSearchRequest.newBuilder().setSize(10))
@@ -277,7 +277,7 @@ class QueryPhaseTest {
     @Test
     void aSearchIsCancelledAfterItsTimeInterval() {
         node("a").behaviour = Behaviour.HANG;
-        try (SearchTasks tasks = new SearchTasks(new TaskRegistry("own"), () -> current)) {
+        try (SearchTasks tasks = new SearchTasks(new TaskRegistry("own"), () -> current, 1)) {
             Searches searches =
                     new Searches(() -> current, null, null, null, service(() -> current), null, null, tasks);
 

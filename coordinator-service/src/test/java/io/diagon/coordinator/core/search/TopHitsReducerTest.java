@@ -65,7 +65,7 @@ class TopHitsReducerTest {
                 .setShard(ShardSearchRequest.newBuilder().setSize(size))
                 .build();
         Caller caller =
-                Caller.of(Access.UNRESTRICTED, RequestBreaker.unlimited().open(), ByteString.EMPTY);
+                Caller.of(Access.UNRESTRICTED, new RequestBreaker(() -> Long.MAX_VALUE).open(), ByteString.EMPTY);
         SearchRequest request = new SearchRequest(caller, List.of(), body, SearchOptions.DEFAULT);
         return new SearchPlan(request, List.of(), List.of(), 0);
     }

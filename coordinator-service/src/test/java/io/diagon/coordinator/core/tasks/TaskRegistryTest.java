@@ -11,7 +11,7 @@ class TaskRegistryTest {
 
     @Test
     void aRequestIsATaskUntilItIsAnswered() {
-        RequestMemory memory = RequestBreaker.unlimited().open();
+        RequestMemory memory = new RequestBreaker(() -> Long.MAX_VALUE).open();
         Task task = tasks.register("indices:data/read/search", () -> "", memory, null);
         assertThat(tasks.find(task.id())).isSameAs(task);
         memory.close();
@@ -33,7 +33,7 @@ class TaskRegistryTest {
 
     @Test
     void aCancelledPartDoesNotCancelTheOthers() {
-        RequestMemory memory = RequestBreaker.unlimited().open();
+        RequestMemory memory = new RequestBreaker(() -> Long.MAX_VALUE).open();
         Task task = tasks.register("indices:data/read/msearch", () -> "", memory, null);
         Task part = tasks.register("indices:data/read/search", () -> "", memory.part(), task);
         part.cancellation().cancel();

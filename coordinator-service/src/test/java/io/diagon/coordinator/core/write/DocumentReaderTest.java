@@ -22,7 +22,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 class DocumentReaderTest {
-    private static final RequestMemory MEMORY = RequestBreaker.unlimited().open();
+    private static final RequestMemory MEMORY = new RequestBreaker(() -> Long.MAX_VALUE).open();
 
     private final FakeCluster cluster = new FakeCluster();
 

@@ -99,7 +99,7 @@ public final class FakeCluster implements AutoCloseable, ClusterStateWatcher.Sou
                 client,
                 new WriteMetrics(new SimpleMeterRegistry()),
                 crashes,
-                RequestBreaker.unlimited(),
+                new RequestBreaker(() -> Long.MAX_VALUE),
                 new IngestPipelines(watcher::current, new Scripts(_ -> ClusterState.UNKNOWN), embeddings, 1),
                 embeddings);
     }

@@ -1,7 +1,6 @@
 package io.diagon.coordinator.core.access.resources;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
+import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
 import io.diagon.dsl.FieldCatalog;
 import io.diagon.dsl.QueryContext;
@@ -9,6 +8,7 @@ import io.diagon.dsl.json.Json;
 import io.diagon.dsl.query.QueryParser;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
+import io.diagon.memory.MemoryAccount;
 import io.diagon.protocol.mapping.IndexMapping;
 import io.diagon.protocol.query.Query;
 import io.diagon.protocol.script.Script;
@@ -92,8 +92,11 @@ public final class ResourceRules {
     /** Parses a {@code dls} query whose variables are replaced. */
     public static Query parseQuery(String json, IndexMapping mapping) {
         return QueryParser.parse(
-                Json.parse(json.getBytes(UTF_8)),
-                new QueryContext(new FieldCatalog(() -> List.of(mapping)), System.currentTimeMillis()));
+                Json.parse(ByteString.copyFromUtf8(json), MemoryAccount.ofDefinition()),
+                new QueryContext(
+                        new FieldCatalog(() -> List.of(mapping)),
+                        System.currentTimeMillis(),
+                        MemoryAccount.ofDefinition()));
     }
 
     private static boolean hasScript(Object value) {

@@ -54,10 +54,11 @@ public final class SecuritySource implements ClusterStateWatcher.Source, AutoClo
             throw new IOException(failure);
         }
         hasFailed.set(false);
-        if (response.hasSecurity()) {
+        Optional<ClusterState> next = known.updated(response);
+        if (response.hasSecurity() && next.orElse(known).admits(known.clusterUuid())) {
             accept(response.getClusterUuid(), response.getSecurity());
         }
-        return known.updated(response);
+        return next;
     }
 
     /** A late response must not bring back a deleted user. */

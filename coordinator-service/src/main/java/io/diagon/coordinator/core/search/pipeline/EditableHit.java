@@ -61,8 +61,8 @@ final class EditableHit {
     }
 
     private Map<String, @Nullable Object> parse(ByteString json) {
-        request.memory().add((long) json.size() * JsonMaps.HEAP_BYTES, "<search_pipeline>");
-        return JsonMaps.readObject(json);
+        request.memory().add(json.size(), "<search_pipeline>"); // small hits add up
+        return JsonMaps.readObject(json, request.memory());
     }
 
     /** Sets a member of the source or of the fields, and accounts for its memory. */

@@ -8,6 +8,7 @@ import io.diagon.dsl.search.SearchBodyParser;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.ingest.pipeline.ProcessorOptions;
+import io.diagon.memory.MemoryAccount;
 import io.diagon.protocol.query.BoolQuery;
 import io.diagon.protocol.query.Query;
 import io.diagon.protocol.script.Script;
@@ -41,7 +42,8 @@ final class RequestSteps {
     @SuppressWarnings("ReferenceEquality") // a search without a query scores 0, one with match_all 1
     private static Consumer<PipelineSearch> filterQuery(ProcessorOptions options) {
         Json query = json(options.map("query"));
-        var _ = QueryParser.parseNested(query, new QueryContext(new FieldCatalog(List::of), 0));
+        var _ = QueryParser.parseNested(
+                query, new QueryContext(new FieldCatalog(List::of), 0, MemoryAccount.ofDefinition()));
         return search -> {
             BoolQuery.Builder both = BoolQuery.newBuilder().addFilter(QueryParser.parseNested(query, search.context()));
             Query own = search.body().getShard().getQuery();
@@ -117,6 +119,6 @@ final class RequestSteps {
     }
 
     static Json json(Object value) {
-        return Json.parse(JsonMaps.write(value).toByteArray());
+        return Json.parse(JsonMaps.write(value), MemoryAccount.ofDefinition());
     }
 }

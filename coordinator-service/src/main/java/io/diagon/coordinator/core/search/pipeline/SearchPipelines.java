@@ -13,6 +13,7 @@ import io.diagon.dsl.json.Json;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.ingest.pipeline.ProcessorOptions;
+import io.diagon.memory.MemoryAccount;
 import io.diagon.protocol.cluster.StoredCode;
 import io.diagon.protocol.search.SearchBody;
 import io.diagon.script.ScriptThreads;
@@ -135,7 +136,8 @@ public final class SearchPipelines implements PipelineRunner {
     }
 
     private Pipeline parse(ByteString definition) {
-        ProcessorOptions options = new ProcessorOptions(null, null, JsonMaps.readObject(definition));
+        ProcessorOptions options =
+                new ProcessorOptions(null, null, JsonMaps.readObject(definition, MemoryAccount.ofDefinition()));
         var _ = options.optionalText("description");
         var _ = options.number("version", 0);
         Pipeline pipeline = new Pipeline(

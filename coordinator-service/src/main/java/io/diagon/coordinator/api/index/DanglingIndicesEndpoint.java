@@ -1,0 +1,161 @@
+package io.diagon.coordinator.api.index;
+
+import io.diagon.coordinator.core.access.Action;
+import io.diagon.coordinator.core.cluster.NodeClient;
+import io.diagon.coordinator.core.index.IndexCommands;
+import io.diagon.coordinator.http.Parameter;
+import io.diagon.coordinator.http.ParameterSet;
+import io.diagon.coordinator.http.RestEndpoint;
+import io.diagon.coordinator.http.RestMethod;
+import io.diagon.coordinator.http.RestRequest;
+import io.diagon.coordinator.http.RestResponse;
+import io.diagon.coordinator.http.RestRoutes;
+import io.diagon.coordinator.http.TimeoutParameters;
+import io.diagon.error.ErrorCode;
+import io.diagon.error.SearchException;
+import io.diagon.protocol.cluster.ClusterCommand;
+import io.diagon.protocol.cluster.DanglingIndicesResponse;
+import io.diagon.protocol.cluster.DanglingIndicesServiceGrpc;
+import io.diagon.protocol.cluster.DeleteDanglingRequest;
+import io.diagon.protocol.cluster.IndexMetadata;
+import io.diagon.protocol.cluster.ListDanglingRequest;
+import io.diagon.protocol.cluster.Node;
+import io.diagon.protocol.cluster.NodeRole;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import org.springframework.stereotype.Component;
+
+/** {@code _dangling}: lists, imports and deletes the indices that data nodes have brought from an earlier cluster. */
+@Component
+final class DanglingIndicesEndpoint implements RestEndpoint {
+    private static final Parameter<Boolean> ACCEPT_DATA_LOSS = Parameter.flag("accept_data_loss");
+    private static final ParameterSet CHANGE = ParameterSet.of(ACCEPT_DATA_LOSS, TimeoutParameters.TIMEOUT);
+    private static final Duration TIMEOUT = Duration.ofSeconds(30);
+
+    private final IndexCommands commands;
+    private final NodeClient client;
+
+    DanglingIndicesEndpoint(IndexCommands commands, NodeClient client) {
+        this.commands = commands;
+        this.client = client;
+    }
+
+    private record Copy(Node node, DanglingIndicesResponse.Index index) {}
+
+    /** @param copies by index uuid, the one with the newest metadata first */
+    private record Listing(int nodes, List<String> failures, Map<String, List<Copy>> copies) {}
+
+    @Override
+    public void register(RestRoutes routes) {
+        routes.on(RestMethod.GET, "/_dangling", Action.LIST_DANGLING, _ -> list());
+        routes.on(
+                RestMethod.POST,
+                "/_dangling/{index_uuid}",
+                Action.IMPORT_DANGLING,
+                this::importIndex,
+                CHANGE,
+                TimeoutParameters.MASTER);
+        routes.on(
+                RestMethod.DELETE,
+                "/_dangling/{index_uuid}",
+                Action.DELETE_DANGLING,
+                this::delete,
+                CHANGE,
+                TimeoutParameters.UNUSED_MASTER);
+    }
+
+    private RestResponse list() {
+        Listing listing = askNodes(TIMEOUT);
+        return RestResponse.object(json -> {
+            json.writeObjectPropertyStart("_nodes")
+                    .writeNumberProperty("total", listing.nodes())
+                    .writeNumberProperty(
+                            "successful", listing.nodes() - listing.failures().size())
+                    .writeNumberProperty("failed", listing.failures().size())
+                    .writeEndObject();
+            json.writeStringProperty("cluster_name", commands.state().clusterName());
+            json.writeArrayPropertyStart("dangling_indices");
+            listing.copies().forEach((uuid, copies) -> {
+                IndexMetadata index = copies.getFirst().index().getMetadata();
+                json.writeStartObject()
+                        .writeStringProperty("index_name", index.getName())
+                        .writeStringProperty("index_uuid", uuid)
+                        .writeNumberProperty("creation_date_millis", index.getCreationMillis())
+                        .writeArrayPropertyStart("node_ids");
+                copies.stream().map(copy -> copy.node().getId()).distinct().forEach(json::writeString);
+                json.writeEndArray().writeEndObject();
+            });
+            json.writeEndArray();
+        });
+    }
+
+    private RestResponse importIndex(RestRequest request) {
+        IndexMetadata index = copies(request).getFirst().index().getMetadata();
+        commands.execute(ClusterCommand.newBuilder().setImportIndex(index), TimeoutParameters.master(request));
+        return accepted();
+    }
+
+    private RestResponse delete(RestRequest request) {
+        DeleteDanglingRequest deletion = DeleteDanglingRequest.newBuilder()
+                .setIndexUuid(request.variable("index_uuid"))
+                .build();
+        for (Copy copy : copies(request)) {
+            client.call(
+                    copy.node(),
+                    DanglingIndicesServiceGrpc.getDeleteMethod(),
+                    deletion,
+                    request.get(TimeoutParameters.TIMEOUT, TIMEOUT));
+        }
+        return accepted();
+    }
+
+    private static RestResponse accepted() {
+        return RestResponse.object(202, json -> json.writeBooleanProperty("acknowledged", true));
+    }
+
+    /** Fails unless all nodes answer: a silent one may have newer metadata, or files that would stay. */
+    private List<Copy> copies(RestRequest request) {
+        String uuid = request.variable("index_uuid");
+        Listing listing = askNodes(request.get(TimeoutParameters.TIMEOUT, TIMEOUT));
+        if (!listing.failures().isEmpty()) {
+            throw new SearchException(ErrorCode.NODE_NOT_CONNECTED, "Failed to query nodes " + listing.failures());
+        }
+        List<Copy> copies = listing.copies().get(uuid);
+        if (copies == null) {
+            throw new SearchException(ErrorCode.ILLEGAL_ARGUMENT, "No dangling index found for UUID [" + uuid + "]");
+        }
+        if (!request.get(ACCEPT_DATA_LOSS, false)) {
+            throw new SearchException(ErrorCode.ILLEGAL_ARGUMENT, "accept_data_loss must be set to true");
+        }
+        return copies;
+    }
+
+    private Listing askNodes(Duration timeout) {
+        Map<Node, ListDanglingRequest> requests = commands.state().nodes().values().stream()
+                .filter(node -> node.getRolesList().contains(NodeRole.DATA))
+                .collect(Collectors.toMap(node -> node, _ -> ListDanglingRequest.getDefaultInstance()));
+        List<String> failures = new ArrayList<>();
+        List<Copy> copies = new ArrayList<>();
+        client.callAll(requests, DanglingIndicesServiceGrpc.getListMethod(), timeout)
+                .forEach((node, outcome) -> {
+                    if (outcome
+                            instanceof NodeClient.Answered<DanglingIndicesResponse>(DanglingIndicesResponse response)) {
+                        response.getIndicesList().forEach(index -> copies.add(new Copy(node, index)));
+                    } else {
+                        failures.add(node.getName());
+                    }
+                });
+        copies.sort(Comparator.comparingLong(copy -> -copy.index().getStateVersion()));
+        return new Listing(
+                requests.size(),
+                failures,
+                copies.stream()
+                        .collect(Collectors.groupingBy(
+                                copy -> copy.index().getMetadata().getUuid(), TreeMap::new, Collectors.toList())));
+    }
+}
