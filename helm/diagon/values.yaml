@@ -141,8 +141,10 @@ defaults:
     failureThreshold: 12
 
 master:
-  # -- Number of masters: an odd number. A majority must be alive. You cannot change it while the cluster runs
+  # -- Number of masters: an odd number. A majority must be alive. To change it, see docs/guides/operations/scale.md
   replicas: 3
+  # -- Only while `replicas` changes: the smaller one of the old and the new number. The other masters wait until they are added. 0: all
+  peers: 0
   image:
     # -- Image of masters
     repository: diagon-master

@@ -42,6 +42,15 @@ groups:
           summary: Too many cluster state updates are pending
           description: "{{ $value }} cluster state updates of cluster {{ $labels.cluster }} are pending. Changes of indices and mappings and the replacement of failed copies are delayed."
           runbook_url: https://diagon.io/docs/guides/runbooks/DiagonMasterCommandsPending.md
+      - alert: DiagonMasterDutyFails
+        expr: max by (cluster, namespace, node) (diagon_cluster_duties_failing) > 0
+        for: 5m
+        labels:
+          severity: critical
+        annotations:
+          summary: A duty of a master fails
+          description: A periodic task of master {{ $labels.node }} of cluster {{ $labels.cluster }} keeps failing. Its log has the reason.
+          runbook_url: https://diagon.io/docs/guides/runbooks/DiagonMasterDutyFails.md
       - alert: DiagonDiscoveryStale
         expr: max by (cluster, namespace, node) (diagon_discovery_age_seconds) > 60
         for: 5m

@@ -14,7 +14,7 @@ Arguments: dict root, key (master, coordinator, dataNode), values (of a group, o
     "cloud" (dict "kubernetes" (dict "config" (dict "name" (printf "%s-dynamic" (include "diagon.fullname" $root)))))) -}}
 {{- if eq .key "master" -}}
 {{- $peers := list -}}
-{{- range $ordinal := until (int $root.Values.master.replicas) -}}
+{{- range $ordinal := until (int ($root.Values.master.peers | default $root.Values.master.replicas)) -}}
 {{- $name := printf "%s-master-%d" (include "diagon.fullname" $root) $ordinal -}}
 {{- $peers = append $peers (printf "%s@%s.%s:9302:9301" $name $name $masters) -}}
 {{- end -}}

@@ -11,13 +11,13 @@
 {{- if eq (mod (int $values.master.replicas) 2) 0 -}}
 {{- $problems = append $problems (printf "master.replicas is %d, but an even number survives no more failures than one master less: set 1, 3 or 5" (int $values.master.replicas)) -}}
 {{- end -}}
-{{- /* The Raft log contains the members from the start. An additional master would wait forever, or start a cluster of its own. */ -}}
+{{- /* New masters that are their own peers could start a cluster of their own. Too few masters stop the cluster. */ -}}
 {{- if .root.Release.IsUpgrade -}}
 {{- $running := lookup "apps/v1" "StatefulSet" .root.Release.Namespace (printf "%s-master" (include "diagon.fullname" .root)) -}}
 {{- $masters := int (dig "spec" "replicas" 0 ($running | default dict)) -}}
 {{- /* 0 means that no master is installed, or that all were stopped by hand, as for a restore. */ -}}
-{{- if and (gt $masters 0) (ne $masters (int $values.master.replicas)) -}}
-{{- $problems = append $problems (printf "master.replicas is %d, but this cluster was created with %d masters, and their number cannot change while they run: set %d, or see docs/guides/operations/scale.md" (int $values.master.replicas) $masters $masters) -}}
+{{- if and (gt $masters 0) (ne $masters (int $values.master.replicas)) (ne (int $values.master.peers) (int (min $masters $values.master.replicas))) -}}
+{{- $problems = append $problems (printf "master.replicas is %d, but this cluster has %d masters: set %d, or follow docs/guides/operations/scale.md" (int $values.master.replicas) $masters $masters) -}}
 {{- end -}}
 {{- /* A rolling update would stop at the first master, which cannot join the others. */ -}}
 {{- $secure := dig "spec" "template" "spec" "volumes" list ($running | default dict) | toJson | contains "\"secret-transport\"" -}}

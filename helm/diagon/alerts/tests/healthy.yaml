@@ -168,6 +168,9 @@ tests:
         alertname: DiagonMasterCommandsPending
         exp_alerts: []
       - eval_time: 8h
+        alertname: DiagonMasterDutyFails
+        exp_alerts: []
+      - eval_time: 8h
         alertname: DiagonDiscoveryStale
         exp_alerts: []
       - eval_time: 8h

@@ -98,6 +98,29 @@ tests:
               summary: Too many cluster state updates are pending
               description: 500 cluster state updates of cluster bad are pending. Changes of indices and mappings and the replacement of failed copies are delayed.
               runbook_url: https://diagon.io/docs/guides/runbooks/DiagonMasterCommandsPending.md
+  - name: DiagonMasterDutyFails
+    interval: 1m
+    input_series:
+      - series: 'diagon_cluster_duties_failing{cluster="bad", namespace="search", node="master-0"}'
+        values: '1x60'
+      - series: 'diagon_cluster_duties_failing{cluster="good", namespace="search", node="master-0"}'
+        values: '0x60'
+    alert_rule_test:
+      - eval_time: 4m
+        alertname: DiagonMasterDutyFails
+        exp_alerts: []
+      - eval_time: 5m
+        alertname: DiagonMasterDutyFails
+        exp_alerts:
+          - exp_labels:
+              severity: critical
+              cluster: bad
+              namespace: search
+              node: master-0
+            exp_annotations:
+              summary: A duty of a master fails
+              description: A periodic task of master master-0 of cluster bad keeps failing. Its log has the reason.
+              runbook_url: https://diagon.io/docs/guides/runbooks/DiagonMasterDutyFails.md
   - name: DiagonDiscoveryStale
     interval: 1m
     input_series:

@@ -18,7 +18,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 @NeedsHelm
 class ValidationTest {
     /** The messages that need an installed release, which a render without a cluster does not have. */
-    private static final String NEEDS_CLUSTER = "but this cluster was created with";
+    private static final String NEEDS_CLUSTER = "but this cluster ";
 
     static Stream<Arguments> contradictions() {
         return Stream.of(
