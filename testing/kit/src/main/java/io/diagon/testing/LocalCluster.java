@@ -2,6 +2,7 @@ package io.diagon.testing;
 
 import static java.util.Objects.requireNonNull;
 
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -58,11 +59,29 @@ public final class LocalCluster implements AutoCloseable {
 
     /** @param environment of all nodes */
     public static LocalCluster start(Map<String, String> environment, int masters, int dataNodes, String... arguments) {
+        return start(Directories.create(), environment, masters, dataNodes, arguments);
+    }
+
+    private static LocalCluster start(
+            Path directory, Map<String, String> environment, int masters, int dataNodes, String... arguments) {
         Map<String, String> variables = new HashMap<>(SHORT_RUNS);
         variables.putAll(environment);
         variables.put("DIAGON_NODE_ARGS", String.join(" ", arguments));
         return new LocalCluster(
-                Directories.create(), variables, List.of("--masters", "" + masters, "--data-nodes", "" + dataNodes));
+                directory, variables, List.of("--masters", "" + masters, "--data-nodes", "" + dataNodes));
+    }
+
+    /** @param hosts the address of each node, by name. It runs in the network namespace with the name of that address. */
+    public static LocalCluster startInNamespaces(
+            Map<String, String> hosts, int masters, int dataNodes, String... arguments) throws IOException {
+        Path directory = Directories.create();
+        Path nodes = Files.createDirectories(directory.resolve("nodes"));
+        for (Map.Entry<String, String> node : hosts.entrySet()) {
+            Files.writeString(
+                    nodes.resolve(node.getKey()),
+                    "http=9200\ngrpc=9301\nraft=9302\nhost=%1$s\nnetns=%1$s\n".formatted(node.getValue()));
+        }
+        return start(directory, Map.of(), masters, dataNodes, arguments);
     }
 
     /** @param options of {@code bin/local-cluster start} */

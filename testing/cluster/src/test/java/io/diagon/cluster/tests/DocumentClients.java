@@ -19,20 +19,22 @@ import tools.jackson.databind.JsonNode;
 /** Clients that write and read a few documents at random and record the history of operations. */
 final class DocumentClients implements AutoCloseable {
     private static final int THREADS = 6;
-    private static final int DOCUMENTS = 150;
+
     private static final long PAUSE_MILLIS = 15;
     private static final AtomicLong VALUES = new AtomicLong();
 
     private final RestClient rest;
     private final String index;
     private final String prefix;
+    private final int documents;
     private final Map<String, List<DocumentOperation>> histories = new ConcurrentSkipListMap<>();
     private final List<Thread> threads = new ArrayList<>();
     private final AtomicLong acknowledged = new AtomicLong();
     private final AtomicLong failed = new AtomicLong();
     private volatile boolean stopped;
 
-    DocumentClients(RestClient rest, String index, String prefix, long seed) {
+    DocumentClients(RestClient rest, String index, String prefix, int documents, long seed) {
+        this.documents = documents;
         this.rest = rest;
         this.index = index;
         this.prefix = prefix;
@@ -79,7 +81,7 @@ final class DocumentClients implements AutoCloseable {
     private void run(Random random) {
         Map<String, Seen> seen = new TreeMap<>();
         while (!stopped) {
-            String id = prefix + random.nextInt(DOCUMENTS);
+            String id = prefix + random.nextInt(documents);
             switch (random.nextInt(10)) {
                 case 0 -> write(Kind.DELETE, id, "DELETE", "/_doc/" + id + "?timeout=2s", 0);
                 case 1 -> write(Kind.CREATE, id, "PUT", "/_create/" + id + "?timeout=2s", 0);

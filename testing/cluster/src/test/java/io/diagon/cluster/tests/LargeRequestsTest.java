@@ -1,0 +1,296 @@
+package io.diagon.cluster.tests;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.params.provider.Arguments.arguments;
+
+import io.diagon.testing.Corpus;
+import io.diagon.testing.LocalCluster;
+import io.diagon.testing.Repository;
+import io.diagon.testing.RestClient;
+import io.diagon.testing.Suite;
+import java.io.UncheckedIOException;
+import java.net.URLEncoder;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Queue;
+import java.util.Random;
+import java.util.SplittableRandom;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** No large request of a reader or a writer ends a process, gets status 500, or keeps another user from searching. The heaps are those of the chart. */
+@Tag("full")
+class LargeRequestsTest {
+    private static final int REQUESTS = Integer.getInteger("large.requests", 20_000);
+    private static final int CLIENTS = 4;
+    private static final String PASSWORD = "a password for tests";
+    private static final String API = "/_plugins/_security/api/";
+    private static final Pattern CHOICE = Pattern.compile("<([^<>]*\\|[^<>]*)>");
+
+    private static LocalCluster cluster;
+    private static RestClient admin;
+    private static RestClient reader;
+    private static RestClient writer;
+    private static RestClient other;
+
+    @BeforeAll
+    static void start() {
+        cluster = LocalCluster.startForMeasurement(1, "--secure");
+        admin = cluster.rest();
+        reader = user(
+                "reader",
+                "\"indices:data/read/*\"",
+                "books*",
+                "\"indices:data/read/*\", \"indices:admin/analyze\", \"indices:admin/validate/*\"");
+        writer = user(
+                "writer",
+                "\"indices:*\", \"cluster:admin/ingest/pipeline/simulate\", \"cluster:monitor/*\"",
+                "books*",
+                "\"*\"");
+        other = user("other", "", "small", "\"read\"");
+        admin.bulk("/small/_bulk?refresh=true", new Corpus(1).bulk(0, 1000));
+        fill();
+    }
+
+    @AfterAll
+    static void stop() {
+        cluster.close();
+    }
+
+    private static RestClient user(String name, String onCluster, String indices, String onIndices) {
+        admin.put(API + "roles/" + name, """
+            {"cluster_permissions": [%s], "index_permissions": [{"index_patterns": ["%s"], "allowed_actions": [%s]}]}""".formatted(onCluster, indices, onIndices));
+        admin.put(API + "internalusers/" + name, "{\"password\": \"" + PASSWORD + "\"}");
+        admin.put(API + "rolesmapping/" + name, "{\"users\": [\"" + name + "\"]}");
+        return new RestClient(admin.base(), new RestClient.Login(cluster.admin().tls(), name, PASSWORD));
+    }
+
+    /** The writer deletes, closes and clutters the index, so it is made anew from time to time. */
+    private static void fill() {
+        admin.send("DELETE", "/books*?expand_wildcards=all", "");
+        requests("large-requests.txt").stream().limit(3).forEach(line -> send(admin, line));
+    }
+
+    private static List<String> requests(String file) {
+        String module = file.equals("routes.txt")
+                ? "api/src/test/resources/io/diagon/api/"
+                : "cluster/src/test/resources/io/diagon/cluster/tests/";
+        return Repository.read(Repository.ROOT.resolve("testing/" + module + file))
+                .lines()
+                .filter(line -> line.matches("(<|[A-Z]{3,}).* .*"))
+                .toList();
+    }
+
+    private static RestClient.Response send(RestClient client, String line) {
+        String[] parts = (line + " ").split(" ", 3);
+        return client.send(parts[0], parts[1], parts[2].strip().replace("\\n", "\n"));
+    }
+
+    @Test
+    void largeRequestsHarmNobodyElse() throws InterruptedException {
+        List<String> routes = requests("routes.txt");
+        List<String> bodies = requests("large-requests.txt");
+        Queue<String> failures = new ConcurrentLinkedQueue<>();
+        Map<Integer, Integer> statuses = new ConcurrentSkipListMap<>();
+        AtomicInteger next = new AtomicInteger();
+        List<Thread> clients = IntStream.range(0, CLIENTS)
+                .mapToObj(_ -> Thread.ofPlatform().start(() -> {
+                    for (int n;
+                            (n = next.getAndIncrement()) < REQUESTS
+                                    && cluster.crashedNodes().isEmpty(); ) {
+                        Random random = new Random(new SplittableRandom(Suite.seed() + n).nextLong());
+                        List<String> from = random.nextInt(3) == 0 ? routes : bodies;
+                        statuses.merge(
+                                sendEnlarged(n, from.get(random.nextInt(from.size())), random, failures),
+                                1,
+                                Integer::sum);
+                    }
+                }))
+                .toList();
+        List<Long> millis = new ArrayList<>();
+        while (clients.stream().anyMatch(Thread::isAlive)) {
+            long start = System.nanoTime();
+            RestClient.Response small = other.send(
+                    "POST", "/small/_search", "{\"query\": {\"match\": {\"body\": \"w" + millis.size() % 100 + "\"}}}");
+            millis.add((System.nanoTime() - start) / 1_000_000);
+            if (small.status() != 200) {
+                failures.add("the other user got " + small);
+            }
+            Thread.sleep(50);
+        }
+        Collections.sort(millis);
+        System.out.printf(
+                "statuses %s; the other user's %d searches: p50 %d ms, p99 %d ms, max %d ms%n",
+                statuses,
+                millis.size(),
+                millis.get(millis.size() / 2),
+                millis.get(millis.size() * 99 / 100),
+                millis.getLast());
+
+        assertThat(cluster.crashedNodes()).isEmpty();
+        assertThat(failures).isEmpty();
+    }
+
+    /** Returns the status; 0 if the connection was closed, as for a body that is refused before its end. */
+    private static int sendEnlarged(int number, String template, Random random, Queue<String> failures) {
+        if (number % 100 == 99) {
+            fill();
+        }
+        String line = CHOICE.matcher(template).replaceAll(choice -> {
+            String[] options = choice.group(1).split("\\|", -1);
+            return Matcher.quoteReplacement(options[random.nextInt(options.length)]);
+        });
+        String[] parts = (line + " ").split(" ", 3);
+        String path = parts[1].replaceAll("[{}$]", "");
+        String body = parts[2].strip().replace("\\n", "\n");
+        // Each doubling of the size is equally likely up to 1 MB. One request in thirty has up to 32 MB.
+        int bytes = 1 << (random.nextInt(30) == 0 ? random.nextInt(21, 26) : random.nextInt(10, 21));
+        Enlarger enlarger = new Enlarger(random, bytes);
+        if (body.isEmpty()) {
+            String longer = URLEncoder.encode(new Enlarger(random, Math.min(bytes, 1000)).text("books"), UTF_8);
+            path = path.replaceFirst("books", longer.replace("+", "%20"));
+        } else {
+            body = body.endsWith("\n") ? enlarger.lines(body) : enlarger.json(body);
+        }
+        boolean reads =
+                path.matches(".*(search|count|get|explain|validate|analyze|termvectors).*") && random.nextBoolean();
+        String shown = "request " + number + ": " + parts[0] + ' ' + shorten(path) + ' ' + shorten(body);
+        long start = System.nanoTime();
+        try {
+            RestClient.Response response = (reads ? reader : writer).send(parts[0], path, body);
+            if (response.status() == 500) {
+                failures.add(shown + " got " + shorten(response.text()));
+            }
+            return response.status();
+        } catch (UncheckedIOException closed) {
+            System.out.println(shown + " failed: " + closed.getMessage());
+            return 0;
+        } finally {
+            if (System.nanoTime() - start > TimeUnit.SECONDS.toNanos(10)) {
+                System.out.println(shown + " took " + (System.nanoTime() - start) / 1_000_000_000 + " s");
+            }
+        }
+    }
+
+    private static String shorten(String text) {
+        return (text.length() <= 500
+                        ? text
+                        : text.substring(0, 350) + "…[" + text.length() + "]…" + text.substring(text.length() - 150))
+                .replace("\n", "\\n");
+    }
+
+    @ParameterizedTest(name = "{index} {0}")
+    @MethodSource
+    void isRefused(String path, String body) {
+        fill();
+
+        RestClient.Response response = admin.send("POST", path, body);
+
+        assertThat(response.status()).isIn(200, 400, 429); // a shard or a simulated document fails within a 200
+        assertThat(response.text()).contains("\"reason\"");
+        assertThat(cluster.crashedNodes()).isEmpty();
+    }
+
+    static Stream<Arguments> isRefused() {
+        String search = "/books/_search";
+        String simulate = "/_ingest/pipeline/_simulate";
+        String pipeline = "{\"pipeline\": {\"processors\": [%s]}, \"docs\": [{\"_source\": {\"a\": %s}}]}";
+        return Stream.of(
+                arguments(search, """
+                    {"script_fields": {"a": {"script": "String s='a';for(int i=0;i<20;i++){s+=s} def b=new DateTimeFormatterBuilder();\
+                    for(int i=0;i<1000;i++){b.appendLiteral(s)} b.toFormatter().format(Instant.EPOCH).length()"}}}"""),
+                arguments(search, """
+                    {"aggs": {"h": {"histogram": {"field": "n", "interval": 1, "extended_bounds": {"min": 0, "max": 60000}}, "aggs": {%s}}}}""".formatted(repeated(300, "\"m%d\": {\"max\": {\"field\": \"n\"}}"))),
+                arguments(
+                        search,
+                        "{\"query\": {\"simple_query_string\": {\"query\": \"%s\", \"fields\": [%s]}}}"
+                                .formatted("a* ".repeat(5000), repeated(1000, "\"f%d\""))),
+                arguments(
+                        search,
+                        "{\"query\": {\"geo_shape\": {\"area\": {\"shape\": \"LINESTRING(%s1 1)\"}}}}"
+                                .formatted("1 1,".repeat(3_000_000))),
+                arguments(
+                        simulate,
+                        pipeline.formatted(
+                                "{\"split\": {\"field\": \"a\", \"separator\": \",\"}}",
+                                '"' + "a,".repeat(9_000_000) + '"')),
+                arguments(
+                        simulate,
+                        pipeline.formatted(
+                                repeated(25, "{\"set\": {\"field\": \"a.b%d\", \"copy_from\": \"a\"}}"), "{}")),
+                arguments(
+                        simulate,
+                        pipeline.formatted(
+                                "{\"grok\": {\"field\": \"a\", \"patterns\": [\"%{P30}\"], \"pattern_definitions\": {\"P0\": \"a\", "
+                                        + IntStream.range(0, 30)
+                                                .mapToObj(i ->
+                                                        "\"P" + (i + 1) + "\": \"" + ("%{P" + i + "}").repeat(2) + '"')
+                                                .collect(Collectors.joining(","))
+                                        + "}}}",
+                                "\"a\"")),
+                arguments(
+                        "/books/_mapping",
+                        "{\"properties\": {" + repeated(500_000, "\"f%d\": {\"type\": \"long\"}") + "}}"));
+    }
+
+    private static String repeated(int times, String format) {
+        return IntStream.range(0, times).mapToObj(format::formatted).collect(Collectors.joining(","));
+    }
+
+    @Test
+    void smallRequestsThatExpandAreRefusedOrDoneInParts() {
+        fill();
+        String zeros = "0,".repeat(4_000_000) + "0";
+        assertThat(other.send("POST", "/_msearch", "{\"routing\": [" + zeros + "]}\n{}\n")
+                        .status())
+                .isIn(403, 429);
+        assertThat(reader.send("POST", "/_msearch", "{\"routing\": [" + zeros + "]}\n{}\n")
+                        .status())
+                .isEqualTo(429);
+        String wrapped =
+                Base64.getEncoder().encodeToString(("{\"terms\": {\"tag\": [" + zeros + "]}}").getBytes(UTF_8));
+        assertThat(reader.send("POST", "/books/_search", "{\"query\": {\"wrapper\": {\"query\": \"" + wrapped + "\"}}}")
+                        .status())
+                .isEqualTo(429);
+        assertThat(writer.send("POST", "/books/_bulk", "{\"index\":{}}\n{}\n".repeat(1_500_000))
+                        .status())
+                .isEqualTo(429);
+
+        writer.put("/books-large", "{\"settings\": {\"number_of_replicas\": 0}, \"mappings\": {\"dynamic\": false}}");
+        writer.put("/books-large/_doc/zeros", "{\"a\": [" + zeros + "]}");
+        assertThat(reader.send("POST", "/books/_search", """
+            {"query": {"terms": {"tag": {"index": "books-large", "id": "zeros", "path": "a"}}}}""").status()).isEqualTo(429);
+        writer.put("/books-large/_doc/1", "{\"a\": \"" + "x".repeat(1 << 20) + "\"}");
+        writer.bulk(
+                "/books-large/_bulk",
+                IntStream.range(0, 500)
+                        .mapToObj("{\"update\": {\"_id\": \"1\"}}\n{\"doc\": {\"n\": %d}}\n"::formatted)
+                        .collect(Collectors.joining()));
+        assertThat(reader.get("/books-large/_doc/1?_source=n").at("/_source/n").asInt())
+                .isEqualTo(499);
+        writer.put("/books-large/_doc/2", "{\"a\": \"" + "x".repeat(55 << 20) + "\"}");
+        assertThat(writer.send("POST", "/books-large/_update/2", "{\"doc\": {\"n\": 1}}")
+                        .status())
+                .isEqualTo(429);
+
+        assertThat(cluster.crashedNodes()).isEmpty();
+    }
+}
