@@ -136,6 +136,7 @@ class PartitionTest {
             {"settings": {"number_of_shards": 1, "number_of_replicas": 1, "unassigned.node_left.delayed_timeout": "1h"},
              "mappings": {"properties": {"value": {"type": "long"}}}}""");
         rest.get("/_cluster/health/stale?wait_for_status=green&timeout=60s");
+        rest.put("/stale/_settings", "{\"routing.allocation.enable\": \"primaries\"}"); // no third copy
         List<String> copies =
                 rest.get("/_cat/shards/stale?format=json&s=prirep").findValuesAsString("node");
         DocumentClients clients = new DocumentClients(rest, "stale", "", DOCUMENTS, Suite.seed());

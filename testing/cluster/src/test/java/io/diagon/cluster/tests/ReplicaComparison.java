@@ -34,6 +34,7 @@ final class ReplicaComparison {
                                 shard.get("node").asString()));
         nodes.forEach((number, copies) -> {
             assertThat(copies).hasSize(2);
+            assertThat(copies.values()).as("no copy moves").noneMatch(node -> node.contains("->"));
             Map<String, List<Long>> primary = documents(rest, index, number, copies.get(true));
             assertThat(primary).isNotEmpty();
             Map<String, List<Long>> replica = documents(rest, index, number, copies.get(false));
