@@ -56,7 +56,8 @@ public final class DiskSpace {
         return Math.min(totalBytes() / RESERVED_FRACTION, MAX_RESERVED_BYTES);
     }
 
-    /** * Fails if the bytes do not fit beside the reserved space. Costs one system call.
+    /**
+     * Fails if the bytes do not fit beside the reserved space. Costs one system call.
      *
      * @throws SearchException {@code DISK_FULL}
      */

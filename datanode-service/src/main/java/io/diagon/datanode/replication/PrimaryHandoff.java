@@ -188,7 +188,8 @@ public final class PrimaryHandoff {
         }
     }
 
-    /** * Hands off all primaries of this node in parallel, before it shuts down. Waits for copies that are recovering on other nodes, because they can
+    /**
+     * Hands off all primaries of this node in parallel, before it shuts down. Waits for copies that are recovering on other nodes, because they can
      * take over when they are in sync. The master replaces the remaining primaries when the node is gone.
      */
     void handOffAll(Supplier<ClusterState> state, Supplier<List<PrimaryGroup>> groups, Duration timeout) {

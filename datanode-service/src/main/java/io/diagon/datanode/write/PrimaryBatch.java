@@ -198,10 +198,8 @@ final class PrimaryBatch implements PrimaryGroup.Batch, AutoCloseable {
         try (RequestMemory tree = breaker.open()) {
             return switch (updates.translate(operations.get(position), current, tree)) {
                 case UpdateTranslator.Write write -> {
-                    long bytes = 2L
-                            * write.operation()
-                                    .getSource()
-                                    .size(); // the source, and its record in the log or the response
+                    // The source counts twice: the log or the response has a copy.
+                    long bytes = 2L * write.operation().getSource().size();
                     part.add(bytes, LABEL);
                     if (update.getReturnSource() || update.getTranslateOnly()) {
                         response.add(bytes, LABEL);

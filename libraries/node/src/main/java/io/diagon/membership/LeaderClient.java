@@ -61,7 +61,8 @@ public final class LeaderClient implements AutoCloseable {
         return call(deadline, totalTimeout, stub -> stub.execute(named));
     }
 
-    /** * Calls the leader and retries on other masters until the total timeout. The call must be idempotent, since it may run twice.
+    /**
+     * Calls the leader and retries on other masters until the total timeout. The call must be idempotent, since it may run twice.
      *
      * @param deadline for a single attempt
      * @param totalTimeout for all attempts; {@link Duration#ZERO}: try each address once

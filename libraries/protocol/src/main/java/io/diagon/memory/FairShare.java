@@ -5,8 +5,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Shares a limited resource between users. A user may hold at most four times what is still free, so the first user gets 80 % and leaves 20 %, and
- * nobody needs to know how many users there are (Choudhury and Hahne, "Dynamic queue length thresholds for shared-memory packet switches", 1998).
+ * Shares a limited resource between users. A user may hold at most four times what is still free, so the first user gets 80 % and leaves 20 %, whatever
+ * the number of users is (Choudhury and Hahne, "Dynamic queue length thresholds for shared-memory packet switches", 1998).
  * The price is that a user who is alone cannot use all of it. Thread-safe.
  */
 public final class FairShare {

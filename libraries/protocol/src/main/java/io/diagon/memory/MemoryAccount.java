@@ -26,7 +26,7 @@ public interface MemoryAccount {
         };
     }
 
-    /** An account with a limit of its own, for work of which only a fixed number runs at a time.  */
+    /** An account with its own limit. The caller bounds the number of such accounts. */
     static MemoryAccount upTo(long limitBytes) {
         return new RequestBreaker(() -> limitBytes).open();
     }

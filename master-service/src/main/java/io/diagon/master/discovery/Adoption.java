@@ -110,7 +110,7 @@ public final class Adoption {
         return true;
     }
 
-    /** Each step can be repeated. The nodes of the earlier cluster see none of them before the last one. */
+    /** Each step can be repeated. The last step admits the nodes of the earlier cluster. */
     static List<Decider> steps(ClusterState earlier) {
         List<Decider> steps = new ArrayList<>();
         steps.add(state -> global(state, earlier));

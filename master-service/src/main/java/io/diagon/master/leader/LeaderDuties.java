@@ -186,7 +186,7 @@ public final class LeaderDuties implements AutoCloseable {
         }
     }
 
-    /** A new leader has no connection of a node yet whose end would show that the node is gone, so it opens one. */
+    /** A new leader has no connection to the node yet. It connects once a second until the first heartbeat, to notice a node that is gone. */
     private void probe(Node node) {
         Duration timeout = timeouts.disconnected();
         Thread.startVirtualThread(() -> {

@@ -51,7 +51,7 @@ public record Decision(List<ClusterRecord> records) {
     }
 
     /**
-     * The records for the Raft log. An index of which only the shards change is recorded without its definition, so that the loss of a node
+     * The records for the Raft log. A change of shards is recorded without the definition of the index. So the loss of a node
      * costs the same with large mappings as with small ones.
      */
     public RecordBatch toBatch(ClusterState state) {

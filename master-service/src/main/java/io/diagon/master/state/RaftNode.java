@@ -47,7 +47,10 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** This master as a member of the Raft group. It replicates records; {@link ClusterStateMachine} applies them when a majority has them. */
+/**
+ * This master as a member of the Raft group. It replicates records; {@link ClusterStateMachine} applies them when a majority has them.
+ * The file has over 400 lines, because replication, reconfiguration and the reopening of the log share one replaceable Ratis server.
+ */
 public final class RaftNode implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(RaftNode.class);
     /** All clusters use the same group id. Masters find each other by the configured addresses. */
