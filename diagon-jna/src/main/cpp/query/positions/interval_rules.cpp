@@ -185,7 +185,7 @@ uint32_t IntervalRules::extend(uint32_t source, int32_t before, int32_t after) {
 
 uint32_t IntervalRules::filter(uint32_t source, v1::IntervalsRule::Filter::Type type, uint32_t reference) {
   constexpr int32_t kAll = std::numeric_limits<int32_t>::max();
-  using Filter = v1::IntervalsRule::Filter;
+  using Relation = v1::IntervalsRule::Filter;
   auto with_reference = [&](PositionOperator op) {
     return any_of_each(split(reference), [&](uint32_t part) { return sources_.add(op, {source, part}); });
   };
@@ -193,17 +193,17 @@ uint32_t IntervalRules::filter(uint32_t source, v1::IntervalsRule::Filter::Type 
     return any_of_each(split(source), [&](uint32_t part) { return sources_.add(op, {part, reference}); });
   };
   switch (type) {
-    case Filter::BEFORE:
+    case Relation::BEFORE:
       reference = extend(sources_.add(PositionOperator::kPreceding, {reference}), kAll, 0);
       return with_reference(PositionOperator::kContainedBy);
-    case Filter::AFTER:
+    case Relation::AFTER:
       reference = extend(sources_.add(PositionOperator::kFollowing, {reference}), 0, kAll);
       return with_reference(PositionOperator::kContainedBy);
-    case Filter::CONTAINED_BY: return with_reference(PositionOperator::kContainedBy);
-    case Filter::NOT_CONTAINED_BY: return with_reference(PositionOperator::kNotContainedBy);
-    case Filter::CONTAINING: return with_source(PositionOperator::kContaining);
-    case Filter::NOT_CONTAINING: return with_source(PositionOperator::kNotContaining);
-    case Filter::OVERLAPPING: return sources_.add(PositionOperator::kOverlapping, {source, reference});
+    case Relation::CONTAINED_BY: return with_reference(PositionOperator::kContainedBy);
+    case Relation::NOT_CONTAINED_BY: return with_reference(PositionOperator::kNotContainedBy);
+    case Relation::CONTAINING: return with_source(PositionOperator::kContaining);
+    case Relation::NOT_CONTAINING: return with_source(PositionOperator::kNotContaining);
+    case Relation::OVERLAPPING: return sources_.add(PositionOperator::kOverlapping, {source, reference});
     default: return sources_.add(PositionOperator::kNotOverlapping, {source, reference});
   }
 }
