@@ -26,6 +26,7 @@ import io.diagon.master.leader.LeaderDuties;
 import io.diagon.master.snapshot.RepositoryChanges;
 import io.diagon.master.snapshot.RepositoryOperations;
 import io.diagon.master.snapshot.Restore;
+import io.diagon.master.state.ClusterStateMachine;
 import io.diagon.master.state.CommandQueue;
 import io.diagon.master.state.Decision;
 import io.diagon.master.state.Decision.Decider;
@@ -171,10 +172,8 @@ public final class MasterGrpcService extends MasterServiceGrpc.MasterServiceImpl
                     raft.stateMachine().await(request.getClusterUuid(), request.getTerm(), request.getVersion(), wait);
             boolean otherCluster = !request.getClusterUuid().isEmpty()
                     && !request.getClusterUuid().equals(state.clusterUuid());
-            boolean newer = state.term() > request.getTerm()
-                    || (state.term() == request.getTerm() && state.version() > request.getVersion());
             WatchStateResponse.Builder response = WatchStateResponse.newBuilder();
-            if (newer || (otherCluster && state.known())) {
+            if (ClusterStateMachine.differs(state, request.getClusterUuid(), request.getTerm(), request.getVersion())) {
                 response = state.updateFor(request.getClusterUuid(), request.getVersion());
                 published.count(response.hasState());
                 SecurityState security = raft.stateMachine().security();

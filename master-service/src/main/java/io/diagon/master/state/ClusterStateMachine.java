@@ -66,7 +66,7 @@ public final class ClusterStateMachine {
         long remaining = TimeUnit.MILLISECONDS.toNanos(waitMillis);
         lock.lock();
         try {
-            while (remaining > 0 && !stopping && !differs(clusterUuid, term, version)) {
+            while (remaining > 0 && !stopping && !differs(current, clusterUuid, term, version)) {
                 remaining = changed.awaitNanos(remaining);
             }
             return current;
@@ -87,8 +87,7 @@ public final class ClusterStateMachine {
     }
 
     /** Whether the state is newer than the given one, or belongs to another cluster. */
-    boolean differs(String clusterUuid, long term, long version) {
-        ClusterState state = current;
+    public static boolean differs(ClusterState state, String clusterUuid, long term, long version) {
         boolean isOther = state.known() && !clusterUuid.isEmpty() && !clusterUuid.equals(state.clusterUuid());
         return isOther || state.term() > term || (state.term() == term && state.version() > version);
     }

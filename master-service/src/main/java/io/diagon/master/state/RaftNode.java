@@ -317,7 +317,7 @@ public final class RaftNode implements AutoCloseable {
      * others may go on without it, as after its restart. It still hands out the state that it has.
      */
     public boolean hasNoNewsFor(String clusterUuid, long term, long version) {
-        return leader().isEmpty() && !stateMachine.differs(clusterUuid, term, version);
+        return leader().isEmpty() && !ClusterStateMachine.differs(stateMachine.current(), clusterUuid, term, version);
     }
 
     /** The other masters that answered this leader within the given time, the most recent answer first. Empty if this master is not the leader. */
