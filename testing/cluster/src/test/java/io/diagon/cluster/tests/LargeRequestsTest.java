@@ -184,8 +184,8 @@ class LargeRequestsTest {
             System.out.println(shown + " failed: " + closed.getMessage());
             return 0;
         } finally {
-            if (System.nanoTime() - start > TimeUnit.SECONDS.toNanos(10)) {
-                System.out.println(shown + " took " + (System.nanoTime() - start) / 1_000_000_000 + " s");
+            if (System.nanoTime() - start > TimeUnit.SECONDS.toNanos(2)) {
+                System.out.println((System.nanoTime() - start) / 1_000_000_000 + " s for " + shown);
             }
         }
     }
