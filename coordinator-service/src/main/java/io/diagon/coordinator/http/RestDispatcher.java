@@ -8,6 +8,7 @@ import io.diagon.coordinator.core.cluster.PendingResult;
 import io.diagon.dsl.format.DateMathNames;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
+import io.diagon.memory.CurrentUser;
 import io.netty.channel.EventLoop;
 import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpRequest;
@@ -143,7 +144,7 @@ final class RestDispatcher {
         private record Target(RestMethod method, String path, Map<String, String> parameters, Access access) {}
 
         private void handle(RestRoute route, boolean isGzipped, Target target) {
-            withOpaqueId(() -> {
+            inContext(() -> {
                 RestResponse response;
                 try {
                     if (isGzipped) {
@@ -212,7 +213,7 @@ final class RestDispatcher {
         }
 
         private void advance(PendingResult<RestResponse> pending) {
-            withOpaqueId(() -> {
+            inContext(() -> {
                 RestResponse response;
                 try {
                     PendingResult<RestResponse> rest = pending.advance();
@@ -224,14 +225,14 @@ final class RestDispatcher {
             });
         }
 
-        /** Adds the client's {@code X-Opaque-Id} to everything that is logged meanwhile. */
-        private void withOpaqueId(Runnable work) {
+        /** Works for the request's user, and adds the client's {@code X-Opaque-Id} to everything that is logged meanwhile. */
+        private void inContext(Runnable work) {
             if (opaqueId == null) {
-                work.run();
+                CurrentUser.run(body.memory().user(), work);
                 return;
             }
             try (var _ = MDC.putCloseable("opaque_id", opaqueId)) {
-                work.run();
+                CurrentUser.run(body.memory().user(), work);
             }
         }
 

@@ -3,14 +3,15 @@ package io.diagon.datanode.admission;
 import io.diagon.datanode.disk.DiskSpace;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
-import java.util.concurrent.atomic.AtomicLong;
+import io.diagon.memory.CurrentUser;
+import io.diagon.memory.FairShare;
 import java.util.concurrent.atomic.LongAdder;
 
 /** Limits the bytes of write requests that are in memory at the same time. */
 public final class IndexingPressure {
     private final long limitBytes;
     private final DiskSpace diskSpace;
-    private final AtomicLong current = new AtomicLong();
+    private final FairShare inFlight = new FairShare();
     private final LongAdder total = new LongAdder();
     private final LongAdder rejected = new LongAdder();
 
@@ -25,12 +26,12 @@ public final class IndexingPressure {
         void close();
     }
 
-    /** Reserves memory for a request. A request larger than the limit is accepted when it is alone, since it could never succeed otherwise. The request breaker still applies. */
+    /** Reserves memory for a request of the {@link CurrentUser}. A request larger than the limit is accepted when it is alone, since it could never succeed otherwise. The request breaker still applies. */
     public Permit acquire(long bytes) {
         diskSpace.requireFree(bytes);
-        long before = current.getAndAdd(bytes);
-        if (before > 0 && before + bytes > limitBytes) {
-            current.addAndGet(-bytes);
+        String user = CurrentUser.name();
+        long before = inFlight.used();
+        if (!inFlight.tryAcquire(user, bytes, before == 0 ? Math.max(limitBytes, 2 * bytes) : limitBytes)) {
             rejected.increment();
             throw new SearchException(
                     ErrorCode.REJECTED_EXECUTION,
@@ -38,7 +39,7 @@ public final class IndexingPressure {
                             + "], limit [" + limitBytes + "]");
         }
         total.add(bytes);
-        return () -> current.addAndGet(-bytes);
+        return () -> inFlight.release(user, bytes);
     }
 
     /** The free space with which a node like this one accepts the request, and some more after it. */
@@ -56,7 +57,7 @@ public final class IndexingPressure {
     }
 
     public long currentBytes() {
-        return current.get();
+        return inFlight.used();
     }
 
     public long rejected() {

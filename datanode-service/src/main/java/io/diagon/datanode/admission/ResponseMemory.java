@@ -1,6 +1,5 @@
 package io.diagon.datanode.admission;
 
-import io.diagon.memory.RequestBreaker;
 import io.diagon.memory.RequestMemory;
 import java.util.concurrent.atomic.AtomicLong;
 
@@ -12,8 +11,8 @@ public final class ResponseMemory implements AutoCloseable {
     private final RequestMemory memory;
     private final AtomicLong documents = new AtomicLong();
 
-    public ResponseMemory(RequestBreaker breaker) {
-        this.memory = breaker.open();
+    public ResponseMemory(RequestMemory memory) {
+        this.memory = memory;
     }
 
     /** Fails with CIRCUIT_BREAKING if all responses together take too much memory. */

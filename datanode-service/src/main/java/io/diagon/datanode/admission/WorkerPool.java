@@ -2,13 +2,12 @@ package io.diagon.datanode.admission;
 
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
+import io.diagon.memory.FairExecutor;
 import io.diagon.script.sandbox.SandboxThread;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
-import java.util.concurrent.LinkedTransferQueue;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadFactory;
-import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
@@ -21,10 +20,8 @@ import java.util.function.Supplier;
 public final class WorkerPool implements AutoCloseable {
     private final String name;
     private final int queueCapacity;
-    private final ThreadPoolExecutor executor;
+    private final FairExecutor executor;
     private final LongAdder rejected = new LongAdder();
-    /** The executor has one placeholder for each of these tasks. */
-    private final FairQueue ofUsers = new FairQueue();
 
     public WorkerPool(String name, int threads, int queueCapacity) {
         this(
@@ -42,46 +39,19 @@ public final class WorkerPool implements AutoCloseable {
     private WorkerPool(String name, int threads, int queueCapacity, ThreadFactory factory) {
         this.name = name;
         this.queueCapacity = queueCapacity;
-        this.executor =
-                new ThreadPoolExecutor(threads, threads, 0, TimeUnit.SECONDS, new LinkedTransferQueue<>(), factory);
+        this.executor = new FairExecutor(threads, queueCapacity, factory);
     }
 
-    /**
-     * Queues the task. Fails with {@code REJECTED_EXECUTION} if the queue is full. Concurrent callers may exceed the capacity by one task each,
-     * because a queue that checks the bound itself needs locks, which wake more threads for each task.
-     */
+    /** Queues the task for the current user. Fails with {@code REJECTED_EXECUTION} if the queue, or the share of the user, is full. */
     public void execute(Runnable task) {
-        if (queued() >= queueCapacity) {
-            throw rejection();
-        }
         try {
             executor.execute(task);
-        } catch (RejectedExecutionException closed) {
-            throw rejection();
+        } catch (RejectedExecutionException full) {
+            rejected.increment();
+            throw new SearchException(
+                    ErrorCode.REJECTED_EXECUTION,
+                    "queue of pool [" + name + "] is full, capacity [" + queueCapacity + "]");
         }
-    }
-
-    /** Like {@link #execute(Runnable)}, but users share the queue fairly; see {@link FairShare#NO_USER}. */
-    public void execute(String user, Runnable task) {
-        if (user.isEmpty()) {
-            execute(task);
-            return;
-        }
-        int free = queueCapacity - queued();
-        if (free <= 0 || !ofUsers.offer(user, task, free)) {
-            throw rejection();
-        }
-        try {
-            executor.execute(() -> ofUsers.take().run());
-        } catch (RejectedExecutionException closed) {
-            throw rejection();
-        }
-    }
-
-    private SearchException rejection() {
-        rejected.increment();
-        return new SearchException(
-                ErrorCode.REJECTED_EXECUTION, "queue of pool [" + name + "] is full, capacity [" + queueCapacity + "]");
     }
 
     /**
@@ -125,8 +95,7 @@ public final class WorkerPool implements AutoCloseable {
 
     /** Calls the action for each task that waits in the queue. A thread may take the task at the same time. */
     public void forEachQueued(Consumer<Runnable> action) {
-        executor.getQueue().forEach(action);
-        ofUsers.tasks().forEach(action);
+        executor.waiting().forEach(action);
     }
 
     public int active() {

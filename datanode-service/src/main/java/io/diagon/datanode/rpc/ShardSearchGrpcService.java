@@ -9,6 +9,7 @@ import io.diagon.datanode.shard.IndexShard;
 import io.diagon.datanode.shard.ShardRegistry;
 import io.diagon.error.GrpcFailures;
 import io.diagon.error.SearchException;
+import io.diagon.memory.CurrentUser;
 import io.diagon.memory.RequestBreaker;
 import io.diagon.protocol.node.CloseReadersRequest;
 import io.diagon.protocol.node.CloseReadersResponse;
@@ -48,19 +49,20 @@ public final class ShardSearchGrpcService extends ShardSearchServiceGrpc.ShardSe
     @Override
     public void query(NodeQueryRequest request, StreamObserver<NodeResponse> observer) {
         long arrival = System.nanoTime();
-        ResponseMemory memory = new ResponseMemory(breaker);
+        ResponseMemory memory = new ResponseMemory(breaker.open(request.getUser()));
         Calls.answerLater(observer, memory, () -> query.query(request, arrival, Calls.cancellation(), memory));
     }
 
     @Override
     public void fetch(NodeFetchRequest request, StreamObserver<NodeResponse> observer) {
-        ResponseMemory memory = new ResponseMemory(breaker);
-        Calls.answerShards(observer, memory, () -> fetch.fetch(request, memory));
+        ResponseMemory memory = new ResponseMemory(breaker.open(request.getUser()));
+        Calls.answerShards(
+                observer, memory, () -> CurrentUser.call(request.getUser(), () -> fetch.fetch(request, memory)));
     }
 
     @Override
     public void collectStatistics(NodeStatisticsRequest request, StreamObserver<NodeResponse> observer) {
-        Calls.answerShards(observer, new ResponseMemory(breaker), () -> fetch.statistics(request));
+        Calls.answerShards(observer, new ResponseMemory(breaker.open()), () -> fetch.statistics(request));
     }
 
     @Override

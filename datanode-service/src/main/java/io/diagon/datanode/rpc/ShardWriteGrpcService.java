@@ -4,6 +4,7 @@ import io.diagon.cluster.ClusterState;
 import io.diagon.datanode.admission.ResponseMemory;
 import io.diagon.datanode.write.PrimaryWriter;
 import io.diagon.datanode.write.ShardReader;
+import io.diagon.memory.CurrentUser;
 import io.diagon.memory.RequestBreaker;
 import io.diagon.protocol.node.NodeBulkRequest;
 import io.diagon.protocol.node.NodeBulkResponse;
@@ -43,7 +44,9 @@ public final class ShardWriteGrpcService extends ShardWriteServiceGrpc.ShardWrit
                     .addAllShards(Calls.each(
                             request.getShardsList(),
                             executor,
-                            bulk -> writer.write(bulk, request.getRefresh(), request.getTimeoutMillis())));
+                            bulk -> CurrentUser.call(
+                                    request.getUser(),
+                                    () -> writer.write(bulk, request.getRefresh(), request.getTimeoutMillis()))));
             ClusterState known = state.get();
             return response.setStateTerm(known.term())
                     .setStateVersion(known.version())
@@ -53,12 +56,12 @@ public final class ShardWriteGrpcService extends ShardWriteServiceGrpc.ShardWrit
 
     @Override
     public void get(NodeGetRequest request, StreamObserver<NodeResponse> observer) {
-        ResponseMemory memory = new ResponseMemory(breaker);
+        ResponseMemory memory = new ResponseMemory(breaker.open(request.getUser()));
         Calls.answerShards(
                 observer,
                 memory,
                 () -> request.getShardsList().stream()
-                        .map(get -> reader.get(get, memory))
+                        .map(get -> CurrentUser.call(request.getUser(), () -> reader.get(get, memory)))
                         .toList());
     }
 }

@@ -15,6 +15,7 @@ import io.diagon.engine.Cancellation;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.GrpcFailures;
 import io.diagon.error.SearchException;
+import io.diagon.memory.CurrentUser;
 import io.diagon.protocol.node.NodeQueryRequest;
 import io.diagon.protocol.node.NodeResponse;
 import io.diagon.protocol.node.SearchStats;
@@ -184,7 +185,7 @@ public final class QueryPhase {
     private record Task(List<ShardQuery> queries) implements Runnable {
         void enqueue(WorkerPool threads) {
             try {
-                threads.execute(queries.getFirst().shared.request.getUser(), this);
+                CurrentUser.run(queries.getFirst().shared.request.getUser(), () -> threads.execute(this));
             } catch (SearchException refused) {
                 queries.forEach(query -> query.answer(() -> query.failed(refused)));
             }

@@ -275,7 +275,7 @@ class QueryPhaseTest {
     }
 
     private static ResponseMemory memory() {
-        return new ResponseMemory(new RequestBreaker(() -> Long.MAX_VALUE));
+        return new ResponseMemory(new RequestBreaker(() -> Long.MAX_VALUE).open());
     }
 
     private ShardResult query(NodeQueryRequest.Builder request) {

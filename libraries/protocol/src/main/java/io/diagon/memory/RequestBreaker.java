@@ -22,9 +22,9 @@ public final class RequestBreaker {
         this.limit = limit;
     }
 
-    /** Starts counting the memory of work that belongs to no user. */
+    /** Starts counting memory of the {@link CurrentUser}. */
     public RequestMemory open() {
-        return open(FairShare.NO_USER);
+        return open(CurrentUser.name());
     }
 
     /** Starts counting the memory of a request. */

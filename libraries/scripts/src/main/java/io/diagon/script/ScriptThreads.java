@@ -2,15 +2,13 @@ package io.diagon.script;
 
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
+import io.diagon.memory.FairExecutor;
 import io.diagon.script.sandbox.Sandbox;
 import io.diagon.script.sandbox.SandboxThread;
 import java.time.Duration;
-import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.ThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 
@@ -21,7 +19,7 @@ import java.util.function.Function;
 public final class ScriptThreads implements AutoCloseable {
     private static final int MAX_WAITING = 1000;
 
-    private final ThreadPoolExecutor threads;
+    private final FairExecutor threads;
 
     private final Scripts scripts;
     private final Duration maxTime;
@@ -30,13 +28,7 @@ public final class ScriptThreads implements AutoCloseable {
     public ScriptThreads(String name, int count, Duration maxTime, Scripts scripts) {
         this.scripts = scripts;
         this.maxTime = maxTime;
-        threads = new ThreadPoolExecutor(
-                count,
-                count,
-                1,
-                TimeUnit.MINUTES,
-                new ArrayBlockingQueue<>(MAX_WAITING),
-                SandboxThread.factory(name + "-"));
+        threads = new FairExecutor(count, MAX_WAITING, SandboxThread.factory(name + "-"));
         threads.allowCoreThreadTimeOut(true);
     }
 

@@ -18,6 +18,7 @@ import io.diagon.coordinator.core.write.BulkExecutor.BulkOptions;
 import io.diagon.dsl.Queries;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
+import io.diagon.memory.CurrentUser;
 import io.diagon.memory.RequestBreaker;
 import io.diagon.memory.RequestMemory;
 import io.diagon.protocol.common.ShardId;
@@ -34,7 +35,6 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
@@ -94,7 +94,7 @@ final class ByQueryRun {
         }
         task.setThreads(slices);
         List<Future<?>> running = new ArrayList<>();
-        try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
+        try (ExecutorService threads = CurrentUser.virtualThreads()) {
             for (int id = 0; id < slices; id++) {
                 long limit = options.limits().maxDocs() / slices
                         + (id < options.limits().maxDocs() % slices ? 1 : 0);

@@ -20,13 +20,13 @@ import io.diagon.coordinator.http.RestRoutes;
 import io.diagon.dsl.json.Json;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
+import io.diagon.memory.CurrentUser;
 import io.diagon.memory.HeapArrays;
 import io.diagon.memory.RequestMemory;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.Semaphore;
 import org.springframework.stereotype.Component;
@@ -43,7 +43,7 @@ class MultiSearchEndpoint implements RestEndpoint {
     private final Searches searches;
     private final TaskRegistry tasks;
     private final SearchTemplates templates;
-    private final ExecutorService executor = Executors.newVirtualThreadPerTaskExecutor();
+    private final ExecutorService executor = CurrentUser.virtualThreads();
 
     MultiSearchEndpoint(Searches searches, TaskRegistry tasks, SearchTemplates templates) {
         this.templates = templates;

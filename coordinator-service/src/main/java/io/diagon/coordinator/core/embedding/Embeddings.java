@@ -6,19 +6,17 @@ import io.diagon.embedding.EmbeddingModel;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.ingest.processors.TextEmbedder;
+import io.diagon.memory.FairExecutor;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
-import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.ThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
 
 /**
@@ -45,10 +43,10 @@ public final class Embeddings implements TextEmbedder, AutoCloseable {
             long chunks, long chunkNanos, long pendingChunks, long queries, long cachedQueries, long failures) {}
 
     private final Models models;
-    private final ThreadPoolExecutor queryThreads =
+    private final FairExecutor queryThreads =
             pool("embed-query-", Math.max(REMOTE_THREADS, Runtime.getRuntime().availableProcessors()));
-    private final ThreadPoolExecutor remoteThreads = pool("embed-remote-", REMOTE_THREADS);
-    private final ThreadPoolExecutor localThreads;
+    private final FairExecutor remoteThreads = pool("embed-remote-", REMOTE_THREADS);
+    private final FairExecutor localThreads;
     private final Cache<QueryKey, float[]> cache = Caffeine.newBuilder()
             .maximumWeight(CACHE_BYTES)
             .<QueryKey, float[]>weigher((key, vector) -> 2 * key.text.length() + Float.BYTES * vector.length)
@@ -69,13 +67,10 @@ public final class Embeddings implements TextEmbedder, AutoCloseable {
                         : Math.max(1, Runtime.getRuntime().availableProcessors() / 2));
     }
 
-    private static ThreadPoolExecutor pool(String name, int threads) {
-        ThreadPoolExecutor pool = new ThreadPoolExecutor(
+    private static FairExecutor pool(String name, int threads) {
+        FairExecutor pool = new FairExecutor(
                 threads,
-                threads,
-                1,
-                TimeUnit.MINUTES,
-                new ArrayBlockingQueue<>(MAX_WAITING_BATCHES),
+                MAX_WAITING_BATCHES,
                 Thread.ofPlatform().daemon().name(name, 0).factory());
         pool.allowCoreThreadTimeOut(true);
         return pool;
@@ -121,7 +116,7 @@ public final class Embeddings implements TextEmbedder, AutoCloseable {
     /** Returns the embedding of each chunk. Blocks. A call has at most one batch for each thread in the pool, so calls take turns. */
     public List<float[]> ofChunks(String model, List<String> texts) {
         EmbeddingSettings.Model settings = models.settings(model);
-        ThreadPoolExecutor threads = settings.url() == null ? localThreads : remoteThreads;
+        FairExecutor threads = settings.url() == null ? localThreads : remoteThreads;
         List<float[]> embeddings = new ArrayList<>(texts.size());
         Deque<Future<List<float[]>>> running = new ArrayDeque<>();
         pendingChunks.add(texts.size());
@@ -193,8 +188,13 @@ public final class Embeddings implements TextEmbedder, AutoCloseable {
     /** Waits for the running batches, because they use the native memory of the models. */
     @Override
     public void close() {
-        for (ThreadPoolExecutor threads : List.of(queryThreads, remoteThreads, localThreads)) {
-            threads.shutdownNow().forEach(waiting -> ((Future<?>) waiting).cancel(false));
+        for (FairExecutor threads : List.of(queryThreads, remoteThreads, localThreads)) {
+            threads.shutdown();
+            for (Runnable waiting : threads.waiting()) {
+                if (waiting instanceof Future<?> batch) {
+                    batch.cancel(false);
+                }
+            }
             threads.close();
         }
         models.close();

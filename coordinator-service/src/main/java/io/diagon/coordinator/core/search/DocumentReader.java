@@ -17,6 +17,7 @@ import io.diagon.coordinator.core.index.WriteTarget;
 import io.diagon.coordinator.core.search.PlannedShard.NodeGroup;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
+import io.diagon.memory.CurrentUser;
 import io.diagon.memory.RequestMemory;
 import io.diagon.protocol.cluster.IndexMetadata;
 import io.diagon.protocol.cluster.Node;
@@ -211,7 +212,7 @@ public final class DocumentReader {
         }
 
         private NodeGetRequest request(NodeGroup group) {
-            NodeGetRequest.Builder request = NodeGetRequest.newBuilder();
+            NodeGetRequest.Builder request = NodeGetRequest.newBuilder().setUser(CurrentUser.name());
             for (PlannedShard shard : group.shards()) {
                 GetRequest.Builder documents = request.addShardsBuilder()
                         .setShard(shard.id())

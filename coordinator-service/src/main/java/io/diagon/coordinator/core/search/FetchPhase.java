@@ -11,6 +11,7 @@ import io.diagon.coordinator.core.search.QueryPhase.ShardQueryResult;
 import io.diagon.coordinator.core.search.SearchHits.SearchHit;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
+import io.diagon.memory.CurrentUser;
 import io.diagon.memory.HeapArrays;
 import io.diagon.memory.RequestMemory;
 import io.diagon.protocol.node.NodeFetchRequest;
@@ -170,7 +171,8 @@ public final class FetchPhase {
         }
 
         private NodeFetchRequest request(NodeGroup group, ByteString spec) {
-            NodeFetchRequest.Builder request = NodeFetchRequest.newBuilder().setFetchSpec(spec);
+            NodeFetchRequest.Builder request =
+                    NodeFetchRequest.newBuilder().setFetchSpec(spec).setUser(CurrentUser.name());
             for (PlannedShard shard : group.shards()) {
                 ShardFetch fetch = get(shard.ordinal());
                 request.addShards(NodeFetchRequest.ShardFetch.newBuilder()

@@ -2,6 +2,7 @@ package io.diagon.coordinator.core.tasks;
 
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
+import io.diagon.memory.CurrentUser;
 import io.diagon.memory.RequestMemory;
 import java.util.List;
 import java.util.concurrent.ConcurrentSkipListMap;
@@ -55,7 +56,7 @@ public final class TaskRegistry {
                     "too many tasks run in the background, the maximum is [" + MAX_BACKGROUND_TASKS + "]");
         }
         Task task = register(action, () -> description, status, null);
-        Thread.ofVirtual().name("task-" + task.id()).start(() -> {
+        Thread.ofVirtual().name("task-" + task.id()).start(CurrentUser.bound(() -> {
             try {
                 call(task, running -> {
                     work.accept(running);
@@ -66,7 +67,7 @@ public final class TaskRegistry {
             } finally {
                 background.release();
             }
-        });
+        }));
         return task;
     }
 

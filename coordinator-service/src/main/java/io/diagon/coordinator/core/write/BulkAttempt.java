@@ -10,6 +10,7 @@ import io.diagon.coordinator.core.write.BulkExecutor.BulkOptions;
 import io.diagon.error.ConnectionLoss;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
+import io.diagon.memory.CurrentUser;
 import io.diagon.protocol.cluster.IndexMetadata;
 import io.diagon.protocol.cluster.Node;
 import io.diagon.protocol.cluster.ShardRouting;
@@ -159,6 +160,7 @@ final class BulkAttempt {
 
     private NodeBulkRequest request(Map<ShardKey, List<RoutedItem>> shards) {
         NodeBulkRequest.Builder request = NodeBulkRequest.newBuilder()
+                .setUser(CurrentUser.name())
                 .setRefresh(options.refresh())
                 .setTimeoutMillis(Math.max(1, timeout.toMillis()));
         shards.forEach((key, items) -> {

@@ -1,0 +1,43 @@
+package io.diagon.memory;
+
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.function.Supplier;
+
+/**
+ * The user for whom a thread works. Request breakers, queues and limits give this user a {@link FairShare}. It decides no permission. A new
+ * thread has no user, unless its task is {@link #bound}.
+ */
+public final class CurrentUser {
+    private static final ScopedValue<String> NAME = ScopedValue.newInstance();
+
+    private CurrentUser() {}
+
+    /** Returns {@link FairShare#NO_USER} for internal work. */
+    public static String name() {
+        return NAME.orElse(FairShare.NO_USER);
+    }
+
+    public static <T> T call(String name, Supplier<T> work) {
+        return name.equals(name()) ? work.get() : ScopedValue.where(NAME, name).call(work::get);
+    }
+
+    public static void run(String name, Runnable work) {
+        if (name.equals(name())) {
+            work.run();
+        } else {
+            ScopedValue.where(NAME, name).run(work);
+        }
+    }
+
+    /** Returns a task that works for the current user on any thread. */
+    public static Runnable bound(Runnable task) {
+        String name = name();
+        return () -> run(name, task);
+    }
+
+    /** Runs each task on a new virtual thread, for the user who has submitted it. */
+    public static ExecutorService virtualThreads() {
+        return Executors.newThreadPerTaskExecutor(task -> Thread.ofVirtual().unstarted(bound(task)));
+    }
+}
