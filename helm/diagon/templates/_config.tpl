@@ -44,6 +44,9 @@ Arguments: dict root, key (master, coordinator, dataNode), values (of a group, o
 {{- if and $root.Values.snapshots.enabled $root.Values.snapshots.existingClaim -}}
 {{- $_ := set $diagon.path "repo" "/var/lib/diagon-snapshots" -}}
 {{- end -}}
+{{- if and $root.Values.snapshots.enabled $root.Values.snapshots.repository.settings.endpoint -}}
+{{- $_ := set $diagon.path "s3-endpoints" $root.Values.snapshots.repository.settings.endpoint -}}
+{{- end -}}
 {{- $_ := set $diagon "shutdown" (dict "timeout" $root.Values.dataNode.shutdownTimeout "grace" "5s") -}}
 {{- with .values -}}
 {{- /* The pod labels contain the same, but reading them needs the Kubernetes API. */ -}}

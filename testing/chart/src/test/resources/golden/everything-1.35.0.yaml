@@ -535,6 +535,7 @@ data:
         name: ${POD_NAME}
       path:
         data: /var/lib/diagon/data
+        s3-endpoints: https://s3.example.com
       security:
         enabled: true
         transport:
@@ -586,6 +587,7 @@ data:
         name: ${POD_NAME}
       path:
         data: /var/lib/diagon/data
+        s3-endpoints: https://s3.example.com
       search:
         threads: 8
       security:
@@ -1631,7 +1633,7 @@ spec:
         team: search
         tier: data
       annotations:
-        checksum/config: d92acc1b49e386ef9c7a4e99572b56902ea0986feb88df970bceb925bdc3f45f
+        checksum/config: d2d3e79fe1f493e3cdcdfabe546b6f0b67a9e250af025e40da0987a8a49bc337
         kubectl.kubernetes.io/default-container: data-node
         linkerd.io/inject: disabled
         prometheus.io/path: /actuator/prometheus
@@ -1855,7 +1857,7 @@ spec:
         team: search
         tier: data
       annotations:
-        checksum/config: 8770cedfbcbf0c676c2c926335b5e2a8dfc8dccabff7f13b57d40f975dd2e83a
+        checksum/config: 446365ff290fa4c8e36344c54a8484e034b7660edcafdb7148e94da94e014217
         kubectl.kubernetes.io/default-container: data-node
         linkerd.io/inject: disabled
         prometheus.io/path: /actuator/prometheus

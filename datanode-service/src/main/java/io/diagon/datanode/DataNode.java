@@ -193,7 +193,7 @@ public final class DataNode implements AutoCloseable {
         this.metrics = new NodeMetrics(meters);
         MasterGateway master = new GrpcMasterGateway(commands, state);
         DynamicMappingWriter writes = new DynamicMappingWriter(master::addFields);
-        this.repositories = new Repositories(settings.snapshots().directories());
+        this.repositories = new Repositories(settings.snapshots());
         this.snapshots =
                 new SnapshotRunner(identity.id(), state, commands, shards, repositories, pools.snapshot()::execute);
         ShardSource source = new RecoverySources(

@@ -44,9 +44,12 @@ public record DataNodeProperties(
     /**
      * @param data a directory that no other node uses
      * @param repo directories that all data nodes share, for snapshot repositories
+     * @param s3Endpoints patterns of the servers to which repositories may send the node's S3 credentials, besides Amazon's
      */
     public record Directories(
-            @DefaultValue("data") String data, @DefaultValue List<String> repo) {}
+            @DefaultValue("data") String data,
+            @DefaultValue List<String> repo,
+            @DefaultValue List<String> s3Endpoints) {}
 
     /**
      * @param name a readable name; unset: {@code data-node-} and the gRPC port
@@ -118,6 +121,7 @@ public record DataNodeProperties(
                 shutdown.timeout(),
                 new DataNodeSettings.SnapshotStorage(
                         path.repo().stream().map(Path::of).toList(),
+                        path.s3Endpoints(),
                         search.snapshotCacheSize().toBytes()),
                 limits());
     }

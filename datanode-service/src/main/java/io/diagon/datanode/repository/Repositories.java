@@ -1,5 +1,7 @@
 package io.diagon.datanode.repository;
 
+import io.diagon.datanode.settings.DataNodeSettings;
+import io.diagon.index.Wildcards;
 import io.diagon.protocol.snapshot.Repository;
 import io.diagon.settings.RepositorySettings;
 import io.diagon.storage.BlobStore;
@@ -10,6 +12,7 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /** The repositories that this node has opened. Thread-safe. */
@@ -19,15 +22,18 @@ public final class Repositories implements AutoCloseable {
 
     private static final Duration UNREGISTERED_LIFE = Duration.ofMinutes(10);
 
+    private static final Pattern HOST_AND_PORT = Pattern.compile("(https?://)?[\\w.-]+(:\\d+)?/?");
+
     private record Open(BlobRepository repository, long nanos) {}
 
     private final List<Path> directories;
+    private final List<String> s3Endpoints;
     private final Map<Repository, Open> open = new HashMap<>();
     private boolean closed;
 
-    /** @param directories in which repositories of the type {@code fs} may be */
-    public Repositories(List<Path> directories) {
-        this.directories = directories.stream()
+    public Repositories(DataNodeSettings.SnapshotStorage storage) {
+        this.s3Endpoints = storage.s3Endpoints();
+        this.directories = storage.directories().stream()
                 .map(directory -> directory.toAbsolutePath().normalize())
                 .toList();
     }
@@ -45,6 +51,13 @@ public final class Repositories implements AutoCloseable {
         RepositorySettings.check(definition);
         try {
             if (definition.getType().equals("s3")) {
+                String endpoint = RepositorySettings.ENDPOINT.in(definition.getSettingsMap());
+                if (!endpoint.isEmpty() && !isAllowed(endpoint)) {
+                    throw RepositorySettings.invalid(
+                            definition,
+                            "endpoint [" + endpoint
+                                    + "] doesn't match any of those specified by diagon.path.s3-endpoints");
+                }
                 return new S3BlobStore(definition.getSettingsMap(), DIRECTORY);
             }
             String location = RepositorySettings.LOCATION.in(definition.getSettingsMap());
@@ -79,5 +92,12 @@ public final class Repositories implements AutoCloseable {
     public synchronized void close() {
         closed = true;
         open.values().forEach(each -> each.repository().close());
+    }
+
+    /** Wildcards match only a plain host and port. In any other URL, a user name or a path could pose as the allowed host. */
+    private boolean isAllowed(String endpoint) {
+        return s3Endpoints.contains(endpoint)
+                || (HOST_AND_PORT.matcher(endpoint).matches()
+                        && s3Endpoints.stream().anyMatch(allowed -> Wildcards.matches(allowed, endpoint)));
     }
 }

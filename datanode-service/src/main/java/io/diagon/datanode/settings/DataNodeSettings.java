@@ -34,9 +34,10 @@ public record DataNodeSettings(
 
     /**
      * @param directories in which repositories of the type {@code fs} may be
+     * @param s3Endpoints patterns of the values that the setting {@code endpoint} may have
      * @param cacheBytes disk space for the blocks of remote snapshots
      */
-    public record SnapshotStorage(List<Path> directories, long cacheBytes) {}
+    public record SnapshotStorage(List<Path> directories, List<String> s3Endpoints, long cacheBytes) {}
 
     /**
      * Upper limits of what the node uses.

@@ -17,7 +17,7 @@ import java.util.Set;
  * Validates a complete mapping: the number and depth of fields, their names, and the targets of aliases and {@code copy_to}. Data nodes would
  * request the same mapping update again and again if the master stored a mapping that breaks one of these rules.
  */
-final class MappingRules {
+public final class MappingRules {
     /** Each object level is a nested protobuf message, and protobuf parses at most 100 nested messages. */
     private static final int MAX_DEPTH = 50;
 
@@ -50,6 +50,17 @@ final class MappingRules {
         this.maxFields = IndexSettings.TOTAL_FIELDS_LIMIT.in(settings);
         this.maxDepth = Math.min(IndexSettings.DEPTH_LIMIT.in(settings), MAX_DEPTH);
         this.maxNameLength = IndexSettings.FIELD_NAME_LIMIT.in(settings);
+    }
+
+    /** Leaves out the limits of the index's settings, which may have been lowered after the mapping had grown. */
+    public static void checkRestored(IndexMapping mapping) {
+        String unlimited = Integer.toString(Integer.MAX_VALUE);
+        check(
+                mapping,
+                Map.of(
+                        IndexSettings.TOTAL_FIELDS_LIMIT.name(), unlimited,
+                        IndexSettings.NESTED_FIELDS_LIMIT.name(), unlimited,
+                        IndexSettings.DEPTH_LIMIT.name(), Integer.toString(MAX_DEPTH)));
     }
 
     /** @param settings the flat index settings */

@@ -7,6 +7,7 @@ import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.master.index.ClusterSettingsChange;
 import io.diagon.master.index.IndexCreation;
+import io.diagon.master.index.MappingRules;
 import io.diagon.master.index.PolicyChanges;
 import io.diagon.master.index.StoredCodeChanges;
 import io.diagon.master.index.TemplateChanges;
@@ -68,6 +69,7 @@ public final class Restore {
                         .isEmpty()) {
             IndexCreation.checkFreeName(state, index.getBacking().getDataStream());
         }
+        MappingRules.checkRestored(index.getMapping()); // whoever can write to the repository can craft it
         IndexMetadata.Builder restored = index.toBuilder();
         if (restored.getRecoverySource().getShardsCount() == 0 && !source.getRemote()) {
             restored.clearRecoverySource();

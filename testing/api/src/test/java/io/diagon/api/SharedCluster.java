@@ -63,6 +63,7 @@ final class SharedCluster {
                         "--diagon.masters=" + ADDRESSES.masters(),
                         "--diagon.shutdown.grace=0s",
                         "--diagon.path.data=" + directory().resolve(name),
+                        "--diagon.path.s3-endpoints=http://127.0.0.1:*",
                         "--diagon.path.repo=" + directory().resolve("repositories"));
     }
 }

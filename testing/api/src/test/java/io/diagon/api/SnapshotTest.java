@@ -185,6 +185,16 @@ class SnapshotTest extends SharedClusterTest {
     }
 
     @Test
+    void anIndexWithMoreFieldsThanItsLoweredLimitIsRestored() throws Exception {
+        create("lowered", 1, 10);
+        send("PUT", "/lowered/_settings", "{\"index.mapping.total_fields.limit\": 0}");
+        snapshot("lowered", "s");
+        restore("lowered", "s", "lowered-copy", "");
+
+        assertThat(contents("lowered-copy")).isEqualTo(contents("lowered"));
+    }
+
+    @Test
     void aSnapshotIsSearchedWithoutARestore() throws Exception {
         create("remote", 2, 20_000);
         send("DELETE", "/remote/_doc/19993?refresh=true", "");
@@ -203,12 +213,18 @@ class SnapshotTest extends SharedClusterTest {
     }
 
     @Test
-    void aRepositoryStaysInsideThePermittedDirectories() {
+    void aRepositoryStaysInsideThePermittedDirectoriesAndServers() {
         assertThatThrownBy(() -> send(
                         "PUT",
                         "/_snapshot/outside",
                         "{\"type\": \"fs\", \"settings\": {\"location\": \"../outside\"}}"))
                 .hasMessageContaining("diagon.path.repo");
+        for (String endpoint : new String[] {"http://169.254.169.254", "http://127.0.0.1:1@169.254.169.254"}) {
+            String body = """
+                    {"type": "s3", "settings": {"bucket": "b", "endpoint": "%s"}}""".formatted(endpoint);
+            assertThatThrownBy(() -> send("PUT", "/_snapshot/outside", body))
+                    .hasMessageContaining("diagon.path.s3-endpoints");
+        }
     }
 
     @Test

@@ -19,6 +19,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -38,6 +39,7 @@ class NodeShutdownTest {
     }
 
     @Test
+    @Tag("full")
     void aNodeThatLeavesForGoodMovesItsShardsFirst() throws IOException {
         try (DataNode leaving = node()) {
             leaving.start(NettyServerBuilder.forPort(0));
@@ -125,7 +127,7 @@ class NodeShutdownTest {
                 List.of("127.0.0.1:" + cluster.grpcPort("master-0")),
                 Duration.ofSeconds(1),
                 Duration.ofSeconds(3),
-                new DataNodeSettings.SnapshotStorage(List.of(), 0),
+                new DataNodeSettings.SnapshotStorage(List.of(), List.of(), 0),
                 DataNodeSettings.Limits.byMachine());
         return new DataNode(
                 settings,
