@@ -19,6 +19,8 @@ final class SharedCluster {
     /** Published tests look for this attribute. */
     private static final String ATTRIBUTE = "--diagon.node.attributes.testattr=test";
 
+    private static final String LOCAL_S3 = "--diagon.path.s3-endpoints=http://127.0.0.1:*";
+
     /** Smaller than the snapshot that {@link S3RepositoryTest} searches. */
     private static final String SMALL_CACHE = "--diagon.search.snapshot-cache-size=8MB";
 
@@ -28,7 +30,7 @@ final class SharedCluster {
     static final RestClient REST = new RestClient(ADDRESSES.coordinator());
 
     static {
-        StandaloneApplication.start(ADDRESSES.arguments(ATTRIBUTE, SMALL_CACHE));
+        StandaloneApplication.start(ADDRESSES.arguments(ATTRIBUTE, SMALL_CACHE, LOCAL_S3));
     }
 
     private SharedCluster() {}
@@ -63,7 +65,7 @@ final class SharedCluster {
                         "--diagon.masters=" + ADDRESSES.masters(),
                         "--diagon.shutdown.grace=0s",
                         "--diagon.path.data=" + directory().resolve(name),
-                        "--diagon.path.s3-endpoints=http://127.0.0.1:*",
+                        LOCAL_S3,
                         "--diagon.path.repo=" + directory().resolve("repositories"));
     }
 }
