@@ -68,7 +68,6 @@ class ConsoleTest {
     }
 
     @Test
-    @Tag("full")
     void allViewsWorkWhileANodeIsKilled() {
         try (Browser browser = new Browser(rest.base())) {
             browser.open("/");
@@ -161,7 +160,6 @@ class ConsoleTest {
     }
 
     @Test
-    @Tag("full")
     void anIndexIsCreatedClosedAndDeletedByKeyboard() {
         try (Browser browser = new Browser(rest.base())) {
             browser.open("/_console/");

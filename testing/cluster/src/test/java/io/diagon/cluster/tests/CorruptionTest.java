@@ -17,7 +17,6 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Damages files on the disk of a data node while it is down. */
@@ -64,7 +63,6 @@ class CorruptionTest {
     }
 
     @Test
-    @Tag("full")
     void theLastCopyIsKeptAndItsCorruptionReported() throws Exception {
         rest.put("/single", """
                 {"settings": {"number_of_shards": 1, "number_of_replicas": 0}}""");

@@ -13,7 +13,6 @@ import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer.OrderAnnotation;
 import org.junit.jupiter.api.Order;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 import tools.jackson.databind.JsonNode;
@@ -74,7 +73,6 @@ class MasterFaultTest {
 
     @Test
     @Order(2)
-    @Tag("full")
     void searchesAndWritesWorkWithoutMasters() throws InterruptedException {
         for (int i = 0; i < 3; i++) {
             cluster.killNode("master-" + i);

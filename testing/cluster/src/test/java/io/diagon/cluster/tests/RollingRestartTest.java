@@ -12,7 +12,6 @@ import org.junit.jupiter.api.Test;
 
 /** Restarts data nodes and masters one by one. No request fails. */
 @UsesCluster(masters = 3, dataNodes = 2)
-@Tag("full")
 class RollingRestartTest {
     private static final int ROUNDS = Suite.volume(1, 5);
 
@@ -26,6 +25,7 @@ class RollingRestartTest {
     }
 
     @Test
+    @Tag("full")
     void noRequestFailsWhileDataNodesAreRestartedOneByOne() {
         cluster.startNodes("data-node-2");
         cluster.awaitNodes(3);
