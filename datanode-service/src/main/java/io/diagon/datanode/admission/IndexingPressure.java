@@ -30,13 +30,12 @@ public final class IndexingPressure {
     public Permit acquire(long bytes) {
         diskSpace.requireFree(bytes);
         String user = CurrentUser.name();
-        long before = inFlight.used();
-        if (!inFlight.tryAcquire(user, bytes, before == 0 ? Math.max(limitBytes, 2 * bytes) : limitBytes)) {
+        if (!inFlight.tryAcquireOrAlone(user, bytes, limitBytes)) {
             rejected.increment();
             throw new SearchException(
                     ErrorCode.REJECTED_EXECUTION,
-                    "rejected execution of write, bytes in flight [" + before + "], bytes of the request [" + bytes
-                            + "], limit [" + limitBytes + "]");
+                    "rejected execution of write, bytes in flight [" + inFlight.used() + "], bytes of the request ["
+                            + bytes + "], limit [" + limitBytes + "]");
         }
         total.add(bytes);
         return () -> inFlight.release(user, bytes);

@@ -25,9 +25,18 @@ public final class FairShare {
 
     /** Returns false, and takes nothing, if the amount exceeds the limit or the share of the user. */
     public boolean tryAcquire(String user, long amount, long limit) {
-        long free = limit - used.addAndGet(amount);
+        return acquire(user, amount, limit, false);
+    }
+
+    /** Like {@link #tryAcquire}, but grants any amount while nothing else is held. */
+    public boolean tryAcquireOrAlone(String user, long amount, long limit) {
+        return acquire(user, amount, limit, true);
+    }
+
+    private boolean acquire(String user, long amount, long limit, boolean anyIfAlone) {
+        long total = used.addAndGet(amount);
         long own = user.isEmpty() ? 0 : held.merge(user, amount, Long::sum);
-        if (free >= 0 && allows(own, free)) {
+        if ((anyIfAlone && total == amount) || allows(own, limit - total)) {
             return true;
         }
         release(user, amount);

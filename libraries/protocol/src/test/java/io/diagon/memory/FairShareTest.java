@@ -23,4 +23,10 @@ class FairShareTest {
         share.release("first", 800);
         assertThat(takeAll("first")).isEqualTo(640);
     }
+
+    @Test
+    void onlyARequestThatIsAloneMayExceedTheLimit() {
+        assertThat(share.tryAcquireOrAlone("first", 5000, 1000)).isTrue();
+        assertThat(share.tryAcquireOrAlone("second", 1, 1000)).isFalse();
+    }
 }
