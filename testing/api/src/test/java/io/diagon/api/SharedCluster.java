@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
+import java.util.stream.Stream;
 import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.context.ConfigurableApplicationContext;
 
@@ -16,13 +17,12 @@ import org.springframework.context.ConfigurableApplicationContext;
  * in this JVM too, and the other nodes reach them through sockets.
  */
 final class SharedCluster {
-    /** Published tests look for this attribute. */
-    private static final String ATTRIBUTE = "--diagon.node.attributes.testattr=test";
-
-    private static final String LOCAL_S3 = "--diagon.path.s3-endpoints=http://127.0.0.1:*";
-
-    /** Smaller than the snapshot that {@link S3RepositoryTest} searches. */
-    private static final String SMALL_CACHE = "--diagon.search.snapshot-cache-size=8MB";
+    /** The arguments of every data node. */
+    private static final String[] DATA_NODE = {
+        "--diagon.node.attributes.testattr=test", // published tests look for it
+        "--diagon.path.s3-endpoints=http://127.0.0.1:*",
+        "--diagon.search.snapshot-cache-size=8MB" // smaller than the snapshot that S3RepositoryTest searches
+    };
 
     private static final StandaloneCluster ADDRESSES = StandaloneCluster.untilExit();
     private static final Deque<ConfigurableApplicationContext> FURTHER_NODES = new ArrayDeque<>();
@@ -30,7 +30,7 @@ final class SharedCluster {
     static final RestClient REST = new RestClient(ADDRESSES.coordinator());
 
     static {
-        StandaloneApplication.start(ADDRESSES.arguments(ATTRIBUTE, SMALL_CACHE, LOCAL_S3));
+        StandaloneApplication.start(ADDRESSES.arguments(DATA_NODE));
     }
 
     private SharedCluster() {}
@@ -54,18 +54,17 @@ final class SharedCluster {
 
     private static ConfigurableApplicationContext startDataNode(String name) {
         List<Integer> ports = StandaloneCluster.freePorts(2);
+        Stream<String> own = Stream.of(
+                "--diagon.node.name=" + name,
+                "--server.port=" + ports.getFirst(),
+                "--diagon.grpc.port=" + ports.getLast(),
+                "--diagon.masters=" + ADDRESSES.masters(),
+                "--diagon.shutdown.grace=0s",
+                "--diagon.path.data=" + directory().resolve(name),
+                "--diagon.path.repo=" + directory().resolve("repositories"));
         return new SpringApplicationBuilder(DataNodeApplication.class)
                 .properties("spring.config.name=datanode", "management.metrics.use-global-registry=false")
                 .registerShutdownHook(false)
-                .run(
-                        ATTRIBUTE,
-                        "--diagon.node.name=" + name,
-                        "--server.port=" + ports.getFirst(),
-                        "--diagon.grpc.port=" + ports.getLast(),
-                        "--diagon.masters=" + ADDRESSES.masters(),
-                        "--diagon.shutdown.grace=0s",
-                        "--diagon.path.data=" + directory().resolve(name),
-                        LOCAL_S3,
-                        "--diagon.path.repo=" + directory().resolve("repositories"));
+                .run(Stream.concat(own, Stream.of(DATA_NODE)).toArray(String[]::new));
     }
 }
