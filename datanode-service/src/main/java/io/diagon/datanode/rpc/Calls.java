@@ -3,6 +3,8 @@ package io.diagon.datanode.rpc;
 import io.diagon.datanode.admission.ResponseMemory;
 import io.diagon.engine.Cancellation;
 import io.diagon.error.GrpcFailures;
+import io.diagon.memory.CurrentUser;
+import io.diagon.memory.RequestBreaker;
 import io.diagon.protocol.node.NodeResponse;
 import io.diagon.protocol.node.ShardResult;
 import io.grpc.Context;
@@ -39,11 +41,15 @@ final class Calls {
         observer.onError(GrpcFailures.toStatus(cause));
     }
 
-    /** Responds when the work completes, and releases {@code memory} then. */
+    /** Starts the work for a user. Responds when it completes, and releases its memory then. */
     static <T> void answerLater(
-            StreamObserver<T> observer, ResponseMemory memory, Supplier<CompletableFuture<T>> work) {
+            StreamObserver<T> observer,
+            RequestBreaker breaker,
+            String user,
+            Function<ResponseMemory, CompletableFuture<T>> work) {
+        ResponseMemory memory = new ResponseMemory(breaker.open(user));
         try {
-            var _ = work.get().whenComplete((response, failure) -> {
+            var _ = CurrentUser.call(user, () -> work.apply(memory)).whenComplete((response, failure) -> {
                 try (memory) {
                     if (failure != null) {
                         fail(observer, failure);
@@ -62,10 +68,11 @@ final class Calls {
     /** Responds when the results of all shards are complete. */
     static void answerShards(
             StreamObserver<NodeResponse> observer,
-            ResponseMemory memory,
-            Supplier<List<CompletableFuture<ShardResult>>> work) {
-        answerLater(observer, memory, () -> {
-            List<CompletableFuture<ShardResult>> shards = work.get();
+            RequestBreaker breaker,
+            String user,
+            Function<ResponseMemory, List<CompletableFuture<ShardResult>>> work) {
+        answerLater(observer, breaker, user, memory -> {
+            List<CompletableFuture<ShardResult>> shards = work.apply(memory);
             return CompletableFuture.allOf(shards.toArray(CompletableFuture<?>[]::new))
                     .thenApply(all -> NodeResponse.newBuilder()
                             .addAllResults(

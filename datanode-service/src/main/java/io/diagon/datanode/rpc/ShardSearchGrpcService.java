@@ -1,7 +1,6 @@
 package io.diagon.datanode.rpc;
 
 import com.google.protobuf.ByteString;
-import io.diagon.datanode.admission.ResponseMemory;
 import io.diagon.datanode.search.FetchPhase;
 import io.diagon.datanode.search.OpenReaders;
 import io.diagon.datanode.search.QueryPhase;
@@ -9,7 +8,6 @@ import io.diagon.datanode.shard.IndexShard;
 import io.diagon.datanode.shard.ShardRegistry;
 import io.diagon.error.GrpcFailures;
 import io.diagon.error.SearchException;
-import io.diagon.memory.CurrentUser;
 import io.diagon.memory.RequestBreaker;
 import io.diagon.protocol.node.CloseReadersRequest;
 import io.diagon.protocol.node.CloseReadersResponse;
@@ -49,20 +47,21 @@ public final class ShardSearchGrpcService extends ShardSearchServiceGrpc.ShardSe
     @Override
     public void query(NodeQueryRequest request, StreamObserver<NodeResponse> observer) {
         long arrival = System.nanoTime();
-        ResponseMemory memory = new ResponseMemory(breaker.open(request.getUser()));
-        Calls.answerLater(observer, memory, () -> query.query(request, arrival, Calls.cancellation(), memory));
+        Calls.answerLater(
+                observer,
+                breaker,
+                request.getUser(),
+                memory -> query.query(request, arrival, Calls.cancellation(), memory));
     }
 
     @Override
     public void fetch(NodeFetchRequest request, StreamObserver<NodeResponse> observer) {
-        ResponseMemory memory = new ResponseMemory(breaker.open(request.getUser()));
-        Calls.answerShards(
-                observer, memory, () -> CurrentUser.call(request.getUser(), () -> fetch.fetch(request, memory)));
+        Calls.answerShards(observer, breaker, request.getUser(), memory -> fetch.fetch(request, memory));
     }
 
     @Override
     public void collectStatistics(NodeStatisticsRequest request, StreamObserver<NodeResponse> observer) {
-        Calls.answerShards(observer, new ResponseMemory(breaker.open()), () -> fetch.statistics(request));
+        Calls.answerShards(observer, breaker, request.getUser(), _ -> fetch.statistics(request));
     }
 
     @Override

@@ -1,7 +1,6 @@
 package io.diagon.datanode.rpc;
 
 import io.diagon.cluster.ClusterState;
-import io.diagon.datanode.admission.ResponseMemory;
 import io.diagon.datanode.write.PrimaryWriter;
 import io.diagon.datanode.write.ShardReader;
 import io.diagon.memory.CurrentUser;
@@ -56,12 +55,12 @@ public final class ShardWriteGrpcService extends ShardWriteServiceGrpc.ShardWrit
 
     @Override
     public void get(NodeGetRequest request, StreamObserver<NodeResponse> observer) {
-        ResponseMemory memory = new ResponseMemory(breaker.open(request.getUser()));
         Calls.answerShards(
                 observer,
-                memory,
-                () -> request.getShardsList().stream()
-                        .map(get -> CurrentUser.call(request.getUser(), () -> reader.get(get, memory)))
+                breaker,
+                request.getUser(),
+                memory -> request.getShardsList().stream()
+                        .map(get -> reader.get(get, memory))
                         .toList());
     }
 }

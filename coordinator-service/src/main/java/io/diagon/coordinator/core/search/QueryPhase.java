@@ -126,7 +126,7 @@ public final class QueryPhase {
         ShardFanOut<TermStatistics> fanOut = new ShardFanOut<>(
                 group -> plan.request()
                         .cancellation()
-                        .add(client.statistics(group.node(), statisticsRequest(group, requests, deadline))),
+                        .add(client.statistics(group.node(), statisticsRequest(plan, group, requests, deadline))),
                 (shard, node, result) -> TermStatistics.parseFrom(result.getResponse()),
                 shard -> planner.refreshCopies(shard, plan.request()),
                 null,
@@ -137,8 +137,9 @@ public final class QueryPhase {
     }
 
     private static NodeStatisticsRequest statisticsRequest(
-            NodeGroup group, List<ByteString> requests, Deadline deadline) {
+            SearchPlan plan, NodeGroup group, List<ByteString> requests, Deadline deadline) {
         return NodeStatisticsRequest.newBuilder()
+                .setUser(plan.request().caller().memory().user())
                 .setShardSearchRequest(requests.get(group.variant()))
                 .setTimeoutMillis(deadline.shardMillis())
                 .addAllTargets(group.targets())
