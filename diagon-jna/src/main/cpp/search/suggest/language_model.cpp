@@ -53,8 +53,8 @@ double LanguageModel::frequency(std::initializer_list<std::string_view> terms) c
   return static_cast<double>(total_term_freq(gram));
 }
 
-double LanguageModel::score(const std::vector<const PhraseTerm*>& path, size_t at) const {
-  const PhraseTerm& term = *path[at];
+double LanguageModel::score(const std::vector<const CandidateTerm*>& path, size_t at) const {
+  const CandidateTerm& term = *path[at];
   double probability = at == 0 || gram_size_ == 1   ? unigram(term)
                        : at == 1 || gram_size_ == 2 ? bigram(*path[at - 1], term)
                                                     : trigram(*path[at - 2], *path[at - 1], term);
@@ -62,12 +62,12 @@ double LanguageModel::score(const std::vector<const PhraseTerm*>& path, size_t a
   return std::log10(similarity * probability);
 }
 
-double LanguageModel::unigram(const PhraseTerm& term) const {
+double LanguageModel::unigram(const CandidateTerm& term) const {
   double alpha = options_.smoothing() == v1::PhraseSuggester::LAPLACE ? parameters_[0] : 1;
   return (alpha + frequency({term.text})) / (tokens_ + alpha * terms_);
 }
 
-double LanguageModel::bigram(const PhraseTerm& before, const PhraseTerm& term) const {
+double LanguageModel::bigram(const CandidateTerm& before, const CandidateTerm& term) const {
   double count = frequency({before.text, term.text}), given = static_cast<double>(before.total_term_freq);
   switch (options_.smoothing()) {
     case v1::PhraseSuggester::LAPLACE: return (parameters_[0] + count) / (given + parameters_[0] * terms_);
@@ -77,7 +77,8 @@ double LanguageModel::bigram(const PhraseTerm& before, const PhraseTerm& term) c
   }
 }
 
-double LanguageModel::trigram(const PhraseTerm& first, const PhraseTerm& before, const PhraseTerm& term) const {
+double LanguageModel::trigram(const CandidateTerm& first, const CandidateTerm& before,
+                              const CandidateTerm& term) const {
   switch (options_.smoothing()) {
     case v1::PhraseSuggester::LAPLACE:
       return (parameters_[0] + frequency({first.text, before.text, term.text})) /

@@ -9,7 +9,7 @@
 namespace diagon {
 
 // A possible term of a phrase.
-struct PhraseTerm {
+struct CandidateTerm {
   std::string text;
   uint64_t total_term_freq = 0;
   double similarity = 1;  // to the term of the user; 1 for that term itself
@@ -26,12 +26,12 @@ class LanguageModel {
   uint64_t total_term_freq(std::string_view term) const;
   uint64_t sum_total_term_freq() const noexcept { return static_cast<uint64_t>(tokens_); }
   // Returns the logarithm of the probability of path[at], times its similarity.
-  double score(const std::vector<const PhraseTerm*>& path, size_t at) const;
+  double score(const std::vector<const CandidateTerm*>& path, size_t at) const;
 
  private:
-  double unigram(const PhraseTerm& term) const;
-  double bigram(const PhraseTerm& before, const PhraseTerm& term) const;
-  double trigram(const PhraseTerm& first, const PhraseTerm& before, const PhraseTerm& term) const;
+  double unigram(const CandidateTerm& term) const;
+  double bigram(const CandidateTerm& before, const CandidateTerm& term) const;
+  double trigram(const CandidateTerm& first, const CandidateTerm& before, const CandidateTerm& term) const;
   double frequency(std::initializer_list<std::string_view> terms) const;
 
   const Snapshot& snapshot_;

@@ -24,19 +24,20 @@ constexpr size_t kMaxTerms = 1000;
 
 // A term of the text with its alternatives, best first.
 struct Alternatives {
-  PhraseTerm original;
-  std::vector<PhraseTerm> terms;
+  CandidateTerm original;
+  std::vector<CandidateTerm> terms;
 };
 
 struct CorrectedPhrase {
   double score;
-  std::vector<const PhraseTerm*> terms;
+  std::vector<const CandidateTerm*> terms;
 
   // Better phrases come first.
   bool operator<(const CorrectedPhrase& other) const {
     if (score != other.score) return score > other.score;
-    return std::lexicographical_compare(terms.begin(), terms.end(), other.terms.begin(), other.terms.end(),
-                                        [](const PhraseTerm* a, const PhraseTerm* b) { return a->text < b->text; });
+    return std::lexicographical_compare(
+        terms.begin(), terms.end(), other.terms.begin(), other.terms.end(),
+        [](const CandidateTerm* a, const CandidateTerm* b) { return a->text < b->text; });
   }
 };
 
@@ -75,7 +76,7 @@ class PhraseSearch {
     path_[at] = &text_[at].original;
     extend(at + 1, errors, score + model_.score(path_, at));
     if (errors == 0) return;
-    for (const PhraseTerm& term : text_[at].terms) {
+    for (const CandidateTerm& term : text_[at].terms) {
       path_[at] = &term;
       extend(at + 1, errors - 1, score + model_.score(path_, at));
     }
@@ -90,14 +91,14 @@ class PhraseSearch {
     if (best_.size() > size_)
       best_.erase(std::prev(best_.end()));
     else
-      context_.memory->reserve(sizeof(CorrectedPhrase) + path_.size() * sizeof(PhraseTerm*), "suggestions");
+      context_.memory->reserve(sizeof(CorrectedPhrase) + path_.size() * sizeof(CandidateTerm*), "suggestions");
   }
 
   const QueryContext& context_;
   const LanguageModel& model_;
   const std::vector<Alternatives>& text_;
   size_t size_;
-  std::vector<const PhraseTerm*> path_;
+  std::vector<const CandidateTerm*> path_;
   std::set<CorrectedPhrase> best_;
   double cutoff_ = 0;
   size_t tried_ = 0, steps_ = 0;
@@ -118,21 +119,21 @@ class CandidateGenerator {
   }
 
   // The term of the user.
-  PhraseTerm original(std::string_view text) const {
-    PhraseTerm term{std::string(text), model_.total_term_freq(filtered(text)), 1, 0, false};
+  CandidateTerm original(std::string_view text) const {
+    CandidateTerm term{std::string(text), model_.total_term_freq(filtered(text)), 1, 0, false};
     term.score = score(term.total_term_freq, 1);
     return term;
   }
 
   // Adds the alternatives of a term. Each replaces one with the same text that another generator or filter found.
-  void add(std::string_view original, std::map<std::string, PhraseTerm>& terms) const {
+  void add(std::string_view original, std::map<std::string, CandidateTerm>& terms) const {
     std::string term = filtered(original);
     float min_doc_freq = options_.min_doc_freq();
     if (options_.mode() != v1::TermSuggester::ALWAYS)
       min_doc_freq = std::max(min_doc_freq, threshold(doc_freq(context_.snapshot, field_, term)));
     for (const SimilarTerm& similar : similar_terms(context_, field_, term, options_, options_.size(), min_doc_freq)) {
       uint64_t frequency = model_.total_term_freq(similar.text);
-      PhraseTerm found{similar.text, frequency, similar.similarity, score(frequency, similar.similarity), true};
+      CandidateTerm found{similar.text, frequency, similar.similarity, score(frequency, similar.similarity), true};
       if (after_ == nullptr) {
         terms.insert_or_assign(similar.text, std::move(found));
         continue;
@@ -140,7 +141,7 @@ class CandidateGenerator {
       TokenStream tokens;
       after_->analyze(similar.text, tokens);
       for (size_t i = 0; i < tokens.size(); ++i) {
-        PhraseTerm token = found;
+        CandidateTerm token = found;
         if (tokens[i].position_increment == 0 || tokens[i].text != similar.text) token.similarity = likelihood_;
         token.text = tokens[i].text;
         terms.insert_or_assign(token.text, token);
@@ -230,14 +231,14 @@ bool suggest_phrases(const QueryContext& context, const v1::PhraseSuggester& sug
   std::vector<Alternatives> text;
   for (const std::string& term : terms) {
     Alternatives& alternatives = text.emplace_back(Alternatives{generators.front().original(term), {}});
-    std::map<std::string, PhraseTerm> found;
+    std::map<std::string, CandidateTerm> found;
     for (const CandidateGenerator& generator : generators) {
       if (context.deadline->expired()) return false;
       generator.add(term, found);
     }
-    context.memory->reserve(found.size() * sizeof(PhraseTerm), "suggestions");
+    context.memory->reserve(found.size() * sizeof(CandidateTerm), "suggestions");
     for (auto& [_, alternative] : found) alternatives.terms.push_back(std::move(alternative));
-    std::sort(alternatives.terms.begin(), alternatives.terms.end(), [](const PhraseTerm& a, const PhraseTerm& b) {
+    std::sort(alternatives.terms.begin(), alternatives.terms.end(), [](const CandidateTerm& a, const CandidateTerm& b) {
       return a.score != b.score ? a.score > b.score : a.text < b.text;
     });
     if (alternatives.terms.size() > suggester.shard_size()) alternatives.terms.resize(suggester.shard_size());
