@@ -32,6 +32,7 @@ PhraseScorer::PhraseScorer(std::vector<PhrasePosition> positions, uint32_t slop,
     iterators_[i].position = &positions_[i];
     iterators_[i].index = i;
     cost_ = std::min(cost_, positions_[i].cost);
+    if (positions_[i].offset < positions_[first_].offset) first_ = i;
     repeats_ |= positions_[i].repeat_group >= 0;
     repeats_have_alternatives_ |= positions_[i].repeat_group >= 0 && positions_[i].has_alternatives;
     positions_[i].blocks.assign(positions_[i].cursors.size(), 0);
@@ -77,7 +78,6 @@ void PhraseScorer::load_positions(PositionIterator& iterator) {
     std::inplace_merge(iterator.found.begin(), iterator.found.begin() + static_cast<std::ptrdiff_t>(middle),
                        iterator.found.end());
   }
-  iterator.found.erase(std::unique(iterator.found.begin(), iterator.found.end()), iterator.found.end());
 }
 
 uint32_t PhraseScorer::advance(uint32_t target) {
@@ -90,14 +90,10 @@ uint32_t PhraseScorer::advance(uint32_t target) {
 
 bool PhraseScorer::matches(float min_score) {
   if (min_score >= 0) {
-    // The phrase occurs at most as often as its rarest term.
-    uint32_t min_term_freq = UINT32_MAX;
-    for (PhrasePosition& position : positions_) {
-      uint32_t sum = 0;
-      for (auto& cursor : position.cursors) sum += cursor->doc() == doc_ ? cursor->freq() : 0;
-      min_term_freq = std::min(min_term_freq, sum);
-    }
-    frequency_ = static_cast<float>(min_term_freq);
+    // An exact phrase occurs at most as often as its first terms.
+    frequency_ = 0;
+    for (auto& cursor : positions_[first_].cursors)
+      frequency_ += cursor->doc() == doc_ ? static_cast<float>(cursor->freq()) : 0;
     // Not for sloppy phrases: their frequency can exceed that of a term.
     if (slop_ == 0 && score() <= min_score) return false;
   }
@@ -199,13 +195,14 @@ float PhraseScorer::score() {
   return Bm25::score(weight_, frequency_, norm_inverse_[norms_ == nullptr ? kNoNorm : norms_[doc_]]);
 }
 
+// As in Lucene, a match counts once for each token at its first position.
 float PhraseScorer::exact_frequency() {
   uint32_t count = 0;
-  const PositionIterator& lead = iterators_[0];
+  const PositionIterator& lead = iterators_[first_];
   for (uint32_t position : lead.found) {
     int64_t start = static_cast<int64_t>(position) - lead.position->offset;
     bool all = true;
-    for (size_t i = 1; i < iterators_.size() && all; ++i) {
+    for (size_t i = 0; i < iterators_.size() && all; ++i) {
       PositionIterator& iterator = iterators_[i];
       int64_t wanted = start + iterator.position->offset;
       while (iterator.next < iterator.found.size() && iterator.found[iterator.next] < wanted) ++iterator.next;

@@ -69,6 +69,7 @@ class PhraseScorer final : public Scorer {
   std::vector<PhrasePosition> positions_;
   std::vector<PositionIterator> iterators_;
   std::vector<uint32_t> scratch_;
+  size_t first_ = 0;  // the index of the position with the lowest offset
   uint32_t slop_;
   const uint8_t* norms_;
   const float* norm_inverse_;
