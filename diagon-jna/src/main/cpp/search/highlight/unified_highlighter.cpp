@@ -186,9 +186,14 @@ std::vector<std::string> highlight_unified(const std::vector<std::string>& texts
                                            const HighlightOptions& options) {
   std::vector<Value> values;
   uint32_t offset = 0;
-  for (const std::string& text : texts) {
-    values.push_back({text, Utf16Offsets(text), offset, {}});
-    offset += values.back().lengths.total() + 1;
+  for (const std::string_view whole : texts) {
+    // Lucene joins the values with NUL, and so a NUL in a value ends it too.
+    for (size_t start = 0, end = 0; start <= whole.size(); start = end + 1) {
+      end = std::min(whole.find('\0', start), whole.size());
+      const std::string_view text = whole.substr(start, end - start);
+      values.push_back({text, Utf16Offsets(text), offset, {}});
+      offset += values.back().lengths.total() + 1;
+    }
   }
   const uint32_t total_length = offset == 0 ? 0 : offset - 1;
   std::vector<std::map<std::string, uint32_t>> counts(sources.size());
