@@ -21,6 +21,8 @@
     <module>libraries/protocol</module>
     <module>libraries/node</module>
     <module>libraries/scripts</module>
+    <module>libraries/dates</module>
+    <module>libraries/analysis</module>
     <module>libraries/dsl</module>
     <module>libraries/ingest</module>
     <module>libraries/storage</module>
@@ -59,6 +61,7 @@
     <nullaway.version>0.14.3</nullaway.version>
     <archunit.version>1.5.0</archunit.version>
     <lucene.version>10.5.1</lucene.version>
+    <lucene-languages.version>10.5.0</lucene-languages.version>
     <rest-api-spec.version>3.1.0</rest-api-spec.version>
     <elasticsearch-rest-client.version>9.5.6</elasticsearch-rest-client.version>
     <opensearch-java.version>3.9.0</opensearch-java.version>
@@ -137,6 +140,16 @@
       <dependency>
         <groupId>io.diagon</groupId>
         <artifactId>diagon-scripts</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.diagon</groupId>
+        <artifactId>diagon-dates</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.diagon</groupId>
+        <artifactId>diagon-analysis</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

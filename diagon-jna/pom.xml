@@ -24,6 +24,10 @@
       <artifactId>diagon-protocol</artifactId>
     </dependency>
     <dependency>
+      <groupId>io.diagon</groupId>
+      <artifactId>diagon-analysis</artifactId>
+    </dependency>
+    <dependency>
       <groupId>net.java.dev.jna</groupId>
       <artifactId>jna</artifactId>
     </dependency>

@@ -328,6 +328,7 @@ data:
         name: ${POD_NAME}
       path:
         data: /var/lib/diagon/data
+        dictionaries: /etc/diagon-dictionaries
       security:
         enabled: true
         transport:
@@ -961,7 +962,7 @@ spec:
         app.kubernetes.io/part-of: diagon
         diagon.io/node-group: default
       annotations:
-        checksum/config: 7ce874c580bc9a702b67853d6f1c789f50cc8308234b67f6b5e0accd8f6bfd39
+        checksum/config: 2b56248d31d3c91b7e70f092ee8c7855dcf556c96aaa31c34e11d14cb068d766
         kubectl.kubernetes.io/default-container: data-node
     spec:
       serviceAccountName: diagon-data

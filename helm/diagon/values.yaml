@@ -321,6 +321,9 @@ config:
 # -- Configuration that all nodes apply without a restart, such as `logging: {level: {io.diagon: debug}}`
 dynamicConfig: {}
 
+# -- ConfigMaps with the files of analyzers, by directory. With `{analysis: words}`, `synonyms_path: analysis/de.txt` is the key `de.txt` of the ConfigMap `words`
+dictionaries: {}
+
 # Coordinators store the repository and the policy when they start. See docs/guides/operations/snapshots.md.
 snapshots:
   # -- Register a repository and take snapshots into it

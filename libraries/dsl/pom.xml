@@ -21,6 +21,10 @@
       <artifactId>diagon-scripts</artifactId>
     </dependency>
     <dependency>
+      <groupId>io.diagon</groupId>
+      <artifactId>diagon-dates</artifactId>
+    </dependency>
+    <dependency>
       <groupId>tools.jackson.core</groupId>
       <artifactId>jackson-core</artifactId>
     </dependency>

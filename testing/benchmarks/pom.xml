@@ -29,6 +29,13 @@
       <groupId>org.apache.lucene</groupId>
       <artifactId>lucene-sandbox</artifactId>
     </dependency>
+    <!-- The engine brings OpenSearch's jar, whose codecs Lucene loads with its own -->
+    <dependency>
+      <groupId>org.apache.lucene</groupId>
+      <artifactId>lucene-backward-codecs</artifactId>
+      <version>${lucene.version}</version>
+      <scope>runtime</scope>
+    </dependency>
     <dependency>
       <groupId>org.hdrhistogram</groupId>
       <artifactId>HdrHistogram</artifactId>

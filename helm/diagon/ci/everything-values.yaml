@@ -82,6 +82,9 @@ config:
     diagon: {settings: {"[cluster.routing.allocation.disk.watermark.low]": 80%}}
 dynamicConfig:
   logging: {level: {io.diagon: debug}}
+dictionaries:
+  analysis: words
+  hunspell/de_DE: german
 snapshots:
   enabled: true
   repository:

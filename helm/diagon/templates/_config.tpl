@@ -40,7 +40,7 @@ Arguments: dict root, key (master, coordinator, dataNode), values (of a group, o
 {{- $_ := set $config.spring "lifecycle" (dict "timeout-per-shutdown-phase" (printf "%ds" (max 1 $left))) -}}
 {{- end -}}
 {{- if eq .key "dataNode" -}}
-{{- $_ := set $diagon "path" (dict "data" "/var/lib/diagon/data") -}}
+{{- $_ := set $diagon "path" (dict "data" "/var/lib/diagon/data" "dictionaries" "/etc/diagon-dictionaries") -}}
 {{- if and $root.Values.snapshots.enabled $root.Values.snapshots.existingClaim -}}
 {{- $_ := set $diagon.path "repo" "/var/lib/diagon-snapshots" -}}
 {{- end -}}

@@ -44,6 +44,7 @@
 {{- $merged := dict "replicas" 1 "zone" "" "pinToZone" true "attributes" dict "config" dict -}}
 {{- include "diagon.role" (dict "root" $.root "key" "dataNode" "group" $name "into" $merged) -}}
 {{- include "diagon.snapshots.access" (dict "root" $.root "into" $merged) -}}
+{{- include "diagon.dictionaries" (dict "root" $.root "into" $merged) -}}
 {{- $_ := set $.into $name $merged -}}
 {{- end -}}
 {{- end -}}

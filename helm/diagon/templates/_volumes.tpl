@@ -59,3 +59,14 @@ minReadySeconds: {{ .role.minReadySeconds }}
 updateStrategy:
   {{- toYaml .role.updateStrategy | nindent 2 }}
 {{- end -}}
+
+{{/* Adds the ConfigMaps with the files of analyzers to the values of a group of data nodes. Without subPath, Kubernetes updates the files. Arguments: dict root, into */}}
+{{- define "diagon.dictionaries" -}}
+{{- $group := .into -}}
+{{- range $directory, $configMap := .root.Values.dictionaries -}}
+{{- $name := printf "dictionaries-%s" (sha256sum $directory | trunc 8) -}}
+{{- $_ := set $group "extraVolumes" (append ($group.extraVolumes | default list) (dict "name" $name "configMap" (dict "name" $configMap))) -}}
+{{- $mount := dict "name" $name "mountPath" (printf "/etc/diagon-dictionaries/%s" $directory) "readOnly" true -}}
+{{- $_ := set $group "extraVolumeMounts" (append ($group.extraVolumeMounts | default list) $mount) -}}
+{{- end -}}
+{{- end -}}

@@ -1,38 +1,6 @@
 title: Other results
 text: Both answer, and the hits, scores, counts or documents differ. No error tells you, so read this table before you migrate.
 differences:
-  asciifolding-of-kana:
-    case: '`asciifolding` of Japanese and Korean text'
-    opensearch: leaves it unchanged
-    diagon: removes marks and splits syllables, so different words match
-    request: POST /_analyze
-    body: {"tokenizer": "keyword", "filter": ["asciifolding"], "text": "がぎ"}
-    shows: {at: /tokens/0/token, opensearch: がぎ, diagon: かき}
-
-  html-strip:
-    case: '`html_strip` of named entities and of scripts'
-    opensearch: decodes `&eacute;`, and removes the text of a `script` element
-    diagon: keeps both
-    request: POST /_analyze
-    body: {"tokenizer": "keyword", "char_filter": ["html_strip"], "text": "caf&eacute;"}
-    shows: {at: /tokens/0/token, opensearch: café, diagon: caf&eacute;}
-
-  stems:
-    case: The stems of German, Italian and Arabic words
-    opensearch: Lucene's
-    diagon: some differ, so other forms of a word match
-    request: POST /_analyze
-    body: {"tokenizer": "keyword", "filter": [{"type": "stemmer", "language": "german"}], "text": "aehnlichen"}
-    shows: {at: /tokens/0/token, opensearch: ahnlich, diagon: aehnlich}
-
-  date-of-digits:
-    case: A date of eight digits, such as `20240101`, in the default format
-    opensearch: is a number of milliseconds
-    diagon: is a year
-    request: POST /small/_count
-    body: {"query": {"range": {"at": {"gte": "20240101"}}}}
-    shows: {at: /count, opensearch: 4, diagon: 0}
-
   keyword-scores:
     case: Scores of `term` and `match` queries on a keyword field
     opensearch: constant since 3.2, unless the field has `use_similarity`

@@ -115,3 +115,22 @@ differences:
     request: POST /sort-by-several-unsigned-longs/_search
     body: {"_source": false, "sort": ["unsigned"], "query": {"exists": {"field": "unsigned"}}}
     shows: {at: /hits/hits/0/_id, opensearch: "1", diagon: "0"}
+
+  local-weeks-in-queries:
+    case: A range of dates whose format has weeks, and whose `locale` counts them otherwise than ISO 8601
+    opensearch: refuses the bound, or reads it as a time of January 1, 1970
+    diagon: reads it like the values of documents
+    index:
+      mapping: {"week": {"type": "date", "format": "YYYY-ww", "locale": "en_US"}}
+      documents: [{"week": "2020-04"}]
+    request: POST /local-weeks-in-queries/_count
+    body: {"query": {"range": {"week": {"gte": "2021-10"}}}}
+    shows: {at: status, opensearch: 400, diagon: 200}
+
+  half-surrogate-pairs:
+    case: A token of `_analyze` with half a surrogate pair, as `min_hash` and `truncate` make them
+    opensearch: shows the half, which is no Unicode text, but indexes U+FFFD
+    diagon: shows the indexed term
+    request: POST /_analyze
+    body: {"tokenizer": "keyword", "filter": [{"type": "truncate", "length": 1}], "text": "😀"}
+    shows: {at: /tokens/0/token, diagon: "\uFFFD"}

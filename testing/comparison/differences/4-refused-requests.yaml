@@ -44,14 +44,6 @@ differences:
     body: {"_source": false, "query": {"bool": {"filter": [{"range": {"at": {"gte": "2020-01-01"}}}, {"term": {"number": "abc"}}]}}}
     shows: {at: status, opensearch: 200, diagon: 400}
 
-  unknown-analysis-parameters:
-    case: Unknown parameters of analyzers, tokenizers and filters
-    opensearch: ignored
-    diagon: rejected
-    request: POST /_analyze
-    body: {"tokenizer": {"type": "standard", "unknown": 1}, "text": "fox"}
-    shows: {at: status, opensearch: 200, diagon: 400}
-
   terms-lookup-with-query:
     case: A `terms` lookup with a `query` instead of an `id`
     opensearch: uses the documents that match

@@ -183,6 +183,14 @@ differences:
     body: {"size": 0, "aggs": {"a": {"percentiles": {"field": "number", "hdr": {}}}}}
     shows: {at: status, opensearch: 500, diagon: 400}
 
+  failing-analyzers:
+    case: An analyzer that throws an exception, such as a `mapping` with an invalid rule
+    opensearch: often status 500
+    diagon: status 400
+    request: POST /_analyze
+    body: {"tokenizer": "keyword", "char_filter": [{"type": "mapping", "mappings": ["x"]}], "text": "a"}
+    shows: {at: status, opensearch: 500, diagon: 400}
+
   too-many-tokens:
     case: '`_analyze` with more tokens than `index.analyze.max_token_count`'
     opensearch: status 500

@@ -75,5 +75,6 @@ logging:
     root: info
     org.springframework: warn
     org.apache: warn
+    org.opensearch: "off" # its analyzers log the mistakes of users, who get them as errors
     org.springframework.cloud.kubernetes: error # the node itself logs what it can not read, once
     # One JSON object a line: --logging.structured.format.console=ecs

@@ -3,7 +3,7 @@
 #include <random>
 #include <string>
 
-#include "analysis/analyzer.h"
+#include "analysis/registry.h"
 
 namespace diagon {
 namespace {

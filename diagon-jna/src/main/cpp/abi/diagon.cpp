@@ -11,8 +11,10 @@
 #include <vector>
 
 #include "abi/signal_stack.h"
+#include "analysis/library_tokens.h"
 #include "base/error.h"
 #include "base/memory.h"
+#include "base/text_library.h"
 #include "mapping/analyze.h"
 #include "mapping/schema.h"
 #include "query/percolate/needed_terms.h"
@@ -97,6 +99,11 @@ HandleTable<const diagon::ShardSnapshot>& searchers() {
   return table;
 }
 
+HandleTable<const diagon::PreparedTokens>& prepared_tokens() {
+  static auto& table = *new HandleTable<const diagon::PreparedTokens>;
+  return table;
+}
+
 void ensure_signal_stack() noexcept { thread_local const diagon::SignalStack stack; }
 
 // Runs the body, and translates exceptions to an error code and a message for diagon_last_error.
@@ -104,11 +111,15 @@ template <typename F>
 int32_t guarded(F&& body) noexcept {
   ensure_signal_stack();
   try {
+    const diagon::AnalysisScope scope;
     body();
     return DIAGON_OK;
   } catch (const Error& error) {
     last_error = error.what();
     return static_cast<int32_t>(error.code());
+  } catch (const diagon::WorkerThreadRequired& refusal) {
+    last_error = refusal.what();
+    return static_cast<int32_t>(ErrorCode::kWorkerThreadRequired);
   } catch (const std::bad_alloc&) {
     last_error = "native memory is exhausted";
     return static_cast<int32_t>(ErrorCode::kCircuitBreaking);
@@ -194,6 +205,12 @@ int32_t diagon_verify_file(const uint8_t* path, int64_t path_length) noexcept {
 
 void diagon_set_block_loader(diagon_block_loader loader) noexcept { diagon::SectionFile::set_loader(loader); }
 
+void diagon_set_text_library(diagon_text_library library) noexcept { diagon::text_library::set(library); }
+
+int32_t diagon_text_return(void* response, const uint8_t* message, int64_t message_length) noexcept {
+  return guarded([&] { *static_cast<TextResponse*>(response) = decode<TextResponse>(message, message_length); });
+}
+
 int32_t diagon_check_definition(const uint8_t* config, int64_t config_length) noexcept {
   return guarded([&] { diagon::check_definition(decode<ShardConfig>(config, config_length)); });
 }
@@ -216,11 +233,27 @@ int32_t diagon_shard_apply_analysis(diagon_shard shard, const uint8_t* analysis,
   return guarded([&] { shards().get(shard)->apply_analysis(decode<AnalysisSettings>(analysis, analysis_length)); });
 }
 
+int32_t diagon_shard_needs_prepare(diagon_shard shard, int32_t* out) noexcept {
+  return guarded([&] { *out = shards().get(shard)->schema()->has_library_analyzers() ? 1 : 0; });
+}
+
+int32_t diagon_shard_prepare(diagon_shard shard, const uint8_t* batch, int64_t batch_length,
+                             diagon_tokens* out) noexcept {
+  return guarded(
+      [&] { *out = prepared_tokens().add(shards().get(shard)->prepare(decode<WriteBatch>(batch, batch_length))); });
+}
+
+int32_t diagon_tokens_close(diagon_tokens tokens) noexcept {
+  return guarded([&] { prepared_tokens().remove(tokens); });
+}
+
 int32_t diagon_shard_write(diagon_shard shard, const uint8_t* batch, int64_t batch_length,
                            diagon_buffer* out) noexcept {
   return guarded([&] {
-    write_response(shards().get(shard)->write(decode<WriteBatch>(batch, batch_length), diagon::index_percolator_query),
-                   out);
+    auto target = shards().get(shard);
+    auto writes = decode<WriteBatch>(batch, batch_length);
+    auto tokens = writes.prepared_tokens() == 0 ? nullptr : prepared_tokens().get(writes.prepared_tokens());
+    write_response(target->write(std::move(writes), diagon::index_percolator_query, tokens), out);
   });
 }
 

@@ -37,11 +37,11 @@ class RangeAggregator final : public Aggregator {
       unit_ = spec.distance().unit_meters();
     }
     ZoneRules zone = spec.has_time_zone() ? ZoneRules(spec.time_zone()) : ZoneRules();
-    std::string pattern = spec.source().format();
-    if (pattern.empty() && source_.field() != nullptr && source_.field()->format)
-      pattern = source_.field()->format->pattern();
-    if (pattern.empty()) pattern = "strict_date_optional_time||epoch_millis";
-    DateFormat format(spec.date() ? pattern : "epoch_millis");
+    const DateFormat format = !spec.date()                      ? DateFormat("epoch_millis")
+                              : !spec.source().format().empty() ? DateFormat(spec.source().format())
+                              : source_.field() != nullptr && source_.field()->format
+                                  ? *source_.field()->format
+                                  : DateFormat("strict_date_optional_time||epoch_millis");
     for (const auto& range : spec.ranges()) {
       Bounds bounds;
       if (range.has_from()) bounds.from = range.from();

@@ -1,96 +1,136 @@
-#include "analysis/standard_tokenizer.h"
-
+// At each place, the longest match of any rule is the token, as in a lexer. Of equally long matches, the first rule
+// gives the type. A match has at most kMaxTokenLength units.
+#include <algorithm>
 #include <array>
 
 #include "analysis/ascii_scan.h"
+#include "analysis/tokenizers.h"
+#include "analysis/word_break.h"
 #include "base/utf8.h"
 
 namespace diagon {
 namespace {
 
-bool joins(WordClass c) {
-  return c == WordClass::kLetter || c == WordClass::kHangul || c == WordClass::kNumeric || c == WordClass::kKatakana ||
-         c == WordClass::kExtendNumLet;
-}
-bool letter(WordClass c) { return c == WordClass::kLetter || c == WordClass::kHangul; }
+// A place in the text. A copy can try a rule without moving the original.
+class RuleCursor {
+ public:
+  RuleCursor(std::string_view text, size_t at) : text_(text), at_(at) { read(); }
 
-// Returns whether there is no boundary between two characters of a word (WB5, WB8-10, WB13, WB13a, WB13b).
-bool together(WordClass before, WordClass after) {
-  if (before == WordClass::kExtendNumLet || after == WordClass::kExtendNumLet) return true;
-  if ((before == WordClass::kKatakana) != (after == WordClass::kKatakana)) return false;
-  return true;
-}
-
-// Returns the class of the next character that is not an extending one (WB4). Sets `next` to the offset after it.
-WordClass peek(std::string_view text, size_t at, size_t& next) {
-  while (at < text.size()) {
-    char32_t c;
-    next = decode_utf8(text, at, c);
-    WordClass found = word_class(c);
-    if (found != WordClass::kExtend) return found;
-    at = next;
+  size_t at() const noexcept { return at_; }
+  // The classes of the next character. None at the end of the text, or of the longest token.
+  uint32_t classes() const noexcept { return classes_; }
+  bool take_one(uint32_t wanted) {
+    if ((classes_ & wanted) == 0) return false;
+    at_ = next_;
+    read();
+    return true;
   }
-  next = at;
-  return WordClass::kOther;
-}
-
-void emit(std::string_view text, size_t start, size_t end, bool letters, bool numbers, bool katakana, bool hangul,
-          TokenStream& out) {
-  if (!letters && !numbers && !katakana) return;  // only underscores
-  const char* type = !letters && numbers    ? "<NUM>"
-                     : !letters && katakana ? "<KATAKANA>"
-                     : hangul               ? "<HANGUL>"
-                                            : "<ALPHANUM>";
-  out.add(text, start, end, type);
-}
-
-size_t single(std::string_view text, size_t start, size_t next, const char* type, TokenStream& out) {
-  size_t end = next;
-  while (end < text.size()) {
-    char32_t c;
-    size_t after = decode_utf8(text, end, c);
-    if (word_class(c) != WordClass::kExtend) break;
-    end = after;
+  // Takes a character, and the characters that extend it (WB4).
+  bool take(uint32_t wanted, uint32_t extending = word_class::kExtend) {
+    if (!take_one(wanted)) return false;
+    while (take_one(extending)) {
+    }
+    return true;
   }
-  out.add(text, start, end, type);
-  return end;
-}
-
-// An emoji, and those that a zero-width joiner connects with it (WB3c).
-size_t emoji(std::string_view text, size_t start, size_t next, TokenStream& out) {
-  constexpr char32_t kZeroWidthJoiner = 0x200D;
-  size_t end = next;
-  bool joined = false;
-  while (end < text.size()) {
-    char32_t c;
-    size_t after = decode_utf8(text, end, c);
-    WordClass found = word_class(c);
-    if (found != WordClass::kExtend && !(joined && found == WordClass::kEmoji)) break;
-    joined = c == kZeroWidthJoiner;
-    end = after;
+  // Takes both characters, or none.
+  bool take_pair(uint32_t first, uint32_t second) {
+    if ((classes_ & first) == 0) return false;
+    RuleCursor after = *this;
+    if (!after.take(first) || !after.take(second)) return false;
+    *this = after;
+    return true;
   }
-  out.add(text, start, end, "<EMOJI>");
-  return end;
-}
 
-// Two regional indicators are a flag (WB15, WB16). A single one is ignored.
-size_t flag(std::string_view text, size_t start, size_t next, TokenStream& out) {
-  size_t after;
-  if (peek(text, next, after) != WordClass::kRegionalIndicator) return next;
-  return single(text, start, after, "<EMOJI>", out);
-}
-
-size_t run(std::string_view text, size_t start, TokenStream& out) {
-  size_t end = start;
-  while (end < text.size()) {
+ private:
+  void read() {
+    classes_ = 0;
+    if (at_ == text_.size()) return;
     char32_t c;
-    size_t after = decode_utf8(text, end, c);
-    WordClass found = word_class(c);
-    if (found != WordClass::kComplex && found != WordClass::kExtend) break;
-    end = after;
+    next_ = decode_utf8(text_, at_, c);
+    if ((units_ += c > 0xFFFF ? 2 : 1) <= kMaxTokenLength) classes_ = word_classes(c);
   }
-  out.add(text, start, end, "<SOUTHEAST_ASIAN>");
-  return end;
+
+  std::string_view text_;
+  size_t at_, next_ = 0;
+  uint32_t units_ = 0, classes_ = 0;
+};
+
+struct RuleMatch {
+  size_t end = 0;  // 0: no match
+  const char* type = nullptr;
+};
+
+// WB5 to WB13b.
+RuleMatch match_word(RuleCursor in) {
+  using namespace word_class;
+  uint32_t any = 0, all = UINT32_MAX;  // the classes that any and all parts of the word have
+  uint32_t allowed = kLetter | kNumeric | kKatakana | kConnector;
+  for (uint32_t part; ((part = in.classes()) & allowed) != 0; any |= part, all &= part) {
+    in.take(allowed);
+    allowed = kConnector | (part & (kKatakana | kConnector) ? uint32_t{kKatakana} : 0) |
+              (part & kKatakana ? 0 : kLetter | kNumeric);
+    if (part & kHebrew) {
+      if (in.take_pair(kDoubleQuote, kHebrew)) continue;
+      if (in.take(kSingleQuote)) continue;
+    }
+    if (part & kNumeric) {
+      while (in.take_pair(kMidNumber, kNumeric)) {
+      }
+    } else if (part & kLetter) {
+      while (in.take_pair(kMidLetter, kLetter)) part &= ~kHangul;
+    }
+  }
+  if ((any & (kLetter | kNumeric | kKatakana)) == 0) return {};
+  return {in.at(), (any & (kLetter | kKatakana)) == 0 ? "<NUM>"
+                   : all & kHangul                    ? "<HANGUL>"
+                   : all & kKatakana                  ? "<KATAKANA>"
+                                                      : "<ALPHANUM>"};
+}
+
+// An emoji with its modifiers, and the emoji that joiners connect with it.
+size_t end_of_emoji(RuleCursor in) {
+  using namespace word_class;
+  size_t end = 0;
+  for (bool is_first = true;; is_first = false) {
+    const bool is_modifier = (in.classes() & kEmojiModifier) != 0;
+    while (in.take_one(kJoiner)) {
+    }
+    if (!in.take_one(is_modifier ? kEmojiModifier : kEmoji)) return end;
+    bool is_joined = false;
+    for (uint32_t next; ((next = in.classes()) & kEmojiExtend) != 0; in.take_one(kEmojiExtend))
+      is_joined = (next & kJoiner) != 0;
+    end = in.at();
+    if (is_joined && (in.classes() & kEmoji) != 0) continue;
+    if (is_modifier || !in.take_one(kEmojiPresentation)) return end;
+    end = in.at();
+    if (is_first && in.take(kTag, kTag)) return in.take_one(kTagEnd) ? in.at() : end;
+    if (!in.take_one(kJoiner)) return end;
+  }
+}
+
+size_t end_of_keycap(RuleCursor in) {
+  using namespace word_class;
+  if (!in.take_one(kKeycapBase)) return 0;
+  bool has_keycap = false;
+  for (uint32_t next; ((next = in.classes()) & kEmojiExtend) != 0; in.take_one(kEmojiExtend))
+    has_keycap |= (next & kKeycap) != 0;
+  const size_t end = has_keycap ? in.at() : 0;
+  return in.take_one(kEmojiPresentation) && in.take(kKeycap, kEmojiExtend) ? in.at() : end;
+}
+
+RuleMatch longest_match(const RuleCursor& start) {
+  using namespace word_class;
+  RuleMatch best;
+  auto offer = [&](RuleMatch match) { best = match.end > best.end ? match : best; };
+  const uint32_t first = start.classes();
+  if (first & (kEmoji | kEmojiModifier | kJoiner)) offer({end_of_emoji(start), "<EMOJI>"});
+  if (first & kKeycapBase) offer({end_of_keycap(start), "<EMOJI>"});
+  if (RuleCursor in = start; in.take_pair(kRegionalIndicator, kRegionalIndicator)) offer({in.at(), "<EMOJI>"});
+  offer(match_word(start));
+  if (RuleCursor in = start; in.take(kComplex, kComplex | kExtend)) offer({in.at(), "<SOUTHEAST_ASIAN>"});
+  if (RuleCursor in = start; in.take(kIdeograph)) offer({in.at(), "<IDEOGRAPHIC>"});
+  if (RuleCursor in = start; in.take(kHiragana)) offer({in.at(), "<HIRAGANA>"});
+  return best;
 }
 
 // The ASCII bytes that always end a word: all but letters, digits, the underscore, and punctuation that can be inside a
@@ -115,79 +155,29 @@ bool ends_ascii_word(std::string_view text, size_t at) {
 
 }  // namespace
 
-void StandardTokenizer::tokenize(std::string_view text, TokenStream& out) const {
+bool standard_tokens(std::string_view text, TokenStream& out) {
   AsciiScan scan(text);
-  size_t at = 0;
-  while (at < text.size()) {
-    if (ascii_path_) {
-      at = scan.find(at);
-      if (at == text.size()) break;
-      AsciiScan::Run run = scan.run(at);
-      if (run.end > at && run.end - at <= max_token_length_ && ends_ascii_word(text, run.end)) {
+  for (size_t at = 0; at < text.size();) {
+    const size_t found = scan.find(at);
+    // The scan skips ASCII punctuation, but "#" and "*" begin a keycap if a mark follows them.
+    const bool is_keycap = found > at && found < text.size() && static_cast<uint8_t>(text[found]) >= 0x80 &&
+                           (text[found - 1] == '#' || text[found - 1] == '*');
+    at = is_keycap ? found - 1 : found;
+    if (at == text.size()) break;
+    if (!is_keycap) {
+      const AsciiScan::Run run = scan.run(at);
+      if (run.end > at && run.end - at <= kMaxTokenLength && ends_ascii_word(text, run.end)) {
         if (run.letters || run.digits) out.add(text, at, run.end, run.letters ? "<ALPHANUM>" : "<NUM>");
         at = run.end;
         continue;
       }
     }
-    char32_t c;
-    size_t next = decode_utf8(text, at, c);
-    switch (word_class(c)) {
-      case WordClass::kLetter:
-      case WordClass::kHangul:
-      case WordClass::kNumeric:
-      case WordClass::kKatakana:
-      case WordClass::kExtendNumLet: at = word(text, at, out); break;
-      case WordClass::kIdeograph: at = single(text, at, next, "<IDEOGRAPHIC>", out); break;
-      case WordClass::kHiragana: at = single(text, at, next, "<HIRAGANA>", out); break;
-      case WordClass::kEmoji: at = emoji(text, at, next, out); break;
-      case WordClass::kRegionalIndicator: at = flag(text, at, next, out); break;
-      case WordClass::kComplex: at = run(text, at, out); break;
-      default: at = next;
-    }
+    const RuleMatch match = longest_match(RuleCursor(text, at));
+    if (match.end > 0) out.add(text, at, match.end, match.type);
+    char32_t skipped;
+    at = match.end > 0 ? match.end : decode_utf8(text, at, skipped);
   }
-}
-
-size_t StandardTokenizer::word(std::string_view text, size_t start, TokenStream& out) const {
-  size_t at = start, end = start, length = 0;
-  WordClass previous = WordClass::kExtendNumLet;
-  bool letters = false, numbers = false, katakana = false, hangul_only = true;
-  while (at < text.size()) {
-    char32_t c;
-    size_t next = decode_utf8(text, at, c);
-    WordClass current = word_class(c);
-    if (current == WordClass::kExtend && at > start) {
-      at = end = next;
-      ++length;
-      continue;
-    }
-    if (!joins(current)) {
-      // WB6, WB7, WB11, WB12: one punctuation character between two letters or two digits belongs to the word.
-      size_t after;
-      WordClass following = peek(text, next, after);
-      bool in_word = letter(previous) && letter(following) &&
-                     (current == WordClass::kMidLetter || current == WordClass::kMidNumLet);
-      bool in_number = previous == WordClass::kNumeric && following == WordClass::kNumeric &&
-                       (current == WordClass::kMidNum || current == WordClass::kMidNumLet);
-      if (!in_word && !in_number) break;
-      at = next;
-      ++length;
-      continue;
-    }
-    if (at > start && !together(previous, current)) break;
-    if (length >= max_token_length_) {
-      emit(text, start, end, letters, numbers, katakana, hangul_only, out);
-      return end;
-    }
-    letters |= letter(current);
-    numbers |= current == WordClass::kNumeric;
-    katakana |= current == WordClass::kKatakana;
-    hangul_only &= current == WordClass::kHangul;
-    previous = current;
-    at = end = next;
-    length += c > 0xFFFF ? 2 : 1;
-  }
-  emit(text, start, end, letters, numbers, katakana, hangul_only, out);
-  return end > start ? end : at;
+  return true;
 }
 
 }  // namespace diagon

@@ -37,6 +37,7 @@ void TokenList::grow() {
 }
 
 void TokenStream::clear() noexcept {
+  final_increment = 0;
   tokens_.clear();
   if (chunks_.empty()) return;
   chunks_.erase(chunks_.begin(), chunks_.end() - 1);  // the last one is the largest
@@ -64,15 +65,14 @@ size_t TokenStream::kept_bytes() const noexcept {
   return bytes;
 }
 
-bool TokenStream::flip_case(char from, char to) noexcept {
-  const auto first = static_cast<uint8_t>(from), count = static_cast<uint8_t>(to - from + 1);
+bool TokenStream::lower_ascii() noexcept {
   uint8_t all = 0;
   for (Chunk& chunk : chunks_) {
     auto* bytes = reinterpret_cast<uint8_t*>(chunk.bytes.get());
     for (size_t i = 0, size = chunk.size; i < size; ++i) {
       uint8_t byte = bytes[i];
       all |= byte;
-      bytes[i] = static_cast<uint8_t>(byte ^ (static_cast<uint8_t>(byte - first) < count ? 0x20 : 0));
+      bytes[i] = static_cast<uint8_t>(byte ^ (static_cast<uint8_t>(byte - 'A') < 26 ? 0x20 : 0));
     }
   }
   return all < 0x80;

@@ -14,16 +14,15 @@ struct Token {
   uint32_t end = 0;
   uint32_t position_increment = 1;
   uint32_t position_length = 1;
-  const char* type = "<ALPHANUM>";
-  bool keyword = false;  // stemmers skip the token
+  uint32_t frequency = 1;
+  const char* type = "word";  // of the library's types, only "shingle" is kept
 };
 
 // Memory limits for the analysis of one text. Exceeding them throws kIllegalArgument, so the same text fails on every
 // node.
 struct AnalysisLimits {
   static constexpr size_t kTokens = size_t{4} << 20;
-  static constexpr size_t kTextBytes = size_t{128} << 20;     // for stored text, and for overlapping tokens
-  static constexpr size_t kFilteredBytes = size_t{32} << 20;  // for the output of character filters
+  static constexpr size_t kTextBytes = size_t{128} << 20;  // for stored text, and for overlapping tokens
 
   [[noreturn]] static void exceeded(const char* what, size_t limit);
 };
@@ -71,11 +70,6 @@ class TokenStream {
     token.end = static_cast<uint32_t>(end);
     token.type = type;
   }
-  // Adds a token that overlaps with others.
-  void add_overlapping(std::string_view text, size_t start, size_t end, const char* type) {
-    tokens_.count_overlap(end - start);
-    add(text, start, end, type);
-  }
   void truncate(size_t size) { tokens_.truncate(size); }
   // Replaces all tokens by others of the same text.
   void replace(TokenList tokens) { tokens_ = std::move(tokens); }
@@ -84,8 +78,10 @@ class TokenStream {
   std::string_view keep(std::string_view bytes);
   // Returns the size of all copies, which no token exceeds.
   size_t kept_bytes() const noexcept;
-  // Changes the case of the ASCII letters between `from` and `to` in all copies. Returns whether everything is ASCII.
-  bool flip_case(char from, char to) noexcept;
+  // Converts the ASCII letters in all copies to lower case. Returns whether everything is ASCII.
+  bool lower_ascii() noexcept;
+
+  uint32_t final_increment = 0;  // positions after the last token whose tokens were removed
 
  private:
   struct Chunk {

@@ -4,25 +4,39 @@
 
 namespace diagon {
 
-// Word break classes of UAX #29 (Unicode text segmentation), and classes for scripts that are tokenized differently.
-enum class WordClass : uint8_t {
-  kOther,
-  kLetter,  // ALetter and Hebrew_Letter, except Hangul
-  kHangul,
-  kNumeric,
-  kKatakana,
-  kHiragana,      // one token per character
-  kIdeograph,     // one token per character
-  kComplex,       // Thai, Lao, Khmer and Myanmar, which need a dictionary: a run is one token
-  kExtendNumLet,  // connects words, like "_"
-  kMidLetter,
-  kMidNum,
-  kMidNumLet,          // includes Single_Quote
-  kExtend,             // combining marks, format characters and the zero-width joiner: belong to the previous character
-  kEmoji,              // Extended_Pictographic
-  kRegionalIndicator,  // two of them are a flag
+// The word break classes of UAX #29, and the scripts and emoji properties that decide tokens. A character may have
+// several.
+namespace word_class {
+enum : uint32_t {
+  kLetter = 1 << 0,  // ALetter and Hebrew_Letter
+  kHebrew = 1 << 1,
+  kHangul = 1 << 2,  // only letters
+  kNumeric = 1 << 3,
+  kKatakana = 1 << 4,
+  kConnector = 1 << 5,  // ExtendNumLet, such as "_"
+  kMidLetter = 1 << 6,  // between two letters
+  kMidNumber = 1 << 7,  // between two digits
+  kSingleQuote = 1 << 8,
+  kDoubleQuote = 1 << 9,
+  kExtend = 1 << 10,  // marks, format characters and the joiner: they belong to the character before
+  kJoiner = 1 << 11,
+  kHiragana = 1 << 12,
+  kIdeograph = 1 << 13,
+  kComplex = 1 << 14,  // Thai, Lao, Khmer and Myanmar, whose words need a dictionary
+  kEmoji = 1 << 15,    // Extended_Pictographic
+  kEmojiModifier = 1 << 16,
+  kEmojiModifierBase = 1 << 17,
+  kEmojiExtend = 1 << 18,  // kExtend without the two presentation selectors
+  kEmojiPresentation = 1 << 19,
+  kKeycapBase = 1 << 20,
+  kKeycap = 1 << 21,
+  kTag = 1 << 22,
+  kTagEnd = 1 << 23,
+  kRegionalIndicator = 1 << 24,
 };
+}  // namespace word_class
 
-WordClass word_class(char32_t code_point) noexcept;
+// The classes in Unicode 12.1, the version of Lucene's standard tokenizer.
+uint32_t word_classes(char32_t code_point) noexcept;
 
 }  // namespace diagon

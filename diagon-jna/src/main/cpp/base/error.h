@@ -29,6 +29,7 @@ enum class ErrorCode : int32_t {
   kDiskFull = 45,
   kScript = 53,
   kScriptHostRequired = 54,
+  kWorkerThreadRequired = 72,
 };
 
 // Fails a request, or one operation of a batch. It never leaves the engine: the C ABI translates it to a code and a

@@ -1,5 +1,6 @@
 #include "mapping/completion.h"
 
+#include "analysis/token_graph.h"
 #include "base/error.h"
 
 namespace diagon {
@@ -27,15 +28,20 @@ Completion Completion::parse(std::string_view term) {
   return {term.substr(key + 1, term.size() - key - 1 - kWeightBytes), weight};
 }
 
-std::string completion_key(const FieldDef& field, const Analyzer& analyzer, std::string_view text) {
+std::vector<std::string> completion_keys(const FieldDef& field, const Analyzer& analyzer, std::string_view text) {
+  constexpr size_t kMaxKeys = 10'000;  // as in Lucene
   TokenStream tokens;
   analyzer.analyze(text, tokens);
-  std::string key;
-  for (size_t i = 0; i < tokens.size(); ++i) {
-    if (i > 0 && field.preserve_separators) key += kTokenSeparator;
-    key += tokens[i].text;
+  std::vector<std::string> keys;
+  for (const TokenGraph::Path& path : TokenGraph(tokens, kMaxKeys).paths(kMaxKeys)) {
+    std::string& key = keys.emplace_back();
+    for (const auto& word : path) {
+      if (&word != path.data() && field.preserve_separators) key += kTokenSeparator;
+      key += word.term;
+    }
   }
-  return key;
+  if (keys.empty()) keys.emplace_back();
+  return keys;
 }
 
 }  // namespace diagon

@@ -24,7 +24,8 @@ struct Completion {
   static Completion parse(std::string_view term);
 };
 
-// The tokens of a text, joined as the field asks for. Inputs are found by the beginning of their key.
-std::string completion_key(const FieldDef& field, const Analyzer& analyzer, std::string_view text);
+// The tokens of a text, joined as the field asks for. Inputs are found by the beginning of a key. Synonyms give a text
+// several keys; it has at least one.
+std::vector<std::string> completion_keys(const FieldDef& field, const Analyzer& analyzer, std::string_view text);
 
 }  // namespace diagon

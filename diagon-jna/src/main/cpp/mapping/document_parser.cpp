@@ -355,7 +355,10 @@ class DocumentWalker {
       return;
     }
     try {
-      if (field.constant) {
+      if (options_.only_library_texts) {
+        if (field.library_analyzer() != nullptr && value.is_string())
+          sink_.text(field, value.get_string().value_unsafe());
+      } else if (field.constant) {
         check_constant(field, value);
       } else if (!value.is_null()) {
         values_.add(field, value);
@@ -363,6 +366,7 @@ class DocumentWalker {
         values_.add_null(field);
       }
     } catch (const Error& error) {
+      if (error.code() == ErrorCode::kCircuitBreaking) throw;
       if (field.ignore_malformed) {
         sink_.ignored(field);
         return;

@@ -51,6 +51,8 @@ struct ParseOptions {
   bool acknowledged = false;
   // Ignore unmapped fields, instead of asking for their mapping.
   bool leave_unmapped = false;
+  // Skips all values but those for FieldDef::library_analyzer, and passes these to FieldSink::text.
+  bool only_library_texts = false;
   bool has_routing = false;            // the children of a join field need it
   QueryIndexer index_query = nullptr;  // null: percolator fields are not indexed
   // With index_query: the queries of percolator fields, in the order of the document.

@@ -3,8 +3,8 @@
 #include <algorithm>
 #include <string_view>
 
-#include "analysis/components.h"
 #include "base/error.h"
+#include "base/text_library.h"
 #include "mapping/schema.h"
 #include "values/date.h"
 #include "values/number.h"
@@ -18,11 +18,13 @@ using simdjson::dom::element_type;
 bool is_date(const v1::IndexMapping& mapping, std::string_view text, std::string& format) {
   if (mapping.has_date_detection() && !mapping.date_detection()) return false;
   std::vector<std::string> formats(mapping.dynamic_date_formats().begin(), mapping.dynamic_date_formats().end());
-  if (formats.empty()) formats = {"strict_date_optional_time", "yyyy/MM/dd HH:mm:ss||yyyy/MM/dd||epoch_millis"};
-  // A plain number is not a date.
-  if (text.size() < 5 || text.find_first_of("-/:") == std::string_view::npos ||
-      !std::isdigit(static_cast<unsigned char>(text[0])))
-    return false;
+  if (formats.empty()) {
+    formats = {"strict_date_optional_time"};
+    // Most texts can not have this format, and need not load the text library.
+    if (text.size() >= 10 && text[4] == '/' && text[7] == '/')
+      formats.emplace_back("yyyy/MM/dd HH:mm:ss||yyyy/MM/dd||epoch_millis");
+  }
+  if (parse_number(text)) return false;  // a plain number is not a date
   for (const auto& one : formats) {
     if (!DateFormat(one).parse(text, ZoneRules(), false)) continue;
     format = one == "strict_date_optional_time" ? "" : one;
@@ -52,7 +54,7 @@ std::string json_type(const v1::IndexMapping& mapping, const element& value, std
 
 bool matches_any(const google::protobuf::RepeatedPtrField<std::string>& patterns, const std::string& text, bool regex) {
   for (const auto& pattern : patterns) {
-    if (regex ? matches_pattern(pattern, text) : matches_wildcard(pattern, text)) return true;
+    if (regex ? text_library::matches(pattern, text) : matches_wildcard(pattern, text)) return true;
   }
   return false;
 }

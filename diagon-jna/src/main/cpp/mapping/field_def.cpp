@@ -111,7 +111,8 @@ v1::ValueFormat FieldDef::value_format() const {
     case v1::DATE_NANOS:
     case v1::DATE:
       value.set_kind(type == v1::DATE ? v1::ValueFormat::DATE : v1::ValueFormat::DATE_NANOS);
-      value.set_pattern(format->pattern());
+      value.set_pattern(print_format.empty() ? format->pattern() : print_format + "||" + format->pattern());
+      value.set_locale(format->locale());
       break;
     default:
       switch (column_kind()) {

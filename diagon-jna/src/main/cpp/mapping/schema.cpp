@@ -3,9 +3,9 @@
 #include <algorithm>
 #include <utility>
 
-#include "analysis/components.h"
 #include "base/depth_guard.h"
 #include "base/error.h"
+#include "base/text_library.h"
 
 namespace diagon {
 namespace {
@@ -50,13 +50,20 @@ void check_contexts(const Schema& schema, const FieldDef& field) {
   }
 }
 
+// Returns "" if the mapping lacks the parameter. The mapping has it as a string in JSON, with its quotes.
+std::string text_parameter(const v1::FieldMapping& mapping, const std::string& name) {
+  auto found = mapping.other_parameters().find(name);
+  if (found == mapping.other_parameters().end() || !found->second.starts_with('"')) return "";
+  return found->second.substr(1, found->second.size() - 2);
+}
+
 // Names with {name} or {dynamic_type} are only known when a document arrives.
 bool is_known(const std::string& name) { return !name.empty() && name.find('{') == std::string::npos; }
 
 void check_template(const v1::DynamicTemplate& given, const AnalyzerRegistry& analyzers) {
   if (given.regex()) {
     for (const auto* patterns : {&given.match(), &given.unmatch(), &given.path_match(), &given.path_unmatch()}) {
-      for (const std::string& pattern : *patterns) matches_pattern(pattern, "");
+      for (const std::string& pattern : *patterns) text_library::matches(pattern, "");
     }
   }
   const v1::FieldMapping& mapping = given.mapping();
@@ -75,7 +82,10 @@ Schema::Schema(v1::IndexMapping mapping, std::shared_ptr<const AnalyzerRegistry>
   root.enabled = !mapping_.has_enabled() || mapping_.enabled();
   objects_[""] = root;
   add_object(mapping_.properties(), "", root);
-  for (const auto& [name, field] : fields_) by_name_[name] = &field;
+  for (const auto& [name, field] : fields_) {
+    by_name_[name] = &field;
+    has_library_analyzers_ |= field.library_analyzer() != nullptr;
+  }
   for (const auto& [name, target] : aliases_) {
     if (auto found = fields_.find(target); found != fields_.end()) by_name_.try_emplace(name, &found->second);
   }
@@ -123,9 +133,27 @@ const NestedDef* Schema::add_nested(const v1::FieldMapping& mapping, const std::
   return &nested;
 }
 
-const Analyzer* Schema::shingled(const Analyzer* analyzer, uint32_t size) {
-  shingle_analyzers_.push_back(analyzer->with(make_shingle_filter(size)));
-  return shingle_analyzers_.back().get();
+const Analyzer* Schema::index_analyzer(const std::string& name) const {
+  const Analyzer* analyzer = analyzers_->analyzer(name);
+  if (!analyzer->description().is_updateable()) return analyzer;
+  throw Error(ErrorCode::kMapperParsing,
+              "analyzer [" + name + "] contains filters that are not allowed to run in index time mode.");
+}
+
+void Schema::set_analyzers(const v1::FieldMapping& mapping, FieldDef& text) const {
+  auto choose = [&](const std::string& name, const char* default_name, const Analyzer* otherwise) {
+    const Analyzer* chosen = name.empty() ? analyzers_->find(default_name) : analyzers_->analyzer(name);
+    return chosen == nullptr ? otherwise : chosen;
+  };
+  text.analyzer = index_analyzer(mapping.analyzer().empty() ? "default" : mapping.analyzer());
+  text.search_analyzer = choose(mapping.search_analyzer(), "default_search", text.analyzer);
+  text.quote_analyzer =
+      choose(text_parameter(mapping, "search_quote_analyzer"), "default_search_quoted", text.search_analyzer);
+  if (!mapping.has_position_increment_gap())
+    text.position_increment_gap = text.analyzer->description().position_increment_gap();
+  if (mapping.shingle_size() <= 1) return;
+  for (const Analyzer** each : {&text.analyzer, &text.search_analyzer, &text.quote_analyzer})
+    *each = analyzers_->shingled(**each, mapping.shingle_size());
 }
 
 const FieldDef* Schema::add_field(const v1::FieldMapping& mapping, const std::string& name, const NestedDef* nested) {
@@ -158,7 +186,7 @@ const FieldDef* Schema::add_field(const v1::FieldMapping& mapping, const std::st
   field.copy_to.assign(mapping.copy_to().begin(), mapping.copy_to().end());
   const std::string& options = mapping.index_options();
   if (field.type == v1::COMPLETION) {
-    field.analyzer = analyzers_->analyzer(mapping.analyzer().empty() ? "simple" : mapping.analyzer());
+    field.analyzer = index_analyzer(mapping.analyzer().empty() ? "simple" : mapping.analyzer());
     field.search_analyzer =
         mapping.search_analyzer().empty() ? field.analyzer : analyzers_->analyzer(mapping.search_analyzer());
     field.preserve_separators = !mapping.has_preserve_separators() || mapping.preserve_separators();
@@ -167,23 +195,7 @@ const FieldDef* Schema::add_field(const v1::FieldMapping& mapping, const std::st
   } else if (field.is_text()) {
     auto fielddata = mapping.other_parameters().find("fielddata");  // JSON
     field.fielddata = fielddata != mapping.other_parameters().end() && fielddata->second == "true";
-    field.analyzer = analyzers_->analyzer(mapping.analyzer().empty() ? "default" : mapping.analyzer());
-    const Analyzer* standard = mapping.analyzer().empty() ? analyzers_->find("default_search") : nullptr;
-    field.search_analyzer = !mapping.search_analyzer().empty() ? analyzers_->analyzer(mapping.search_analyzer())
-                            : standard != nullptr              ? standard
-                                                               : field.analyzer;
-    // The parameter is a string in JSON, with its quotes.
-    auto quote = mapping.other_parameters().find("search_quote_analyzer");
-    field.quote_analyzer =
-        quote == mapping.other_parameters().end() || quote->second.size() < 2
-            ? field.search_analyzer
-            : analyzers_->analyzer(std::string_view(quote->second).substr(1, quote->second.size() - 2));
-    if (!mapping.has_position_increment_gap()) field.position_increment_gap = field.analyzer->position_increment_gap();
-    if (mapping.shingle_size() > 1) {
-      field.analyzer = shingled(field.analyzer, mapping.shingle_size());
-      field.search_analyzer = shingled(field.search_analyzer, mapping.shingle_size());
-      field.quote_analyzer = field.search_analyzer;
-    }
+    set_analyzers(mapping, field);
     field.freqs = options != "docs";
     field.positions = options.empty() || options == "positions" || options == "offsets";
     field.offsets = options == "offsets";
@@ -196,7 +208,10 @@ const FieldDef* Schema::add_field(const v1::FieldMapping& mapping, const std::st
   } else if (field.is_date() || field.type == v1::DATE_RANGE) {
     const char* standard = field.type == v1::DATE_NANOS ? "strict_date_optional_time_nanos||epoch_millis"
                                                         : "strict_date_optional_time||epoch_millis";
-    field.format = std::make_shared<const DateFormat>(mapping.format().empty() ? standard : mapping.format());
+    field.format = std::make_shared<const DateFormat>(mapping.format().empty() ? standard : mapping.format(),
+                                                      text_parameter(mapping, "locale"));
+    field.print_format = text_parameter(mapping, "print_format");
+    if (!field.print_format.empty()) DateFormat{field.print_format};
   }
   if (field.is_feature()) field.freqs = true;
   if (field.type == v1::KNN_VECTOR) {
@@ -223,6 +238,7 @@ const FieldDef* Schema::add_field(const v1::FieldMapping& mapping, const std::st
     v1::FieldMapping millis;
     millis.set_type(v1::DATE);
     millis.set_format(field.format->pattern());
+    *millis.mutable_other_parameters() = mapping.other_parameters();
     millis.set_doc_values(field.doc_values);
     field.millis = add_field(millis, name + ".millis.", nested);
   }
@@ -237,7 +253,7 @@ const FieldDef* Schema::add_field(const v1::FieldMapping& mapping, const std::st
   if (mapping.type() == v1::TOKEN_COUNT) {
     field.counts_tokens = true;
     field.counts_gaps = !mapping.has_enable_position_increments() || mapping.enable_position_increments();
-    field.analyzer = analyzers_->analyzer(mapping.analyzer());
+    field.analyzer = index_analyzer(mapping.analyzer());
   }
   if (mapping.type() == v1::CONSTANT_KEYWORD) {
     field.constant = true;
@@ -287,9 +303,7 @@ FieldDef Schema::unmapped_text(const std::string& name) const {
   field.type = v1::TEXT;
   field.doc_values = false;
   field.norms = field.freqs = field.positions = true;
-  field.analyzer = analyzers_->analyzer("default");
-  const Analyzer* search = analyzers_->find("default_search");
-  field.search_analyzer = field.quote_analyzer = search == nullptr ? field.analyzer : search;
+  set_analyzers({}, field);
   return field;
 }
 
@@ -338,8 +352,8 @@ std::shared_ptr<const Schema> schema_of(const v1::ShardConfig& config) {
   Bm25Parameters bm25;
   if (config.has_similarity_k1()) bm25.k1 = config.similarity_k1();
   if (config.has_similarity_b()) bm25.b = config.similarity_b();
-  return std::make_shared<const Schema>(config.mapping(), std::make_shared<const AnalyzerRegistry>(config.analysis()),
-                                        bm25);
+  return std::make_shared<const Schema>(
+      config.mapping(), std::make_shared<const AnalyzerRegistry>(config.analysis(), config.index_name()), bm25);
 }
 
 void check_definition(const v1::ShardConfig& config) {

@@ -10,7 +10,7 @@
 #include <unordered_map>
 #include <vector>
 
-#include "analysis/analyzer.h"
+#include "analysis/registry.h"
 #include "columns/column.h"
 #include "diagon/v1/mapping.pb.h"
 #include "diagon/v1/shard.pb.h"
@@ -93,6 +93,7 @@ struct FieldDef {
   const Analyzer* quote_analyzer = nullptr;   // text: for phrase queries
   const Analyzer* normalizer = nullptr;       // keyword; null: none
   std::shared_ptr<const DateFormat> format;   // date, date_nanos, date_range
+  std::string print_format;                   // date, date_nanos; empty: the first of `format`
   std::vector<const FieldDef*> multi_fields;
   const FieldDef* paths = nullptr;        // flat_object: a hidden field with the terms "path=value"
   std::string path;                       // "path=" if the field stands for one path of a flat_object
@@ -110,6 +111,11 @@ struct FieldDef {
   // Whether every matching term scores 1. Its frequencies do not count.
   bool has_constant_score() const noexcept {
     return type == v1::MATCH_ONLY_TEXT || type == v1::WILDCARD || boolean_similarity;
+  }
+  // The analyzer or normalizer for the values of documents, if it is one of the text library; otherwise null.
+  const Analyzer* library_analyzer() const noexcept {
+    const Analyzer* used = is_text() && !indexed ? nullptr : analyzer != nullptr ? analyzer : normalizer;
+    return used == nullptr || used->is_native() ? nullptr : used;
   }
   bool is_numeric() const noexcept { return type >= v1::LONG && type <= v1::SCALED_FLOAT; }
   bool is_date() const noexcept { return type == v1::DATE || type == v1::DATE_NANOS; }
@@ -175,6 +181,8 @@ class Schema {
   // mapping disables or filters the source.
   const std::optional<v1::SourceFilter>& stored_paths() const noexcept { return stored_paths_; }
   const Bm25Parameters& bm25() const noexcept { return bm25_; }
+  // Whether a field has a library_analyzer.
+  bool has_library_analyzers() const noexcept { return has_library_analyzers_; }
   const AnalyzerRegistry& analyzers() const noexcept { return *analyzers_; }
   const std::shared_ptr<const AnalyzerRegistry>& shared_analyzers() const noexcept { return analyzers_; }
 
@@ -182,8 +190,9 @@ class Schema {
   void add_object(const google::protobuf::RepeatedPtrField<v1::FieldMapping>& properties, const std::string& prefix,
                   const ObjectDef& parent);
   const NestedDef* add_nested(const v1::FieldMapping& mapping, const std::string& path, const NestedDef* outer);
-  // The analyzer with shingles of this size as tokens.
-  const Analyzer* shingled(const Analyzer* analyzer, uint32_t size);
+  // Throws kMapperParsing if there is no such analyzer, or if only searches may use it.
+  const Analyzer* index_analyzer(const std::string& name) const;
+  void set_analyzers(const v1::FieldMapping& mapping, FieldDef& text) const;
   const FieldDef* add_field(const v1::FieldMapping& mapping, const std::string& name, const NestedDef* nested);
   void find_stored_paths();
   void add_join(const v1::FieldMapping& mapping, FieldDef& field);
@@ -195,7 +204,7 @@ class Schema {
   std::map<std::string, FieldDef, std::less<>> fields_;
   std::vector<const FieldDef*> constants_;
   std::unique_ptr<JoinDef> join_;
-  std::vector<std::shared_ptr<const Analyzer>> shingle_analyzers_;
+  bool has_library_analyzers_ = false;
   std::map<std::string, ObjectDef, std::less<>> objects_;
   std::map<std::string, NestedDef, std::less<>> nested_;
   std::map<std::string, std::string, std::less<>> aliases_;

@@ -154,7 +154,7 @@ bool ValueParser::is_position(const Json& value) {
 int64_t ValueParser::count_tokens(const FieldDef& field, std::string_view value) {
   TokenStream tokens;
   field.analyzer->analyze(value, tokens);
-  int64_t count = 0;
+  int64_t count = field.counts_gaps ? tokens.final_increment : 0;
   for (size_t i = 0; i < tokens.size(); ++i)
     count += field.counts_gaps ? tokens[i].position_increment : std::min<uint32_t>(1, tokens[i].position_increment);
   return count;
@@ -281,14 +281,15 @@ void ValueParser::completion(const FieldDef& field, const element& value, uint32
   std::string_view input = first_code_points(value.get_string().value_unsafe(), field.max_input_length);
   if (input.find_first_of(std::string_view("\0\x1E\x1F", 3)) != std::string_view::npos)
     throw Error(ErrorCode::kIllegalArgument, "Illegal input [" + std::string(input) + "] with a control character");
-  std::string key = completion_key(field, *field.analyzer, input);
-  if (key.empty()) return;
-  std::string term = Completion::term(key, input, weight);
-  if (term.size() > kMaxTermBytes) fail_immense_term(field);
-  if (field.contexts.empty())
-    sink_.term(field, term);
-  else
-    sink_.completion(field, contexts, term);
+  for (const std::string& key : completion_keys(field, *field.analyzer, input)) {
+    if (key.empty()) continue;
+    std::string term = Completion::term(key, input, weight);
+    if (term.size() > kMaxTermBytes) fail_immense_term(field);
+    if (field.contexts.empty())
+      sink_.term(field, term);
+    else
+      sink_.completion(field, contexts, term);
+  }
 }
 
 void ValueParser::geo_point(const FieldDef& field, GeoPoint point) {
@@ -368,8 +369,15 @@ void ValueParser::string(const FieldDef& field, std::string_view value) {
       throw Error(ErrorCode::kIllegalArgument, "a binary value must be encoded in base64");
     if (!field.doc_values && !field.stored) return;
   }
-  std::string normalized;
-  if (field.normalizer != nullptr) value = normalized = field.normalizer->normalize(value);
+  TokenStream normalized;
+  if (field.normalizer != nullptr) {
+    field.normalizer->analyze(value, normalized);
+    if (normalized.size() != 1)
+      throw Error(ErrorCode::kIllegalArgument,
+                  "The normalization token stream is expected to produce exactly 1 token, but got " +
+                      std::to_string(normalized.size()));
+    value = normalized[0].text;
+  }
   if (value.size() > kMaxTermBytes) {
     fail_immense_term(field);
   }

@@ -26,7 +26,7 @@ FieldBuffer::FieldBuffer(const FieldDef& field)
 
 void FieldBuffer::begin(uint32_t doc) {
   doc_ = doc;
-  position_ = UINT32_MAX;
+  position_ = -1;
   length_ = 0;
   has_postings_ = false;
   is_open_ = true;
@@ -38,9 +38,22 @@ void FieldBuffer::begin_postings() {
   log_.begin(doc_);
 }
 
+void FieldBuffer::check_tokens(const TokenStream& tokens) const {
+  int64_t position = position_, length = length_;
+  for (size_t i = 0; i < tokens.size(); ++i) {
+    const Token& token = tokens[i];
+    if ((position += token.position_increment) < 0) reject_argument("first position increment must be > 0 (got 0)");
+    if (position > kMaxPosition) reject_argument("position " + std::to_string(position) + " is too large");
+    if (i > 0 && token.start < tokens[i - 1].start) reject_argument("offsets must not go backwards");
+    if (token.frequency != 1 && (positions_ || !freqs_))
+      reject_argument("custom term frequencies need the index_options [freqs]");
+    if ((length += token.frequency) > INT32_MAX) reject_argument("too many tokens");
+  }
+}
+
 void FieldBuffer::add_tokens(const TokenStream& tokens, uint32_t position_increment_gap) {
+  if (position_ > kMaxPosition - static_cast<int64_t>(AnalysisLimits::kTokens)) check_tokens(tokens);
   begin_postings();
-  if (position_ != UINT32_MAX) position_ += position_increment_gap;
   std::array<TermTable::Probe, kAhead> probes;
   for (size_t first = 0; first < tokens.size(); first += probes.size()) {
     size_t count = std::min(probes.size(), tokens.size() - first);
@@ -50,12 +63,14 @@ void FieldBuffer::add_tokens(const TokenStream& tokens, uint32_t position_increm
     }
     for (size_t i = 0; i < count; ++i) terms_.prefetch_term(probes[i]);
     for (size_t i = 0; i < count; ++i) {
-      uint32_t increment = tokens[first + i].position_increment;
-      position_ += increment;
-      if (increment > 0) ++length_;
-      log_.add(terms_.intern(probes[i]), position_);
+      const Token& token = tokens[first + i];
+      position_ += token.position_increment;
+      length_ += token.frequency - (token.position_increment == 0 ? 1 : 0);
+      log_.add(terms_.intern(probes[i]),
+               token.frequency == 1 ? static_cast<uint32_t>(position_) : kFrequencyMark | token.frequency);
     }
   }
+  position_ += int64_t{tokens.final_increment} + position_increment_gap;
 }
 
 void FieldBuffer::add_term(std::string_view term, bool indexed, bool stored) {
@@ -171,6 +186,9 @@ void FieldBuffer::write_postings(std::string_view name, uint32_t max_doc, const 
       positions.clear();
       for (; at != end && at->doc == doc; ++at) positions.push_back(at->position);
       auto count = static_cast<uint32_t>(positions.size());
+      if (freqs_ && !positions_ && !features_) {
+        for (uint32_t entry : positions) count += (entry & kFrequencyMark) != 0 ? (entry & ~kFrequencyMark) - 1 : 0;
+      }
       writer.add_posting(doc, features_ ? positions.front() : freqs_ ? count : 1, positions.data());
     }
     writer.end_term();

@@ -22,6 +22,8 @@ class FieldBuffer {
 
   // Call begin() for each document, then add its values, then end(). Documents ascend.
   void begin(uint32_t doc);
+  // Throws kIllegalArgument if Lucene would not index these tokens. Native chains make no such tokens.
+  void check_tokens(const TokenStream& tokens) const;
   void add_tokens(const TokenStream& tokens, uint32_t position_increment_gap);
   // `indexed` adds a posting, `stored` adds a value to the column.
   void add_term(std::string_view term, bool indexed, bool stored);
@@ -44,6 +46,10 @@ class FieldBuffer {
              SectionWriter& out) const;
 
  private:
+  static constexpr int64_t kMaxPosition = INT32_MAX - 128;  // as in Lucene
+  // The log has a token's own frequency in the place of its position, with this bit.
+  static constexpr uint32_t kFrequencyMark = 1u << 31;
+
   void begin_postings();
   // `order` has the numbers of the terms in ascending order of terms.
   void write_postings(std::string_view name, uint32_t max_doc, const std::vector<uint32_t>& order,
@@ -63,7 +69,7 @@ class FieldBuffer {
 
   // State of the current document.
   uint32_t doc_ = UINT32_MAX;
-  uint32_t position_ = UINT32_MAX;
+  int64_t position_ = -1;
   uint32_t length_ = 0;
   bool has_postings_ = false;
   bool is_open_ = false;

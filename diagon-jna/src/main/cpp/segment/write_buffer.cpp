@@ -88,6 +88,7 @@ void WriteBuffer::add_text(const FieldDef& field, std::string_view value, Place 
     }
   }
   FieldBuffer& buffer = buffer_of(field, place);
+  if (!field.analyzer->is_native()) buffer.check_tokens(tokens);
   size_t before = buffer.memory_bytes();
   buffer.add_tokens(tokens, field.position_increment_gap);
   text_memory_ += buffer.memory_bytes() - before;
@@ -130,7 +131,8 @@ void WriteBuffer::index(const Schema& schema, uint32_t doc, const std::string& r
     try {
       add_text(*field, value, places_[document]);
     } catch (const Error& error) {
-      if (!acknowledged) throw Error(error.code(), "failed to analyze field [" + field->name + "]: " + error.what());
+      if (!acknowledged || error.code() == ErrorCode::kCircuitBreaking)
+        throw Error(error.code(), "failed to analyze field [" + field->name + "]: " + error.what());
       parsed.ignored_fields.push_back(field);
     }
     if (!field->norms) parsed.named_fields.push_back({field, document});

@@ -50,8 +50,8 @@ void Shard::apply_mapping(const v1::IndexMapping& mapping) {
 }
 
 void Shard::apply_analysis(const v1::AnalysisSettings& analysis) {
+  auto analyzers = std::make_shared<const AnalyzerRegistry>(analysis, name_.index);
   std::lock_guard lock(write_mutex_);
-  auto analyzers = std::make_shared<const AnalyzerRegistry>(analysis);
   replace_schema_locked(std::make_shared<const Schema>(schema_->mapping(), std::move(analyzers), schema_->bm25()));
 }
 

@@ -11,6 +11,7 @@
 #include <unordered_map>
 #include <vector>
 
+#include "analysis/library_tokens.h"
 #include "base/memory.h"
 #include "diagon/v1/shard.pb.h"
 #include "diagon/v1/write.pb.h"
@@ -32,8 +33,11 @@ class Shard {
   void apply_mapping(const v1::IndexMapping& mapping);
   // Replaces the analyzers. Documents that are in the index keep their terms.
   void apply_analysis(const v1::AnalysisSettings& analysis);
-  // Without index_query, percolator fields are not indexed.
-  v1::WriteBatchResult write(v1::WriteBatch batch, QueryIndexer index_query = nullptr);
+  // Asks the text library for the tokens of the documents. Takes no lock.
+  std::shared_ptr<const PreparedTokens> prepare(const v1::WriteBatch& batch) const;
+  // Without index_query, percolator fields are not indexed. Without tokens, it prepares them first.
+  v1::WriteBatchResult write(v1::WriteBatch batch, QueryIndexer index_query = nullptr,
+                             std::shared_ptr<const PreparedTokens> tokens = nullptr);
   v1::GetResponse get(const v1::GetRequest& request);
   bool refresh();
   // Commits all operations. Returns the sequence number up to which every operation is in the commit.

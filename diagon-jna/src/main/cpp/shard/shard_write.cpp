@@ -19,11 +19,8 @@ void describe_failure(const Error& error, v1::Failure& failure) {
 ParseOptions options_of(const v1::WriteBatch& batch, const v1::WriteOperation& operation) {
   // A mapping is a nested message, and protobuf parses at most 100 levels.
   constexpr uint32_t kMaxDepth = 50;
-  ParseOptions options{{SIZE_MAX, kMaxDepth},
-                       SIZE_MAX,
-                       batch.origin() == v1::HISTORY,
-                       batch.leave_unmapped(),
-                       !operation.routing().empty()};
+  ParseOptions options{{SIZE_MAX, kMaxDepth},  SIZE_MAX, batch.origin() == v1::HISTORY,
+                       batch.leave_unmapped(), false,    !operation.routing().empty()};
   if (batch.origin() == v1::PRIMARY) {
     options.limits.fields = batch.max_fields() == 0 ? 1000 : batch.max_fields();
     options.limits.depth = std::min(batch.max_depth() == 0 ? 20 : batch.max_depth(), kMaxDepth);
@@ -36,9 +33,51 @@ ParseOptions options_of(const v1::WriteBatch& batch, const v1::WriteOperation& o
   throw Error(ErrorCode::kVersionConflict, quoted(id, rest));
 }
 
+// Passes the texts of documents to the tokens that are prepared. See ParseOptions::only_library_texts.
+class LibraryTextSink final : public FieldSink {
+ public:
+  explicit LibraryTextSink(PreparedTokens& tokens) : tokens_(tokens) {}
+
+  void text(const FieldDef& field, std::string_view value) override { tokens_.add(*field.library_analyzer(), value); }
+  void term(const FieldDef&, std::string_view) override {}
+  void number(const FieldDef&, int64_t) override {}
+  bool feature(const FieldDef&, std::string_view, uint32_t) override { return true; }
+  void doc_count(int64_t) override {}
+  void completion(const FieldDef&, const std::vector<std::string>&, std::string_view) override {}
+  void ignored(const FieldDef&) override {}
+  void begin_nested(const NestedDef&) override {}
+  void end_nested() override {}
+
+ private:
+  PreparedTokens& tokens_;
+};
+
 }  // namespace
 
-v1::WriteBatchResult Shard::write(v1::WriteBatch batch, QueryIndexer index_query) {
+std::shared_ptr<const PreparedTokens> Shard::prepare(const v1::WriteBatch& batch) const {
+  const std::shared_ptr<const Schema> current = schema();
+  const AnalysisScope scope(nullptr, batch.origin() != v1::PRIMARY);
+  auto tokens = std::make_shared<PreparedTokens>(current->shared_analyzers());
+  LibraryTextSink sink(*tokens);
+  DocumentParser parser;
+  for (const auto& operation : batch.operations()) {
+    if (operation.source().empty() || tokens->is_full()) continue;
+    ParseOptions options = options_of(batch, operation);
+    options.leave_unmapped = options.only_library_texts = true;
+    try {
+      v1::IndexMapping missing;
+      parser.parse(*current, operation.id(), operation.source(), options, sink, missing);
+    } catch (const Error&) {  // the write reports it
+    }
+  }
+  tokens->flush();
+  return tokens;
+}
+
+v1::WriteBatchResult Shard::write(v1::WriteBatch batch, QueryIndexer index_query,
+                                  std::shared_ptr<const PreparedTokens> tokens) {
+  if (tokens == nullptr && schema()->has_library_analyzers()) tokens = prepare(batch);
+  const AnalysisScope scope(tokens.get(), batch.origin() != v1::PRIMARY);
   v1::WriteBatchResult results;
   std::lock_guard lock(write_mutex_);
   check_open();

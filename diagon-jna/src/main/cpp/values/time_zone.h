@@ -32,6 +32,7 @@ class ZoneRules {
   ZoneRules() = default;
   // Throws kIllegalArgument if transitions and offsets are inconsistent.
   explicit ZoneRules(const v1::TimeZone& zone);
+  const std::string& id() const noexcept { return zone_.id(); }
   bool is_utc() const noexcept { return zone_.offset_seconds().empty(); }
   int64_t offset_millis(int64_t utc) const noexcept;
   int64_t to_local(int64_t utc) const noexcept { return utc + offset_millis(utc); }

@@ -1,4 +1,4 @@
-#include "analysis/standard_tokenizer.h"
+#include "analysis/tokenizers.h"
 
 #include <gtest/gtest.h>
 #include <unicode/brkiter.h>
@@ -13,9 +13,9 @@ namespace {
 
 using Words = std::vector<std::string>;
 
-Words words(std::string_view text, const StandardTokenizer& tokenizer = StandardTokenizer(255)) {
+Words words(std::string_view text) {
   TokenStream tokens;
-  tokenizer.tokenize(text, tokens);
+  standard_tokens(text, tokens);
   Words out;
   for (size_t i = 0; i < tokens.size(); ++i) out.emplace_back(tokens[i].text);
   return out;
@@ -23,7 +23,7 @@ Words words(std::string_view text, const StandardTokenizer& tokenizer = Standard
 
 Words types(std::string_view text) {
   TokenStream tokens;
-  StandardTokenizer(255).tokenize(text, tokens);
+  standard_tokens(text, tokens);
   Words out;
   for (size_t i = 0; i < tokens.size(); ++i) out.emplace_back(tokens[i].type);
   return out;
@@ -57,32 +57,6 @@ TEST(StandardTokenizerTest, AnEmojiIsATokenAndSoIsAFlag) {
 
 TEST(StandardTokenizerTest, SplitsLongWords) {
   EXPECT_EQ(words(std::string(600, 'a')), (Words{std::string(255, 'a'), std::string(255, 'a'), std::string(90, 'a')}));
-  EXPECT_EQ(words("abcdefg hi", StandardTokenizer(3)), (Words{"abc", "def", "g", "hi"}));
-}
-
-TEST(StandardTokenizerTest, TheAsciiPathProducesTheSameTokens) {
-  std::mt19937 random(test_seed());
-  std::vector<std::string> alphabet{"a", "B", "z",  "0",  "9", "_", ".",      ",",      ":",  ";",  "'",
-                                    "-", " ", "\n", "\"", "/", "ä", "\u0301", "\u200d", "我", "カ", "’"};
-  for (int round = 0; round < 20000; ++round) {
-    std::string text = random_text(random, alphabet, random() % 14);
-    // Words across the boundaries of the 64 bytes that are scanned at once, and longer ones.
-    if (round % 4 == 0) {
-      text = std::string(random() % 140, "a7_ "[random() % 4]) + text +
-             std::string(random() % 140, "a7_ "[random() % 4]) + random_text(random, alphabet, random() % 14);
-    }
-    size_t longest = round % 3 == 0 ? 4 : 255;
-    TokenStream fast, slow;
-    StandardTokenizer(longest).tokenize(text, fast);
-    StandardTokenizer(longest, false).tokenize(text, slow);
-    ASSERT_EQ(fast.size(), slow.size()) << text;
-    for (size_t i = 0; i < fast.size(); ++i) {
-      ASSERT_EQ(fast[i].text, slow[i].text) << text;
-      ASSERT_EQ(fast[i].start, slow[i].start) << text;
-      ASSERT_EQ(fast[i].end, slow[i].end) << text;
-      ASSERT_STREQ(fast[i].type, slow[i].type) << text;
-    }
-  }
 }
 
 // Except for the colon, which ICU no longer treats as part of a word, and scripts that ICU splits by a dictionary.

@@ -24,21 +24,18 @@ TEST(TokenStreamTest, CopiedBytesAreValidUntilClear) {
 TEST(TokenStreamTest, FlipCaseConvertsAllCopiedBytes) {
   std::string all;
   for (int c = 0; c < 128; ++c) all += static_cast<char>(c);
-  std::string lower = all, upper = all;
+  std::string lower = all;
   std::transform(all.begin(), all.end(), lower.begin(), [](char c) { return static_cast<char>(std::tolower(c)); });
-  std::transform(all.begin(), all.end(), upper.begin(), [](char c) { return static_cast<char>(std::toupper(c)); });
   TokenStream tokens;
   std::string_view kept = tokens.keep(all), far = tokens.keep(std::string(10'000, 'Q'));
-  EXPECT_TRUE(tokens.flip_case('A', 'Z'));
+  EXPECT_TRUE(tokens.lower_ascii());
   EXPECT_EQ(kept, lower);
   EXPECT_EQ(far, std::string(10'000, 'q'));
-  EXPECT_TRUE(tokens.flip_case('a', 'z'));
-  EXPECT_EQ(kept, upper);
   std::string_view word = tokens.keep("Ä");
-  EXPECT_FALSE(tokens.flip_case('A', 'Z'));
+  EXPECT_FALSE(tokens.lower_ascii());
   EXPECT_EQ(word, "Ä");
   tokens.clear();
-  EXPECT_TRUE(tokens.flip_case('A', 'Z'));
+  EXPECT_TRUE(tokens.lower_ascii());
 }
 
 }  // namespace

@@ -15,7 +15,7 @@ TEST(AnalyzeTest, OffsetsAreUtf16UnitsAndContinueFromTextToText) {
     shown.push_back(token.text() + " " + std::to_string(token.start_offset()) + "-" +
                     std::to_string(token.end_offset()) + " @" + std::to_string(token.position()));
   }
-  EXPECT_EQ(shown, (std::vector<std::string>{"né 0-2 @0", "😀 3-5 @1", "a 6-7 @2", "b 9-10 @203", "ö𝒳c 11-15 @204"}));
+  EXPECT_EQ(shown, (std::vector<std::string>{"né 0-2 @0", "😀 3-5 @1", "a 6-7 @2", "b 9-10 @3", "ö𝒳c 11-15 @4"}));
 }
 
 // Takes minutes if the offsets of each token are counted from the beginning of the text.

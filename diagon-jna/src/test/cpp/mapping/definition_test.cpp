@@ -12,15 +12,6 @@
 namespace diagon {
 namespace {
 
-void define(v1::AnalysisComponent* component, const std::string& name, const std::string& type,
-            std::initializer_list<std::pair<std::string, std::vector<std::string>>> parameters = {}) {
-  component->set_name(name);
-  component->set_type(type);
-  for (const auto& [parameter, values] : parameters) {
-    for (const std::string& value : values) (*component->mutable_parameters())[parameter].add_values(value);
-  }
-}
-
 v1::FieldMapping* field(v1::ShardConfig& config, v1::FieldType type) {
   auto* field = config.mutable_mapping()->add_properties();
   field->set_name("f");
@@ -45,15 +36,6 @@ std::string failure_and_cause(const std::function<void()>& call) {
 
 TEST(DefinitionTest, InvalidDefinitionsAreRejected) {
   const std::vector<Case> cases = {
-      {[](auto& c) { define(c.mutable_analysis()->add_token_filters(), "y", "x"); }, "Unknown filter type [x] for [y]"},
-      {[](auto& c) { define(c.mutable_analysis()->add_tokenizers(), "y", "x"); }, "Unknown tokenizer type [x] for [y]"},
-      {[](auto& c) { define(c.mutable_analysis()->add_char_filters(), "y", "x"); },
-       "Unknown char_filter type [x] for [y]"},
-      {[](auto& c) { define(c.mutable_analysis()->add_analyzers(), "y", "x"); }, "Unknown analyzer type [x] for [y]"},
-      {[](auto& c) {
-         define(c.mutable_analysis()->add_analyzers(), "y", "custom", {{"tokenizer", {"x"}}});
-       },
-       "Custom Analyzer [y] failed to find global tokenizer under [x]"},
       {[](auto& c) { field(c, v1::TEXT)->set_analyzer("x"); }, "analyzer [x] has not been configured in mappings"},
       {[](auto& c) { field(c, v1::TEXT)->set_search_analyzer("x"); },
        "analyzer [x] has not been configured in mappings"},
@@ -67,65 +49,30 @@ TEST(DefinitionTest, InvalidDefinitionsAreRejected) {
        },
        "analyzer [x] has not been configured in mappings"},
       {[](auto& c) { field(c, v1::KEYWORD)->set_normalizer("x"); }, "normalizer [x] not found"},
-      {[](auto& c) { field(c, v1::DATE)->set_format("qqq"); }, "Invalid format: [qqq]: Unknown pattern letter: q"},
-      {[](auto& c) { c.mutable_mapping()->add_dynamic_date_formats("qqq"); },
-       "Invalid format: [qqq]: Unknown pattern letter: q", true},
       {[](auto& c) {
          auto* given = c.mutable_mapping()->add_dynamic_templates();
          given->set_name("t");
          given->mutable_mapping()->set_analyzer("x");
        },
        "dynamic template [t] has invalid content: analyzer [x] has not been configured in mappings", true},
-      {[](auto& c) {
-         auto* given = c.mutable_mapping()->add_dynamic_templates();
-         given->set_name("t");
-         given->set_regex(true);
-         given->add_match("(");
-       },
-       "dynamic template [t] has invalid content: cannot read the pattern [(] at [1]", true},
-      {[](auto& c) {
-         define(c.mutable_analysis()->add_tokenizers(), "y", "ngram", {{"max_gram", {"10"}}});
-       },
-       "The difference between max_gram and min_gram in NGram Tokenizer must be less than or equal to: [1] but was "
-       "[9]. This limit can be set by changing the [index.max_ngram_diff] index level setting.",
-       true},
-      {[](auto& c) {
-         define(c.mutable_analysis()->add_token_filters(), "y", "shingle", {{"max_shingle_size", {"5"}}});
-       },
-       "In Shingle TokenFilter the difference between max_shingle_size and min_shingle_size (and +1 if outputting "
-       "unigrams) must be less than or equal to: [3] but was [4]. This limit can be set by changing the "
-       "[index.max_shingle_diff] index level setting.",
-       true},
-      {[](auto& c) {
-         define(c.mutable_analysis()->add_normalizers(), "y", "custom", {{"filter", {"stop"}}});
-       },
-       "Custom normalizer [y] may not use filter [stop]", true},
-      {[](auto& c) {
-         define(c.mutable_analysis()->add_token_filters(), "y", "stop", {{"stopwords_path", {"s"}}});
-       },
-       "parameter [stopwords_path] of [y] of type [stop] is not supported", true},
   };
   for (const Case& one : cases) {
     v1::ShardConfig config;
     one.make(config);
     TemporaryDirectory directory;
     EXPECT_EQ(failure_and_cause([&] { Shard(directory.path(), config); }), one.opens ? "" : one.message);
-    config.mutable_analysis()->set_max_ngram_diff(1);
-    config.mutable_analysis()->set_max_shingle_diff(3);
     EXPECT_EQ(failure_and_cause([&] { check_definition(config); }), one.message);
   }
 }
 
 TEST(DefinitionTest, ATextThatExceedsTheLimitsFailsItsDocumentUnlessAcknowledged) {
   v1::ShardConfig config;
-  define(config.mutable_analysis()->add_tokenizers(), "grams", "ngram", {{"max_gram", {"100000"}}});
-  define(config.mutable_analysis()->add_analyzers(), "mine", "custom", {{"tokenizer", {"grams"}}});
   config.mutable_mapping()->set_version(1);
-  field(config, v1::TEXT)->set_analyzer("mine");
+  field(config, v1::TEXT)->set_analyzer("keyword");
   TemporaryDirectory directory;
   Shard shard(directory.path(), config);
   v1::WriteBatch batch;
-  for (const std::string& text : {std::string("short"), std::string(20'000, 'x')}) {
+  for (const std::string& text : {std::string("short"), std::string(40'000, 'x')}) {
     auto* operation = batch.add_operations();
     operation->set_type(v1::WriteOperation::INDEX);
     operation->set_id(std::to_string(text.size()));
@@ -139,8 +86,8 @@ TEST(DefinitionTest, ATextThatExceedsTheLimitsFailsItsDocumentUnlessAcknowledged
   EXPECT_EQ(results.results(0).outcome(), v1::WriteResult::CREATED);
   EXPECT_EQ(results.results(1).outcome(), v1::WriteResult::FAILED);
   EXPECT_EQ(results.results(1).failure().code(), static_cast<int32_t>(ErrorCode::kIllegalArgument));
-  EXPECT_TRUE(
-      results.results(1).failure().reason().starts_with("failed to analyze field [f]: the analysis of a single"))
+  EXPECT_TRUE(results.results(1).failure().reason().starts_with(
+      "failed to analyze field [f]: Document contains at least one immense"))
       << results.results(1).failure().reason();
 
   batch.set_origin(v1::HISTORY);
@@ -156,8 +103,7 @@ TEST(DefinitionTest, AFieldMayBeNamedLikeAPlaceholderOfATemplate) {
   config.mutable_mapping()->set_version(1);
   auto* given = config.mutable_mapping()->add_dynamic_templates();
   given->set_name("t");
-  given->set_regex(true);
-  given->add_match(".*name.*");
+  given->add_match("*name*");
   given->mutable_mapping()->set_type(v1::TEXT);
   given->mutable_mapping()->set_analyzer("my_{name}");
   check_definition(config);

@@ -212,7 +212,7 @@ TEST_F(ClausesTest, InvalidFunctionsFailEvenIfNothingIsScored) {
                  auto& filter = *query.mutable_constant_score()->mutable_filter();
                  auto& range = *filter.mutable_function_score()->add_functions()->mutable_filter()->mutable_range();
                  range.set_field("number");
-                 range.set_format("yyyy");
+                 range.set_format("epoch_millis");
                }),
                Error);
 }

@@ -3,8 +3,8 @@
  *
  * Requests and responses are protobuf messages (package diagon.v1), passed by address and length. The engine reads a
  * request during the call and does not keep it. Functions that return int32_t return DIAGON_OK or the number of an
- * error code (libraries/protocol, io.diagon.error.ErrorCode), unless they say otherwise. After an error, diagon_last_error
- * returns its message on the same thread. No function throws, prints or aborts.
+ * error code (libraries/protocol, io.diagon.error.ErrorCode), unless they say otherwise. After an error,
+ * diagon_last_error returns its message on the same thread. No function throws, prints or aborts.
  *
  * Handles are opaque numbers. A handle that is closed, or was never opened, gives an error. All functions may be called
  * from any thread. Writes to one shard are executed one at a time, in the order of the calls.
@@ -17,7 +17,7 @@
 #define DIAGON_API __attribute__((visibility("default")))
 #define DIAGON_OK 0
 /* Changes whenever the signature or the meaning of a function changes. */
-#define DIAGON_ABI_VERSION 7
+#define DIAGON_ABI_VERSION 8
 
 #ifdef __cplusplus
 extern "C" {
@@ -28,6 +28,7 @@ extern "C" {
 
 typedef uint64_t diagon_shard;
 typedef uint64_t diagon_searcher;
+typedef uint64_t diagon_tokens;
 
 /*
  * A response. Before the call, data points to a buffer of the caller with length bytes, or it is null and length is 0.
@@ -61,6 +62,12 @@ DIAGON_API int32_t diagon_shard_apply_mapping(diagon_shard shard, const uint8_t*
 /* analysis is an AnalysisSettings. It replaces the analyzers of the shard. */
 DIAGON_API int32_t diagon_shard_apply_analysis(diagon_shard shard, const uint8_t* analysis,
                                                int64_t analysis_length) DIAGON_NOEXCEPT;
+/* Sets *out to 1 if documents need analyzers of the text library, so that diagon_shard_prepare has work to do. */
+DIAGON_API int32_t diagon_shard_needs_prepare(diagon_shard shard, int32_t* out) DIAGON_NOEXCEPT;
+/* Analyzes the texts of a WriteBatch without a lock. Writes name the result in WriteBatch.prepared_tokens. */
+DIAGON_API int32_t diagon_shard_prepare(diagon_shard shard, const uint8_t* batch, int64_t batch_length,
+                                        diagon_tokens* out) DIAGON_NOEXCEPT;
+DIAGON_API int32_t diagon_tokens_close(diagon_tokens tokens) DIAGON_NOEXCEPT;
 /* WriteBatch -> WriteBatchResult */
 DIAGON_API int32_t diagon_shard_write(diagon_shard shard, const uint8_t* batch, int64_t batch_length,
                                       diagon_buffer* out) DIAGON_NOEXCEPT;
@@ -100,6 +107,14 @@ DIAGON_API int32_t diagon_verify_file(const uint8_t* path, int64_t path_length) 
 typedef int32_t (*diagon_block_loader)(const char* path, int64_t path_length, int64_t offset, int64_t length);
 /* Sets the loader for all shards with ShardConfig.remote. It is called on the threads that call the engine. */
 DIAGON_API void diagon_set_block_loader(diagon_block_loader loader) DIAGON_NOEXCEPT;
+
+/* Answers a TextRequest: calls diagon_text_return with `response`, and returns DIAGON_OK. */
+typedef int32_t (*diagon_text_library)(const uint8_t* request, int64_t request_length, void* response);
+/* Sets the library of the process. It is called on the threads that call the engine. Without one, the engine has only
+ * its native analyzers, and reads only ISO 8601 dates and epochs. */
+DIAGON_API void diagon_set_text_library(diagon_text_library library) DIAGON_NOEXCEPT;
+/* message is a TextResponse. */
+DIAGON_API int32_t diagon_text_return(void* response, const uint8_t* message, int64_t message_length) DIAGON_NOEXCEPT;
 
 /* Opens a searcher on the current point in time. *generation is that of EngineStats.reader_generation. */
 DIAGON_API int32_t diagon_searcher_open(diagon_shard shard, diagon_searcher* out, uint64_t* generation) DIAGON_NOEXCEPT;

@@ -9,6 +9,7 @@
 #include <string_view>
 #include <vector>
 
+#include "analysis/token_graph.h"
 #include "diagon/v1/query.pb.h"
 #include "geo/shape.h"
 #include "query/compiler.h"
@@ -179,15 +180,9 @@ struct AnalyzedText {
   std::vector<std::vector<std::string>> terms;
   std::vector<uint32_t> positions;  // ascending; a gap stands for removed tokens
   bool ends_with_word = false;      // whether the last token ends where the text ends
-  // Only if there are synonyms of several words: the text in parts, each with its alternatives, word by word.
-  std::vector<std::vector<std::vector<std::string>>> parts;
+  std::optional<TokenGraph> graph;  // only if a token spans several positions
 };
-// Returns AnalyzedText::parts.
-std::vector<std::vector<std::vector<std::string>>> token_graph(const TokenStream& tokens);
-// Documents with one of the alternatives of a part.
-WeightPtr match_part(Compiler& compiler, const FieldDef& field,
-                     const std::vector<std::vector<std::string>>& alternatives, const v1::MatchQuery& query,
-                     float boost);
+AnalyzedText text_of_path(const TokenGraph::Path& path);
 AnalyzedText analyze_query(const Compiler& compiler, const FieldDef& field, const std::string& analyzer,
                            const std::string& text, bool phrase = false);
 
@@ -197,8 +192,23 @@ WeightPtr match_phrase_field(Compiler& compiler, const FieldDef& field, const v1
 // The alternatives at one position of a match query.
 WeightPtr position_weight(Compiler& compiler, const FieldDef& field, const std::vector<std::string>& terms,
                           const v1::MatchQuery& query, float boost, bool prefix);
+// A phrase without a graph. Its terms are not empty.
+WeightPtr analyzed_phrase_weight(Compiler& compiler, const FieldDef& field, AnalyzedText text,
+                                 const v1::MatchPhraseQuery& query, float boost);
+// How a match query finds the alternatives at one position, and a phrase. prefix: the last token is a prefix.
+struct GraphClauses {
+  std::function<WeightPtr(const std::vector<std::string>& terms, bool prefix)> position;
+  std::function<WeightPtr(AnalyzedText words, bool prefix)> phrase;
+};
+// A match query whose text is a graph. Each part is one clause.
+WeightPtr graph_weight(Compiler& compiler, const FieldDef& field, const TokenGraph& graph, const v1::MatchQuery& query,
+                       const GraphClauses& clauses);
+WeightPtr graph_phrase_weight(Compiler& compiler, const FieldDef& field, const TokenGraph& graph,
+                              const v1::MatchPhraseQuery& query, float boost);
 // Combines the positions of a match query by its operator and minimum_should_match.
 WeightPtr join_positions(Compiler& compiler, std::vector<WeightPtr> positions, const v1::MatchQuery& query);
+// The same, but minimum_should_match also applies to a single clause.
+WeightPtr join_clauses(Compiler& compiler, std::vector<WeightPtr> positions, const v1::MatchQuery& query);
 // For cutoff_frequency: documents must match the clauses of rare terms, which are joined like positions. Frequent terms
 // only add to their scores. If all terms are frequent, documents must match all of them. doc_freqs[i]: that of the term
 // of clauses[i].

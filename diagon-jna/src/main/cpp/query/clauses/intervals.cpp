@@ -100,6 +100,24 @@ class RuleCompiler {
   PositionClause match(const v1::IntervalsRule::Match& match, const FieldDef& field, const FieldDef& analyzed) {
     require_text(analyzed);
     AnalyzedText text = analyze_query(compiler_, analyzed, known_analyzer(match.analyzer()), match.query());
+    if (!text.graph) return words(text, field, match.max_gaps(), match.mode());
+    std::vector<PositionClause> parts;
+    std::vector<uint32_t> sources;
+    for (const TokenGraph::Part& part : text.graph->parts) {
+      std::vector<PositionClause> alternatives;
+      std::vector<uint32_t> any;
+      for (const TokenGraph::Path& path : part) {
+        alternatives.push_back(words(text_of_path(path), field, 0, v1::IntervalsRule::ORDERED));
+        any.push_back(alternatives.back().source);
+      }
+      sources.push_back(rules_.any_of(any));
+      parts.push_back({sources.back(), query_.any_of(alternatives)});
+    }
+    return {rules_.all_of(sources, match.max_gaps(), match.mode()), query_.all_of(parts)};
+  }
+
+  PositionClause words(const AnalyzedText& text, const FieldDef& field, int32_t max_gaps,
+                       v1::IntervalsRule::Mode mode) {
     std::vector<PositionClause> clauses;
     std::vector<uint32_t> sources;
     uint32_t next = 0;
@@ -117,7 +135,7 @@ class RuleCompiler {
       sources.push_back(rules_.extend(rules_.any_of(any), skipped, 0));
       clauses.push_back({sources.back(), query_.any_of(alternatives)});
     }
-    return {rules_.all_of(sources, match.max_gaps(), match.mode()), query_.all_of(clauses)};
+    return {rules_.all_of(sources, max_gaps, mode), query_.all_of(clauses)};
   }
 
   // An unknown analyzer stands for that of the field.
@@ -125,14 +143,11 @@ class RuleCompiler {
     return compiler_.context().schema().analyzers().find(name) == nullptr ? "" : name;
   }
 
-  // Changes the case of a pattern as the analyzer does.
   std::string normalize(const std::string& text, const std::string& analyzer, const FieldDef& field) const {
     const Analyzer* chosen =
         analyzer.empty() ? field.search_analyzer : compiler_.context().schema().analyzers().find(analyzer);
     if (chosen == nullptr) reject_query("analyzer [" + analyzer + "] not found");
-    TokenStream tokens;
-    chosen->analyze("QX", tokens);
-    return tokens.size() > 0 && tokens[0].text.starts_with('q') ? fold_case(text) : text;
+    return chosen->normalize(text);
   }
 
   // The terms of a segment that match a pattern.

@@ -23,6 +23,7 @@ AnalyzedText analyze_query(const Compiler& compiler, const FieldDef& field, cons
   TokenStream tokens;
   chosen->analyze(text, tokens);
   uint32_t position = UINT32_MAX;
+  bool is_graph = false;
   for (size_t i = 0; i < tokens.size(); ++i) {
     const Token& token = tokens[i];
     if (i == 0)
@@ -34,20 +35,22 @@ AnalyzedText analyze_query(const Compiler& compiler, const FieldDef& field, cons
       result.terms.emplace_back();
     }
     auto& alternatives = result.terms.back();
-    if (std::find(alternatives.begin(), alternatives.end(), token.text) == alternatives.end())
-      alternatives.emplace_back(token.text);
+    alternatives.emplace_back(token.text);
+    is_graph |= token.position_length > 1;
     if (alternatives.size() > kMaxClauses)
       throw Error(ErrorCode::kTooManyClauses, "maxClauseCount is set to " + std::to_string(kMaxClauses));
     result.ends_with_word = token.end == text.size();
   }
-  result.parts = token_graph(tokens);
+  if (is_graph && tokens.size() > 1 && !chosen->description().disables_graph())
+    result.graph.emplace(tokens, kMaxClauses);
   return result;
 }
 
 WeightPtr position_weight(Compiler& compiler, const FieldDef& field, const std::vector<std::string>& terms,
                           const v1::MatchQuery& query, float boost, bool prefix) {
   std::vector<WeightPtr> alternatives;
-  if (prefix || query.has_fuzziness()) {
+  // Synonyms are neither fuzzy nor prefixes, except for the prefixes of query_string.
+  if ((prefix || query.has_fuzziness()) && (terms.size() == 1 || (prefix && query.has_wildcard_rewrite()))) {
     for (const std::string& term : terms) {
       if (prefix) {
         alternatives.push_back(multi_term_weight(
@@ -70,7 +73,10 @@ WeightPtr position_weight(Compiler& compiler, const FieldDef& field, const std::
 }
 
 WeightPtr join_positions(Compiler& compiler, std::vector<WeightPtr> positions, const v1::MatchQuery& query) {
-  if (positions.size() == 1) return std::move(positions[0]);
+  return positions.size() == 1 ? std::move(positions[0]) : join_clauses(compiler, std::move(positions), query);
+}
+
+WeightPtr join_clauses(Compiler& compiler, std::vector<WeightPtr> positions, const v1::MatchQuery& query) {
   BoolClauses clauses;
   if (query.operator_() == v1::AND) {
     // The operator AND leaves no optional clauses, so a minimum_should_match above 0 cannot be reached.
@@ -128,11 +134,19 @@ WeightPtr match_field(Compiler& compiler, const FieldDef& field, const v1::Match
     return query.zero_terms_all() ? match_all_weight(compiler.snapshot(), boost) : no_tokens_weight();
   if (text.terms.size() > kMaxClauses)
     throw Error(ErrorCode::kTooManyClauses, "maxClauseCount is set to " + std::to_string(kMaxClauses));
-  std::vector<WeightPtr> positions;
-  if (!text.parts.empty() && !query.has_fuzziness() && !query.last_token_is_prefix()) {
-    for (const auto& part : text.parts) positions.push_back(match_part(compiler, field, part, query, boost));
-    return join_positions(compiler, std::move(positions), query);
+  if (text.graph && !query.has_wildcard_rewrite()) {
+    auto position = [&](const std::vector<std::string>& terms, bool prefix) {
+      return position_weight(compiler, field, terms, query, boost, prefix);
+    };
+    auto phrase = [&](AnalyzedText words, bool prefix) {
+      v1::MatchPhraseQuery exact;
+      exact.set_last_token_is_prefix(prefix);
+      exact.set_max_expansions(query.max_expansions());
+      return analyzed_phrase_weight(compiler, field, std::move(words), exact, boost);
+    };
+    return graph_weight(compiler, field, *text.graph, query, {position, phrase});
   }
+  std::vector<WeightPtr> positions;
   bool ends_with_prefix = query.last_token_is_prefix() && (text.ends_with_word || query.has_wildcard_rewrite());
   for (size_t i = 0; i < text.terms.size(); ++i) {
     bool prefix = ends_with_prefix && i + 1 == text.terms.size();
@@ -153,31 +167,8 @@ WeightPtr compile_match(Compiler& compiler, const v1::MatchQuery& query, float b
   return field == nullptr ? match_none_weight() : match_field(compiler, *field, query, boost);
 }
 
-namespace {
-
-// The texts that a phrase with synonyms of several words stands for.
-std::vector<AnalyzedText> phrases_of(const AnalyzedText& text) {
-  std::vector<AnalyzedText> phrases(1);
-  for (const auto& part : text.parts) {
-    std::vector<AnalyzedText> longer;
-    if (phrases.size() * part.size() > kMaxClauses)
-      throw Error(ErrorCode::kTooManyClauses, "maxClauseCount is set to " + std::to_string(kMaxClauses));
-    for (const AnalyzedText& phrase : phrases) {
-      for (const auto& words : part) {
-        AnalyzedText& added = longer.emplace_back(phrase);
-        for (const std::string& word : words) {
-          added.positions.push_back(static_cast<uint32_t>(added.terms.size()));
-          added.terms.push_back({word});
-        }
-      }
-    }
-    phrases = std::move(longer);
-  }
-  return phrases;
-}
-
-WeightPtr match_analyzed_phrase(Compiler& compiler, const FieldDef& field, AnalyzedText text,
-                                const v1::MatchPhraseQuery& query, float boost) {
+WeightPtr analyzed_phrase_weight(Compiler& compiler, const FieldDef& field, AnalyzedText text,
+                                 const v1::MatchPhraseQuery& query, float boost) {
   if (query.last_token_is_prefix()) {
     size_t limit = query.max_expansions() == 0 ? 50 : query.max_expansions();
     std::vector<std::string> expanded;
@@ -201,8 +192,6 @@ WeightPtr match_analyzed_phrase(Compiler& compiler, const FieldDef& field, Analy
   return phrase_weight(compiler, field, std::move(text.terms), std::move(text.positions), query.slop(), boost);
 }
 
-}  // namespace
-
 WeightPtr match_phrase_field(Compiler& compiler, const FieldDef& field, const v1::MatchPhraseQuery& query,
                              float boost) {
   if (!field.is_text() && !(field.is_keyword() && query.last_token_is_prefix())) {
@@ -212,11 +201,8 @@ WeightPtr match_phrase_field(Compiler& compiler, const FieldDef& field, const v1
   AnalyzedText text = analyze_query(compiler, field, query.analyzer(), text_of(query.query()), true);
   if (text.terms.empty())
     return query.zero_terms_all() ? match_all_weight(compiler.snapshot(), boost) : no_tokens_weight();
-  if (text.parts.empty()) return match_analyzed_phrase(compiler, field, std::move(text), query, boost);
-  std::vector<WeightPtr> any;
-  for (AnalyzedText& phrase : phrases_of(text))
-    any.push_back(match_analyzed_phrase(compiler, field, std::move(phrase), query, boost));
-  return disjunction_weight(compiler, std::move(any));
+  return text.graph ? graph_phrase_weight(compiler, field, *text.graph, query, boost)
+                    : analyzed_phrase_weight(compiler, field, std::move(text), query, boost);
 }
 
 WeightPtr compile_match_phrase(Compiler& compiler, const v1::MatchPhraseQuery& query, float boost) {

@@ -103,6 +103,19 @@ WeightPtr cross_fields(Compiler& compiler, const std::vector<BoostedField>& fiel
     }
     AnalyzedText text =
         analyze_query(compiler, *group[0].field, query.match().analyzer(), text_of(query.match().query()));
+    if (text.graph) {
+      auto position = [&, &same = group](const std::vector<std::string>& terms, bool) {
+        return cross_fields_position(compiler, same, terms, query, boost);
+      };
+      auto phrase = [&, &same = group](const AnalyzedText& words, bool) {
+        std::vector<WeightPtr> any;
+        for (const auto& each : same)
+          any.push_back(analyzed_phrase_weight(compiler, *each.field, words, {}, boost * each.boost));
+        return dis_max_weight(compiler, std::move(any), query.tie_breaker());
+      };
+      alternatives.push_back(graph_weight(compiler, *group[0].field, *text.graph, query.match(), {position, phrase}));
+      continue;
+    }
     std::vector<WeightPtr> positions;
     for (const auto& terms : text.terms)
       positions.push_back(cross_fields_position(compiler, group, terms, query, boost));

@@ -156,11 +156,12 @@ std::string normalized(const FieldDef& field, const std::string& text) {
 }
 
 // Normalizes the literal parts of a wildcard pattern.
-std::string normalized_pattern(const FieldDef& field, const std::string& pattern, bool fold_text) {
+std::string normalized_pattern(const FieldDef& field, const std::string& pattern, bool normalizes_text) {
   std::string out, literal;
   auto flush = [&] {
     if (!literal.empty())
-      out += field.is_text() ? (fold_text ? fold_case(literal) : literal) : normalized(field, literal);
+      out +=
+          field.is_text() && normalizes_text ? field.search_analyzer->normalize(literal) : normalized(field, literal);
     literal.clear();
   };
   for (size_t i = 0; i < pattern.size(); ++i) {
@@ -305,7 +306,9 @@ WeightPtr compile_regexp(Compiler& compiler, const v1::RegexpQuery& query, float
   options.case_insensitive = query.case_insensitive();
   if (query.max_determinized_states() != 0) options.max_states = query.max_determinized_states();
   options.memory = compiler.context().memory;
-  auto regexp = as_part_of_query([&] { return std::make_shared<Regexp>(normalized(*field, query.value()), options); });
+  const std::string pattern = field->is_text() && query.normalize() ? field->search_analyzer->normalize(query.value())
+                                                                    : normalized(*field, query.value());
+  auto regexp = as_part_of_query([&] { return std::make_shared<Regexp>(pattern, options); });
   auto accept = [regexp](std::string_view term) { return as_part_of_query([&] { return regexp->matches(term); }); };
   return multi_term_weight(compiler, *field, regexp->prefix(), accept, boost, query.rewrite());
 }

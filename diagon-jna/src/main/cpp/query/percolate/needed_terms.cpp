@@ -181,7 +181,7 @@ class TermExtractor {
     if (text.terms.empty()) return {};
     Clauses positions;
     for (const auto& terms : text.terms) positions.push_back(any_term(*field, terms));
-    if (!text.parts.empty() || query.has_cutoff_frequency()) return any_clause(std::move(positions));
+    if (text.graph || query.has_cutoff_frequency()) return any_clause(std::move(positions));
     if (query.operator_() == v1::AND) return all_clauses(positions);
     int count = static_cast<int>(positions.size()), minimum = 1;
     if (!query.minimum_should_match().empty())
@@ -194,11 +194,11 @@ class TermExtractor {
     if (!field->is_text())
       return query.lenient() || query.last_token_is_prefix() ? NeededTerms{} : value(field, query.query());
     AnalyzedText text = analyze_query(compiler_, *field, query.analyzer(), text_of(query.query()), true);
-    if (query.last_token_is_prefix() && !text.parts.empty()) return {};
+    if (query.last_token_is_prefix() && text.graph) return {};
     if (query.last_token_is_prefix() && !text.terms.empty()) text.terms.pop_back();
     Clauses positions;
     for (const auto& terms : text.terms) positions.push_back(any_term(*field, terms));
-    return text.parts.empty() ? all_clauses(positions) : any_clause(std::move(positions));
+    return text.graph ? any_clause(std::move(positions)) : all_clauses(positions);
   }
 
   // Each match needs a term in one of the fields.

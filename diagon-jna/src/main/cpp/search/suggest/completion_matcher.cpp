@@ -118,7 +118,7 @@ CompletionMatcher completion_matcher(const QueryContext& context, const FieldDef
   const Analyzer& analyzer = suggester.analyzer().empty()
                                  ? *field.search_analyzer
                                  : *context.schema().analyzers().analyzer(suggester.analyzer());
-  std::string text = completion_key(field, analyzer, suggester.text());
+  std::string text = completion_keys(field, analyzer, suggester.text()).front();
   if (text.empty()) return nothing;
   if (suggester.has_fuzzy()) {
     return [fuzzy = FuzzyBeginning(text, suggester.fuzzy())](std::string_view key) { return fuzzy.match(key); };

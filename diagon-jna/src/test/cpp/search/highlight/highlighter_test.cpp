@@ -2,6 +2,8 @@
 
 #include <gtest/gtest.h>
 
+#include "analysis/registry.h"
+
 #include "base/error.h"
 #include "search/highlight/field_highlighter.h"
 

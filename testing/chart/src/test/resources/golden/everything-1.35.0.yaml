@@ -535,6 +535,7 @@ data:
         name: ${POD_NAME}
       path:
         data: /var/lib/diagon/data
+        dictionaries: /etc/diagon-dictionaries
         s3-endpoints: https://s3.example.com
       security:
         enabled: true
@@ -587,6 +588,7 @@ data:
         name: ${POD_NAME}
       path:
         data: /var/lib/diagon/data
+        dictionaries: /etc/diagon-dictionaries
         s3-endpoints: https://s3.example.com
       search:
         threads: 8
@@ -1633,7 +1635,7 @@ spec:
         team: search
         tier: data
       annotations:
-        checksum/config: d2d3e79fe1f493e3cdcdfabe546b6f0b67a9e250af025e40da0987a8a49bc337
+        checksum/config: 513d968fba418d079b48012d3b0358abbc6548e8fc005ae27293c9d7b7ddd8dd
         kubectl.kubernetes.io/default-container: data-node
         linkerd.io/inject: disabled
         prometheus.io/path: /actuator/prometheus
@@ -1778,6 +1780,12 @@ spec:
               mountPath: /var/lib/diagon
             - mountPath: /etc/synonyms
               name: synonyms
+            - mountPath: /etc/diagon-dictionaries/analysis
+              name: dictionaries-f44e85c4
+              readOnly: true
+            - mountPath: /etc/diagon-dictionaries/hunspell/de_DE
+              name: dictionaries-ae152d95
+              readOnly: true
       volumes:
         - name: config
           configMap:
@@ -1791,6 +1799,12 @@ spec:
         - configMap:
             name: synonyms
           name: synonyms
+        - configMap:
+            name: words
+          name: dictionaries-f44e85c4
+        - configMap:
+            name: german
+          name: dictionaries-ae152d95
   persistentVolumeClaimRetentionPolicy:
     whenDeleted: Retain
     whenScaled: Retain
@@ -1857,7 +1871,7 @@ spec:
         team: search
         tier: data
       annotations:
-        checksum/config: 446365ff290fa4c8e36344c54a8484e034b7660edcafdb7148e94da94e014217
+        checksum/config: ac993dd9af6db37790739d825213930495b7a8a3fd85ece262da515ee2c52fec
         kubectl.kubernetes.io/default-container: data-node
         linkerd.io/inject: disabled
         prometheus.io/path: /actuator/prometheus
@@ -2001,6 +2015,12 @@ spec:
               mountPath: /var/lib/diagon
             - mountPath: /etc/synonyms
               name: synonyms
+            - mountPath: /etc/diagon-dictionaries/analysis
+              name: dictionaries-f44e85c4
+              readOnly: true
+            - mountPath: /etc/diagon-dictionaries/hunspell/de_DE
+              name: dictionaries-ae152d95
+              readOnly: true
       volumes:
         - name: config
           configMap:
@@ -2014,6 +2034,12 @@ spec:
         - configMap:
             name: synonyms
           name: synonyms
+        - configMap:
+            name: words
+          name: dictionaries-f44e85c4
+        - configMap:
+            name: german
+          name: dictionaries-ae152d95
   persistentVolumeClaimRetentionPolicy:
     whenDeleted: Retain
     whenScaled: Retain

@@ -325,6 +325,7 @@ data:
         name: ${POD_NAME}
       path:
         data: /var/lib/diagon/data
+        dictionaries: /etc/diagon-dictionaries
         repo: /var/lib/diagon-snapshots
       security:
         enabled: true
@@ -368,6 +369,7 @@ data:
         name: ${POD_NAME}
       path:
         data: /var/lib/diagon/data
+        dictionaries: /etc/diagon-dictionaries
         repo: /var/lib/diagon-snapshots
       security:
         enabled: true
@@ -1025,7 +1027,7 @@ spec:
         app.kubernetes.io/part-of: diagon
         diagon.io/node-group: default
       annotations:
-        checksum/config: c558282ecc2bb2aca269b12c2b05806ee92cf4c1510df30c1a79d9345c52eedb
+        checksum/config: 93873514a2e695837e123effd177709f77e4402ff61b843e8cd891193852e81c
         kubectl.kubernetes.io/default-container: data-node
     spec:
       serviceAccountName: search-diagon-data
@@ -1198,7 +1200,7 @@ spec:
         app.kubernetes.io/part-of: diagon
         diagon.io/node-group: second
       annotations:
-        checksum/config: c558282ecc2bb2aca269b12c2b05806ee92cf4c1510df30c1a79d9345c52eedb
+        checksum/config: 93873514a2e695837e123effd177709f77e4402ff61b843e8cd891193852e81c
         kubectl.kubernetes.io/default-container: data-node
     spec:
       serviceAccountName: search-diagon-data

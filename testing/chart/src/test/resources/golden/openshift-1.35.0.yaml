@@ -363,6 +363,7 @@ data:
         name: ${POD_NAME}
       path:
         data: /var/lib/diagon/data
+        dictionaries: /etc/diagon-dictionaries
       security:
         enabled: true
         transport:
@@ -1200,7 +1201,7 @@ spec:
         app.kubernetes.io/part-of: diagon
         diagon.io/node-group: default
       annotations:
-        checksum/config: c866c8e8ce285e3c47647bc4f21b017fc9809c0061bb30029706befdadfe3673
+        checksum/config: 207c2c4f5e59aa94ff5ec41f9cbcb6ce0effb03a16faad0ae532aea37379f9ad
         kubectl.kubernetes.io/default-container: data-node
     spec:
       serviceAccountName: search-diagon-data

@@ -399,6 +399,7 @@ data:
         name: ${POD_NAME}
       path:
         data: /var/lib/diagon/data
+        dictionaries: /etc/diagon-dictionaries
       security:
         enabled: true
         transport:
@@ -443,6 +444,7 @@ data:
         name: ${POD_NAME}
       path:
         data: /var/lib/diagon/data
+        dictionaries: /etc/diagon-dictionaries
       security:
         enabled: true
         transport:
@@ -487,6 +489,7 @@ data:
         name: ${POD_NAME}
       path:
         data: /var/lib/diagon/data
+        dictionaries: /etc/diagon-dictionaries
       security:
         enabled: true
         transport:
@@ -1366,7 +1369,7 @@ spec:
         diagon.io/node-group: a
         topology.kubernetes.io/zone: zone-a
       annotations:
-        checksum/config: a8514683938a89d4ecc7f856b087fb7f20c8290de006a2e95bb2372f6c4399ea
+        checksum/config: 0997f91a208dbb58cbe1eaef4fba96c93dac60595d70c772fd013460e804f940
         kubectl.kubernetes.io/default-container: data-node
     spec:
       serviceAccountName: search-diagon-data
@@ -1550,7 +1553,7 @@ spec:
         diagon.io/node-group: b
         topology.kubernetes.io/zone: zone-b
       annotations:
-        checksum/config: 3b25b4e9da308c1c4fe42f65e507af1cb33e2233af3000803eb5d51d99fb514a
+        checksum/config: 3c2f63176c4c75356527343f2a9e68a0b575c640869f2801ddfa520cc118e3f6
         kubectl.kubernetes.io/default-container: data-node
     spec:
       serviceAccountName: search-diagon-data
@@ -1734,7 +1737,7 @@ spec:
         diagon.io/node-group: c
         topology.kubernetes.io/zone: zone-c
       annotations:
-        checksum/config: 9919dbf72c8a385bae83a3021fcf1364335b4ab363f6264ad1da4e67b7c41279
+        checksum/config: fb13ab7367d42139ed26fcf1acdebe1482f32a6a6c3985e7c4c952737c1aa69c
         kubectl.kubernetes.io/default-container: data-node
     spec:
       serviceAccountName: search-diagon-data

@@ -104,6 +104,7 @@ data:
         name: ${POD_NAME}
       path:
         data: /var/lib/diagon/data
+        dictionaries: /etc/diagon-dictionaries
       security:
         allow-insecure-network: true
       shutdown:
@@ -442,7 +443,7 @@ spec:
         app.kubernetes.io/part-of: diagon
         diagon.io/node-group: default
       annotations:
-        checksum/config: edc00b7be60c077f5b5324bb7d0398d4b75a17b031dd7e0f5b9188dd06b4f901
+        checksum/config: a2409be292e850db8cc3c3bb202d9f043671642ebf7f350957573bbc0b756ddd
         kubectl.kubernetes.io/default-container: data-node
     spec:
       serviceAccountName: shared

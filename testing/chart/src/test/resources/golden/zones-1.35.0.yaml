@@ -367,6 +367,7 @@ data:
         name: ${POD_NAME}
       path:
         data: /var/lib/diagon/data
+        dictionaries: /etc/diagon-dictionaries
       security:
         enabled: true
         transport:
@@ -411,6 +412,7 @@ data:
         name: ${POD_NAME}
       path:
         data: /var/lib/diagon/data
+        dictionaries: /etc/diagon-dictionaries
       security:
         enabled: true
         transport:
@@ -456,6 +458,7 @@ data:
         name: ${POD_NAME}
       path:
         data: /var/lib/diagon/data
+        dictionaries: /etc/diagon-dictionaries
       security:
         enabled: true
         transport:
@@ -1302,7 +1305,7 @@ spec:
         diagon.io/node-group: a
         topology.kubernetes.io/zone: a
       annotations:
-        checksum/config: 6d5749dda7f26bfcad9ba0c61cd5c9bf23bd379f73c47525994bb2a1ab19f18e
+        checksum/config: 1e0899c29de5dc13ce2c0b1add489c164f3c805f105b9864d4216a48f3d91f6b
         kubectl.kubernetes.io/default-container: data-node
     spec:
       serviceAccountName: search-diagon-data
@@ -1485,7 +1488,7 @@ spec:
         diagon.io/node-group: b
         topology.kubernetes.io/zone: b
       annotations:
-        checksum/config: 9496577a88f76a0c770cde4f2bbc519f072dfc4d5226cd8d5dad3f68dc840d67
+        checksum/config: 753a1d96bbb903eaad1384f3136c01c3b4c45151c64c7c9b96a03d000390cbed
         kubectl.kubernetes.io/default-container: data-node
     spec:
       serviceAccountName: search-diagon-data
@@ -1669,7 +1672,7 @@ spec:
         diagon.io/node-group: cold
         topology.kubernetes.io/zone: b
       annotations:
-        checksum/config: d344a77295d0b6e31aab89b9385016cc2e6c76c8a884b367d91721db6b8341bc
+        checksum/config: 99c2393b62ed15c1c51ab43183fe03a6b6b8fa4f69c4fd2edf20d66153b9bf8d
         kubectl.kubernetes.io/default-container: data-node
     spec:
       serviceAccountName: search-diagon-data

@@ -160,7 +160,7 @@ class CoordinatorApplicationTest {
                 "GET|/books/_search|{\"aggs\":{\"a\":{\"date_range\":{\"field\":\"none\",\"format\":\"bb\",\"ranges\":[{\"from\":\"now\"}]}}}}|400|Invalid format: [bb]",
                 "GET|/books/_search|{\"aggs\":{\"a\":{\"terms\":{\"field\":\"title\",\"format\":\"0\"}}}}|400|Field [title] of type [keyword] does not support custom formats",
                 "GET|/books/_search|{\"docvalue_fields\":[{\"field\":\"pages\",\"format\":\"0.0.0\"}]}|400|Multiple decimal separators in pattern",
-                "GET|/books/_search|{\"docvalue_fields\":[{\"format\":\"pHH\",\"field\":\"publ*\"}]}|400|Invalid format: [pHH]",
+                "GET|/books/_search|{\"docvalue_fields\":[{\"format\":\"bb\",\"field\":\"publ*\"}]}|400|Invalid format: [bb]",
                 "GET|/books/_search|{\"docvalue_fields\":[{\"field\":\"title\",\"format\":\"0\"}]}|400|Field [title] of type [keyword] does not support custom formats",
                 "GET|/books/_search|{\"sort\":[{\"published\":{\"format\":\"yyyy-bb\"}}]}|400|Invalid format: [yyyy-bb]",
                 "GET|/books/_search|{\"sort\":[{\"pages\":{\"format\":\"0.0.0\"}}]}|400|Multiple decimal separators in pattern",

@@ -8,7 +8,7 @@ import com.sun.jna.NativeLibrary;
  */
 final class DiagonLibrary {
     /** {@code DIAGON_ABI_VERSION} of the header that this class was written for. */
-    private static final int ABI_VERSION = 7;
+    private static final int ABI_VERSION = 8;
 
     static {
         Native.register(DiagonLibrary.class, NativeLibrary.getInstance("diagon"));
@@ -17,6 +17,7 @@ final class DiagonLibrary {
             throw new UnsatisfiedLinkError(
                     "libdiagon has another ABI version, expected [" + ABI_VERSION + "], found [" + found + "]");
         }
+        diagon_set_text_library(NativeTexts.upcall());
     }
 
     private DiagonLibrary() {}
@@ -31,6 +32,10 @@ final class DiagonLibrary {
 
     static native void diagon_set_block_loader(long loader);
 
+    static native void diagon_set_text_library(long library);
+
+    static native int diagon_text_return(long response, long message, long messageLength);
+
     static native long diagon_last_error(long message, long capacity);
 
     static native void diagon_buffer_free(long buffer);
@@ -44,6 +49,12 @@ final class DiagonLibrary {
     static native int diagon_shard_apply_mapping(long shard, long mapping, long mappingLength);
 
     static native int diagon_shard_apply_analysis(long shard, long analysis, long analysisLength);
+
+    static native int diagon_shard_needs_prepare(long shard, long out);
+
+    static native int diagon_shard_prepare(long shard, long batch, long batchLength, long outTokens);
+
+    static native int diagon_tokens_close(long tokens);
 
     static native int diagon_shard_write(long shard, long batch, long batchLength, long outBuffer);
 

@@ -114,6 +114,26 @@ public final class NativeShardEngine implements ShardEngine {
     }
 
     @Override
+    public boolean needsPrepare() {
+        try (NativeCall call = new NativeCall()) {
+            NativeCall.Result needed = call.result();
+            call.check(DiagonLibrary.diagon_shard_needs_prepare(shard, needed.address()));
+            return needed.getInt() != 0;
+        }
+    }
+
+    @Override
+    public PreparedTokens prepare(WriteBatch batch) {
+        try (NativeCall call = new NativeCall()) {
+            NativeCall.Argument argument = call.argument(batch);
+            NativeCall.Result tokens = call.result();
+            call.check(
+                    DiagonLibrary.diagon_shard_prepare(shard, argument.address(), argument.length(), tokens.address()));
+            return new PreparedTokens(tokens.getLong());
+        }
+    }
+
+    @Override
     public WriteBatchResult write(WriteBatch batch) {
         return exchange(
                 batch,

@@ -23,6 +23,16 @@ public interface ShardEngine extends AutoCloseable {
     /** Replaces the analyzers. Documents that are in the index keep their terms. */
     void applyAnalysis(AnalysisSettings analysis);
 
+    /** Whether documents need Lucene's analyzers, so that {@link #prepare} has work to do. Returns at once. */
+    default boolean needsPrepare() {
+        return false;
+    }
+
+    /** Analyzes the texts of the documents. It takes no lock, so it can run beside writes. */
+    default PreparedTokens prepare(WriteBatch batch) {
+        return PreparedTokens.NONE;
+    }
+
     /** Applies the operations in order. A batch stops at an unmapped field; see {@link WriteBatchResult}. */
     WriteBatchResult write(WriteBatch batch);
 

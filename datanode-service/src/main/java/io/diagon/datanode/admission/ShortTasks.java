@@ -1,6 +1,11 @@
 package io.diagon.datanode.admission;
 
+import io.diagon.engine.NativeTexts;
+import io.diagon.error.ErrorCode;
+import io.diagon.error.SearchException;
 import java.util.concurrent.atomic.AtomicLongArray;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Knows which kinds of tasks are short, from the moving average of their times. Short tasks run on the event loop that received them, because to wake
@@ -32,6 +37,19 @@ public final class ShortTasks {
     public boolean areShort(long kind, int count) {
         long entry = entries.get(index(kind));
         return isOf(kind, entry) && (entry & MAX_MICROS) * count < LIMIT_MICROS;
+    }
+
+    /** Runs a task on the calling event loop. Returns null if it needs Lucene's analyzers; the next tasks of its kind then go to a pool at once. */
+    public <T> @Nullable T tryOnEventLoop(long kind, Supplier<T> task) {
+        try {
+            return NativeTexts.onEventLoop(task);
+        } catch (SearchException failure) {
+            if (failure.code() != ErrorCode.WORKER_THREAD_REQUIRED) {
+                throw failure;
+            }
+            entries.set(index(kind), kind | MAX_MICROS);
+            return null;
+        }
     }
 
     public void record(long kind, long nanos) {

@@ -8,6 +8,7 @@ import io.diagon.datanode.shard.EngineProvider;
 import io.diagon.datanode.shard.MemoryEngines;
 import io.diagon.datanode.shard.NativeEngines;
 import io.diagon.datanode.shutdown.ShutdownReason;
+import io.diagon.engine.NativeTexts;
 import io.diagon.kubernetes.DynamicSettings;
 import io.diagon.metrics.ServiceCollector;
 import io.diagon.protocol.cluster.NodeRole;
@@ -16,6 +17,7 @@ import io.grpc.ManagedChannel;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -46,6 +48,7 @@ class DataNodeConfiguration {
     @Bean
     @ConditionalOnMissingBean
     EngineProvider engineProvider(DataNodeProperties properties) {
+        NativeTexts.LIBRARY.setDirectory(Path.of(properties.path().dictionaries()));
         return switch (properties.engine()) {
             case NATIVE -> NativeEngines.load(properties.limits().nativeMemoryBytes());
             case MEMORY -> new MemoryEngines();

@@ -44,11 +44,13 @@ public record DataNodeProperties(
     /**
      * @param data a directory that no other node uses
      * @param repo directories that all data nodes share, for snapshot repositories
+     * @param dictionaries a directory with the files of analyzers, such as synonyms; the same files on all data nodes
      * @param s3Endpoints patterns of the servers to which repositories may send the node's S3 credentials, besides Amazon's
      */
     public record Directories(
             @DefaultValue("data") String data,
             @DefaultValue List<String> repo,
+            @DefaultValue("dictionaries") String dictionaries,
             @DefaultValue List<String> s3Endpoints) {}
 
     /**

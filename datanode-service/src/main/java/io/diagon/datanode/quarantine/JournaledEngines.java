@@ -7,6 +7,7 @@ import io.diagon.datanode.shard.ShardStore;
 import io.diagon.engine.Cancellation;
 import io.diagon.engine.EngineSearcher;
 import io.diagon.engine.MemoryCategory;
+import io.diagon.engine.PreparedTokens;
 import io.diagon.engine.ShardEngine;
 import io.diagon.protocol.mapping.AnalysisSettings;
 import io.diagon.protocol.mapping.IndexMapping;
@@ -97,6 +98,16 @@ public final class JournaledEngines implements EngineProvider {
         @Override
         public void applyAnalysis(AnalysisSettings analysis) {
             calls.run(Phase.OTHER, () -> engine.applyAnalysis(analysis));
+        }
+
+        @Override
+        public boolean needsPrepare() {
+            return engine.needsPrepare();
+        }
+
+        @Override
+        public PreparedTokens prepare(WriteBatch batch) {
+            return calls.make(Phase.WRITE, batch::writeTo, () -> engine.prepare(batch));
         }
 
         @Override

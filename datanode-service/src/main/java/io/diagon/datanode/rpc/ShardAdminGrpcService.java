@@ -11,6 +11,7 @@ import io.diagon.datanode.shard.EngineProvider;
 import io.diagon.datanode.shard.IndexShard;
 import io.diagon.datanode.shard.ShardRegistry;
 import io.diagon.datanode.shard.ShardSettings;
+import io.diagon.engine.NativeTexts;
 import io.diagon.error.GrpcFailures;
 import io.diagon.protocol.cluster.IndexMetadata;
 import io.diagon.protocol.common.ShardId;
@@ -29,7 +30,9 @@ import io.diagon.protocol.shard.ShardsResponse;
 import io.grpc.stub.StreamObserver;
 import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 
@@ -118,6 +121,22 @@ public final class ShardAdminGrpcService extends ShardAdminServiceGrpc.ShardAdmi
         Calls.answer(
                 observer,
                 () -> each(request.getShardsList(), shard -> shard.engine().cacheVectors(false)));
+    }
+
+    @Override
+    public void reloadAnalyzers(ShardsRequest request, StreamObserver<ShardsResponse> observer) {
+        Map<String, List<String>> byIndex = new ConcurrentHashMap<>();
+        Calls.answer(observer, () -> {
+            ShardsResponse.Builder response = each(request.getShardsList(), shard -> {
+                        byIndex.computeIfAbsent(shard.id().getIndexName(), NativeTexts.LIBRARY::reload);
+                        cache.clear(shard);
+                    })
+                    .toBuilder();
+            response.getShardsBuilderList()
+                    .forEach(result -> result.addAllReloadedAnalyzers(
+                            byIndex.getOrDefault(result.getShard().getIndexName(), List.of())));
+            return response.build();
+        });
     }
 
     @Override

@@ -23,6 +23,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /** Loads the documents of the top hits from the reader that found them. Also collects the term statistics that a search may need first. */
 public final class FetchPhase {
@@ -66,7 +67,9 @@ public final class FetchPhase {
                         shortTasks.record(kind, System.nanoTime() - start);
                         return documents;
                     };
-                    return answer(fetch.getTarget(), isShort ? Runnable::run : pool::execute, work)
+                    CompletableFuture<ShardResult> first =
+                            isShort ? tryOnEventLoop(fetch.getTarget(), kind, work) : null;
+                    return (first != null ? first : answer(fetch.getTarget(), pool::execute, work))
                             .thenCompose(result -> result.getFailure().getCode()
                                             != ErrorCode.SCRIPT_HOST_REQUIRED.number()
                                     ? CompletableFuture.completedFuture(result)
@@ -76,6 +79,27 @@ public final class FetchPhase {
                                             shard -> scripts.host(shard.id(), isOverdue, () -> work.apply(shard))));
                 })
                 .toList();
+    }
+
+    /** Returns null if the fetch has to run in the pool. */
+    private @Nullable CompletableFuture<ShardResult> tryOnEventLoop(
+            ShardTarget target, long kind, Function<IndexShard, ByteString> work) {
+        try {
+            IndexShard shard = shards.get(target.getShard());
+            ByteString documents =
+                    shortTasks.tryOnEventLoop(kind, () -> shard.maintenance().guarded(() -> work.apply(shard)));
+            return documents == null
+                    ? null
+                    : CompletableFuture.completedFuture(
+                            result(target).setResponse(documents).build());
+        } catch (Throwable failure) {
+            return CompletableFuture.completedFuture(
+                    result(target).setFailure(GrpcFailures.toFailure(failure)).build());
+        }
+    }
+
+    private static ShardResult.Builder result(ShardTarget target) {
+        return ShardResult.newBuilder().setOrdinal(target.getOrdinal());
     }
 
     public List<CompletableFuture<ShardResult>> statistics(NodeStatisticsRequest request) {
@@ -106,7 +130,7 @@ public final class FetchPhase {
 
     private CompletableFuture<ShardResult> answer(
             ShardTarget target, Executor executor, Function<IndexShard, ByteString> work) {
-        ShardResult.Builder result = ShardResult.newBuilder().setOrdinal(target.getOrdinal());
+        ShardResult.Builder result = result(target);
         CompletableFuture<ShardResult> answered = new CompletableFuture<>();
         try {
             executor.execute(() -> {

@@ -306,7 +306,13 @@ public final class QueryPhase {
                 if (onCaller > 0) {
                     limitMillis = limitMillis == 0 ? CALLER_MILLIS : Math.min(limitMillis, CALLER_MILLIS);
                 }
-                ByteString response = searchEngine(lease, limitMillis);
+                long limit = limitMillis;
+                ByteString response = onCaller > 0
+                        ? shortTasks.tryOnEventLoop(kind, () -> searchEngine(lease, limit))
+                        : searchEngine(lease, limit);
+                if (response == null) {
+                    return null;
+                }
                 long took = System.nanoTime() - started;
                 shortTasks.record(kind, took);
                 if (onCaller > 0 && took >= TimeUnit.MILLISECONDS.toNanos(CALLER_MILLIS)) {

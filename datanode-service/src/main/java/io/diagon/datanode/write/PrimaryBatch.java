@@ -4,6 +4,7 @@ import io.diagon.datanode.admission.WorkerPool;
 import io.diagon.datanode.replication.PrimaryGroup;
 import io.diagon.datanode.shard.DynamicMappingWriter;
 import io.diagon.datanode.shard.IndexShard;
+import io.diagon.engine.PreparedTokens;
 import io.diagon.engine.ShardEngine;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
@@ -51,6 +52,7 @@ final class PrimaryBatch implements PrimaryGroup.Batch, AutoCloseable {
     /** Pays for the sources of the current part. */
     private RequestMemory part;
 
+    private PreparedTokens tokens = PreparedTokens.NONE;
     private int next;
     private boolean begun;
     /** Whether an engine call failed that may have applied some of its operations. */
@@ -76,6 +78,13 @@ final class PrimaryBatch implements PrimaryGroup.Batch, AutoCloseable {
         this.results = new WriteResult[operations.size()];
     }
 
+    /** Analyzes the documents. The caller does not hold the write lock yet, so that the batches of one shard use several cores. */
+    void prepare() {
+        if (engine.needsPrepare()) {
+            tokens = pool.call(() -> engine.prepare(request(operations)));
+        }
+    }
+
     @Override
     public void run() {
         begun = true;
@@ -94,6 +103,7 @@ final class PrimaryBatch implements PrimaryGroup.Batch, AutoCloseable {
     @Override
     public void close() {
         part.close();
+        tokens.close();
     }
 
     /** Whether any operation may have been applied. */
@@ -228,18 +238,21 @@ final class PrimaryBatch implements PrimaryGroup.Batch, AutoCloseable {
         }
     }
 
-    private void write(List<Integer> positions, List<WriteOperation> batch) {
-        long term = shard.assignment().primaryTerm();
-        WriteBatch request = WriteBatch.newBuilder()
+    private WriteBatch request(List<WriteOperation> batch) {
+        return WriteBatch.newBuilder()
                 .addAllOperations(batch)
-                .setPrimaryTerm(term)
+                .setPreparedTokens(tokens.handle())
+                .setPrimaryTerm(shard.assignment().primaryTerm())
                 .setNowMillis(System.currentTimeMillis())
                 .setMaxFields(shard.settings().maxFields())
                 .setMaxDepth(shard.settings().maxDepth())
                 .setMaxNestedObjects(shard.settings().maxNestedObjects())
                 .build();
+    }
+
+    private void write(List<Integer> positions, List<WriteOperation> batch) {
         long start = System.nanoTime();
-        List<WriteResult> written = writes.write(shard.id(), engine, request, this::call);
+        List<WriteResult> written = writes.write(shard.id(), engine, request(batch), this::call);
         count(batch, written, System.nanoTime() - start);
         for (int i = 0; i < batch.size(); i++) {
             WriteResult result = written.get(i);

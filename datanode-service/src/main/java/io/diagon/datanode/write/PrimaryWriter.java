@@ -79,6 +79,7 @@ public final class PrimaryWriter {
                     bulk.getOperationsList(),
                     breaker,
                     memory);
+            batch.prepare();
             ShardBulkResult result = write(shard.maintenance(), group, batch, refresh, timeout);
             done = true;
             return result;

@@ -87,9 +87,11 @@ public final class ShardReader {
             return true;
         }
         long start = System.nanoTime();
-        GetResponse response =
-                read(shard, get.getRequest().toBuilder().setNoWait(!mayWait).build(), memory);
-        if (response.getBusy()) {
+        GetRequest request = get.getRequest().toBuilder().setNoWait(!mayWait).build();
+        GetResponse response = mayWait
+                ? read(shard, request, memory)
+                : shortTasks.tryOnEventLoop(kind(get), () -> read(shard, request, memory));
+        if (response == null || response.getBusy()) {
             return false;
         }
         if (response.getDocumentsCount() == 1) {

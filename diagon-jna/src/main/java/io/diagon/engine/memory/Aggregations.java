@@ -1,5 +1,6 @@
 package io.diagon.engine.memory;
 
+import io.diagon.date.DateFormat;
 import io.diagon.engine.memory.DocumentList.Snapshot;
 import io.diagon.engine.memory.MemorySchema.Field;
 import io.diagon.error.ErrorCode;
@@ -212,11 +213,11 @@ final class Aggregations {
                 Instant.ofEpochMilli(millis - spec.getOffsetMillis()).atZone(zone);
         LocalDateTime start;
         if (spec.hasFixedMillis()) {
-            long local = DateFormat.millis(time.toLocalDateTime(), ZoneOffset.UTC);
-            start = DateFormat.local(
+            long local = LocalTimes.millis(time.toLocalDateTime(), ZoneOffset.UTC);
+            start = LocalTimes.local(
                     Math.floorDiv(local, spec.getFixedMillis()) * spec.getFixedMillis(), ZoneOffset.UTC);
         } else {
-            start = DateFormat.floor(time.toLocalDateTime(), spec.getCalendarUnit());
+            start = LocalTimes.floor(time.toLocalDateTime(), spec.getCalendarUnit());
         }
         // When clocks are put back an hour comes twice. Each of the two is a bucket.
         boolean withinDay = spec.getCalendarUnitValue() > 0 && spec.getCalendarUnitValue() < CalendarUnit.DAY_VALUE;
@@ -253,7 +254,7 @@ final class Aggregations {
 
     private double date(String text, RangeAggregation spec, @Nullable Field field) {
         String given = spec.getSource().getFormat();
-        DateFormat format = !given.isEmpty() || field == null ? new DateFormat(given) : field.dateFormat();
+        DateFormat format = !given.isEmpty() || field == null ? DateFormat.of(given) : field.dateFormat();
         return format.parseMath(text, QueryCompiler.zone(spec.getTimeZone()), nowMillis, false);
     }
 

@@ -9,6 +9,7 @@ import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
+import java.time.Instant;
 import java.time.ZoneOffset;
 import java.util.Arrays;
 import java.util.function.Predicate;
@@ -63,14 +64,14 @@ final class FieldValues {
 
     private static long date(Field field, Object plain) {
         String text = plain instanceof Double number ? new BigDecimal(number).toPlainString() : plain.toString();
-        Long millis = field.dateFormat().parse(text, ZoneOffset.UTC, false);
-        if (millis == null) {
+        Instant time = field.dateFormat().parse(text, ZoneOffset.UTC, false);
+        if (time == null) {
             throw new SearchException(
                     ErrorCode.MAPPER_PARSING,
                     "failed to parse date field [" + text + "] with format ["
                             + field.format().getPattern() + "]");
         }
-        return millis;
+        return time.toEpochMilli();
     }
 
     private static double finite(Field field, Object plain, double value) {

@@ -1,5 +1,6 @@
 package io.diagon.engine.memory;
 
+import io.diagon.date.DateFormat;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.protocol.common.ValueFormat;
@@ -47,7 +48,7 @@ final class MemorySchema {
     /** A field by its full name. */
     record Field(String name, FieldMapping mapping, DateFormat dateFormat) {
         Field(String name, FieldMapping mapping) {
-            this(name, mapping, new DateFormat(mapping.getFormat()));
+            this(name, mapping, DateFormat.of(mapping.getFormat()));
         }
 
         FieldType type() {
@@ -106,7 +107,7 @@ final class MemorySchema {
         add(mapping().getPropertiesList(), root);
         List<String> formats = mapping().getDynamicDateFormatsList();
         for (String format : formats.isEmpty() ? DYNAMIC_DATE_FORMATS : formats) {
-            dynamicDateFormats.put(format, new DateFormat(format));
+            dynamicDateFormats.put(format, DateFormat.of(format));
         }
     }
 

@@ -1,5 +1,6 @@
 package io.diagon.engine.memory;
 
+import io.diagon.date.DateFormat;
 import io.diagon.engine.memory.DocumentList.Snapshot;
 import io.diagon.engine.memory.MemoryDocument.Content;
 import io.diagon.engine.memory.MemorySchema.Field;
@@ -294,7 +295,7 @@ final class QueryCompiler {
     private ToIntFunction<Comparable<?>> comparison(Field field, RangeQuery query, Value bound, boolean roundUp) {
         Object plain = FieldValues.plain(bound);
         if (field.type() == FieldType.DATE) {
-            DateFormat format = query.getFormat().isEmpty() ? field.dateFormat() : new DateFormat(query.getFormat());
+            DateFormat format = query.getFormat().isEmpty() ? field.dateFormat() : DateFormat.of(query.getFormat());
             ZoneId zone = zone(query.getTimeZone());
             long millis = format.parseMath(plain.toString(), zone, nowMillis, roundUp);
             return value -> Long.compare((Long) value, millis);

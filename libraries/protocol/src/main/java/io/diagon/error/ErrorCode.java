@@ -82,7 +82,9 @@ public enum ErrorCode {
     /** The state of an index does not allow the request. */
     ILLEGAL_INDEX_STATE(70, "illegal_state_exception", 400, false),
     /** A change would exceed a limit of the cluster state. */
-    VALIDATION(71, "validation_exception", 400, false);
+    VALIDATION(71, "validation_exception", 400, false),
+    /** The engine needs Lucene's analysis on an event loop. A data node then repeats the task in a thread pool. */
+    WORKER_THREAD_REQUIRED(72, "illegal_state_exception", 500, false);
 
     private static final ErrorCode[] BY_NUMBER = new ErrorCode[128];
 

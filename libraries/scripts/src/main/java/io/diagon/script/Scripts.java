@@ -21,7 +21,7 @@ import java.util.function.Consumer;
 import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 
-/** Finds and compiles the scripts and functions of a node. Thread-safe. Code is compiled and run on a {@link SandboxThread} only. */
+/** Finds and compiles the scripts and functions of a node. Thread-safe. The callers are {@link SandboxThread}s. */
 public final class Scripts {
     public static final int MAX_SOURCE_LENGTH = 65_535;
 
@@ -95,6 +95,11 @@ public final class Scripts {
     public CompiledScript compile(Script script) {
         Script inline = script.hasId() ? inlined(state.apply(script.getStateVersion()), script) : script;
         return scripts.get(new Source(inline.getContext(), inline.getLang(), inline.getSource()), Scripts::compile);
+    }
+
+    /** Compiles an inline script without the cache. Fails with SCRIPT or ILLEGAL_ARGUMENT. */
+    public static CompiledScript compileOnce(Script.Context context, String lang, String source) {
+        return compile(new Source(context, lang, source));
     }
 
     private static CompiledScript compile(Source source) {

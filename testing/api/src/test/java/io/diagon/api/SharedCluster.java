@@ -17,14 +17,16 @@ import org.springframework.context.ConfigurableApplicationContext;
  * in this JVM too, and the other nodes reach them through sockets.
  */
 final class SharedCluster {
+    private static final StandaloneCluster ADDRESSES = StandaloneCluster.untilExit();
+
     /** The arguments of every data node. */
     private static final String[] DATA_NODE = {
         "--diagon.node.attributes.testattr=test", // published tests look for it
+        "--diagon.path.dictionaries=" + ADDRESSES.directory().resolve("dictionaries"),
         "--diagon.path.s3-endpoints=http://127.0.0.1:*",
         "--diagon.search.snapshot-cache-size=8MB" // smaller than the snapshot that S3RepositoryTest searches
     };
 
-    private static final StandaloneCluster ADDRESSES = StandaloneCluster.untilExit();
     private static final Deque<ConfigurableApplicationContext> FURTHER_NODES = new ArrayDeque<>();
 
     static final RestClient REST = new RestClient(ADDRESSES.coordinator());

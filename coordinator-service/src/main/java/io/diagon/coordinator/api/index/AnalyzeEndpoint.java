@@ -13,6 +13,7 @@ import io.diagon.coordinator.http.RestRequest;
 import io.diagon.coordinator.http.RestResponse;
 import io.diagon.coordinator.http.RestRoutes;
 import io.diagon.dsl.json.Json;
+import io.diagon.dsl.json.RawJson;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.protocol.cluster.IndexMetadata;
@@ -20,12 +21,9 @@ import io.diagon.protocol.mapping.AnalysisSettings;
 import io.diagon.protocol.shard.AnalyzeRequest;
 import io.diagon.protocol.shard.AnalyzeResponse;
 import io.diagon.settings.IndexSettings;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
-import java.util.function.Function;
 import org.springframework.stereotype.Component;
 import tools.jackson.core.JsonGenerator;
 
@@ -50,72 +48,44 @@ final class AnalyzeEndpoint implements RestEndpoint {
 
     private RestResponse analyze(RestRequest request) {
         AnalyzeRequest.Builder analyze = parse(request.json()).toBuilder();
-        if (!request.hasVariable("index") && !analyze.getNormalizer().isEmpty()) {
-            throw new SearchException(
-                    ErrorCode.ACTION_REQUEST_VALIDATION,
-                    "Validation Failed: 1: index is required if normalizer is specified;");
-        }
+        validate(analyze, request.hasVariable("index"));
         ClusterState state = request.view(commands.state());
         IndexMetadata index = request.hasVariable("index") ? index(state, request.variable("index")) : null;
         setLimits(analyze, index == null ? Map.of() : index.getSettingsMap());
-        AnalyzeRequest whole = analyze.build();
-        AnalyzeResponse response = client.analyze(state, index, whole, request.memory());
-        if (request.json().members().containsKey("explain")
-                && request.json().members().get("explain").asBoolean()) {
-            return explain(whole, response, part -> client.analyze(state, index, part, request.memory()));
-        }
-        return RestResponse.object(json -> writeTokens(response, false, json));
+        AnalyzeResponse response = client.analyze(state, index, analyze.build(), request.memory());
+        return analyze.getExplain()
+                ? new RestResponse.JsonResponse(200, json -> RawJson.write(json, response.getExplanation()))
+                : RestResponse.object(json -> writeTokens(response, json));
     }
 
-    /** Shows the tokens after each step, by analyzing the text with the first steps only. */
-    private static RestResponse explain(
-            AnalyzeRequest whole, AnalyzeResponse response, Function<AnalyzeRequest, AnalyzeResponse> analyze) {
-        if (whole.getTokenizer().isEmpty()) {
-            String name = whole.getAnalyzer().isEmpty()
-                    ? whole.getNormalizer().isEmpty() ? "default" : whole.getNormalizer()
-                    : whole.getAnalyzer();
-            return RestResponse.object(json -> {
-                json.writeObjectPropertyStart("detail");
-                json.writeBooleanProperty("custom_analyzer", false);
-                json.writeObjectPropertyStart("analyzer");
-                writeStep(name, response, json);
-                json.writeEndObject();
-            });
+    private static void validate(AnalyzeRequest.Builder request, boolean hasIndex) {
+        List<String> problems = new ArrayList<>();
+        if (request.getTextsCount() == 0) {
+            problems.add("text is missing");
         }
-        List<AnalyzeResponse> steps = new ArrayList<>();
-        for (int filters = 0; filters < whole.getFiltersCount(); filters++) {
-            steps.add(analyze.apply(whole.toBuilder()
-                    .clearFilters()
-                    .addAllFilters(whole.getFiltersList().subList(0, filters))
-                    .build()));
+        boolean hasNormalizer = !request.getNormalizer().isEmpty();
+        boolean hasAnalyzer = !request.getAnalyzer().isEmpty();
+        if (hasNormalizer && !hasIndex) {
+            problems.add("index is required if normalizer is specified");
         }
-        steps.add(response);
-        return RestResponse.object(json -> {
-            json.writeObjectPropertyStart("detail");
-            json.writeBooleanProperty("custom_analyzer", true);
-            json.writeObjectPropertyStart("tokenizer");
-            writeStep(whole.getTokenizer(), steps.getFirst(), json);
-            if (whole.getFiltersCount() > 0) {
-                json.writeArrayPropertyStart("tokenfilters");
-                for (int i = 0; i < whole.getFiltersCount(); i++) {
-                    json.writeStartObject();
-                    writeStep(whole.getFilters(i), steps.get(i + 1), json);
-                }
-                json.writeEndArray();
-            }
-            json.writeEndObject();
-        });
+        if (hasNormalizer && hasAnalyzer) {
+            problems.add("tokenizer/analyze should be null if normalizer is specified");
+        }
+        boolean hasComponents =
+                !request.getTokenizer().isEmpty() || request.getFiltersCount() + request.getCharFiltersCount() > 0;
+        if (hasComponents
+                && (hasAnalyzer || hasNormalizer || !request.getField().isEmpty())) {
+            problems.add("cannot define extra components on a "
+                    + (hasAnalyzer
+                            ? "named analyzer"
+                            : hasNormalizer ? "named normalizer" : "field-specific analyzer"));
+        }
+        if (!problems.isEmpty()) {
+            throw SearchException.validation(problems);
+        }
     }
 
-    /** Writes the members of an object, and its end. */
-    private static void writeStep(String name, AnalyzeResponse tokens, JsonGenerator json) {
-        json.writeStringProperty("name", name);
-        writeTokens(tokens, true, json);
-        json.writeEndObject();
-    }
-
-    /** @param withBytes also writes the term as OpenSearch indexes it */
-    private static void writeTokens(AnalyzeResponse response, boolean withBytes, JsonGenerator json) {
+    private static void writeTokens(AnalyzeResponse response, JsonGenerator json) {
         json.writeArrayPropertyStart("tokens");
         for (AnalyzeResponse.Token token : response.getTokensList()) {
             json.writeStartObject();
@@ -124,13 +94,8 @@ final class AnalyzeEndpoint implements RestEndpoint {
             json.writeNumberProperty("end_offset", token.getEndOffset());
             json.writeStringProperty("type", token.getType());
             json.writeNumberProperty("position", token.getPosition());
-            if (withBytes) {
-                byte[] term = token.getText().getBytes(StandardCharsets.UTF_8);
-                json.writeStringProperty(
-                        "bytes", "[" + HexFormat.ofDelimiter(" ").formatHex(term) + "]");
-            }
-            if (withBytes || token.getPositionLength() > 1) {
-                json.writeNumberProperty("positionLength", Math.max(1, token.getPositionLength()));
+            if (token.getPositionLength() > 1) {
+                json.writeNumberProperty("positionLength", token.getPositionLength());
             }
             json.writeEndObject();
         }
@@ -160,8 +125,8 @@ final class AnalyzeEndpoint implements RestEndpoint {
             switch (member.getKey()) {
                 case "text" -> value.asList().forEach(text -> request.addTexts(text.asText()));
                 case "analyzer" -> request.setAnalyzer(value.asText());
-                case "explain" -> value.asBoolean();
-                case "attributes" -> value.asList();
+                case "explain" -> request.setExplain(value.asBoolean());
+                case "attributes" -> request.addAllAttributes(value.asTexts());
                 case "field" -> request.setField(value.asText());
                 case "normalizer" -> request.setNormalizer(value.asText());
                 case "tokenizer" -> {
@@ -195,9 +160,6 @@ final class AnalyzeEndpoint implements RestEndpoint {
                             ErrorCode.ILLEGAL_ARGUMENT,
                             "[analyze] unknown or unsupported field [" + member.getKey() + "]");
             }
-        }
-        if (request.getTextsCount() == 0) {
-            throw new SearchException(ErrorCode.ACTION_REQUEST_VALIDATION, "Validation Failed: 1: text is missing;");
         }
         return request.setDefinitions(definitions).build();
     }

@@ -24,11 +24,12 @@ import io.diagon.protocol.shard.ShardsResponse;
 import io.grpc.MethodDescriptor;
 import java.time.Duration;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Function;
 import org.springframework.stereotype.Component;
 import tools.jackson.core.JsonGenerator;
 
-/** The maintenance of shards: {@code _refresh}, {@code _flush}, {@code _forcemerge}, {@code _upgrade}, {@code _cache/clear}, and {@code warmup} and {@code clear_cache} of vectors. */
+/** The maintenance of shards: {@code _refresh}, {@code _flush}, {@code _forcemerge}, {@code _upgrade}, {@code _cache/clear}, {@code _refresh_search_analyzers}, and {@code warmup} and {@code clear_cache} of vectors. */
 @Component
 final class MaintenanceEndpoint implements RestEndpoint {
     private static final Parameter<Boolean> FORCE = Parameter.flag("force");
@@ -79,6 +80,12 @@ final class MaintenanceEndpoint implements RestEndpoint {
                 request ->
                         run(request, ShardBroadcast::request, ShardAdminServiceGrpc.getEvictVectorsMethod(), TIMEOUT),
                 indices);
+        routes.on(
+                RestMethod.POST,
+                "/_plugins/_refresh_search_analyzers/{index}",
+                Action.REFRESH_SEARCH_ANALYZERS,
+                this::reloadAnalyzers,
+                indices);
         for (String prefix : List.of("", "/{index}")) {
             for (RestMethod method : List.of(RestMethod.POST, RestMethod.GET)) {
                 routes.on(method, prefix + "/_refresh", Action.REFRESH, this::refresh, indices);
@@ -113,6 +120,34 @@ final class MaintenanceEndpoint implements RestEndpoint {
 
     private RestResponse clearCache(RestRequest request) {
         return run(request, ShardBroadcast::request, ShardAdminServiceGrpc.getClearCacheMethod(), TIMEOUT);
+    }
+
+    private RestResponse reloadAnalyzers(RestRequest request) {
+        List<IndexMetadata> indices =
+                IndexParameters.resolve(request.view(commands.state()), request, IndexParameters.OPEN);
+        ShardBroadcast.Result result = broadcast.run(
+                commands.state(),
+                indices,
+                false,
+                ShardBroadcast::request,
+                ShardAdminServiceGrpc.getReloadAnalyzersMethod(),
+                TIMEOUT);
+        return RestResponse.object(json -> {
+            writeShards(result, json);
+            json.writeArrayPropertyStart("successful_refresh_details");
+            for (IndexMetadata index : indices) {
+                String name = index.getName();
+                if (result.failures().stream()
+                        .noneMatch(failure -> failure.shard().getIndexName().equals(name))) {
+                    json.writeStartObject()
+                            .writeStringProperty("index", name)
+                            .writeArrayPropertyStart("refreshed_analyzers");
+                    result.reloadedAnalyzers().getOrDefault(name, Set.of()).forEach(json::writeString);
+                    json.writeEndArray().writeEndObject();
+                }
+            }
+            json.writeEndArray();
+        });
     }
 
     private RestResponse forceMerge(RestRequest request) {

@@ -53,6 +53,7 @@ public enum Action {
     UPGRADE(Scope.INDEX, "indices:admin/upgrade"),
     CLEAR_CACHE(Scope.INDEX, "indices:admin/cache/clear"),
     KNN_WARMUP(Scope.INDEX, "indices:admin/knn_warmup"),
+    REFRESH_SEARCH_ANALYZERS(Scope.INDEX, "indices:admin/refresh_search_analyzers"),
     KNN_CLEAR_CACHE(Scope.INDEX, "indices:admin/knn_clear_cache"),
     INDEX_STATS(Scope.INDEX, "indices:monitor/stats"),
     SEGMENTS(Scope.INDEX, "indices:monitor/segments"),

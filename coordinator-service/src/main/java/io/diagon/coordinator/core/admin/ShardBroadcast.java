@@ -22,6 +22,8 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -40,8 +42,16 @@ public final class ShardBroadcast {
         this.watcher = watcher;
     }
 
-    /** @param total the number of copies that the indices should have */
-    public record Result(int total, int successful, List<ShardFailure> failures) {}
+    /**
+     * @param total the number of copies that the indices should have
+     * @param reloadedAnalyzers by the name of the index
+     */
+    public record Result(
+            int total, int successful, List<ShardFailure> failures, Map<String, Set<String>> reloadedAnalyzers) {
+        public Result(int total, int successful, List<ShardFailure> failures) {
+            this(total, successful, failures, Map.of());
+        }
+    }
 
     public record ShardFailure(ShardId shard, String nodeId, Failure failure) {
         private boolean isCopyGone() {
@@ -56,6 +66,16 @@ public final class ShardBroadcast {
     private static final class Answers {
         private final Set<Map.Entry<ShardId, String>> successful = new HashSet<>();
         private final Map<Map.Entry<ShardId, String>, ShardFailure> failures = new LinkedHashMap<>();
+        private final Map<String, Set<String>> reloadedAnalyzers = new TreeMap<>();
+
+        void add(ShardsResponse.ShardResult result, Node node) {
+            add(result.getShard(), node, result.hasFailure() ? result.getFailure() : null);
+            for (String analyzer : result.getReloadedAnalyzersList()) {
+                reloadedAnalyzers
+                        .computeIfAbsent(result.getShard().getIndexName(), _ -> new TreeSet<>())
+                        .add(analyzer);
+            }
+        }
 
         /** @param failure null if the copy succeeded */
         void add(ShardId shard, Node node, @Nullable Failure failure) {
@@ -119,7 +139,7 @@ public final class ShardBroadcast {
                     ? index.getNumberOfShards()
                     : ShardCopies.expected(newest, index.getUuid()).size();
         }
-        return new Result(total, Math.min(total, answers.successful.size()), failures);
+        return new Result(total, Math.min(total, answers.successful.size()), failures, answers.reloadedAnalyzers);
     }
 
     private <Q> void send(
@@ -136,9 +156,7 @@ public final class ShardBroadcast {
                     pending.getOrDefault(node, List.of())
                             .forEach(shard -> answers.add(shard, node, failure.toFailure()));
                 case NodeClient.Answered<ShardsResponse>(ShardsResponse answer) ->
-                    answer.getShardsList()
-                            .forEach(shard -> answers.add(
-                                    shard.getShard(), node, shard.hasFailure() ? shard.getFailure() : null));
+                    answer.getShardsList().forEach(shard -> answers.add(shard, node));
             }
         });
     }

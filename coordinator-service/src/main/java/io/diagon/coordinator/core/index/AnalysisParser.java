@@ -6,18 +6,12 @@ import io.diagon.error.SearchException;
 import io.diagon.protocol.mapping.AnalysisComponent;
 import io.diagon.protocol.mapping.AnalysisSettings;
 import io.diagon.protocol.mapping.StringList;
-import java.util.Arrays;
 import java.util.Map;
-import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
 /** Parses {@code index.analysis}. Each analysis component has a name, a type and parameters. */
 public final class AnalysisParser {
-    /** Parameters that can be a list or a text with commas. */
-    private static final Set<String> LISTS =
-            Set.of("filter", "char_filter", "stopwords", "keywords", "articles", "token_chars");
-
     private AnalysisParser() {}
 
     /** @param settings the flat settings, with names such as {@code filter.english_stop.type} */
@@ -31,11 +25,7 @@ public final class AnalysisParser {
             AnalysisComponent.Builder component = components.computeIfAbsent(
                     parts[0] + '.' + parts[1],
                     key -> AnalysisComponent.newBuilder().setName(parts[1]));
-            if (parts[2].equals("type")) {
-                component.setType(value.asText());
-            } else if (!value.isNull()) {
-                component.putParameters(parts[2], parseList(parts[2], value));
-            }
+            put(component, parts[2], value);
         });
         AnalysisSettings.Builder analysis = AnalysisSettings.newBuilder();
         for (Map.Entry<String, AnalysisComponent.Builder> entry : components.entrySet()) {
@@ -46,15 +36,6 @@ public final class AnalysisParser {
 
     private static void add(AnalysisSettings.Builder analysis, String path, AnalysisComponent.Builder component) {
         String kind = path.substring(0, path.indexOf('.'));
-        boolean custom = kind.equals("analyzer") || kind.equals("normalizer");
-        if (component.getType().isEmpty()) {
-            if (!custom) {
-                throw new SearchException(
-                        ErrorCode.ILLEGAL_ARGUMENT,
-                        kind + " [" + component.getName() + "] must specify either an analyzer type, or a tokenizer");
-            }
-            component.setType("custom");
-        }
         switch (kind) {
             case "analyzer" -> analysis.addAnalyzers(component);
             case "normalizer" -> analysis.addNormalizers(component);
@@ -68,29 +49,27 @@ public final class AnalysisParser {
     /** Parses a component that an {@code _analyze} request defines inline. */
     public static AnalysisComponent parseInline(String name, Json definition) {
         AnalysisComponent.Builder component = AnalysisComponent.newBuilder().setName(name);
-        definition.members().forEach((parameter, value) -> {
-            if (parameter.equals("type")) {
-                component.setType(value.asText());
-            } else {
-                component.putParameters(parameter, parseList(parameter, value));
-            }
-        });
+        definition.members().forEach((parameter, value) -> put(component, parameter, value));
         if (component.getType().isEmpty()) {
             throw definition.error(ErrorCode.ILLEGAL_ARGUMENT, "Missing [type] setting for anonymous component");
         }
         return component.build();
     }
 
-    private static StringList parseList(String parameter, Json value) {
-        boolean joined = !value.isArray() && LISTS.contains(parameter);
-        return StringList.newBuilder()
-                .addAllValues(
-                        joined
-                                ? Arrays.stream(value.asText().split(","))
-                                        .map(String::strip)
-                                        .toList()
-                                : value.asTexts())
-                .build();
+    /** The members of an object, such as a {@code script}, become parameters with dots in their names. */
+    private static void put(AnalysisComponent.Builder component, String parameter, Json value) {
+        if (parameter.equals("type")) {
+            component.setType(value.asText());
+        } else if (value.isObject()) {
+            value.members().forEach((name, member) -> put(component, parameter + '.' + name, member));
+        } else if (!value.isNull()) {
+            component.putParameters(
+                    parameter,
+                    StringList.newBuilder()
+                            .addAllValues(value.asTexts())
+                            .setIsArray(value.isArray())
+                            .build());
+        }
     }
 
     private static SearchException unknown(String path) {

@@ -7,6 +7,7 @@ import io.diagon.protocol.cluster.IndexMetadata;
 import io.diagon.protocol.mapping.AnalysisComponent;
 import io.diagon.protocol.mapping.AnalysisSettings;
 import io.diagon.settings.IndexSettings;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
@@ -15,9 +16,12 @@ import tools.jackson.core.JsonGenerator;
 
 /** Writes settings in nested or flat form. A value is a text or a list of texts. */
 public final class SettingsWriter {
-    /** Parameters of analysis components that are written as a list even if they have one value. */
-    private static final List<String> LISTS =
-            List.of("filter", "char_filter", "mappings", "synonyms", "stopwords", "articles");
+    /** A value that the user wrote as an array. It stays one even with a single text, because analyzers split other texts at their commas. */
+    private static final class ArrayValue extends ArrayList<String> {
+        ArrayValue(List<String> values) {
+            super(values);
+        }
+    }
 
     /** The version of OpenSearch that clients are told. */
     public static final String API_VERSION = "2.19.0";
@@ -64,8 +68,14 @@ public final class SettingsWriter {
     private static void put(SortedMap<String, List<String>> settings, String kind, List<AnalysisComponent> components) {
         for (AnalysisComponent component : components) {
             String prefix = "index.analysis." + kind + '.' + component.getName() + '.';
-            settings.put(prefix + "type", List.of(component.getType()));
-            component.getParametersMap().forEach((name, values) -> settings.put(prefix + name, values.getValuesList()));
+            if (!component.getType().isEmpty()) {
+                settings.put(prefix + "type", List.of(component.getType()));
+            }
+            component
+                    .getParametersMap()
+                    .forEach((name, value) -> settings.put(
+                            prefix + name,
+                            value.getIsArray() ? new ArrayValue(value.getValuesList()) : value.getValuesList()));
         }
     }
 
@@ -90,7 +100,7 @@ public final class SettingsWriter {
         if (flat) {
             settings.forEach((name, values) -> {
                 json.writeName(name);
-                value(name, values, json);
+                value(values, json);
             });
         } else {
             nested(settings, "", json);
@@ -111,10 +121,10 @@ public final class SettingsWriter {
             SortedMap<String, List<String>> below = settings.subMap(path + '.', path + '/');
             if (dot < 0) {
                 json.writeName(head);
-                value(path, setting.getValue(), json);
+                value(setting.getValue(), json);
                 below.forEach((name, values) -> {
                     json.writeName(name.substring(prefix.length()));
-                    value(name, values, json);
+                    value(values, json);
                 });
             } else {
                 json.writeObjectPropertyStart(head);
@@ -125,13 +135,8 @@ public final class SettingsWriter {
         }
     }
 
-    private static void value(String name, List<String> values, JsonGenerator json) {
-        String last = name.substring(name.lastIndexOf('.') + 1);
-        boolean list = values.size() != 1
-                || (name.startsWith("index.analysis.")
-                        && LISTS.contains(last)
-                        && !values.getFirst().startsWith("_"));
-        if (list) {
+    private static void value(List<String> values, JsonGenerator json) {
+        if (values.size() != 1 || values instanceof ArrayValue) {
             json.writeStartArray();
             values.forEach(json::writeString);
             json.writeEndArray();

@@ -1,8 +1,8 @@
 package io.diagon.dsl.aggregation;
 
+import io.diagon.date.DateFormat;
 import io.diagon.dsl.QueryContext;
 import io.diagon.dsl.TimeZones;
-import io.diagon.dsl.format.DateMath;
 import io.diagon.dsl.json.Json;
 import io.diagon.error.ErrorCode;
 import io.diagon.protocol.aggregation.Aggregation;
@@ -13,6 +13,7 @@ import io.diagon.protocol.aggregation.ValueSource;
 import io.diagon.settings.TimeValues;
 import java.time.ZoneId;
 import java.time.ZoneOffset;
+import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /** Parses {@code histogram} and {@code date_histogram}. */
@@ -198,7 +199,8 @@ final class HistogramAggregations {
             String name, Json body, DateHistogramAggregation.Builder histogram, QueryContext context) {
         ZoneId zone =
                 histogram.hasTimeZone() ? ZoneId.of(histogram.getTimeZone().getId()) : ZoneOffset.UTC;
-        DateMath dates = new DateMath(histogram.getSource().getFormat(), zone, context.nowMillis());
+        ToLongFunction<String> dates = text ->
+                DateFormat.of(histogram.getSource().getFormat()).parseMath(text, zone, context.nowMillis(), false);
         Json extended = body.members().get("extended_bounds");
         if (extended != null) {
             extended.members().forEach((key, value) -> {
@@ -237,7 +239,7 @@ final class HistogramAggregations {
         return millis;
     }
 
-    private static long millis(Json value, DateMath dates) {
-        return value.kind() == Json.Kind.INTEGER ? value.asLong() : dates.millis(value.asText());
+    private static long millis(Json value, ToLongFunction<String> dates) {
+        return value.kind() == Json.Kind.INTEGER ? value.asLong() : dates.applyAsLong(value.asText());
     }
 }

@@ -1,5 +1,6 @@
 package io.diagon.dsl.format;
 
+import io.diagon.date.DateFormat;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import java.time.DateTimeException;
@@ -98,7 +99,7 @@ public final class DateMathNames {
         if (!(math.startsWith("now") || math.contains("||")) || pattern.isEmpty()) {
             throw invalid(name, "a placeholder must start with [now] or a date, and must not have an empty format");
         }
-        return DateFormatter.of(pattern).format(new DateMath("", zone, nowMillis).millis(math), zone);
+        return DateFormat.of(pattern).format(DateFormat.of("").parseMath(math, zone, nowMillis, false), zone);
     }
 
     private static ZoneId zone(String name, String text) {

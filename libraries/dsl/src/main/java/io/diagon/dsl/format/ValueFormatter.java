@@ -1,5 +1,6 @@
 package io.diagon.dsl.format;
 
+import io.diagon.date.DateFormat;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.protocol.common.ValueFormat;
@@ -8,6 +9,7 @@ import java.net.UnknownHostException;
 import java.nio.charset.StandardCharsets;
 import java.text.DecimalFormat;
 import java.text.DecimalFormatSymbols;
+import java.time.Instant;
 import java.time.ZoneId;
 import java.time.ZoneOffset;
 import java.util.Locale;
@@ -17,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 public final class ValueFormatter {
     private final ValueFormat.Kind kind;
     private final ZoneId zone;
-    private final @Nullable DateFormatter date;
+    private final @Nullable DateFormat date;
     private final @Nullable DecimalFormat decimal;
 
     /**
@@ -30,7 +32,7 @@ public final class ValueFormatter {
         String chosen = pattern.isEmpty() ? format.getPattern() : pattern;
         boolean isDate = kind == ValueFormat.Kind.DATE || kind == ValueFormat.Kind.DATE_NANOS;
         String usable = isUsable(chosen, isDate) ? chosen : "";
-        this.date = isDate ? DateFormatter.of(firstPattern(usable)) : null;
+        this.date = isDate ? DateFormat.of(usable, pattern.isEmpty() ? format.getLocale() : "") : null;
         this.decimal = isDate || usable.isEmpty() ? null : decimal(usable);
     }
 
@@ -41,9 +43,7 @@ public final class ValueFormatter {
     /** Throws ILLEGAL_ARGUMENT if the pattern is not a valid format for dates, or for numbers. */
     public static void checkPattern(String pattern, boolean date) {
         if (date) {
-            for (String each : pattern.split("\\|\\|", -1)) {
-                DateFormatter.of(each);
-            }
+            DateFormat.of(pattern);
         } else {
             decimal(pattern);
         }
@@ -83,7 +83,9 @@ public final class ValueFormatter {
 
     public String text(long value) {
         if (date != null) {
-            return kind == ValueFormat.Kind.DATE ? date.format(value, zone) : date.formatNanos(value, zone);
+            return kind == ValueFormat.Kind.DATE
+                    ? date.format(value, zone)
+                    : date.format(Instant.EPOCH.plusNanos(value).atZone(zone));
         }
         if (kind == ValueFormat.Kind.GEO_POINT) {
             return (value >> 32) * (180.0 / (1L << 32)) + ", " + (int) value * (360.0 / (1L << 32));
@@ -111,14 +113,6 @@ public final class ValueFormatter {
         } catch (UnknownHostException invalid) {
             throw new SearchException(ErrorCode.INTERNAL, "address has a length of [" + value.length + "]", invalid);
         }
-    }
-
-    private static String firstPattern(String patterns) {
-        if (patterns.isEmpty()) {
-            return "strict_date_optional_time";
-        }
-        int bars = patterns.indexOf("||");
-        return bars < 0 ? patterns : patterns.substring(0, bars);
     }
 
     private static DecimalFormat decimal(String pattern) {

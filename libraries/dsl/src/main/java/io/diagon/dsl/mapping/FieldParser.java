@@ -1,6 +1,7 @@
 package io.diagon.dsl.mapping;
 
 import com.google.protobuf.ByteString;
+import io.diagon.date.DateFormat;
 import io.diagon.dsl.GeoPoints;
 import io.diagon.dsl.json.Json;
 import io.diagon.error.ErrorCode;
@@ -17,7 +18,6 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -241,16 +241,11 @@ final class FieldParser {
                 .build();
     }
 
-    /** Only English is supported, because the engine parses dates with English month and day names only. */
     private static void checkLocale(String field, String value) {
-        String language = value.split("[-_]", 2)[0];
-        if (!Set.of("", "ROOT", "en").contains(language)) {
-            boolean known = List.of(Locale.getISOLanguages()).contains(language);
-            throw failure(
-                    known
-                            ? "[locale] of field [" + field + "] other than English is not supported, got [" + value
-                                    + "]"
-                            : "Error parsing [locale] on field [" + field + "]: Unknown language: " + language);
+        try {
+            DateFormat.of("", value);
+        } catch (SearchException invalid) {
+            throw failure("Error parsing [locale] on field [" + field + "]: " + invalid.getMessage());
         }
     }
 

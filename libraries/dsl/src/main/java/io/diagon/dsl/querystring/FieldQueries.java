@@ -20,7 +20,6 @@ import io.diagon.protocol.query.RangeQuery;
 import io.diagon.protocol.query.WildcardQuery;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 
@@ -170,14 +169,13 @@ final class FieldQueries {
         });
     }
 
-    /** Like OpenSearch, lowercases the pattern for text, though the pattern of a {@code regexp} query is left as it is. */
+    /** Like OpenSearch, normalizes the pattern for text, though the pattern of a {@code regexp} query is left as it is. */
     Query regexp(@Nullable String field, String pattern) {
         return forEachField(
                 field,
                 true,
-                (name, query) -> query.setRegexp(options.newRegexp()
-                        .setField(name)
-                        .setValue(catalog.type(name) == FieldType.TEXT ? pattern.toLowerCase(Locale.ROOT) : pattern)));
+                (name, query) -> query.setRegexp(
+                        options.newRegexp().setField(name).setValue(pattern).setNormalize(true)));
     }
 
     Query exists(String field) {

@@ -69,7 +69,7 @@ class ValueFormatterTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"bb", "pHH", "strict_date||bb", "#.0"})
+    @ValueSource(strings = {"bb", "strict_date||bb", "#.0"})
     void invalidDatePatternsAreRejected(String pattern) {
         assertThatThrownBy(() -> ValueFormatter.checkPattern(pattern, true))
                 .isInstanceOfSatisfying(

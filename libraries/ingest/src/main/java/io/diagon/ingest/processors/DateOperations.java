@@ -1,6 +1,6 @@
 package io.diagon.ingest.processors;
 
-import io.diagon.dsl.format.DateFormatter;
+import io.diagon.date.DateFormat;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.ingest.document.FieldPath;
@@ -13,11 +13,9 @@ import java.time.DateTimeException;
 import java.time.ZoneId;
 import java.time.ZoneOffset;
 import java.time.ZonedDateTime;
-import java.time.format.DateTimeFormatter;
 import java.util.IllformedLocaleException;
 import java.util.List;
 import java.util.Locale;
-import org.jspecify.annotations.Nullable;
 
 /** The processors that read dates. */
 final class DateOperations {
@@ -33,14 +31,14 @@ final class DateOperations {
         FieldName locale = options.template(options.text("locale", "ROOT"));
         List<String> formats = options.texts("formats");
         String outputFormat = options.text("output_format", ISO);
-        DateTimeFormatter output = output(outputFormat, options);
+        DateFormat output = output(outputFormat, options);
         List<DateReader> constant =
                 timezone.isConstant() && locale.isConstant() ? readers(formats, timezone.text(), locale.text()) : null;
         return document -> {
             List<DateReader> readers =
                     constant == null ? readers(formats, timezone.render(document), locale.render(document)) : constant;
             ZonedDateTime date = read(field, readers, document);
-            document.set(target, format(date, output, outputFormat));
+            document.set(target, output.format(date));
         };
     }
 
@@ -72,24 +70,12 @@ final class DateOperations {
         }
     }
 
-    /** Null for a named format such as {@code epoch_millis}. */
-    private static @Nullable DateTimeFormatter output(String format, ProcessorOptions options) {
+    private static DateFormat output(String format, ProcessorOptions options) {
         try {
-            return DateTimeFormatter.ofPattern(format, Locale.ROOT);
-        } catch (IllegalArgumentException name) {
-            try {
-                var _ = DateFormatter.of(format);
-                return null;
-            } catch (SearchException invalid) {
-                throw options.error("output_format", "invalid output format [" + format + "]");
-            }
+            return DateFormat.of(format);
+        } catch (SearchException invalid) {
+            throw options.error("output_format", "invalid output format [" + format + "]");
         }
-    }
-
-    private static String format(ZonedDateTime date, @Nullable DateTimeFormatter pattern, String name) {
-        return pattern == null
-                ? DateFormatter.of(name).format(date.toInstant().toEpochMilli(), date.getZone())
-                : pattern.format(date);
     }
 
     /** Like OpenSearch, tries all formats and uses the last one that fits. */
@@ -129,7 +115,7 @@ final class DateOperations {
         return document -> {
             ZonedDateTime date = read(field, readers, document);
             String pattern = format.render(document);
-            String start = format(date, output(pattern, options), pattern);
+            String start = output(pattern, options).format(date);
             document.set(
                     INDEX,
                     "<" + prefix.render(document) + "{" + start + "||/" + rounding.render(document) + "{" + pattern

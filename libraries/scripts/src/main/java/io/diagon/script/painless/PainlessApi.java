@@ -39,7 +39,7 @@ final class PainlessApi {
                 "org.opensearch.ingest.txt",
                 "org.opensearch.score.txt",
                 "org.opensearch.aggs.movfn.txt"));
-        lists.add(AllowlistLoader.loadFromResourceFiles(PainlessApi.class, "random-score.txt"));
+        lists.add(AllowlistLoader.loadFromResourceFiles(PainlessApi.class, "random-score.txt", "analysis.txt"));
         return lists.stream().map(PainlessApi::restricted).toList();
     }
 

@@ -1,6 +1,7 @@
 package io.diagon.script.painless;
 
 import io.diagon.protocol.script.Script;
+import io.diagon.script.runtime.AnalysisToken;
 import io.diagon.script.runtime.Variables;
 import java.util.List;
 import java.util.Map;
@@ -40,6 +41,7 @@ public abstract class ScriptBase {
             case MOVING_FUNCTION -> MovingFunction.class;
             case UPDATE, INGEST, SEARCH -> Change.class;
             case PROCESSOR_CONDITIONAL -> Condition.class;
+            case ANALYSIS -> TokenCondition.class;
         };
     }
 
@@ -212,6 +214,12 @@ public abstract class ScriptBase {
         Object run() {
             execute();
             return null;
+        }
+    }
+
+    public abstract static class TokenCondition extends Selector {
+        public @Nullable AnalysisToken getToken() {
+            return variables.token;
         }
     }
 

@@ -18,6 +18,8 @@ public final class Variables {
     public List<@Nullable Object> states = List.of();
     /** The window of {@code moving_fn}. */
     public double[] values = {};
+
+    public @Nullable AnalysisToken token;
     /** Makes the random scores of shards differ. */
     public int salt;
 }

@@ -11,7 +11,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
 /**
- * The limits of the code that runs on one {@link SandboxThread}. A run is one call of a script, or of a WASM function for a block of documents.
+ * The limits of the code that runs on one thread. A run is one call of a script, or of a WASM function for a block of documents.
  *
  * <p>{@link Metering} makes the code count its instructions. Clocks cost more than most scripts, so they are only read at checkpoints, which short runs
  * never reach.
@@ -32,6 +32,9 @@ public final class Sandbox {
 
     private static final int RUNS_PER_DEADLINE_CHECK = 256;
     private static final ThreadMXBean THREADS = (ThreadMXBean) ManagementFactory.getThreadMXBean();
+
+    /** The scripts of token filters run on the thread that analyzes the text. */
+    private static final ThreadLocal<Sandbox> OF_ANALYSIS = ThreadLocal.withInitial(Sandbox::new);
 
     /** Scripts can not catch it, because it is no exception. */
     public static final class LimitExceeded extends Error {
@@ -55,7 +58,7 @@ public final class Sandbox {
     Sandbox() {}
 
     private static Sandbox current() {
-        return ((SandboxThread) Thread.currentThread()).sandbox;
+        return Thread.currentThread() instanceof SandboxThread thread ? thread.sandbox : OF_ANALYSIS.get();
     }
 
     /** Pays for one input of user code, such as a document. The threads that run such code are few. */

@@ -34,13 +34,12 @@ class IndexDefinitionTest {
                 analysis("{'char_filter': {'y': {'type': 'x'}}}", "Unknown char_filter type [x] for [y]"),
                 analysis("{'analyzer': {'y': {'type': 'x'}}}", "Unknown analyzer type [x] for [y]"),
                 analysis("{'normalizer': {'y': {'type': 'x'}}}", "Unknown normalizer type [x] for [y]"),
-                analysis("{'analyzer': {'y': {'tokenizer': 'x'}}}", "failed to find global tokenizer under [x]"),
-                analysis("{'filter': {'y': {'type': 'stop', 'stopwords': '_klingon_'}}}", "[_klingon_]"),
-                analysis("{'filter': {'y': {'type': 'stemmer', 'language': 'klingon'}}}", "[klingon]"),
+                analysis("{'analyzer': {'y': {'tokenizer': 'x'}}}", "failed to find tokenizer under name [x]"),
+                analysis("{'filter': {'y': {'type': 'stemmer', 'language': 'klingon'}}}", "Klingon"),
                 analysis(
                         "{'filter': {'y': {'type': 'synonym', 'synonyms_path': 'x'}}, 'analyzer': {'z': {'tokenizer': "
                                 + "'standard', 'filter': 'y'}}}",
-                        "[synonyms_path] is not supported"),
+                        "file not readable"),
                 analysis(
                         "{'tokenizer': {'y': {'type': 'ngram', 'min_gram': 1, 'max_gram': 100000}}}",
                         "must be less than or equal to: [1] but was [99999]"),
@@ -49,7 +48,7 @@ class IndexDefinitionTest {
                         "{'type': 'text', 'analyzer': 'standard', 'search_quote_analyzer': 'x'}",
                         "analyzer [x] has not been configured in mappings"),
                 mapping("{'type': 'keyword', 'normalizer': 'x'}", "normalizer [x] not found"),
-                mapping("{'type': 'date', 'format': 'qqq'}", "Invalid format: [qqq]"));
+                mapping("{'type': 'date', 'format': 'jjj'}", "Invalid format: [jjj]"));
     }
 
     private static Arguments analysis(String analysis, String reason) {

@@ -1,0 +1,31 @@
+#pragma once
+
+#include <cstdint>
+#include <exception>
+#include <string>
+#include <string_view>
+
+#include "diagon/diagon.h"
+#include "diagon/v1/text.pb.h"
+
+namespace diagon {
+
+// The library refuses to analyze on this thread. It is no Error, because lenient queries and ignore_malformed ignore
+// those.
+struct WorkerThreadRequired final : std::exception {
+  const char* what() const noexcept override { return "text can not be analyzed on an event loop"; }
+};
+
+// The analyzers, date formats and regular expressions of the process that hosts the engine. Thread-safe.
+namespace text_library {
+void set(diagon_text_library library) noexcept;
+bool is_set() noexcept;
+// Throws the failure of the response, and kIllegalState if no library is set.
+v1::TextResponse call(const v1::TextRequest& request);
+[[noreturn]] void fail(const v1::Failure& failure);
+// Whether a regular expression in Java's syntax matches the whole text. Throws kIllegalArgument if it is invalid or
+// takes too long.
+bool matches(const std::string& pattern, std::string_view text);
+}  // namespace text_library
+
+}  // namespace diagon

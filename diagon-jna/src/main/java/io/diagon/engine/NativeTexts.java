@@ -1,0 +1,77 @@
+package io.diagon.engine;
+
+import io.diagon.analysis.TextLibrary;
+import io.diagon.error.ErrorCode;
+import io.diagon.protocol.common.Failure;
+import io.diagon.protocol.text.TextRequest;
+import io.diagon.protocol.text.TextResponse;
+import java.io.IOException;
+import java.lang.foreign.Arena;
+import java.lang.foreign.FunctionDescriptor;
+import java.lang.foreign.Linker;
+import java.lang.foreign.MemorySegment;
+import java.lang.foreign.ValueLayout;
+import java.lang.invoke.MethodHandle;
+import java.lang.invoke.MethodHandles;
+import java.util.function.Supplier;
+import org.slf4j.LoggerFactory;
+
+/** Passes the engine's requests for tokens, dates and regular expressions to the {@link TextLibrary} of this process. */
+public final class NativeTexts {
+    public static final TextLibrary LIBRARY = new TextLibrary();
+
+    private static final ScopedValue<Boolean> ON_EVENT_LOOP = ScopedValue.newInstance();
+    /** A text is on the heap as bytes, as characters and as tokens. */
+    private static final long MAX_REQUEST_BYTES =
+            Math.min(64 << 20, Runtime.getRuntime().maxMemory() / 16);
+
+    private NativeTexts() {}
+
+    /** Calls the engine from a thread that must not wait. The calls fail with {@code WORKER_THREAD_REQUIRED} instead of running Lucene's analyzers. */
+    public static <T> T onEventLoop(Supplier<T> calls) {
+        return ScopedValue.where(ON_EVENT_LOOP, true).call(calls::get);
+    }
+
+    /** Returns the address of a {@code diagon_text_library}. */
+    static long upcall() {
+        FunctionDescriptor signature = FunctionDescriptor.of(
+                ValueLayout.JAVA_INT, ValueLayout.JAVA_LONG, ValueLayout.JAVA_LONG, ValueLayout.JAVA_LONG);
+        try {
+            MethodHandle target =
+                    MethodHandles.lookup().findStatic(NativeTexts.class, "onCall", signature.toMethodType());
+            return Linker.nativeLinker()
+                    .upcallStub(target, signature, Arena.global())
+                    .address();
+        } catch (ReflectiveOperationException e) {
+            throw new LinkageError("no upcall for texts", e);
+        }
+    }
+
+    /** Must not throw: an exception that leaves an upcall ends the process. */
+    static int onCall(long request, long length, long response) {
+        try (NativeCall call = new NativeCall()) {
+            NativeCall.Argument answer = call.argument(answer(request, length));
+            return DiagonLibrary.diagon_text_return(response, answer.address(), answer.length());
+        } catch (Throwable e) {
+            LoggerFactory.getLogger(NativeTexts.class).error("the text library has failed", e);
+            return 1;
+        }
+    }
+
+    private static TextResponse answer(long address, long length) throws IOException {
+        if (length > MAX_REQUEST_BYTES) {
+            return failure(ErrorCode.CIRCUIT_BREAKING, "the heap is too small to analyze [" + length + "] bytes");
+        }
+        TextRequest request = TextRequest.parseFrom(
+                MemorySegment.ofAddress(address).reinterpret(length).asByteBuffer());
+        return ON_EVENT_LOOP.isBound() && TextLibrary.mayBeSlow(request)
+                ? failure(ErrorCode.WORKER_THREAD_REQUIRED, "")
+                : LIBRARY.answer(request);
+    }
+
+    private static TextResponse failure(ErrorCode code, String reason) {
+        return TextResponse.newBuilder()
+                .setFailure(Failure.newBuilder().setCode(code.number()).setReason(reason))
+                .build();
+    }
+}

@@ -1,0 +1,163 @@
+package io.diagon.analysis;
+
+import io.diagon.analysis.meter.Meter;
+import io.diagon.analysis.meter.MeteredCalls;
+import io.diagon.analysis.meter.MeteredClassLoader;
+import io.diagon.date.DateFormat;
+import io.diagon.error.SearchException;
+import io.diagon.protocol.mapping.AnalysisSettings;
+import io.diagon.protocol.text.TextRequest;
+import io.diagon.protocol.text.TextResponse;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.time.ZoneId;
+import java.time.ZoneOffset;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.ConcurrentHashMap;
+
+/**
+ * Answers the {@link TextRequest}s of the engine. The shards of an index share its analyzers. Lucene is loaded when the first request needs it.
+ * Thread-safe.
+ */
+public final class TextLibrary {
+    /** Of an {@link Instant} whose milliseconds fit into a long. */
+    private static final long MAX_SECONDS = Long.MAX_VALUE / 1000 - 1;
+
+    private static final class Lucene {
+        static final IndexAnalysis.Factory FACTORY = new MeteredClassLoader()
+                .create("io.diagon.analysis.lucene.LuceneAnalysis$Factory", IndexAnalysis.Factory.class);
+    }
+
+    private static final class Shared {
+        final long handle;
+        final TextRequest.Open definition;
+        final IndexAnalysis analysis;
+        int users;
+
+        Shared(long handle, TextRequest.Open definition, IndexAnalysis analysis) {
+            this.handle = handle;
+            this.definition = definition;
+            this.analysis = analysis;
+        }
+    }
+
+    private final Map<Long, Shared> byHandle = new ConcurrentHashMap<>();
+    /** Guards itself, the users of its values and {@link #lastHandle}. */
+    private final Map<TextRequest.Open, Shared> byDefinition = new HashMap<>();
+
+    private long lastHandle;
+    private volatile Path directory = Path.of("dictionaries");
+
+    /** Sets the directory of synonyms, stop words and dictionaries. No path of a definition leaves it. */
+    public void setDirectory(Path directory) {
+        this.directory = directory;
+    }
+
+    /** Whether the request may load Lucene or run a user's regular expression. Such a request can take seconds. */
+    public static boolean mayBeSlow(TextRequest request) {
+        return !request.hasDate() && !request.hasClose();
+    }
+
+    /** An invalid request gives a response with a failure. */
+    public TextResponse answer(TextRequest request) {
+        TextResponse.Builder response = TextResponse.newBuilder();
+        try {
+            switch (request.getOperationCase()) {
+                case OPEN -> response.setAnalysis(open(request.getOpen()));
+                case CLOSE -> close(shared(request));
+                case DESCRIBE -> {
+                    return Meter.forBuild(() -> shared(request).analysis.describe(request));
+                }
+                case TOKENIZE, NORMALIZE -> {
+                    return shared(request).analysis.tokenize(request);
+                }
+                case ANALYZE -> {
+                    IndexAnalysis analysis = request.getAnalysis() == 0
+                            ? build(AnalysisSettings.getDefaultInstance())
+                            : shared(request).analysis;
+                    response.setAnalyzed(Meter.forBuild(() -> analysis.analyze(request)));
+                }
+                case DATE -> parse(request.getDate(), response);
+                case MATCH -> response.setMatches(matches(request.getMatch()));
+                case OPERATION_NOT_SET -> throw new IllegalArgumentException("the request has no operation");
+            }
+        } catch (SearchException failed) {
+            response.setFailure(failed.toFailure());
+        }
+        return response.build();
+    }
+
+    /**
+     * Builds the updateable analyzers of the index again, and returns their names.
+     *
+     * @throws SearchException ILLEGAL_ARGUMENT if a file is missing or invalid; the old analyzers stay
+     */
+    public List<String> reload(String indexName) {
+        return byHandle.values().stream()
+                .filter(shared -> shared.definition.getIndexName().equals(indexName))
+                .flatMap(shared -> Meter.forBuild(shared.analysis::reload).stream())
+                .distinct()
+                .toList();
+    }
+
+    private Shared shared(TextRequest request) {
+        return Objects.requireNonNull(byHandle.get(request.getAnalysis()));
+    }
+
+    private IndexAnalysis build(AnalysisSettings settings) {
+        return Meter.forBuild(() -> Lucene.FACTORY.create(settings, directory));
+    }
+
+    /** A build may take seconds, so it holds no lock. Shards that open at the same time may both build. */
+    private long open(TextRequest.Open definition) {
+        synchronized (byDefinition) {
+            Shared known = byDefinition.get(definition);
+            if (known != null) {
+                known.users++;
+                return known.handle;
+            }
+        }
+        IndexAnalysis analysis = build(definition.getSettings());
+        synchronized (byDefinition) {
+            Shared shared =
+                    byDefinition.computeIfAbsent(definition, _ -> new Shared(++lastHandle, definition, analysis));
+            shared.users++;
+            byHandle.put(shared.handle, shared);
+            return shared.handle;
+        }
+    }
+
+    private void close(Shared shared) {
+        synchronized (byDefinition) {
+            if (--shared.users > 0) {
+                return;
+            }
+            byDefinition.remove(shared.definition);
+            byHandle.remove(shared.handle);
+        }
+        Meter.forBuild(() -> {
+            shared.analysis.close();
+            return true;
+        });
+    }
+
+    private static void parse(TextRequest.Date date, TextResponse.Builder response) {
+        DateFormat format = DateFormat.of(date.getFormat(), date.getLocale());
+        ZoneId zone = date.getTimeZone().isEmpty() ? ZoneOffset.UTC : ZoneId.of(date.getTimeZone());
+        Instant time = date.hasText() ? format.parse(date.getText(), zone, date.getRoundUp()) : null;
+        if (time != null && Math.abs(time.getEpochSecond()) < MAX_SECONDS) {
+            response.setMatches(true).setEpochMillis(time.toEpochMilli()).setNanos(time.getNano() % 1_000_000);
+        }
+    }
+
+    private static boolean matches(TextRequest.Pattern match) {
+        return new Meter(0, false)
+                .forText(
+                        match.getText().length(),
+                        () -> MeteredCalls.matcher(MeteredCalls.compile(match.getPattern()), match.getText())
+                                .matches());
+    }
+}

@@ -1,0 +1,154 @@
+package io.diagon.analysis.lucene;
+
+import com.google.protobuf.ByteString;
+import io.diagon.analysis.meter.Meter;
+import io.diagon.protocol.mapping.AnalysisComponent;
+import io.diagon.protocol.mapping.AnalysisSettings;
+import io.diagon.protocol.shard.AnalyzeRequest;
+import io.diagon.protocol.shard.AnalyzeResponse;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.lang.invoke.MethodHandle;
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.MethodType;
+import java.util.List;
+import org.apache.lucene.analysis.Analyzer;
+import org.apache.lucene.util.BytesRef;
+import org.jspecify.annotations.Nullable;
+import org.opensearch.action.admin.indices.analyze.AnalyzeAction;
+import org.opensearch.action.admin.indices.analyze.TransportAnalyzeAction;
+import org.opensearch.common.xcontent.json.JsonXContent;
+import org.opensearch.core.xcontent.ToXContent;
+import org.opensearch.core.xcontent.XContentBuilder;
+import org.opensearch.index.IndexSettings;
+import org.opensearch.index.analysis.AnalysisRegistry;
+import org.opensearch.index.analysis.NameOrDefinition;
+
+/** Answers one {@code _analyze} request with OpenSearch's own code. */
+final class AnalyzeApi {
+    private static final int MAX_TOKENS = 10_000;
+    private static final int MAX_RESPONSE_BYTES = 16 << 20;
+    /** Of a token in a response, without its text. */
+    private static final int TOKEN_BYTES = 32;
+
+    /** The public method needs a running index of OpenSearch. This one takes an analyzer. */
+    private static final MethodHandle ANALYZE = findAnalyze();
+
+    private final AnalyzeRequest request;
+    private long responseBytes;
+
+    AnalyzeApi(AnalyzeRequest request) {
+        this.request = request;
+    }
+
+    private static MethodHandle findAnalyze() {
+        try {
+            return MethodHandles.privateLookupIn(TransportAnalyzeAction.class, MethodHandles.lookup())
+                    .findStatic(
+                            TransportAnalyzeAction.class,
+                            "analyze",
+                            MethodType.methodType(
+                                    AnalyzeAction.Response.class,
+                                    AnalyzeAction.Request.class,
+                                    Analyzer.class,
+                                    int.class));
+        } catch (ReflectiveOperationException e) {
+            throw new LinkageError("OpenSearch has no method to analyze", e);
+        }
+    }
+
+    boolean hasOwnChain() {
+        return !request.getTokenizer().isEmpty() || request.getFiltersCount() + request.getCharFiltersCount() > 0;
+    }
+
+    /** A chain without a tokenizer is a normalizer. */
+    AnalyzeResponse analyzeWithOwnChain(AnalysisRegistry registry, @Nullable IndexSettings index) throws IOException {
+        AnalysisSettings inline = request.getDefinitions();
+        boolean isNormalizer = request.getTokenizer().isEmpty();
+        try (Analyzer analyzer = registry.buildCustomAnalyzer(
+                index,
+                isNormalizer,
+                component(isNormalizer ? "keyword" : request.getTokenizer(), inline.getTokenizersList()),
+                request.getCharFiltersList().stream()
+                        .map(name -> component(name, inline.getCharFiltersList()))
+                        .toList(),
+                request.getFiltersList().stream()
+                        .map(name -> component(name, inline.getTokenFiltersList()))
+                        .toList())) {
+            return analyze(analyzer);
+        }
+    }
+
+    private static NameOrDefinition component(String name, List<AnalysisComponent> inline) {
+        return inline.stream()
+                .filter(component -> component.getName().equals(name))
+                .findFirst()
+                .map(component -> new NameOrDefinition(Components.asMap(component)))
+                .orElseGet(() -> new NameOrDefinition(name));
+    }
+
+    AnalyzeResponse analyze(Analyzer analyzer) throws IOException {
+        AnalyzeAction.Response theirs = run(analyzer);
+        AnalyzeResponse.Builder response = AnalyzeResponse.newBuilder();
+        if (request.getExplain()) {
+            return response.setExplanation(json(theirs)).build();
+        }
+        for (AnalyzeAction.AnalyzeToken token : theirs.getTokens()) {
+            count(TOKEN_BYTES + token.getTerm().length());
+            response.addTokensBuilder()
+                    // Some filters cut a pair of surrogates, which protobuf can not carry. The index has U+FFFD for
+                    // each half.
+                    .setText(new BytesRef(token.getTerm()).utf8ToString())
+                    .setStartOffset(token.getStartOffset())
+                    .setEndOffset(token.getEndOffset())
+                    .setType(token.getType())
+                    .setPosition(token.getPosition())
+                    .setPositionLength(token.getPositionLength());
+        }
+        return response.build();
+    }
+
+    private AnalyzeAction.Response run(Analyzer analyzer) {
+        AnalyzeAction.Request theirs = new AnalyzeAction.Request()
+                .text(request.getTextsList())
+                .explain(request.getExplain())
+                .attributes(request.getAttributesList().toArray(String[]::new));
+        try {
+            return (AnalyzeAction.Response) ANALYZE.invokeExact(
+                    theirs, analyzer, request.getMaxTokenCount() == 0 ? MAX_TOKENS : request.getMaxTokenCount());
+        } catch (RuntimeException | Error failure) {
+            throw failure;
+        } catch (Throwable checked) {
+            throw new IllegalArgumentException(checked);
+        }
+    }
+
+    private ByteString json(AnalyzeAction.Response response) throws IOException {
+        ByteString.Output bytes = ByteString.newOutput();
+        OutputStream counted = new OutputStream() {
+            @Override
+            public void write(int value) {
+                write(new byte[] {(byte) value}, 0, 1);
+            }
+
+            @Override
+            public void write(byte[] values, int from, int length) {
+                count(length);
+                bytes.write(values, from, length);
+            }
+        };
+        try (XContentBuilder json = new XContentBuilder(JsonXContent.jsonXContent, counted)) {
+            response.toXContent(json, ToXContent.EMPTY_PARAMS);
+        }
+        return bytes.toByteString();
+    }
+
+    private void count(int bytes) {
+        Meter.call();
+        responseBytes += bytes;
+        if (responseBytes > MAX_RESPONSE_BYTES) {
+            throw new IllegalArgumentException(
+                    "the analysis exceeds the allowed maximum of [" + MAX_RESPONSE_BYTES + "] bytes of tokens to show");
+        }
+    }
+}

@@ -1,0 +1,95 @@
+package io.diagon.analysis.meter;
+
+import io.diagon.script.sandbox.EmptyMatches;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/** Stand in for the methods of {@link Pattern} and {@link Matcher} with the same names, whose loops no class loader can rewrite. */
+public final class MeteredCalls {
+    private MeteredCalls() {}
+
+    public static Pattern compile(String expression) {
+        return compile(expression, 0);
+    }
+
+    public static Pattern compile(String expression, int flags) {
+        Pattern pattern = Pattern.compile(expression, flags);
+        if ((flags & Pattern.LITERAL) == 0 && EmptyMatches.areTooMany(expression)) {
+            throw new IllegalArgumentException("the regular expression matches an empty text in too many ways");
+        }
+        return pattern;
+    }
+
+    public static Matcher matcher(Pattern pattern, CharSequence text) {
+        return pattern.matcher(new MeteredText(text));
+    }
+
+    public static Matcher reset(Matcher matcher, CharSequence text) {
+        return matcher.reset(new MeteredText(text));
+    }
+
+    @SuppressWarnings("JdkObsolete") // Lucene uses it
+    public static Matcher appendReplacement(Matcher matcher, StringBuffer out, String replacement) {
+        expect(matcher, out, replacement);
+        return matcher.appendReplacement(out, replacement);
+    }
+
+    public static Matcher appendReplacement(Matcher matcher, StringBuilder out, String replacement) {
+        expect(matcher, out, replacement);
+        return matcher.appendReplacement(out, replacement);
+    }
+
+    public static String replaceAll(Matcher matcher, String replacement) {
+        StringBuilder out = new StringBuilder();
+        matcher.reset();
+        while (matcher.find()) {
+            appendReplacement(matcher, out, replacement);
+        }
+        return matcher.appendTail(out).toString();
+    }
+
+    public static String replaceFirst(Matcher matcher, String replacement) {
+        StringBuilder out = new StringBuilder();
+        if (matcher.reset().find()) {
+            appendReplacement(matcher, out, replacement);
+        }
+        return matcher.appendTail(out).toString();
+    }
+
+    /** Each {@code $} may copy the longest group. The buffer may double, and a character has up to two bytes. */
+    private static void expect(Matcher matcher, CharSequence out, String replacement) {
+        long longest = 0;
+        for (int group = 0; group <= matcher.groupCount(); group++) {
+            longest = Math.max(longest, matcher.end(group) - matcher.start(group));
+        }
+        long length = (long) out.length() + replacement.length();
+        for (int at = replacement.indexOf('$'); at >= 0; at = replacement.indexOf('$', at + 1)) {
+            length += longest;
+        }
+        Meter.call();
+        Meter.allocate(4 * length);
+    }
+
+    private record MeteredText(CharSequence text) implements CharSequence {
+        @Override
+        public int length() {
+            return text.length();
+        }
+
+        @Override
+        public char charAt(int index) {
+            Meter.step();
+            return text.charAt(index);
+        }
+
+        @Override
+        public CharSequence subSequence(int start, int end) {
+            return text.subSequence(start, end);
+        }
+
+        @Override
+        public String toString() {
+            return text.toString();
+        }
+    }
+}

@@ -1,0 +1,189 @@
+package io.diagon.date;
+
+import io.diagon.error.ErrorCode;
+import io.diagon.error.SearchException;
+import java.time.DateTimeException;
+import java.time.Instant;
+import java.time.ZoneId;
+import java.time.ZoneOffset;
+import java.time.ZonedDateTime;
+import java.time.format.DateTimeFormatter;
+import java.time.temporal.ChronoField;
+import java.time.temporal.TemporalAccessor;
+import java.time.temporal.TemporalQueries;
+import java.time.temporal.WeekFields;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.Nullable;
+import org.opensearch.common.time.DateFormatter;
+import org.opensearch.common.time.DateFormatters;
+import org.opensearch.common.util.LocaleUtils;
+
+/**
+ * One or more date formats, joined by {@code ||}: names such as {@code epoch_millis}, or patterns such as {@code yyyy-MM-dd}. The first one writes
+ * dates. OpenSearch's {@link DateFormatter} does the work. Thread-safe.
+ */
+public final class DateFormat {
+    public static final String DEFAULT = "strict_date_optional_time||epoch_millis";
+
+    /** The root locale with the weeks of ISO 8601. OpenSearch gets them from a service provider, which needs an option of the JVM. */
+    private static final Locale ROOT = Locale.forLanguageTag("und-u-rg-gbzzzz");
+
+    /** Bounds the depth of optional sections, which the JDK parses recursively, and the size of the cache. */
+    private static final int MAX_LENGTH = 1000;
+
+    private static final int MAX_CACHED = 256;
+
+    private record Key(String patterns, String locale) {}
+
+    private static final Map<Key, DateFormat> CACHE = new ConcurrentHashMap<>();
+
+    private final String patterns;
+    private final Locale locale;
+    private final boolean writesIso;
+    /** The default format loads OpenSearch's classes only when it needs them. */
+    private volatile @Nullable DateFormatter formatter;
+
+    private DateFormat(String patterns, Locale locale) {
+        this.patterns = patterns;
+        this.locale = locale.equals(Locale.ROOT) ? ROOT : locale;
+        this.writesIso = (patterns + "||").startsWith("strict_date_optional_time||");
+        if (!patterns.equals(DEFAULT)) {
+            var _ = formatter();
+        }
+    }
+
+    /** @param patterns empty: the default of date fields */
+    public static DateFormat of(String patterns) {
+        return of(patterns, "");
+    }
+
+    /**
+     * @param locale such as {@code de} or {@code pt_BR}; empty: the root locale
+     * @throws SearchException ILLEGAL_ARGUMENT if a format or the locale is invalid
+     */
+    public static DateFormat of(String patterns, String locale) {
+        Key key = new Key(patterns.isEmpty() ? DEFAULT : patterns, locale);
+        DateFormat format = CACHE.get(key);
+        if (format == null) {
+            format = new DateFormat(key.patterns, locale.isEmpty() ? Locale.ROOT : locale(locale));
+            if (CACHE.size() >= MAX_CACHED) {
+                CACHE.clear();
+            }
+            CACHE.put(key, format);
+        }
+        return format;
+    }
+
+    public DateFormat withLocale(Locale other) {
+        return other.equals(Locale.ROOT) && locale.equals(ROOT) ? this : new DateFormat(patterns, other);
+    }
+
+    private static Locale locale(String name) {
+        try {
+            return LocaleUtils.parse(name);
+        } catch (RuntimeException invalid) {
+            throw new SearchException(ErrorCode.ILLEGAL_ARGUMENT, String.valueOf(invalid.getMessage()));
+        }
+    }
+
+    private DateFormatter formatter() {
+        DateFormatter known = formatter;
+        if (known != null) {
+            return known;
+        }
+        if (patterns.length() > MAX_LENGTH) {
+            throw new SearchException(
+                    ErrorCode.ILLEGAL_ARGUMENT, "a date format has more than [" + MAX_LENGTH + "] characters");
+        }
+        try {
+            return formatter = DateFormatter.forPattern(patterns).withLocale(locale);
+        } catch (IllegalArgumentException invalid) {
+            throw new SearchException(ErrorCode.ILLEGAL_ARGUMENT, String.valueOf(invalid.getMessage()));
+        } catch (RuntimeException invalid) { // the JDK has other exceptions for some padded patterns
+            throw new SearchException(ErrorCode.ILLEGAL_ARGUMENT, "Invalid format: [" + patterns + "]", invalid);
+        }
+    }
+
+    /**
+     * Returns null if the text has none of the formats.
+     *
+     * @param zone for a text without one
+     * @param roundUp missing hours, minutes, seconds and fractions have their highest value
+     */
+    public @Nullable Instant parse(String text, ZoneId zone, boolean roundUp) {
+        DateFormatter parser = formatter();
+        try {
+            TemporalAccessor fields = parser.parse(text);
+            ZonedDateTime first = DateFormatters.from(fields, locale)
+                    .withZoneSameLocal(Objects.requireNonNullElse(fields.query(TemporalQueries.zone()), zone));
+            if (!roundUp) {
+                return first.toInstant();
+            }
+            Instant last = parser.toDateMathParser().parse(text, () -> 0, true, zone);
+            // The parser of date math does not know the weeks of the locale, and takes a day in 1970 instead.
+            return fields.isSupported(WeekFields.of(locale).weekBasedYear())
+                    ? last.atZone(first.getZone()).with(first.toLocalDate()).toInstant()
+                    : last;
+        } catch (RuntimeException other) {
+            return null;
+        }
+    }
+
+    /**
+     * Evaluates a date, or date math such as {@code now-1d/d} and {@code 2020-01-01||+1M}. Returns milliseconds since the epoch.
+     *
+     * @param roundUp a rounded time is the last millisecond of its unit
+     * @throws SearchException PARSE
+     */
+    public long parseMath(String text, ZoneId zone, long nowMillis, boolean roundUp) {
+        DateFormatter parser = formatter();
+        try {
+            Instant plain = parse(text, zone, roundUp);
+            return (plain != null ? plain : parser.toDateMathParser().parse(text, () -> nowMillis, roundUp, zone))
+                    .toEpochMilli();
+        } catch (RuntimeException invalid) {
+            throw new SearchException(ErrorCode.PARSE, String.valueOf(invalid.getMessage()));
+        }
+    }
+
+    /**
+     * Parses as the {@code date} processor of a pipeline does: a date without a year is in the current one.
+     *
+     * @throws IllegalArgumentException or {@link DateTimeException} if the text has none of the formats
+     */
+    public ZonedDateTime parseInCurrentYear(String text, ZoneId zone) {
+        boolean isUtc = zone.equals(ZoneOffset.UTC);
+        TemporalAccessor fields = (isUtc ? formatter() : formatter().withZone(zone)).parse(text);
+        ZonedDateTime date;
+        if (fields.isSupported(ChronoField.YEAR)
+                || fields.isSupported(ChronoField.YEAR_OF_ERA)
+                || fields.isSupported(WeekFields.of(locale).weekBasedYear())) {
+            date = DateFormatters.from(fields, locale);
+        } else {
+            date = ZonedDateTime.of(ZonedDateTime.now(ZoneOffset.UTC).getYear(), 1, 1, 0, 0, 0, 0, ZoneOffset.UTC);
+            for (ChronoField field :
+                    new ChronoField[] {ChronoField.NANO_OF_DAY, ChronoField.DAY_OF_MONTH, ChronoField.MONTH_OF_YEAR}) {
+                date = fields.isSupported(field) ? date.with(field, fields.getLong(field)) : date;
+            }
+            date = date.withZoneSameLocal(zone);
+        }
+        return isUtc ? date.withZoneSameInstant(zone) : date;
+    }
+
+    public String format(long millis, ZoneId zone) {
+        return writesIso && zone.equals(ZoneOffset.UTC) && IsoDate.canWrite(millis)
+                ? IsoDate.write(millis)
+                : format(Instant.ofEpochMilli(millis).atZone(zone));
+    }
+
+    public String format(ZonedDateTime time) {
+        try {
+            return formatter().format(time);
+        } catch (DateTimeException | ArithmeticException tooWide) {
+            return DateTimeFormatter.ISO_OFFSET_DATE_TIME.format(time); // a part is longer than the pattern allows
+        }
+    }
+}
