@@ -60,7 +60,7 @@ uint32_t classify(UChar32 c) noexcept {
 
 uint32_t word_classes(char32_t code_point) noexcept {
   constexpr uint32_t kKnown = 1u << 31;
-  // ICU takes 100 ns for a character. The table only occupies the pages of the scripts that occur.
+  // Each character takes several lookups in ICU. The table only occupies the pages of the scripts that occur.
   static std::array<std::atomic<uint32_t>, 0x20000> known;
   if (code_point >= known.size()) return classify(static_cast<UChar32>(code_point));
   uint32_t classes = known[code_point].load(std::memory_order_relaxed);

@@ -206,8 +206,7 @@ const FieldDef* Schema::add_field(const v1::FieldMapping& mapping, const std::st
     if (!mapping.normalizer().empty()) field.normalizer = analyzers_->normalizer(mapping.normalizer());
     field.freqs = options == "freqs" || field.norms;
   } else if (field.is_date() || field.type == v1::DATE_RANGE) {
-    const char* standard = field.type == v1::DATE_NANOS ? "strict_date_optional_time_nanos||epoch_millis"
-                                                        : "strict_date_optional_time||epoch_millis";
+    const char* standard = "strict_date_optional_time||epoch_millis";
     field.format = std::make_shared<const DateFormat>(mapping.format().empty() ? standard : mapping.format(),
                                                       text_parameter(mapping, "locale"));
     field.print_format = text_parameter(mapping, "print_format");

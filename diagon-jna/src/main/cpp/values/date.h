@@ -21,7 +21,7 @@ int64_t to_nanos(Instant time, std::string_view text);
 
 // Parses dates in one or more formats, separated by "||". A format is a name, such as epoch_millis, or a pattern of
 // java.time letters. The text library defines all formats. The usual spellings of ISO 8601 and of epochs are read
-// natively, which takes 30 ns instead of 2 µs.
+// natively, which saves a call into Java for each value.
 class DateFormat {
  public:
   // Throws kIllegalArgument if a format or the locale is invalid.

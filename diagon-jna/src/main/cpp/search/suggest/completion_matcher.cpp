@@ -98,13 +98,23 @@ class FuzzyBeginning {
   uint32_t limit_ = 0;
 };
 
+CompletionMatcher prefix_matcher(const std::string& text, const v1::CompletionSuggester& suggester) {
+  if (suggester.has_fuzzy()) {
+    return [fuzzy = FuzzyBeginning(text, suggester.fuzzy())](std::string_view key) { return fuzzy.match(key); };
+  }
+  return [text](std::string_view key) -> KeyMatch {
+    if (key.starts_with(text)) return {.matches = true};
+    return {.matches = false, .next = key < text ? text : kNoKey};
+  };
+}
+
 }  // namespace
 
 CompletionMatcher completion_matcher(const QueryContext& context, const FieldDef& field,
                                      const v1::CompletionSuggester& suggester) {
-  auto nothing = [](std::string_view) -> KeyMatch { return {.matches = false, .next = kNoKey}; };
   if (suggester.regex()) {
-    if (suggester.text().empty()) return nothing;
+    if (suggester.text().empty())
+      return [](std::string_view) -> KeyMatch { return {.matches = false, .next = kNoKey}; };
     RegexpOptions options;
     options.flags = suggester.regex_flags();
     if (suggester.max_determinized_states() != 0) options.max_states = suggester.max_determinized_states();
@@ -118,14 +128,20 @@ CompletionMatcher completion_matcher(const QueryContext& context, const FieldDef
   const Analyzer& analyzer = suggester.analyzer().empty()
                                  ? *field.search_analyzer
                                  : *context.schema().analyzers().analyzer(suggester.analyzer());
-  std::string text = completion_keys(field, analyzer, suggester.text()).front();
-  if (text.empty()) return nothing;
-  if (suggester.has_fuzzy()) {
-    return [fuzzy = FuzzyBeginning(text, suggester.fuzzy())](std::string_view key) { return fuzzy.match(key); };
+  std::vector<CompletionMatcher> matchers;
+  for (const std::string& text : completion_keys(field, analyzer, suggester.text())) {
+    if (!text.empty()) matchers.push_back(prefix_matcher(text, suggester));
   }
-  return [text](std::string_view key) -> KeyMatch {
-    if (key.starts_with(text)) return {.matches = true};
-    return {.matches = false, .next = key < text ? text : kNoKey};
+  if (matchers.size() == 1) return matchers[0];
+  return [matchers](std::string_view key) {
+    KeyMatch best{.matches = false, .next = kNoKey};
+    for (const CompletionMatcher& matcher : matchers) {
+      const KeyMatch match = matcher(key);
+      best.matches |= match.matches;
+      best.boost = std::max(best.boost, match.boost);
+      best.next = std::min(best.next, match.next);
+    }
+    return best;
   };
 }
 

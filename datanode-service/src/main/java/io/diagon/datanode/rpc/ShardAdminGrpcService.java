@@ -128,7 +128,8 @@ public final class ShardAdminGrpcService extends ShardAdminServiceGrpc.ShardAdmi
         Map<String, List<String>> byIndex = new ConcurrentHashMap<>();
         Calls.answer(observer, () -> {
             ShardsResponse.Builder response = each(request.getShardsList(), shard -> {
-                        byIndex.computeIfAbsent(shard.id().getIndexName(), NativeTexts.LIBRARY::reload);
+                        byIndex.computeIfAbsent(
+                                shard.id().getIndexName(), index -> NativeTexts.LIBRARY.reload(index, true));
                         cache.clear(shard);
                     })
                     .toBuilder();

@@ -5,6 +5,7 @@ import io.diagon.datanode.recovery.RecoveryProgress;
 import io.diagon.datanode.translog.Retention;
 import io.diagon.datanode.translog.TermHistory;
 import io.diagon.datanode.translog.Translog;
+import io.diagon.engine.NativeTexts;
 import io.diagon.engine.ShardEngine;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.GrpcFailures;
@@ -125,6 +126,9 @@ public final class IndexShard {
     public void update(IndexMetadata index, ShardAssignment wanted) {
         if (!index.equals(appliedIndex)) {
             settings = ShardSettings.of(index);
+            if (appliedIndex.getState() == IndexMetadata.State.CLOSED && index.getState() == IndexMetadata.State.OPEN) {
+                readAnalysisFiles();
+            }
             appliedIndex = index;
         }
         if (!wanted.equals(assignment())) {
@@ -139,6 +143,15 @@ public final class IndexShard {
             }
             open.engine().applyMapping(index.getMapping());
             appliedMappingVersion = index.getMapping().getVersion();
+        }
+    }
+
+    /** A closed index keeps its engines. A copy with the old files would index other terms than a new copy, so it fails instead. */
+    private void readAnalysisFiles() {
+        try {
+            var _ = NativeTexts.LIBRARY.reload(id.getIndexName(), false);
+        } catch (SearchException invalid) {
+            fail(invalid);
         }
     }
 

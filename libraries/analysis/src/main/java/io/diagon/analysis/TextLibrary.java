@@ -91,14 +91,14 @@ public final class TextLibrary {
     }
 
     /**
-     * Builds the updateable analyzers of the index again, and returns their names.
+     * Builds all analyzers of the index or the updateable ones again, and returns their names.
      *
      * @throws SearchException ILLEGAL_ARGUMENT if a file is missing or invalid; the old analyzers stay
      */
-    public List<String> reload(String indexName) {
+    public List<String> reload(String indexName, boolean onlyUpdateable) {
         return byHandle.values().stream()
                 .filter(shared -> shared.definition.getIndexName().equals(indexName))
-                .flatMap(shared -> Meter.forBuild(shared.analysis::reload).stream())
+                .flatMap(shared -> Meter.forBuild(() -> shared.analysis.reload(onlyUpdateable)).stream())
                 .distinct()
                 .toList();
     }

@@ -1,5 +1,7 @@
 package io.diagon.dsl;
 
+import com.google.protobuf.ByteString;
+import io.diagon.date.DateFormat;
 import io.diagon.dsl.format.ValueFormatter;
 import io.diagon.dsl.json.Json;
 import io.diagon.error.ErrorCode;
@@ -10,6 +12,7 @@ import io.diagon.protocol.mapping.FieldMapping;
 import io.diagon.protocol.mapping.FieldType;
 import io.diagon.protocol.mapping.IndexMapping;
 import io.diagon.protocol.mapping.SemanticMapping;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
@@ -69,6 +72,29 @@ public final class FieldCatalog {
             });
         }
         return found;
+    }
+
+    /**
+     * The format of a date field in the first index that maps it, or the default format.
+     *
+     * @param patterns replace those of the field, unless they are empty
+     */
+    public DateFormat dateFormat(String name, String patterns) {
+        List<FieldMapping> found = new ArrayList<>();
+        for (IndexMapping mapping : mappings.get()) {
+            forEachField(mapping, (path, field) -> {
+                if (path.equals(name)) {
+                    found.add(field);
+                }
+            });
+            if (!found.isEmpty()) {
+                FieldMapping field = found.getFirst();
+                String locale = field.getOtherParametersOrDefault("locale", ByteString.EMPTY)
+                        .toStringUtf8();
+                return DateFormat.of(patterns.isEmpty() ? field.getFormat() : patterns, locale.replace("\"", ""));
+            }
+        }
+        return DateFormat.of(patterns);
     }
 
     private Map<String, FieldType> types() {

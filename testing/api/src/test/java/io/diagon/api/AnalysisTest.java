@@ -50,11 +50,39 @@ class AnalysisTest extends SharedClusterTest {
                         .asInt())
                 .isEqualTo(1);
         assertThat(count("products", query)).isEqualTo(2);
+        index("products", List.of("{\"color\": \"a new field\"}"));
         assertBadRequest("PUT", "/other", SYNONYMS.formatted("analysis/missing.txt", "standard"), "file not readable");
         assertBadRequest("PUT", "/other", SYNONYMS.formatted("../secret.txt", "standard"), "must be inside");
         assertBadRequest("PUT", "/other", SYNONYMS.formatted("/etc/passwd", "standard"), "must be inside");
         write("analysis/valid.txt", "a, b");
         assertBadRequest("PUT", "/other", SYNONYMS.formatted("analysis/valid.txt", "with_synonyms"), "index time mode");
+    }
+
+    @Test
+    void openingAnIndexReadsItsFilesAgain() throws Exception {
+        write("changing.txt", "foo");
+        send("PUT", "/reopened", """
+            {"settings": {"number_of_replicas": 0, "analysis": {"analyzer": {"default": {"type": "stop", "stopwords_path": "changing.txt"}}}}}""");
+        write("changing.txt", "bar");
+        send("POST", "/reopened/_close", "");
+        send("POST", "/reopened/_open", "");
+
+        assertThat(json("POST", "/reopened/_analyze", "{\"text\": \"foo bar\"}").findValuesAsString("token"))
+                .containsExactly("foo");
+    }
+
+    @Test
+    void aCompletionFindsEachSynonymOfItsPrefix() throws Exception {
+        send("PUT", "/cities", """
+            {"settings": {"number_of_replicas": 0, "analysis": {"filter": {"names": {"type": "synonym", "synonyms": ["köln, cologne"]}},
+               "analyzer": {"names": {"tokenizer": "standard", "filter": ["lowercase", "names"]}}}},
+             "mappings": {"properties": {"city": {"type": "completion", "analyzer": "simple", "search_analyzer": "names"}}}}""");
+        index("cities", List.of("{\"city\": \"Köln\"}", "{\"city\": \"Cologne\"}", "{\"city\": \"Essen\"}"));
+
+        JsonNode found = json("POST", "/cities/_search", """
+            {"suggest": {"c": {"prefix": "Köln", "completion": {"field": "city"}}}}""");
+        assertThat(found.at("/suggest/c/0/options").findValuesAsString("text"))
+                .containsExactlyInAnyOrder("Köln", "Cologne");
     }
 
     @Test

@@ -127,6 +127,24 @@ class AnalysisComparisonTest {
         report.verify("dates");
     }
 
+    @Test
+    void ofAggregationsWithTheFormatAndLocaleOfTheirField() {
+        servers.ok("PUT", "/formats", """
+            {"mappings": {"properties": {"day": {"type": "date", "format": "d MMMM yyyy", "locale": "de"}, "time": {"type": "date_nanos"}}}}""");
+        servers.bulk("/formats", """
+            {"index": {}}
+            {"day": "3 März 2024", "time": "2024-03-02T20:15"}
+            {"index": {}}
+            {"day": "9 Mai 2024", "time": "2024-03-02T20:15:01.123456789Z"}
+            """);
+        compare("POST", "/formats/_search?filter_path=aggregations,hits.hits.fields", """
+            {"sort": "day", "docvalue_fields": ["time"], "aggs": {
+              "bounds": {"date_histogram": {"field": "day", "calendar_interval": "month", "extended_bounds": {"min": "1 März 2024||-1M"}}},
+              "named": {"date_histogram": {"field": "day", "calendar_interval": "month", "format": "MMMM yyyy", "hard_bounds": {"max": "Mai 2024"}}},
+              "pages": {"composite": {"sources": {"d": {"date_histogram": {"field": "day", "calendar_interval": "day", "format": "d MMMM"}}}}}}}""");
+        report.verify("formats");
+    }
+
     private void compareDates(JsonNode theirs, JsonNode ours) {
         JsonNode mapping = servers.diagon().get("/dates/_mapping").at("/dates/mappings/properties");
         for (int i = 0; i < theirs.size(); i++) {

@@ -54,7 +54,7 @@ public final class LuceneAnalysis implements IndexAnalysis {
     private final AnalysisSettings settings;
     private final Path directory;
     /** Null if the settings define nothing. */
-    private final @Nullable IndexAnalyzers defined;
+    private volatile @Nullable IndexAnalyzers defined;
     /** A reload replaces the updateable ones. */
     private final Map<AnalyzerName, NamedAnalyzer> analyzers = new ConcurrentHashMap<>();
 
@@ -219,9 +219,13 @@ public final class LuceneAnalysis implements IndexAnalysis {
     }
 
     @Override
-    public synchronized List<String> reload() throws IOException {
+    public synchronized List<String> reload(boolean onlyUpdateable) throws IOException {
         List<String> names = new ArrayList<>();
-        if (defined != null && defined.getAnalyzers().values().stream().anyMatch(LuceneAnalysis::isUpdateable)) {
+        if (defined != null && !onlyUpdateable) {
+            defined = build();
+            analyzers.clear();
+            names.addAll(defined.getAnalyzers().keySet());
+        } else if (defined != null && defined.getAnalyzers().values().stream().anyMatch(LuceneAnalysis::isUpdateable)) {
             build().getAnalyzers().forEach((name, analyzer) -> {
                 if (isUpdateable(analyzer)) {
                     analyzers.put(AnalyzerName.newBuilder().setName(name).build(), analyzer);

@@ -33,7 +33,7 @@ public final class Meter {
     private static final int BYTES_PER_HEAP_CHECK = 1 << 20;
 
     /**
-     * The steps until the next checkpoint, in a cache line for each thread. That is five times as fast as a thread-local variable. Threads may share
+     * The steps until the next checkpoint, in a cache line for each thread. A thread-local variable would cost a hash lookup in each step. Threads may share
      * a counter, which only changes when their checkpoints come.
      */
     private static final int[] STEPS_LEFT = new int[256 * 16];

@@ -1,6 +1,5 @@
 package io.diagon.dsl.aggregation;
 
-import io.diagon.date.DateFormat;
 import io.diagon.dsl.QueryContext;
 import io.diagon.dsl.TimeZones;
 import io.diagon.dsl.json.Json;
@@ -199,8 +198,10 @@ final class HistogramAggregations {
             String name, Json body, DateHistogramAggregation.Builder histogram, QueryContext context) {
         ZoneId zone =
                 histogram.hasTimeZone() ? ZoneId.of(histogram.getTimeZone().getId()) : ZoneOffset.UTC;
-        ToLongFunction<String> dates = text ->
-                DateFormat.of(histogram.getSource().getFormat()).parseMath(text, zone, context.nowMillis(), false);
+        ToLongFunction<String> dates = text -> context.fields()
+                .dateFormat(
+                        histogram.getSource().getField(), histogram.getSource().getFormat())
+                .parseMath(text, zone, context.nowMillis(), false);
         Json extended = body.members().get("extended_bounds");
         if (extended != null) {
             extended.members().forEach((key, value) -> {

@@ -32,7 +32,7 @@ public final class ValueFormatter {
         String chosen = pattern.isEmpty() ? format.getPattern() : pattern;
         boolean isDate = kind == ValueFormat.Kind.DATE || kind == ValueFormat.Kind.DATE_NANOS;
         String usable = isUsable(chosen, isDate) ? chosen : "";
-        this.date = isDate ? DateFormat.of(usable, pattern.isEmpty() ? format.getLocale() : "") : null;
+        this.date = isDate ? DateFormat.of(usable, format.getLocale()) : null;
         this.decimal = isDate || usable.isEmpty() ? null : decimal(usable);
     }
 

@@ -33,7 +33,7 @@ final class CompositeKeys {
             String pattern = source.getDateHistogram().getSource().getFormat();
             ValueFormat.Kind kind = pattern.isEmpty() ? ValueFormat.Kind.LONG : format.getKind();
             ValueFormat requested =
-                    ValueFormat.newBuilder().setKind(kind).setPattern(pattern).build();
+                    format.toBuilder().setKind(kind).setPattern(pattern).build();
             return new ValueFormatter(requested, "", DateRounding.zone(source.getDateHistogram()));
         }
         if (composite && source.hasTerms() && format.getKind() == ValueFormat.Kind.DATE) {
