@@ -29,6 +29,8 @@ import org.slf4j.LoggerFactory;
 public final class DefinitionChecks implements CheckedCommands.Check, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(DefinitionChecks.class);
     private static final int CALL_SECONDS = 5;
+    /** A data node may take 20 seconds to load Lucene and to build analyzers. */
+    private static final int ANALYSIS_SECONDS = 25;
     /** A definition that crashes a data node must not be sent to all of them. */
     private static final int MAX_LOST_CALLS = 2;
 
@@ -63,7 +65,7 @@ public final class DefinitionChecks implements CheckedCommands.Check, AutoClosea
             try {
                 var _ = ShardAdminServiceGrpc.newBlockingStub(
                                 channels.computeIfAbsent(address(node), key -> connect.apply(node)))
-                        .withDeadlineAfter(CALL_SECONDS, TimeUnit.SECONDS)
+                        .withDeadlineAfter(changed.plain() ? CALL_SECONDS : ANALYSIS_SECONDS, TimeUnit.SECONDS)
                         .checkDefinition(changed.definition());
                 lastNodeId = node.getId();
                 return;
