@@ -139,8 +139,8 @@ class AnalysisComparisonTest {
             """);
         compare("POST", "/formats/_search?filter_path=aggregations,hits.hits.fields", """
             {"sort": "day", "docvalue_fields": ["time"], "aggs": {
-              "bounds": {"date_histogram": {"field": "day", "calendar_interval": "month", "extended_bounds": {"min": "1 März 2024||-1M"}}},
-              "named": {"date_histogram": {"field": "day", "calendar_interval": "month", "format": "MMMM yyyy", "hard_bounds": {"max": "Mai 2024"}}},
+              "bounds": {"date_histogram": {"field": "day", "calendar_interval": "month", "extended_bounds": {"min": "1 März 2024||-1M", "max": "1 Juni 2024"}}},
+              "named": {"date_histogram": {"field": "day", "calendar_interval": "month", "format": "MMMM yyyy", "hard_bounds": {"min": "März 2024", "max": "Mai 2024"}}},
               "pages": {"composite": {"sources": {"d": {"date_histogram": {"field": "day", "calendar_interval": "day", "format": "d MMMM"}}}}}}}""");
         report.verify("formats");
     }
