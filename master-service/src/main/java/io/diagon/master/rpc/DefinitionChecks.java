@@ -6,10 +6,8 @@ import io.diagon.error.ErrorCode;
 import io.diagon.error.GrpcFailures;
 import io.diagon.error.SearchException;
 import io.diagon.master.index.IndexDefinitions;
-import io.diagon.protocol.cluster.IndexMetadata;
 import io.diagon.protocol.cluster.Node;
 import io.diagon.protocol.cluster.NodeRole;
-import io.diagon.protocol.cluster.ShardRouting;
 import io.diagon.protocol.shard.ShardAdminServiceGrpc;
 import io.grpc.ManagedChannel;
 import io.grpc.Status;
@@ -17,11 +15,9 @@ import io.grpc.StatusRuntimeException;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
-import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -46,17 +42,9 @@ public final class DefinitionChecks implements CheckedCommands.Check, AutoClosea
     /** Asks one data node after the other until one answers. If no data node can be reached, only plain definitions pass. */
     @Override
     public void check(ClusterState state, IndexDefinitions.Changed changed) {
-        // A node with a copy has built the analyzers already, and does not read their files again.
-        IndexMetadata index = state.indices().get(changed.definition().getIndexName());
-        Set<String> holders = index == null
-                ? Set.of()
-                : state.shards(index.getUuid()).stream()
-                        .map(ShardRouting::getNodeId)
-                        .collect(Collectors.toSet());
         List<Node> nodes = state.nodes().values().stream()
                 .filter(node -> node.getRolesList().contains(NodeRole.DATA) && node.getGrpcPort() > 0)
-                .sorted(Comparator.comparing((Node node) -> !holders.contains(node.getId()))
-                        .thenComparing(node -> !node.getId().equals(lastNodeId))
+                .sorted(Comparator.comparing((Node node) -> !node.getId().equals(lastNodeId))
                         .thenComparing(Node::getLeaving))
                 .toList();
         closeChannelsExcept(nodes);

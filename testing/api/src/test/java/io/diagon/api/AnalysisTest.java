@@ -50,7 +50,6 @@ class AnalysisTest extends SharedClusterTest {
                         .asInt())
                 .isEqualTo(1);
         assertThat(count("products", query)).isEqualTo(2);
-        index("products", List.of("{\"color\": \"a new field\"}"));
         assertBadRequest("PUT", "/other", SYNONYMS.formatted("analysis/missing.txt", "standard"), "file not readable");
         assertBadRequest("PUT", "/other", SYNONYMS.formatted("../secret.txt", "standard"), "must be inside");
         assertBadRequest("PUT", "/other", SYNONYMS.formatted("/etc/passwd", "standard"), "must be inside");
