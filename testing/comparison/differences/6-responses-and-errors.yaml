@@ -1,14 +1,6 @@
 title: Shapes of responses, and errors
 text: The results are the same. Formats, statistics, statuses or texts differ.
 differences:
-  date-nanos-without-format:
-    case: '`fields` and `docvalue_fields` with a `date_nanos` without a format'
-    opensearch: milliseconds
-    diagon: nanoseconds
-    request: POST /small/_search
-    body: {"_source": false, "size": 1, "docvalue_fields": ["precise"]}
-    shows: {at: /hits/hits/0/fields/precise/0, opensearch: "2020-01-01T00:00:00.000Z", diagon: "2020-01-01T00:00:00.000000001Z"}
-
   format-of-ranges-and-shapes:
     case: '`fields` with a `date_range` or a `geo_shape`'
     opensearch: in the format of the field or of the request

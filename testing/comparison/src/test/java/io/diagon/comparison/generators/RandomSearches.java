@@ -80,10 +80,7 @@ public final class RandomSearches extends RandomParts {
 
     private Object docValues() {
         return List.of(
-                oneAvoiding(
-                        "date-nanos-without-format",
-                        List.of("tag", "number", "price", "flag", "address", "place"),
-                        List.of("precise")),
+                one(List.of("tag", "number", "price", "flag", "address", "place", "precise")),
                 Map.of("field", "at", "format", one(List.of("yyyy-MM-dd", "epoch_millis"))));
     }
 
