@@ -127,10 +127,14 @@ differences:
     body: {"query": {"range": {"week": {"gte": "2021-10"}}}}
     shows: {at: status, opensearch: 400, diagon: 200}
 
-  half-surrogate-pairs:
-    case: A token of `_analyze` with half a surrogate pair, as `min_hash` and `truncate` make them
-    opensearch: shows the half, which is no Unicode text, but indexes U+FFFD
-    diagon: shows the indexed term
-    request: POST /_analyze
-    body: {"tokenizer": "keyword", "filter": [{"type": "truncate", "length": 1}], "text": "😀"}
-    shows: {at: /tokens/0/token, diagon: "\uFFFD"}
+  highlights-of-overlapping-tokens:
+    case: The `unified` highlighter, if matching tokens of different lengths share a position, as those of `shingle` and `catenate_words` do
+    opensearch: may mark only the shorter one
+    diagon: marks both
+    index:
+      settings: {"analysis.analyzer.default.tokenizer": "whitespace", "analysis.analyzer.default.filter": "shingle"}
+      mapping: {"text": {"type": "text"}}
+      documents: [{"text": "a b c"}]
+    request: POST /highlights-of-overlapping-tokens/_search
+    body: {"_source": false, "query": {"match_phrase_prefix": {"text": "a b"}}, "highlight": {"fields": {"text": {}}}}
+    shows: {at: /hits/hits/0/highlight/text/0, opensearch: "<em>a b</em> c", diagon: "<em>a b c</em>"}

@@ -87,7 +87,8 @@ struct FieldStats {
   uint8_t has_positions;
   uint8_t has_norms;
   uint8_t has_features;
-  uint8_t unused[4];
+  uint8_t repeats_positions;
+  uint8_t unused[3];
 };
 
 struct TermBlock {

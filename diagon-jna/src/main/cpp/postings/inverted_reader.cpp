@@ -221,6 +221,7 @@ class Field final : public InvertedField {
     has_freqs = sections_.has_freqs = stats[0].has_freqs != 0;
     has_positions = sections_.has_positions = stats[0].has_positions != 0;
     has_features = stats[0].has_features != 0;
+    repeats_positions = stats[0].repeats_positions != 0;
     norms = stats[0].has_norms != 0 ? reinterpret_cast<const uint8_t*>(norm_bytes.data()) : nullptr;
   }
 

@@ -72,6 +72,7 @@ void InvertedWriter::add_posting(uint32_t doc, uint32_t freq, const uint32_t* po
     uint32_t previous = 0;
     for (uint32_t i = 0; i < freq; ++i) {
       positions_.push_back(positions[i] - previous);
+      if (positions[i] == previous && i > 0) stats_.repeats_positions = 1;
       previous = positions[i];
     }
   }

@@ -151,7 +151,8 @@ class InvertedField {
   uint64_t sum_doc_freq = 0;
   bool has_freqs = false;
   bool has_positions = false;
-  bool has_features = false;  // the frequencies are values of features
+  bool has_features = false;       // the frequencies are values of features
+  bool repeats_positions = false;  // a term occurs more than once at one position
   // The length of the field in each document, see postings/norm.h. Null if the field has no norms.
   const uint8_t* norms = nullptr;
 

@@ -24,6 +24,8 @@ class QueryVisitor {
  public:
   virtual ~QueryVisitor() = default;
   virtual void visit_term(const FieldDef& field, const std::string& term) = 0;
+  // A term whose boost is 0.
+  virtual void visit_unscored_term(const FieldDef& field, const std::string& term) { visit_term(field, term); }
   // positions[i] is the position of terms[i] in the query text; terms[i] lists the alternatives at that position.
   virtual void visit_phrase(const FieldDef& field, const std::vector<std::vector<std::string>>& terms,
                             const std::vector<uint32_t>& positions, uint32_t slop) = 0;

@@ -1,5 +1,6 @@
 #include <algorithm>
 #include <cmath>
+#include <set>
 
 #include "query/clauses/clauses.h"
 #include "values/number.h"
@@ -171,11 +172,15 @@ WeightPtr analyzed_phrase_weight(Compiler& compiler, const FieldDef& field, Anal
                                  const v1::MatchPhraseQuery& query, float boost) {
   if (query.last_token_is_prefix()) {
     size_t limit = query.max_expansions() == 0 ? 50 : query.max_expansions();
-    std::vector<std::string> expanded;
+    std::set<std::string> expanded;
     for (const std::string& prefix : text.terms.back()) {
+      // As in OpenSearch, a prefix that finds the limit reached still adds its first term.
       for (std::string& term : expand_terms(
-               compiler, field, prefix, [](std::string_view) { return true; }, limit))
-        expanded.push_back(std::move(term));
+               compiler, field, prefix, [](std::string_view) { return true; }, limit)) {
+        expanded.insert(std::move(term));
+        if (expanded.size() >= limit) break;
+      }
+      if (expanded.size() > limit) break;
     }
     if (expanded.empty()) return match_none_weight();
     if (text.terms.size() == 1) {
@@ -183,7 +188,7 @@ WeightPtr analyzed_phrase_weight(Compiler& compiler, const FieldDef& field, Anal
       for (const std::string& term : expanded) any.push_back(term_weight(compiler, field, term, boost));
       return disjunction_weight(compiler, std::move(any));
     }
-    text.terms.back() = std::move(expanded);
+    text.terms.back().assign(expanded.begin(), expanded.end());
   }
   if (text.terms.size() == 1) {
     return text.terms[0].size() == 1 ? term_weight(compiler, field, text.terms[0][0], boost)

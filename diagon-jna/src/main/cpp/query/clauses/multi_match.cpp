@@ -39,36 +39,46 @@ std::vector<BoostedField> resolve(const Compiler& compiler, const v1::MultiMatch
   return fields;
 }
 
-// Blends the document frequencies of a term in several fields, so that a field in which the term is rare does not
-// dominate the score. The highest frequency is kept; each lower one becomes one more than the one before.
-std::vector<uint64_t> blend(const std::vector<uint64_t>& frequencies) {
-  std::vector<size_t> order(frequencies.size());
-  for (size_t i = 0; i < order.size(); ++i) order[i] = i;
-  std::stable_sort(order.begin(), order.end(), [&](size_t a, size_t b) { return frequencies[a] > frequencies[b]; });
-  std::vector<uint64_t> blended(frequencies.size(), 0);
-  uint64_t previous = frequencies[order[0]], next = previous;
-  for (size_t i : order) {
-    if (frequencies[i] == 0) continue;
-    if (previous > frequencies[i]) ++next;
-    blended[i] = next;
-    previous = frequencies[i];
+// A term of one position of the query, in one of the fields.
+struct BlendedTerm {
+  const BoostedField* in;
+  const std::string* text;
+  uint64_t doc_freq;
+  uint64_t blended = 0;
+};
+
+// Blends the document frequencies, so that a field in which a term is rare does not dominate the score. The highest
+// frequency is kept; each lower one becomes one more than the one before. None exceeds the documents of its field, or
+// the tokens of the smallest field.
+void blend(const Compiler& compiler, std::vector<BlendedTerm>& terms) {
+  std::vector<BlendedTerm*> found;
+  uint64_t fewest_tokens = UINT64_MAX;
+  for (BlendedTerm& term : terms) {
+    if (term.doc_freq == 0) continue;
+    found.push_back(&term);
+    fewest_tokens = std::min(fewest_tokens, compiler.statistics(*term.in->field).token_count);
   }
-  return blended;
+  std::ranges::sort(found, std::greater(), &BlendedTerm::doc_freq);
+  for (uint64_t i = 0, next = 0; i < found.size(); ++i) {
+    next = i == 0 ? found[0]->doc_freq : next + (found[i - 1]->doc_freq > found[i]->doc_freq);
+    found[i]->blended = std::min({next, fewest_tokens, compiler.statistics(*found[i]->in->field).doc_count});
+  }
 }
 
 // Documents that have one of the terms in one of the fields. With a cutoff_frequency, documents must have it in a field
 // in which it is rare, or in all fields if it is rare in none.
 WeightPtr cross_fields_position(Compiler& compiler, const std::vector<BoostedField>& fields,
                                 const std::vector<std::string>& terms, const v1::MultiMatchQuery& query, float boost) {
+  std::vector<BlendedTerm> all;
+  for (const std::string& term : terms) {
+    for (const auto& field : fields) all.push_back({&field, &term, compiler.doc_freq(*field.field, term)});
+  }
+  blend(compiler, all);
   std::vector<WeightPtr> clauses;
   std::vector<uint64_t> doc_freqs;
-  for (const std::string& term : terms) {
-    std::vector<uint64_t> frequencies;
-    for (const auto& field : fields) frequencies.push_back(compiler.doc_freq(*field.field, term));
-    std::vector<uint64_t> blended = blend(frequencies);
-    for (size_t i = 0; i < fields.size(); ++i)
-      clauses.push_back(term_weight(compiler, *fields[i].field, term, boost * fields[i].boost, blended[i]));
-    doc_freqs.insert(doc_freqs.end(), frequencies.begin(), frequencies.end());
+  for (const BlendedTerm& term : all) {
+    clauses.push_back(term_weight(compiler, *term.in->field, *term.text, boost * term.in->boost, term.blended));
+    doc_freqs.push_back(term.doc_freq);
   }
   if (!query.match().has_cutoff_frequency() || !fields[0].field->is_text())
     return dis_max_weight(compiler, std::move(clauses), query.tie_breaker());

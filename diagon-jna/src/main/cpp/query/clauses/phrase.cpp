@@ -61,7 +61,8 @@ class PhraseWeight final : public Weight {
   std::unique_ptr<Scorer> scorer(size_t segment) const override {
     const Found& found = found_[segment];
     if (found.field == nullptr) return nullptr;
-    return exact_ ? exact_scorer(found, segment) : scorer_with_frequency(found);
+    // The faster scorer counts the tokens of the rarest term, and Lucene those of the first.
+    return exact_ && !found.field->repeats_positions ? exact_scorer(found, segment) : scorer_with_frequency(found);
   }
   bool can_prune() const override { return true; }
   bool cheap_to_count() const override { return false; }

@@ -97,7 +97,8 @@ WeightPtr term_weight(const Snapshot& snapshot, const FieldDef& field, const std
 
 WeightPtr term_weight(Compiler& compiler, const FieldDef& field, const std::string& term, float boost,
                       uint64_t doc_freq) {
-  if (compiler.visitor() != nullptr) compiler.visitor()->visit_term(field, term);
+  if (QueryVisitor* visitor = compiler.visitor())
+    boost == 0 ? visitor->visit_unscored_term(field, term) : visitor->visit_term(field, term);
   auto result = std::make_unique<TermWeight>(compiler.snapshot(), field, term, compiler.similarity(field));
   if (!result->look_up()) return match_none_weight();
   if (doc_freq == 0 && compiler.scores())

@@ -30,7 +30,13 @@ class HighlightTermCollector final : public QueryVisitor {
 
   void visit_term(const FieldDef& field, const std::string& term) override {
     add_number(field, term);
-    if (accepts(field)) out_.terms.insert(term);
+    if (!accepts(field)) return;
+    out_.terms.insert(term);
+    out_.unscored.erase(term);
+  }
+  void visit_unscored_term(const FieldDef& field, const std::string& term) override {
+    visit_term(field, term);
+    if (accepts(field)) out_.unscored.insert(term);
   }
   void visit_phrase(const FieldDef& field, const std::vector<std::vector<std::string>>& terms,
                     const std::vector<uint32_t>& positions, uint32_t slop) override {

@@ -44,6 +44,8 @@ struct HighlightTerms {
   std::vector<HighlightExpansion> expansions = {};
   // The place of each term among the terms and phrases of the whole query. It selects the tag of fvh.
   std::map<std::string, uint32_t, std::less<>> numbers = {};
+  // The terms whose last clause has the boost 0. plain does not highlight them.
+  std::set<std::string, std::less<>> unscored = {};
 
   bool empty() const noexcept { return terms.empty() && phrases.empty() && spans.empty() && expansions.empty(); }
 };

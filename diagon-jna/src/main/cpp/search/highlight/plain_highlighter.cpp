@@ -48,7 +48,9 @@ class FragmentBuilder {
  public:
   FragmentBuilder(std::string_view text, const TokenStream& tokens, const HighlightTerms& terms,
                   const HighlightOptions& options)
-      : text_(text), tokens_(tokens), options_(options), matches_(term_matches(tokens, terms)), lengths_(text) {}
+      : text_(text), tokens_(tokens), options_(options), matches_(term_matches(tokens, terms)), lengths_(text) {
+    for (const std::string& term : terms.unscored) matches_[term].anywhere = false;
+  }
 
   std::vector<PlainFragment> fragments() {
     fragments_.emplace_back();

@@ -11,6 +11,7 @@ class RestrictedField final : public InvertedField {
       : all_(all), visible_(visible), accepts_(std::move(accepts)) {
     has_freqs = all.has_freqs;
     has_positions = all.has_positions;
+    repeats_positions = all.repeats_positions;
     has_features = all.has_features;
     norms = all.norms;
     const auto& by_doc = all.lengths(visible.size());

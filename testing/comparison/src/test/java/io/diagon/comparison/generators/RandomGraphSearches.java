@@ -2,7 +2,9 @@ package io.diagon.comparison.generators;
 
 import io.diagon.testing.WorldTexts;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -41,6 +43,9 @@ public final class RandomGraphSearches extends RandomParts {
     private static final List<String> SYNONYMS =
             List.of("wifi, wireless net", "ny, new york, big apple", "fast, running", "email => e mail");
 
+    /** The fields of the current index in which tokens of different lengths share a position. */
+    private final Set<String> overlapping = new HashSet<>();
+
     public RandomGraphSearches(RandomSource random) {
         super(random);
     }
@@ -50,21 +55,21 @@ public final class RandomGraphSearches extends RandomParts {
         Map<String, Object> filters = new HashMap<>();
         Map<String, Object> analyzers = new HashMap<>();
         Map<String, Object> fields = new HashMap<>();
+        overlapping.clear();
         filters.put("graph", Map.of("type", "synonym_graph", "synonyms", SYNONYMS));
         filters.put("flat", Map.of("type", "synonym", "synonyms", SYNONYMS));
         filters.put("german", Map.of("type", "stemmer", "language", "light_german"));
         filters.put("folded", Map.of("type", "asciifolding", "preserve_original", true));
         filters.put("grams", Map.of("type", "edge_ngram", "min_gram", 2, "max_gram", 4, "preserve_original", true));
         for (int i = 0; i < FIELDS; i++) {
-            filters.put(
-                    "parts" + i,
-                    some(
+            Map<String, Object> parts = some(
                             3,
                             Map.of("type", "word_delimiter_graph"),
                             p("catenate_all", () -> true),
                             p("catenate_words", () -> true),
                             p("preserve_original", () -> true),
-                            p("split_on_numerics", () -> false)));
+                            p("split_on_numerics", () -> false));
+            filters.put("parts" + i, parts);
             String last = one(List.of(
                     "trim",
                     "stop",
@@ -75,6 +80,9 @@ public final class RandomGraphSearches extends RandomParts {
                     "keyword_repeat,porter_stem",
                     "shingle"));
             boolean hasParts = i % 3 == 0;
+            if (last.equals("shingle") || (hasParts && !Set.of("type", "split_on_numerics").containsAll(parts.keySet()))) {
+                overlapping.add("f" + i);
+            }
             String tokenizer = hasParts ? "whitespace" : "standard";
             String first = hasParts ? "parts" + i + ",lowercase," : "lowercase,";
             analyzers.put(
@@ -115,11 +123,14 @@ public final class RandomGraphSearches extends RandomParts {
         String field = "f" + random.nextInt(FIELDS);
         Map<String, Object> search = new HashMap<>(Map.of("_source", false, "size", 100, "query", query(field)));
         if (random.nextInt(4) == 0) {
+            String type = overlapping.contains(field)
+                    ? oneAvoiding("highlights-of-overlapping-tokens", List.of("plain"), List.of("unified"))
+                    : one(List.of("unified", "plain"));
             search.put(
                     "highlight",
                     Map.of(
                             "fields",
-                            Map.of(field, Map.of("number_of_fragments", 0, "type", one(List.of("unified", "plain"))))));
+                            Map.of(field, Map.of("number_of_fragments", 0, "type", type))));
         }
         return json(search);
     }
