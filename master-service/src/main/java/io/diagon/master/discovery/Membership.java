@@ -19,7 +19,10 @@ import java.util.UUID;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** Decides the changes of the cluster state when nodes join or leave. */
+/**
+ * Decides the changes of the cluster state when nodes join or leave. The record of a node follows those of its copies. So the next leader
+ * repeats a decision of which only a part took effect.
+ */
 public final class Membership {
     private static final int SECRET_BYTES = 32;
 
@@ -40,11 +43,11 @@ public final class Membership {
         state.nodes().values().stream()
                 .filter(other -> replacesCoordinator(node, other))
                 .forEach(other -> records.add(removal(other)));
-        records.add(Decision.put(node.toBuilder().setJoinedMillis(nowMillis).build()));
         if (known != null) {
             records.addAll(unassign(state, node.getId(), "NODE_RESTARTED", false, nowMillis));
         }
-        return new Decision(records);
+        records.add(Decision.put(node.toBuilder().setJoinedMillis(nowMillis).build()));
+        return new Decision(records, true);
     }
 
     /** A node sends no heartbeats any more. Its copies stay in the in-sync sets, since primaries may still replicate to them. */
@@ -64,7 +67,7 @@ public final class Membership {
         List<ClusterRecord> records =
                 new ArrayList<>(unassign(state, nodeId, RoutingChanges.NODE_LEFT, removeInSync, nowMillis));
         records.add(ClusterRecord.newBuilder().setNodeRemoved(nodeId).build());
-        return new Decision(records);
+        return new Decision(records, true);
     }
 
     /** A coordinator gets a new id with every start. It replaces the coordinator that had its address. */

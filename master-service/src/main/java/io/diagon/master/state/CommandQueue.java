@@ -6,6 +6,7 @@ import io.diagon.error.SearchException;
 import io.diagon.master.state.Decision.Decider;
 import io.diagon.metrics.LatencyBuckets;
 import io.diagon.protocol.cluster.PendingTask;
+import io.diagon.protocol.record.RecordBatch;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Timer;
 import java.time.Duration;
@@ -141,9 +142,8 @@ public final class CommandQueue implements AutoCloseable {
                     "an earlier change is not yet committed by a majority of masters");
         }
         ClusterState state = raft.stateMachine().current();
-        Decision decision = decider.decide(state);
-        if (!decision.records().isEmpty()) {
-            raft.replicate(decision.toBatch(state), COMMIT_TIMEOUT);
+        for (RecordBatch batch : decider.decide(state).toBatches(state)) {
+            raft.replicate(batch, COMMIT_TIMEOUT);
         }
         return raft.stateMachine().current();
     }

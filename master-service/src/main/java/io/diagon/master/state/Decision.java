@@ -19,8 +19,12 @@ import org.slf4j.LoggerFactory;
  * The changes that a command makes to the cluster state. They take effect when Raft has committed them.
  *
  * @param records empty if the state is already as requested
+ * @param isDivisible whether the records may take effect in parts, each of which ends with the routing of an index
  */
-public record Decision(List<ClusterRecord> records) {
+public record Decision(List<ClusterRecord> records, boolean isDivisible) {
+    /** A divisible decision begins a new entry of the Raft log after this many bytes. */
+    private static final int ENTRY_BYTES = 1 << 20;
+
     private static final Logger LOG = LoggerFactory.getLogger(Decision.class);
 
     public static final Decision NOTHING = new Decision(List.of());
@@ -38,6 +42,10 @@ public record Decision(List<ClusterRecord> records) {
         records = List.copyOf(records);
     }
 
+    public Decision(List<ClusterRecord> records) {
+        this(records, false);
+    }
+
     /** Lets each decider decide on the state that the earlier ones leave. Their changes take effect together. */
     public static Decision inSequence(ClusterState state, List<Decider> deciders) {
         List<ClusterRecord> records = new ArrayList<>();
@@ -51,11 +59,13 @@ public record Decision(List<ClusterRecord> records) {
     }
 
     /**
-     * The records for the Raft log. A change of shards is recorded without the definition of the index. So the loss of a node
-     * costs the same with large mappings as with small ones.
+     * The entries for the Raft log; at most one unless the decision is divisible. A change of shards is recorded without the definition of the index. So
+     * the loss of a node costs the same with large mappings as with small ones.
      */
-    public RecordBatch toBatch(ClusterState state) {
+    public List<RecordBatch> toBatches(ClusterState state) {
+        List<RecordBatch> batches = new ArrayList<>();
         RecordBatch.Builder batch = RecordBatch.newBuilder();
+        long bytes = 0;
         Set<String> redefined = new HashSet<>();
         for (ClusterRecord record : records) {
             IndexMetadata index = record.getIndexPut();
@@ -74,8 +84,17 @@ public record Decision(List<ClusterRecord> records) {
                 redefined.add(uuid);
                 batch.addRecords(record);
             }
+            bytes += batch.getRecords(batch.getRecordsCount() - 1).getSerializedSize();
+            if (isDivisible && record.hasRoutingPut() && bytes > ENTRY_BYTES) {
+                batches.add(batch.build());
+                batch.clear();
+                bytes = 0;
+            }
         }
-        return batch.build();
+        if (batch.getRecordsCount() > 0) {
+            batches.add(batch.build());
+        }
+        return batches;
     }
 
     /** The state that this decision would make. */
