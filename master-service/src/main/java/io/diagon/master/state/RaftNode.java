@@ -72,7 +72,11 @@ public final class RaftNode implements AutoCloseable {
      */
     public record Network(String host, @Nullable GrpcTlsConfig tls) {}
 
+    /** See {@link Founding#patience}; in election timeouts. */
+    private static final int FOUNDING_PATIENCE = 20;
+
     private final RaftPeers peers;
+    private final Duration electionTimeout;
     private final boolean isSecure;
     private final ClusterStateMachine stateMachine;
     private final File directory;
@@ -81,8 +85,10 @@ public final class RaftNode implements AutoCloseable {
     private final ReentrantLock lifecycle = new ReentrantLock();
     private volatile RaftServer server;
     private volatile boolean hasLogFailed;
-    /** Guarded by {@link #lifecycle}. */
-    private boolean isClosed;
+    /** Written under {@link #lifecycle}. */
+    private volatile boolean isClosed;
+    /** Whether this master has not voted yet, and must not until {@link Founding} allows it or a leader sends it the log. */
+    private volatile boolean isEmpty;
 
     private CompletableFuture<RaftClientReply> reconfiguration = CompletableFuture.completedFuture(null);
     private volatile @Nullable String reconfigurationFailure;
@@ -99,6 +105,8 @@ public final class RaftNode implements AutoCloseable {
     RaftNode(RaftPeers peers, Network network, File directory, Duration electionTimeout, int snapshotEvery)
             throws IOException {
         this.peers = peers;
+        this.electionTimeout = electionTimeout;
+        this.isEmpty = peers.peers().size() > 1 && !Founding.hasLog(directory.toPath());
         this.stateMachine = new ClusterStateMachine();
         this.isSecure = network.tls != null;
         this.directory = directory;
@@ -122,7 +130,7 @@ public final class RaftNode implements AutoCloseable {
                 .setServerId(RaftPeerId.valueOf(peers.self().id()))
                 .setGroup(RaftGroup.valueOf(
                         GROUP,
-                        isPeer
+                        isPeer && !isEmpty
                                 ? peers.peers().stream()
                                         .map(RaftPeers.Peer::toRatis)
                                         .toList()
@@ -173,6 +181,34 @@ public final class RaftNode implements AutoCloseable {
 
     public void start() throws IOException {
         server.start();
+        if (isEmpty && peers.peers().contains(peers.self())) {
+            Thread.ofPlatform().name("raft-founding").daemon().start(this::found);
+        }
+    }
+
+    /** Ratis takes the first members of a group only from a new server. */
+    private void found() {
+        Founding founding =
+                new Founding(peers, GROUP, properties, parameters, electionTimeout.multipliedBy(FOUNDING_PATIENCE));
+        try {
+            if (!founding.awaitEmptyPeers(() -> !isClosed && group().isEmpty())) {
+                return;
+            }
+            lifecycle.lock();
+            try {
+                if (!isClosed) {
+                    isEmpty = false;
+                    server.close();
+                    server = newServer();
+                    server.start();
+                }
+            } finally {
+                lifecycle.unlock();
+            }
+        } catch (IOException | InterruptedException | RuntimeException failure) {
+            LOG.error("this master can not found the cluster", failure);
+            hasLogFailed = true; // the leader's duties open the server again
+        }
     }
 
     /**

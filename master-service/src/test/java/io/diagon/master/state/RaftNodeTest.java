@@ -29,11 +29,14 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.springframework.util.FileSystemUtils;
 
 class RaftNodeTest {
     private static final Duration LONG = Duration.ofSeconds(60);
     /** Long enough that a slow machine does not cause an election. */
     private static final Duration NO_ELECTION_BUT_THE_FIRST = Duration.ofSeconds(5);
+
+    private static final Duration SHORT_ELECTION = Duration.ofMillis(300);
 
     @TempDir
     Path directory;
@@ -218,12 +221,37 @@ class RaftNodeTest {
     }
 
     @Test
+    void emptyMastersTakeTheLogOfAMajorityAndNeverReplaceThatOfAMinority() throws Exception {
+        List<String> peers = peers(3);
+        join(leader(List.of(start("m0", peers), start("m1", peers), start("m2", peers))), "n1");
+        await(() -> running.stream()
+                .allMatch(node -> node.stateMachine().current().nodes().containsKey("n1")));
+        running.removeLast().close();
+        FileSystemUtils.deleteRecursively(directory.resolve("m2"));
+        RaftNode replaced = start("m2", peers);
+        await(() -> replaced.stateMachine().current().nodes().containsKey("n1"));
+
+        while (!running.isEmpty()) {
+            running.removeLast().close();
+        }
+        FileSystemUtils.deleteRecursively(directory.resolve("m0"));
+        FileSystemUtils.deleteRecursively(directory.resolve("m1"));
+        List<RaftNode> empty = List.of(start("m0", peers), start("m1", peers));
+        var _ = start("m2", peers);
+        await(() -> Thread.getAllStackTraces().keySet().stream()
+                .noneMatch(thread -> thread.getName().equals("raft-founding")));
+
+        assertThat(empty).allMatch(node -> node.groupSize() == 0);
+    }
+
+    @Test
     void aMasterWithoutALeaderSendsWatchersToTheOthers() throws Exception {
         List<String> peers = peers(3);
         RaftNode alone = start("m0", peers);
         assertThat(alone.hasNoNewsFor("", 1, 1)).isTrue();
 
         var _ = start("m1", peers);
+        var _ = start("m2", peers);
 
         await(() -> !alone.hasNoNewsFor("", 1, 1));
     }
@@ -233,7 +261,8 @@ class RaftNodeTest {
         List<String> peers = new ArrayList<>(peers(2));
         peers.add("m2@m2.masters.invalid:9302:20002");
 
-        RaftNode leader = leader(List.of(start("m0", peers), start("m1", peers)));
+        RaftNode leader =
+                leader(List.of(start("m0", peers, 1000, SHORT_ELECTION), start("m1", peers, 1000, SHORT_ELECTION)));
         join(leader, "n1");
 
         assertThat(leader.stateMachine().current().nodes()).containsKey("n1");
