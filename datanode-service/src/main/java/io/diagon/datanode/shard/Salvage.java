@@ -133,14 +133,14 @@ public final class Salvage {
             losses.addAll(opened.getDroppedSegmentsList());
             expected = opened.getCommittedSeqNo() + 1;
             next = expected;
-            long unread = DamagedLog.read(store.translog(shard.key()), operation -> {
+            boolean lacksEnd = DamagedLog.read(store.translog(shard.key()), operation -> {
                 if (operation.getSeqNo() >= expected) {
                     write(engine, operation, writing);
                 }
             });
-            if (unread > 0) {
-                losses.add("the operations from sequence number [" + expected + "] on: the last [" + unread
-                        + "] bytes of the translog are damaged");
+            if (lacksEnd) {
+                losses.add("the operations from sequence number [" + expected
+                        + "] on: the end of the translog is damaged or missing");
             }
             writing.setLength(0);
             save();

@@ -10,13 +10,16 @@ import java.nio.ByteOrder;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Comparator;
-import java.util.List;
+import io.diagon.error.SearchException;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.stream.LongStream;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Reads the intact records of a log that {@link Translog#open} refuses. It needs neither the checkpoint nor the headers of the files. */
+/** Reads the intact records of a log that {@link Translog#open} refuses. It needs neither the checkpoint nor the headers of the files, but only a checkpoint shows that a file is cut off or missing. */
 public final class DamagedLog {
     /** The tag of the field {@code id} in protobuf. A record begins with it, or with the type and then with it. */
     private static final int ID_TAG = WriteOperation.ID_FIELD_NUMBER << 3 | WireFormat.WIRETYPE_LENGTH_DELIMITED;
@@ -29,44 +32,59 @@ public final class DamagedLog {
     /**
      * Passes the intact operations to the consumer, in order. After a damaged record it looks for the next one byte by byte.
      *
-     * @return the number of bytes after the last intact record; the gaps before it show in the sequence numbers
+     * @return whether records may be lost after the last intact one; the gaps before it show in the sequence numbers
      */
-    public static long read(Path directory, Consumer<WriteOperation> consumer) throws IOException {
-        long unread = 0;
-        for (Path path : generations(directory)) {
+    public static boolean read(Path directory, Consumer<WriteOperation> consumer) throws IOException {
+        SortedMap<Long, Long> minBytes = generations(directory);
+        boolean lacksEnd = minBytes.isEmpty();
+        for (Map.Entry<Long, Long> generation : minBytes.entrySet()) {
+            Path path = Generation.path(directory, generation.getKey());
+            if (!Files.exists(path)) {
+                lacksEnd = true;
+                continue;
+            }
             try (Arena arena = Arena.ofConfined();
                     FileChannel channel = FileChannel.open(path)) {
                 MemorySegment file = channel.map(FileChannel.MapMode.READ_ONLY, 0, channel.size(), arena);
                 long at = RecordFormat.HEADER_BYTES;
-                while (at < file.byteSize()) {
+                boolean isSealed = false;
+                while (at < file.byteSize() && !isSealed) {
                     byte[] payload = payload(file, at);
                     if (payload != null) {
                         consumer.accept(WriteOperation.parseFrom(payload));
                         at += RecordFormat.RECORD_HEADER_BYTES + payload.length;
-                        unread = 0;
+                        lacksEnd = false;
                     } else if (file.byteSize() - at == RecordFormat.SEAL_BYTES
                             && file.get(INT, at) == RecordFormat.SEAL_LENGTH) {
-                        break;
+                        isSealed = true;
                     } else {
                         at++;
-                        unread++;
+                        lacksEnd = true;
                     }
                 }
+                lacksEnd |= !isSealed && file.byteSize() < generation.getValue();
             }
         }
-        return unread;
+        return lacksEnd;
     }
 
-    private static List<Path> generations(Path directory) throws IOException {
+    /** The generations that the directory or its checkpoint has, each with the fewest bytes that it has without a seal. */
+    private static SortedMap<Long, Long> generations(Path directory) throws IOException {
+        SortedMap<Long, Long> minBytes = new TreeMap<>();
         if (!Files.isDirectory(directory)) {
-            return List.of();
+            return minBytes;
         }
         try (Stream<Path> files = Files.list(directory)) {
-            return files.filter(file -> file.toString().endsWith(".tlog"))
-                    .sorted(Comparator.comparing((Path file) -> file.toString().length())
-                            .thenComparing(Comparator.naturalOrder()))
-                    .toList();
+            files.map(Generation::numberOf).filter(number -> number >= 0).forEach(number -> minBytes.put(number, (long) RecordFormat.HEADER_BYTES));
         }
+        try {
+            Checkpoint checkpoint = Checkpoint.read(directory.resolve(Checkpoint.FILE_NAME));
+            LongStream.range(checkpoint.minGeneration(), checkpoint.generation()).forEach(sealed -> minBytes.put(sealed, Long.MAX_VALUE));
+            minBytes.put(checkpoint.generation(), checkpoint.syncedPosition());
+        } catch (IOException | SearchException damaged) {
+            // Only the files themselves can show a loss.
+        }
+        return minBytes;
     }
 
     /** Null: no intact record begins here. The test of the tags spares most checksums over a wrong length. */

@@ -18,6 +18,14 @@ record Generation(long number, Path path, long operations, long bytes, long minS
         return directory.resolve(PREFIX + number + SUFFIX);
     }
 
+    /** Returns -1 if the file is no generation. */
+    static long numberOf(Path file) {
+        String name = file.getFileName().toString();
+        return name.matches(PREFIX + "\\d{1,18}\\" + SUFFIX)
+                ? Long.parseLong(name, PREFIX.length(), name.length() - SUFFIX.length(), 10)
+                : -1;
+    }
+
     static Generation begun(long number, Path path) {
         return new Generation(number, path, 0, RecordFormat.HEADER_BYTES, -1, -1, false);
     }

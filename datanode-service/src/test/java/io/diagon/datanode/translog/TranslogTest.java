@@ -58,6 +58,27 @@ class TranslogTest {
     }
 
     @Test
+    void aDamagedLogNoticesThatItsEndIsMissing() throws IOException {
+        try (Translog log = open()) {
+            log.sync(log.append(operations(0, 3)));
+            log.roll();
+        }
+        assertThat(DamagedLog.read(directory, _ -> {})).isFalse();
+        for (Path file : List.of(file(1), file(2))) {
+            byte[] bytes = Files.readAllBytes(file);
+            for (int length = 0; length < bytes.length; length++) {
+                Files.write(file, Arrays.copyOf(bytes, length));
+                assertThat(DamagedLog.read(directory, _ -> {}))
+                        .as("%d bytes of %s", length, file)
+                        .isTrue();
+            }
+            Files.delete(file);
+            assertThat(DamagedLog.read(directory, _ -> {})).isTrue();
+            Files.write(file, bytes);
+        }
+    }
+
+    @Test
     void unsyncedEndIsCutOff() throws IOException {
         Translog log = open();
         log.sync(log.append(operations(0, 3)));
