@@ -103,9 +103,10 @@ final class AllocationDeciders {
             boolean isDue = round.nowMillis() >= copy.getUnassignedMillis() + backoffMillis;
             if (failures >= maxRetries
                     && isDue
-                    && !copy.getPrimary()
+                    && (!copy.getPrimary()
+                            || (index.isNewPrimary(copy) && !index.metadata().hasRecoverySource()))
                     && copy.getState() == ShardRouting.State.UNASSIGNED) {
-                return yes("replica has waited after [" + failures + "] failed allocation attempts");
+                return yes("copy has waited after [" + failures + "] failed allocation attempts");
             }
             if (failures >= maxRetries) {
                 return no("shard has exceeded the maximum number of retries [" + maxRetries

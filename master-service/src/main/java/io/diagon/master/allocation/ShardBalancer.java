@@ -46,7 +46,10 @@ final class ShardBalancer {
     static Optional<Node> lightestNode(AllocationRound round, MutableIndexRouting index, ShardRouting copy) {
         return round.nodes().stream()
                 .filter(node -> AllocationDeciders.canAllocate(round, index, copy, node) == Verdict.YES)
-                .min(byWeight(round, index));
+                // A node on which the copy has just failed comes last.
+                .min(Comparator.comparing((Node node) ->
+                                copy.getFailedAllocations() > 0 && node.getId().equals(copy.getLastNodeId()))
+                        .thenComparing(byWeight(round, index)));
     }
 
     private static Optional<Move> nextMove(AllocationRound round, MutableIndexRouting index) {

@@ -184,6 +184,20 @@ class RerouteTest {
     }
 
     @Test
+    void aNewPrimaryTriesAnotherNodeAndNeverGivesUp() {
+        cluster.create("new", 1, 0);
+        String failedOn = "";
+        for (int failure = 0; failure < 8; failure++) {
+            cluster.now += 300_000;
+            cluster.allocate();
+            ShardRouting primary = cluster.primary("new", 0);
+            assertThat(primary.getNodeId()).isNotEmpty().isNotEqualTo(failedOn);
+            failedOn = primary.getNodeId();
+            fail("new", primary, 0);
+        }
+    }
+
+    @Test
     void retriesFailedShardsOnRequest() {
         useUpTheRetriesOfTheReplica();
 
@@ -244,13 +258,17 @@ class RerouteTest {
                 copy.getNodeId(),
                 DiskUsage.UNKNOWN,
                 List.of(LocalShard.newBuilder()
-                        .setShard(TestCluster.id("films", 0))
+                        .setShard(TestCluster.id(index, 0))
                         .setAllocationId(copy.getAllocationId())
                         .build()));
         return reports.build();
     }
 
     private void fail(ShardRouting copy, long term) {
+        fail("films", copy, term);
+    }
+
+    private void fail(String index, ShardRouting copy, long term) {
         cluster.apply(ShardEvents.failed(
                 cluster.state,
                 ShardFailedCommand.newBuilder()
