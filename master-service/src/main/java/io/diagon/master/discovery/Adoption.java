@@ -4,6 +4,7 @@ import io.diagon.cluster.ClusterState;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.master.allocation.RoutingChanges;
+import io.diagon.master.index.IndexCreation;
 import io.diagon.master.state.CommandQueue;
 import io.diagon.master.state.Decision;
 import io.diagon.master.state.Decision.Decider;
@@ -178,7 +179,7 @@ public final class Adoption {
                     || !state.members(index.getName()).isEmpty()) {
                 LOG.warn("index is not adopted, since its name is taken [{}] [{}]", index.getName(), index.getUuid());
             } else {
-                records.add(Decision.put(index));
+                records.add(Decision.put(IndexCreation.takenOver(index)));
                 records.add(Decision.put(RoutingChanges.routing(index, earlier.shards(index.getUuid()))));
             }
         }

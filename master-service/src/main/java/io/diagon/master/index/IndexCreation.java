@@ -165,7 +165,14 @@ public final class IndexCreation {
                 state,
                 List.of(
                         before -> add(before, index.toBuilder(), "DANGLING_INDEX_IMPORTED", nowMillis),
-                        _ -> Decision.of(Decision.put(index))));
+                        _ -> Decision.of(Decision.put(takenOver(index)))));
+    }
+
+    /** An index from another cluster. The versions of two clusters' states are not comparable, so its own version says which metadata are newer. */
+    public static IndexMetadata takenOver(IndexMetadata index) {
+        return index.toBuilder()
+                .setSettingsVersion(index.getSettingsVersion() + 1)
+                .build();
     }
 
     /** The definition of the command, over that of the templates that match the name. */

@@ -150,7 +150,11 @@ final class DanglingIndicesEndpoint implements RestEndpoint {
                         failures.add(node.getName());
                     }
                 });
-        copies.sort(Comparator.comparingLong(copy -> -copy.index().getStateVersion()));
+        // The newest in-sync sets come first. A cluster that takes an index over raises the version of its settings.
+        copies.sort(Comparator.comparingLong(
+                        (Copy copy) -> copy.index().getMetadata().getSettingsVersion())
+                .thenComparingLong(copy -> copy.index().getStateVersion())
+                .reversed());
         return new Listing(
                 requests.size(),
                 failures,
