@@ -1,5 +1,6 @@
 package io.diagon.datanode.write;
 
+import com.google.protobuf.ByteString;
 import io.diagon.datanode.admission.WorkerPool;
 import io.diagon.datanode.replication.PrimaryGroup;
 import io.diagon.datanode.shard.DynamicMappingWriter;
@@ -24,6 +25,7 @@ import java.util.HashSet;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -81,8 +83,27 @@ final class PrimaryBatch implements PrimaryGroup.Batch, AutoCloseable {
     /** Analyzes the documents. The caller does not hold the write lock yet, so that the batches of one shard use several cores. */
     void prepare() {
         if (engine.needsPrepare()) {
-            tokens = pool.call(() -> engine.prepare(request(operations)));
+            tokens = pool.call(() -> engine.prepare(request(likelySources())));
         }
+    }
+
+    /** An updated document has the texts of its update and of its current source, unless a script or another write changes them. */
+    private List<WriteOperation> likelySources() {
+        GetRequest updated = readRequest(0, operations.size()).build();
+        if (updated.getDocumentsCount() == 0) {
+            return operations;
+        }
+        Stream<ByteString> given = operations.stream()
+                .flatMap(operation -> Stream.of(
+                        operation.getSource(),
+                        operation.getUpdate().getPartialDocument(),
+                        operation.getUpdate().getUpsert()));
+        Stream<ByteString> current =
+                engine.get(updated).getDocumentsList().stream().map(GetResponse.Document::getSource);
+        return Stream.concat(given, current)
+                .filter(source -> !source.isEmpty())
+                .map(source -> WriteOperation.newBuilder().setSource(source).build())
+                .toList();
     }
 
     @Override
@@ -186,11 +207,7 @@ final class PrimaryBatch implements PrimaryGroup.Batch, AutoCloseable {
 
     /** The documents of the first updates in the range; at least one if it begins with an update. */
     private List<GetResponse.Document> read(int from, int to) {
-        GetRequest.Builder request = GetRequest.newBuilder().setRealtime(true).setMaxSourceBytes(PART_BYTES);
-        operations.subList(from, to).stream()
-                .filter(PrimaryBatch::isUpdate)
-                .forEach(update ->
-                        request.addDocumentsBuilder().setId(update.getId()).setSource(true));
+        GetRequest.Builder request = readRequest(from, to);
         if (request.getDocumentsCount() == 0) {
             return List.of();
         }
@@ -201,6 +218,15 @@ final class PrimaryBatch implements PrimaryGroup.Batch, AutoCloseable {
             response = pool.call(() -> engine.get(request.build()));
         }
         return response.getDocumentsList();
+    }
+
+    private GetRequest.Builder readRequest(int from, int to) {
+        GetRequest.Builder request = GetRequest.newBuilder().setRealtime(true).setMaxSourceBytes(PART_BYTES);
+        operations.subList(from, to).stream()
+                .filter(PrimaryBatch::isUpdate)
+                .forEach(update ->
+                        request.addDocumentsBuilder().setId(update.getId()).setSource(true));
+        return request;
     }
 
     private @Nullable WriteOperation translate(int position, GetResponse.Document current) {
