@@ -153,7 +153,7 @@ std::optional<Instant> DateFormat::ask_library(std::optional<std::string_view> t
   date.set_time_zone(zone.id());
   date.set_round_up(round_up);
   const v1::TextResponse response = text_library::call(request);
-  if (!response.matches() || !within_limits(response.epoch_millis())) return std::nullopt;
+  if (!response.matches()) return std::nullopt;
   return Instant{response.epoch_millis(), static_cast<int32_t>(response.nanos())};
 }
 

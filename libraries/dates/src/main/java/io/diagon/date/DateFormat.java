@@ -128,6 +128,16 @@ public final class DateFormat {
                     ? last.atZone(first.getZone()).with(first.toLocalDate()).toInstant()
                     : last;
         } catch (RuntimeException other) {
+            return roundUp ? parseOnlyRoundedUp(text, zone) : null;
+        }
+    }
+
+    /** The parser that rounds up accepts some more texts, such as seconds with one digit in {@code rfc3339_lenient}. */
+    private @Nullable Instant parseOnlyRoundedUp(String text, ZoneId zone) {
+        try {
+            boolean isMath = text.startsWith("now") || text.contains("||");
+            return isMath ? null : formatter().toDateMathParser().parse(text, () -> 0, true, zone);
+        } catch (RuntimeException other) {
             return null;
         }
     }

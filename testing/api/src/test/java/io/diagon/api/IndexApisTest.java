@@ -109,7 +109,7 @@ class IndexApisTest extends SharedClusterTest {
 
         assertThat(send("GET", "/spans/_search", """
                         {"sort": {"at": "desc"}, "query": {"range": {"at": {"lt": "2018-10-29T12:12:12.987654321Z"}}},
-                         "docvalue_fields": ["at", {"field": "at", "format": "epoch_millis"}],
+                         "docvalue_fields": [{"field": "at", "format": "strict_date_optional_time_nanos"}, {"field": "at", "format": "epoch_millis"}],
                          "aggs": {"days": {"date_histogram": {"field": "at", "calendar_interval": "1d"}}}}"""))
                 .contains(
                         "\"sort\":[1540815132123456789]",

@@ -2,6 +2,7 @@ package io.diagon.coordinator.api.lifecycle;
 
 import io.diagon.coordinator.api.snapshot.SnapshotCommands;
 import io.diagon.coordinator.api.snapshot.SnapshotOptions;
+import io.diagon.date.DateFormat;
 import io.diagon.dsl.json.Json;
 import io.diagon.error.ErrorCode;
 import io.diagon.memory.MemoryAccount;
@@ -10,9 +11,7 @@ import io.diagon.protocol.lifecycle.PolicyRun;
 import io.diagon.protocol.snapshot.Snapshot;
 import io.diagon.settings.TimeValues;
 import java.time.DateTimeException;
-import java.time.Instant;
 import java.time.ZoneId;
-import java.time.format.DateTimeFormatter;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -24,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param deletion null: no snapshot is deleted
  * @param options their metadata has the name of the policy, by which it finds its snapshots
- * @param times for the names of the snapshots
+ * @param times for the names of the snapshots, which have the time of {@code zone}
  */
 public record SnapshotPolicy(
         boolean isEnabled,
@@ -33,7 +32,8 @@ public record SnapshotPolicy(
         Retention retention,
         String repository,
         SnapshotOptions options,
-        DateTimeFormatter times) {
+        DateFormat times,
+        ZoneId zone) {
     private static final String OWNER = "sm_policy";
 
     public record Job(Schedule schedule, long limitMillis) {
@@ -108,7 +108,8 @@ public record SnapshotPolicy(
                         "date_format",
                         "timezone",
                         "date_format_timezone"),
-                times(config));
+                DateFormat.of(config.find("date_format").map(Json::asText).orElse("yyyy-MM-dd'T'HH:mm:ss")),
+                zone(config));
         SnapshotCommands.checkName(parsed.repository, parsed.snapshotName(name, 0));
         return parsed;
     }
@@ -141,22 +142,19 @@ public record SnapshotPolicy(
         return retention;
     }
 
-    private static DateTimeFormatter times(Json config) {
+    private static ZoneId zone(Json config) {
         try {
-            return DateTimeFormatter.ofPattern(
-                            config.find("date_format").map(Json::asText).orElse("yyyy-MM-dd'T'HH:mm:ss"), Locale.ROOT)
-                    .withZone(ZoneId.of(config.find("timezone")
-                            .or(() -> config.find("date_format_timezone"))
-                            .map(Json::asText)
-                            .orElse("UTC")));
-        } catch (IllegalArgumentException | DateTimeException invalid) {
-            throw config.error(
-                    ErrorCode.ILLEGAL_ARGUMENT, "invalid [date_format] or [timezone]: " + invalid.getMessage());
+            return ZoneId.of(config.find("timezone")
+                    .or(() -> config.find("date_format_timezone"))
+                    .map(Json::asText)
+                    .orElse("UTC"));
+        } catch (DateTimeException invalid) {
+            throw config.error(ErrorCode.ILLEGAL_ARGUMENT, "invalid [timezone]: " + invalid.getMessage());
         }
     }
 
     String snapshotName(String policy, long millis) {
-        return policy + "-" + times.format(Instant.ofEpochMilli(millis)).toLowerCase(Locale.ROOT) + "-"
+        return policy + "-" + times.format(millis, zone).toLowerCase(Locale.ROOT) + "-"
                 + Long.toString(millis, Character.MAX_RADIX);
     }
 

@@ -1,5 +1,6 @@
 package io.diagon.ingest.processors;
 
+import io.diagon.date.DateFormat;
 import io.diagon.ingest.document.FieldPath;
 import io.diagon.ingest.document.IngestDocument;
 import io.diagon.ingest.document.Metadata;
@@ -8,7 +9,6 @@ import io.diagon.ingest.pipeline.ProcessorOptions;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.ZoneOffset;
-import java.time.format.DateTimeFormatter;
 import java.util.Arrays;
 import java.util.Base64;
 import java.util.Locale;
@@ -22,7 +22,6 @@ import org.apache.lucene.util.StringHelper;
 final class RoutingOperations {
     private static final Map<String, String> PERIODS =
             Map.of("hour", "uuuu-MM-dd'T'HH", "day", "uuuu-MM-dd", "week", "YYYY-'W'ww", "month", "uuuu-MM");
-    private static final Locale ISO_WEEKS = Locale.forLanguageTag("und-u-rg-gbzzzz");
 
     private RoutingOperations() {}
 
@@ -62,7 +61,7 @@ final class RoutingOperations {
                     "granularity",
                     "Invalid granularity: " + granularity + ". Supported values are: hour, day, week, month");
         }
-        DateTimeFormatter writer = DateTimeFormatter.ofPattern(period, ISO_WEEKS);
+        DateFormat writer = DateFormat.of(period);
         DateReader reader =
                 new DateReader(options.text("format", "strict_date_optional_time"), ZoneOffset.UTC, Locale.ROOT);
         boolean hashes = options.flag("hash_bucket", false);
