@@ -51,6 +51,7 @@ const Analyzer* AnalyzerRegistry::lookup(const Key& key) const {
   name.set_name(std::get<0>(key));
   name.set_is_normalizer(std::get<1>(key));
   name.set_shingle_size(std::get<2>(key));
+  name.set_collation(std::get<3>(key));
   std::optional<NativeChain> chain = NativeChain::of(name, settings_);
   Analyzer::Description description;
   description.set_position_increment_gap(kPositionIncrementGap);
@@ -74,13 +75,18 @@ const Analyzer* AnalyzerRegistry::analyzer(std::string_view name) const {
 }
 
 const Analyzer* AnalyzerRegistry::normalizer(std::string_view name) const {
-  if (const Analyzer* found = lookup({std::string(name), true, 0})) return found;
+  if (const Analyzer* found = lookup({std::string(name), true, 0, ""})) return found;
   throw Error(ErrorCode::kMapperParsing, "normalizer [" + std::string(name) + "] not found");
 }
 
 const Analyzer* AnalyzerRegistry::shingled(const Analyzer& analyzer, uint32_t size) const {
-  if (const Analyzer* found = lookup({analyzer.name().name(), false, size})) return found;
+  if (const Analyzer* found = lookup({analyzer.name().name(), false, size, ""})) return found;
   throw Error(ErrorCode::kMapperParsing, "analyzer [" + analyzer.name().name() + "] has no shingles");
+}
+
+const Analyzer* AnalyzerRegistry::collation(const std::string& parameters_json) const {
+  if (const Analyzer* found = lookup({"", true, 0, parameters_json})) return found;
+  throw Error(ErrorCode::kMapperParsing, "collation needs the text library");
 }
 
 }  // namespace diagon

@@ -7,7 +7,7 @@
 namespace diagon {
 namespace {
 
-constexpr std::array<std::pair<v1::FieldType, const char*>, 40> kTypes = {
+constexpr std::array<std::pair<v1::FieldType, const char*>, 41> kTypes = {
     {{v1::TEXT, "text"},
      {v1::KEYWORD, "keyword"},
      {v1::LONG, "long"},
@@ -39,6 +39,7 @@ constexpr std::array<std::pair<v1::FieldType, const char*>, 40> kTypes = {
      {v1::COMPLETION, "completion"},
      {v1::FLAT_OBJECT, "flat_object"},
      {v1::CONSTANT_KEYWORD, "constant_keyword"},
+     {v1::ICU_COLLATION_KEYWORD, "icu_collation_keyword"},
      {v1::TOKEN_COUNT, "token_count"},
      {v1::SEARCH_AS_YOU_TYPE, "search_as_you_type"},
      {v1::JOIN, "join"},
@@ -79,6 +80,7 @@ const JoinDef::Relation* JoinDef::of_child(std::string_view kind) const noexcept
 
 std::string FieldDef::type_name() const {
   if (join != nullptr) return name == join->field->name ? "join" : "parent";
+  if (is_collated()) return name_of(v1::ICU_COLLATION_KEYWORD);
   return constant ? "constant_keyword" : counts_tokens ? "token_count" : name_of(type);
 }
 

@@ -29,6 +29,7 @@ v1::FieldType bound_type(v1::FieldType range) {
 v1::FieldType basic_type(v1::FieldType type) {
   switch (type) {
     case v1::JOIN:
+    case v1::ICU_COLLATION_KEYWORD:
     case v1::CONSTANT_KEYWORD: return v1::KEYWORD;
     case v1::TOKEN_COUNT: return v1::INTEGER;
     case v1::SEMANTIC:
@@ -55,6 +56,13 @@ std::string text_parameter(const v1::FieldMapping& mapping, const std::string& n
   auto found = mapping.other_parameters().find(name);
   if (found == mapping.other_parameters().end() || !found->second.starts_with('"')) return "";
   return found->second.substr(1, found->second.size() - 2);
+}
+
+std::string other_parameters_as_json(const v1::FieldMapping& mapping) {
+  std::string members;
+  for (const auto& [name, json] : std::map(mapping.other_parameters().begin(), mapping.other_parameters().end()))
+    members += (members.empty() ? "\"" : ",\"") + name + "\":" + json;
+  return "{" + members + "}";
 }
 
 // Names with {name} or {dynamic_type} are only known when a document arrives.
@@ -204,6 +212,8 @@ const FieldDef* Schema::add_field(const v1::FieldMapping& mapping, const std::st
         vectors != mapping.other_parameters().end() && vectors->second.starts_with("\"with_positions_offsets");
   } else if (field.is_keyword()) {
     if (!mapping.normalizer().empty()) field.normalizer = analyzers_->normalizer(mapping.normalizer());
+    if (mapping.type() == v1::ICU_COLLATION_KEYWORD)
+      field.normalizer = analyzers_->collation(other_parameters_as_json(mapping));
     field.freqs = options == "freqs" || field.norms;
   } else if (field.is_date() || field.type == v1::DATE_RANGE) {
     const char* standard = "strict_date_optional_time||epoch_millis";

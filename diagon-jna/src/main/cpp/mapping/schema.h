@@ -107,6 +107,7 @@ struct FieldDef {
   bool positive_product = false;          // knn_vector, see VectorMapping
 
   bool is_text() const noexcept { return type == v1::TEXT || type == v1::MATCH_ONLY_TEXT; }
+  bool is_collated() const noexcept { return normalizer != nullptr && !normalizer->name().collation().empty(); }
   bool is_keyword() const noexcept { return type == v1::KEYWORD || type == v1::WILDCARD || type == v1::FLAT_OBJECT; }
   // Whether every matching term scores 1. Its frequencies do not count.
   bool has_constant_score() const noexcept {

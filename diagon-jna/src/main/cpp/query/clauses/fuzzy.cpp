@@ -54,7 +54,7 @@ WeightPtr compile_fuzzy(Compiler& compiler, const v1::FuzzyQuery& query, float b
   reject_if_computed(query.field(), "fuzzy");
   const FieldDef* field = compiler.field(query.field());
   if (field == nullptr) return match_none_weight();
-  if (!field->is_text() && !field->is_keyword()) {
+  if (!field->is_text() && (!field->is_keyword() || field->is_collated())) {
     throw Error(ErrorCode::kIllegalArgument, "Can only use fuzzy queries on keyword and text fields - not on [" +
                                                  field->name + "] which is of type [" + field->type_name() + "]");
   }

@@ -142,7 +142,7 @@ WeightPtr term_in_set_weight(Compiler& compiler, const FieldDef& field, std::vec
 namespace {
 
 void require_text(const FieldDef& field, const char* kind) {
-  if (field.is_text() || field.is_keyword()) {
+  if (field.is_text() || (field.is_keyword() && !field.is_collated())) {
     if (!field.has_terms() && !field.has_column()) fail_not_indexed(field);
     return;
   }

@@ -13,9 +13,9 @@ import io.diagon.datanode.shard.ShardRegistry;
 import io.diagon.datanode.shard.ShardSettings;
 import io.diagon.engine.NativeTexts;
 import io.diagon.error.GrpcFailures;
-import io.diagon.protocol.cluster.IndexMetadata;
 import io.diagon.protocol.common.ShardId;
 import io.diagon.protocol.shard.AnalyzeResponse;
+import io.diagon.protocol.shard.AwaitMappingsRequest;
 import io.diagon.protocol.shard.CheckDefinitionRequest;
 import io.diagon.protocol.shard.CheckDefinitionResponse;
 import io.diagon.protocol.shard.ForceMergeRequest;
@@ -28,6 +28,7 @@ import io.diagon.protocol.shard.ShardAdminServiceGrpc;
 import io.diagon.protocol.shard.ShardsRequest;
 import io.diagon.protocol.shard.ShardsResponse;
 import io.grpc.stub.StreamObserver;
+import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -39,6 +40,7 @@ import java.util.function.Consumer;
 /** Administrative requests, such as refresh, flush, force merge and statistics. */
 public final class ShardAdminGrpcService extends ShardAdminServiceGrpc.ShardAdminServiceImplBase {
     private static final long COPIES_TIMEOUT_MILLIS = 60_000;
+    private static final Duration MAPPING_TIMEOUT = Duration.ofSeconds(25);
 
     private final ShardRegistry shards;
     private final PrimaryGroups groups;
@@ -128,8 +130,7 @@ public final class ShardAdminGrpcService extends ShardAdminServiceGrpc.ShardAdmi
         Map<String, List<String>> byIndex = new ConcurrentHashMap<>();
         Calls.answer(observer, () -> {
             ShardsResponse.Builder response = each(request.getShardsList(), shard -> {
-                        byIndex.computeIfAbsent(
-                                shard.id().getIndexName(), index -> NativeTexts.LIBRARY.reload(index, true));
+                        byIndex.computeIfAbsent(shard.id().getIndexName(), index -> NativeTexts.LIBRARY.reload(index));
                         cache.clear(shard);
                     })
                     .toBuilder();
@@ -138,6 +139,16 @@ public final class ShardAdminGrpcService extends ShardAdminServiceGrpc.ShardAdmi
                             byIndex.getOrDefault(result.getShard().getIndexName(), List.of())));
             return response.build();
         });
+    }
+
+    @Override
+    public void awaitMappings(AwaitMappingsRequest request, StreamObserver<ShardsResponse> observer) {
+        Calls.answer(
+                observer,
+                () -> each(
+                        request.getShardsList(),
+                        shard -> shard.awaitMapping(
+                                request.getVersionsOrThrow(shard.id().getIndexUuid()), MAPPING_TIMEOUT)));
     }
 
     @Override
@@ -154,15 +165,7 @@ public final class ShardAdminGrpcService extends ShardAdminServiceGrpc.ShardAdmi
         Calls.answer(
                 observer,
                 () -> analyses.call(() -> {
-                    ShardSettings.check(
-                            IndexMetadata.newBuilder()
-                                    .setName(request.getIndexName())
-                                    .putAllSettings(request.getSettingsMap())
-                                    .setAnalysis(request.getAnalysis())
-                                    .setMapping(request.getMapping())
-                                    .setNumberOfReplicas(1)
-                                    .build(),
-                            engines);
+                    ShardSettings.check(request, engines);
                     return CheckDefinitionResponse.getDefaultInstance();
                 }));
     }

@@ -5,7 +5,6 @@ import io.diagon.datanode.recovery.RecoveryProgress;
 import io.diagon.datanode.translog.Retention;
 import io.diagon.datanode.translog.TermHistory;
 import io.diagon.datanode.translog.Translog;
-import io.diagon.engine.NativeTexts;
 import io.diagon.engine.ShardEngine;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.GrpcFailures;
@@ -18,7 +17,9 @@ import io.diagon.protocol.shard.CorruptionMarker;
 import io.diagon.protocol.shard.EngineStats;
 import io.diagon.protocol.shard.ShardRecord;
 import io.diagon.protocol.shard.ShardRecovery;
+import java.time.Duration;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
@@ -126,9 +127,6 @@ public final class IndexShard {
     public void update(IndexMetadata index, ShardAssignment wanted) {
         if (!index.equals(appliedIndex)) {
             settings = ShardSettings.of(index);
-            if (appliedIndex.getState() == IndexMetadata.State.CLOSED && index.getState() == IndexMetadata.State.OPEN) {
-                readAnalysisFiles();
-            }
             appliedIndex = index;
         }
         if (!wanted.equals(assignment())) {
@@ -146,12 +144,16 @@ public final class IndexShard {
         }
     }
 
-    /** A closed index keeps its engines. A copy with the old files would index other terms than a new copy, so it fails instead. */
-    private void readAnalysisFiles() {
-        try {
-            var _ = NativeTexts.LIBRARY.reload(id.getIndexName(), false);
-        } catch (SearchException invalid) {
-            fail(invalid);
+    /** @throws SearchException PROCESS_CLUSTER_EVENT_TIMEOUT if the engine does not have this version of the mapping in time */
+    public void awaitMapping(long version, Duration timeout) {
+        long end = System.nanoTime() + timeout.toNanos();
+        while (appliedMappingVersion < version && !lifecycle.isClosedOrFailed()) {
+            if (System.nanoTime() - end > 0) {
+                throw new SearchException(
+                        ErrorCode.PROCESS_CLUSTER_EVENT_TIMEOUT,
+                        "the shard has not applied the mapping within [" + timeout + "]");
+            }
+            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(1));
         }
     }
 

@@ -4,6 +4,7 @@ import io.diagon.cluster.Snapshots;
 import io.diagon.index.IndexSortSettings;
 import io.diagon.protocol.cluster.IndexMetadata;
 import io.diagon.protocol.lifecycle.Split;
+import io.diagon.protocol.shard.CheckDefinitionRequest;
 import io.diagon.protocol.shard.ShardConfig;
 import io.diagon.settings.IndexSettings;
 import java.time.Duration;
@@ -75,12 +76,20 @@ public record ShardSettings(
     }
 
     /** Fails if a shard of the index could not be opened. The master has a data node check this before it stores the index. */
-    public static void check(IndexMetadata index, EngineProvider engines) {
-        Map<String, String> settings = index.getSettingsMap();
+    public static void check(CheckDefinitionRequest definition, EngineProvider engines) {
+        Map<String, String> settings = definition.getSettingsMap();
+        IndexMetadata index = IndexMetadata.newBuilder()
+                .setName(definition.getIndexName())
+                .putAllSettings(settings)
+                .setAnalysis(definition.getAnalysis())
+                .setMapping(definition.getMapping())
+                .build();
         ShardConfig.Builder config = engineConfig(index, 0).toBuilder();
-        config.getAnalysisBuilder()
-                .setMaxNgramDiff(IndexSettings.MAX_NGRAM_DIFF.in(settings))
-                .setMaxShingleDiff(IndexSettings.MAX_SHINGLE_DIFF.in(settings));
+        if (!definition.getKeepsAnalysis()) {
+            config.getAnalysisBuilder()
+                    .setMaxNgramDiff(IndexSettings.MAX_NGRAM_DIFF.in(settings))
+                    .setMaxShingleDiff(IndexSettings.MAX_SHINGLE_DIFF.in(settings));
+        }
         engines.check(config.build());
     }
 

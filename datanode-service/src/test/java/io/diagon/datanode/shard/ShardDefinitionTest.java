@@ -5,16 +5,16 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
-import io.diagon.protocol.cluster.IndexMetadata;
 import io.diagon.protocol.mapping.AnalysisComponent;
 import io.diagon.protocol.mapping.FieldMapping;
 import io.diagon.protocol.mapping.FieldType;
 import io.diagon.protocol.mapping.StringList;
-import io.diagon.protocol.shard.ShardConfig;
+import io.diagon.protocol.shard.CheckDefinitionRequest;
 import org.junit.jupiter.api.Test;
 
 class ShardDefinitionTest {
-    private final IndexMetadata.Builder index = IndexMetadata.newBuilder().setName("films");
+    private final CheckDefinitionRequest.Builder index =
+            CheckDefinitionRequest.newBuilder().setIndexName("films");
 
     private void check() {
         ShardSettings.check(index.build(), new NativeEngines());
@@ -49,8 +49,8 @@ class ShardDefinitionTest {
         assertThatThrownBy(this::check).hasMessageContaining("must be less than or equal to: [1] but was [3]");
         index.putSettings("index.max_ngram_diff", "3");
         check();
-        ShardConfig opened = ShardSettings.engineConfig(index.build(), 0);
-        assertThat(opened.getAnalysis().hasMaxNgramDiff()).isFalse();
+        index.clearSettings().setKeepsAnalysis(true);
+        check();
     }
 
     private static StringList list(String value) {

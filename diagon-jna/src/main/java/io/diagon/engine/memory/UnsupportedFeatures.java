@@ -34,6 +34,7 @@ final class UnsupportedFeatures {
             "DATE_NANOS",
             "FLAT_OBJECT",
             "CONSTANT_KEYWORD",
+            "ICU_COLLATION_KEYWORD",
             "TOKEN_COUNT",
             "SEARCH_AS_YOU_TYPE",
             "RANK_FEATURE",

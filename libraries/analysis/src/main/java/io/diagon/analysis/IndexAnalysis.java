@@ -26,8 +26,8 @@ public interface IndexAnalysis extends AutoCloseable {
 
     AnalyzeResponse analyze(TextRequest request) throws IOException;
 
-    /** Builds all analyzers or the updateable ones again from their files, and returns their names. After a failure, the old ones stay. */
-    List<String> reload(boolean onlyUpdateable) throws IOException;
+    /** Builds the updateable analyzers again from their files, and returns their names. After a failure, the old ones stay. */
+    List<String> reload() throws IOException;
 
     @Override
     void close() throws IOException;

@@ -23,8 +23,8 @@ import java.util.concurrent.ConcurrentHashMap;
  * Thread-safe.
  */
 public final class TextLibrary {
-    /** Of an {@link Instant} whose milliseconds fit into a long. */
-    private static final long MAX_SECONDS = Long.MAX_VALUE / 1000 - 1;
+    private static final Instant EARLIEST = Instant.ofEpochMilli(Long.MIN_VALUE);
+    private static final Instant LATEST = Instant.ofEpochMilli(Long.MAX_VALUE);
 
     private static final class Lucene {
         static final IndexAnalysis.Factory FACTORY = new MeteredClassLoader()
@@ -91,14 +91,14 @@ public final class TextLibrary {
     }
 
     /**
-     * Builds all analyzers of the index or the updateable ones again, and returns their names.
+     * Builds the updateable analyzers of the index again, and returns their names.
      *
      * @throws SearchException ILLEGAL_ARGUMENT if a file is missing or invalid; the old analyzers stay
      */
-    public List<String> reload(String indexName, boolean onlyUpdateable) {
+    public List<String> reload(String indexName) {
         return byHandle.values().stream()
                 .filter(shared -> shared.definition.getIndexName().equals(indexName))
-                .flatMap(shared -> Meter.forBuild(() -> shared.analysis.reload(onlyUpdateable)).stream())
+                .flatMap(shared -> Meter.forBuild(shared.analysis::reload).stream())
                 .distinct()
                 .toList();
     }
@@ -148,7 +148,8 @@ public final class TextLibrary {
         DateFormat format = DateFormat.of(date.getFormat(), date.getLocale());
         ZoneId zone = date.getTimeZone().isEmpty() ? ZoneOffset.UTC : ZoneId.of(date.getTimeZone());
         Instant time = date.hasText() ? format.parse(date.getText(), zone, date.getRoundUp()) : null;
-        if (time != null && Math.abs(time.getEpochSecond()) < MAX_SECONDS) {
+        if (time != null) {
+            time = time.isBefore(EARLIEST) ? EARLIEST : time.isAfter(LATEST) ? LATEST : time; // as in OpenSearch
             response.setMatches(true).setEpochMillis(time.toEpochMilli()).setNanos(time.getNano() % 1_000_000);
         }
     }

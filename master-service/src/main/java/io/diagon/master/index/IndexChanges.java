@@ -60,7 +60,7 @@ public final class IndexChanges {
         List<ClusterRecord> records = new ArrayList<>();
         for (String uuid : command.getIndexUuidsList()) {
             IndexMetadata before = InPlaceSplit.listed(state, find(state, uuid));
-            IndexMetadata index = command.hasAnalysis() ? withAnalysis(before, command.getAnalysis()) : before;
+            IndexMetadata index = command.hasAnalysis() ? withAddedAnalysis(before, command.getAnalysis()) : before;
             IndexSettings.checkUpdate(
                     index.getName() + "/" + uuid,
                     command.getSettingsMap(),
@@ -86,17 +86,21 @@ public final class IndexChanges {
         return new Decision(records);
     }
 
-    /** The new mapping version makes data nodes apply the analyzers. */
-    private static IndexMetadata withAnalysis(IndexMetadata index, AnalysisSettings added) {
+    private static IndexMetadata withAddedAnalysis(IndexMetadata index, AnalysisSettings added) {
         if (index.getState() == IndexMetadata.State.OPEN) {
             throw new SearchException(
                     ErrorCode.ILLEGAL_ARGUMENT,
                     "Can't update non dynamic settings [[index.analysis]] for open indices [[" + index.getName() + "/"
                             + index.getUuid() + "]]");
         }
+        return withAnalysis(index, IndexTemplates.merge(index.getAnalysis(), added));
+    }
+
+    /** The new mapping version makes data nodes build the analyzers. */
+    private static IndexMetadata withAnalysis(IndexMetadata index, AnalysisSettings analysis) {
         long version = index.getMappingVersion() + 1;
         return index.toBuilder()
-                .setAnalysis(IndexTemplates.merge(index.getAnalysis(), added))
+                .setAnalysis(analysis.toBuilder().setGeneration(version))
                 .setMapping(index.getMapping().toBuilder().setVersion(version))
                 .setMappingVersion(version)
                 .build();
@@ -164,6 +168,10 @@ public final class IndexChanges {
         return new Decision(command.getIndexUuidsList().stream()
                 .map(uuid -> InPlaceSplit.listed(state, find(state, uuid)))
                 .filter(index -> index.getState() != command.getState())
+                .map(index -> command.getState() == IndexMetadata.State.OPEN
+                                && index.getAnalysis().getSerializedSize() > 0
+                        ? withAnalysis(index, index.getAnalysis())
+                        : index)
                 .map(index -> Decision.put(
                         index.toBuilder().setState(command.getState()).build()))
                 .toList());

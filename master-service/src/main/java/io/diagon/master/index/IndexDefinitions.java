@@ -55,7 +55,11 @@ public final class IndexDefinitions {
                     CheckDefinitionRequest definition = definition(after);
                     return !before.getUuid().isEmpty() && definition.equals(definition(before))
                             ? Stream.empty()
-                            : Stream.of(new Changed(definition, isPlain(before, after)));
+                            : Stream.of(new Changed(
+                                    definition.toBuilder()
+                                            .setKeepsAnalysis(keepsAnalysis(before, after))
+                                            .build(),
+                                    isPlain(before, after)));
                 });
     }
 
@@ -69,10 +73,13 @@ public final class IndexDefinitions {
     }
 
     private static boolean isPlain(IndexMetadata before, IndexMetadata after) {
-        boolean sameAnalysis = after.getAnalysis().equals(AnalysisSettings.getDefaultInstance())
-                || (after.getAnalysis().equals(before.getAnalysis())
-                        && limits(after).equals(limits(before)));
+        boolean sameAnalysis =
+                after.getAnalysis().equals(AnalysisSettings.getDefaultInstance()) || keepsAnalysis(before, after);
         return sameAnalysis && (after.getMapping().equals(before.getMapping()) || isPlain(after.getMapping()));
+    }
+
+    private static boolean keepsAnalysis(IndexMetadata before, IndexMetadata after) {
+        return after.getAnalysis().equals(before.getAnalysis()) && limits(after).equals(limits(before));
     }
 
     private static List<String> limits(IndexMetadata index) {

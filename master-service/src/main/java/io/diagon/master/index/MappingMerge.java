@@ -140,6 +140,8 @@ public final class MappingMerge {
                     .filter(own -> !own.getName().equals("ef_search"))
                     .forEach(own -> requireEqual(known.getVector(), update.getVector(), own, path));
             merged.setVector(update.getVector());
+        } else if (name.equals("other_parameters") && known.getType() == FieldType.ICU_COLLATION_KEYWORD) {
+            requireEqual(known, update, parameter, path);
         } else if (UPDATABLE.contains(name)) {
             boolean unset = parameter.hasPresence() && !update.hasField(parameter);
             if (!unset) {

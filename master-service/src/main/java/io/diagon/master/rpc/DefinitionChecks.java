@@ -8,6 +8,7 @@ import io.diagon.error.SearchException;
 import io.diagon.master.index.IndexDefinitions;
 import io.diagon.protocol.cluster.Node;
 import io.diagon.protocol.cluster.NodeRole;
+import io.diagon.protocol.cluster.ShardRouting;
 import io.diagon.protocol.shard.ShardAdminServiceGrpc;
 import io.grpc.ManagedChannel;
 import io.grpc.Status;
@@ -15,9 +16,12 @@ import io.grpc.StatusRuntimeException;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -32,7 +36,7 @@ public final class DefinitionChecks implements CheckedCommands.Check, AutoClosea
 
     private final Function<Node, ManagedChannel> connect;
     private final Map<String, ManagedChannel> channels = new ConcurrentHashMap<>();
-    /** The node that answered last; it is asked first. */
+    /** The node that answered last. It is asked before the others without a copy. */
     private volatile String lastNodeId = "";
 
     public DefinitionChecks(Function<Node, ManagedChannel> connect) {
@@ -42,9 +46,11 @@ public final class DefinitionChecks implements CheckedCommands.Check, AutoClosea
     /** Asks one data node after the other until one answers. If no data node can be reached, only plain definitions pass. */
     @Override
     public void check(ClusterState state, IndexDefinitions.Changed changed) {
+        Set<String> holders = holders(state, changed.definition().getIndexName());
         List<Node> nodes = state.nodes().values().stream()
                 .filter(node -> node.getRolesList().contains(NodeRole.DATA) && node.getGrpcPort() > 0)
-                .sorted(Comparator.comparing((Node node) -> !node.getId().equals(lastNodeId))
+                .sorted(Comparator.comparing((Node node) -> !holders.contains(node.getId()))
+                        .thenComparing(node -> !node.getId().equals(lastNodeId))
                         .thenComparing(Node::getLeaving))
                 .toList();
         closeChannelsExcept(nodes);
@@ -77,6 +83,15 @@ public final class DefinitionChecks implements CheckedCommands.Check, AutoClosea
                     "no data node could check the definition of index ["
                             + changed.definition().getIndexName() + "], try again later");
         }
+    }
+
+    /** The nodes with a started copy of the index. They have built its analyzers already. */
+    private static Set<String> holders(ClusterState state, String indexName) {
+        return Stream.ofNullable(state.indices().get(indexName))
+                .flatMap(index -> state.shards(index.getUuid()).stream())
+                .filter(copy -> copy.getState() == ShardRouting.State.STARTED)
+                .map(ShardRouting::getNodeId)
+                .collect(Collectors.toSet());
     }
 
     private static boolean wasNeverSent(StatusRuntimeException failure) {

@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import tools.jackson.databind.JsonNode;
 
@@ -49,6 +50,7 @@ class AnalysisTest extends SharedClusterTest {
                         .at("/_shards/failed")
                         .asInt())
                 .isEqualTo(1);
+        send("PUT", "/products/_mapping", "{\"properties\": {\"price\": {\"type\": \"long\"}}}");
         assertThat(count("products", query)).isEqualTo(2);
         assertBadRequest("PUT", "/other", SYNONYMS.formatted("analysis/missing.txt", "standard"), "file not readable");
         assertBadRequest("PUT", "/other", SYNONYMS.formatted("../secret.txt", "standard"), "must be inside");
@@ -94,6 +96,32 @@ class AnalysisTest extends SharedClusterTest {
         assertThat(json("POST", "/_analyze", """
             {"tokenizer": {"type": "kuromoji_tokenizer", "user_dictionary": "user.csv"}, "text": "frauen und 東京スカイツリー",
              "filter": [{"type": "stop", "stopwords_path": "stop.txt"}, {"type": "hunspell", "locale": "xx"}]}""").findValuesAsString("token")).containsExactly("frau", "東京", "スカイツリー");
+    }
+
+    @Test
+    void aCollatedFieldSortsAndComparesByTheRulesOfItsLanguage() throws Exception {
+        send("PUT", "/names", """
+            {"mappings": {"properties": {"name": {"type": "icu_collation_keyword", "language": "de", "country": "DE",
+              "variant": "@collation=phonebook", "strength": "primary", "numeric": true}}}}""");
+        index(
+                "names",
+                Stream.of("Muff", "Zug 10", "Müller", "Zug 9", "apfel")
+                        .map("{\"name\": \"%s\"}"::formatted)
+                        .toList());
+
+        JsonNode hits = json("POST", "/names/_search", "{\"sort\": \"name\"}").at("/hits/hits");
+        assertThat(hits.findValuesAsString("name")).containsExactly("apfel", "Müller", "Muff", "Zug 9", "Zug 10");
+        String after = "{\"sort\": \"name\", \"search_after\": " + hits.at("/2/sort") + "}";
+        assertThat(json("POST", "/names/_search", after).findValuesAsString("name"))
+                .containsExactly("Zug 9", "Zug 10");
+        assertThat(count("names", "{\"term\": {\"name\": \"MUELLER\"}}")).isEqualTo(1);
+        assertThat(count("names", "{\"range\": {\"name\": {\"lt\": \"muf\"}}}")).isEqualTo(2);
+        assertBadRequest(
+                "POST", "/names/_search", "{\"query\": {\"prefix\": {\"name\": \"M\"}}}", "Can only use prefix");
+        assertBadRequest("PUT", "/names/_mapping", """
+            {"properties": {"other": {"type": "icu_collation_keyword", "strength": "strong"}}}""", "[strong]");
+        assertThat(json("POST", "/_analyze", """
+            {"tokenizer": "whitespace", "filter": [{"type": "icu_collation", "rules": "&z < a"}], "text": "b z a"}""").findValuesAsString("token")).isSorted();
     }
 
     @Test

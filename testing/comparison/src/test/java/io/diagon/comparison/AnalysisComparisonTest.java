@@ -16,7 +16,6 @@ import java.util.List;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.node.ObjectNode;
 
 /** Diagon and OpenSearch make the same tokens of texts and the same instants of dates, or both refuse. */
 @UsesCluster(dataNodes = 1)
@@ -167,22 +166,11 @@ class AnalysisComparisonTest {
                 ? 400
                 : answers.theirs().status();
         if (isAnswered
-                ? !withIndexedTerms(answers.theirs().json())
-                        .equals(withIndexedTerms(answers.ours().json()))
+                ? !answers.theirs().json().equals(answers.ours().json())
                 : answers.ours().status() != refusal) {
             report.add("response", answers);
         }
         return isAnswered;
-    }
-
-    /** Lucene indexes half a surrogate pair as U+FFFD. */
-    private static JsonNode withIndexedTerms(JsonNode response) {
-        if (KnownDifferences.isAvoided("half-surrogate-pairs")) {
-            for (JsonNode token : response.findParents("token")) {
-                ((ObjectNode) token).put("token", token.get("token").asString().replaceAll("\\p{Cs}", "\uFFFD"));
-            }
-        }
-        return response;
     }
 
     private static RandomSource random(String name) {

@@ -53,8 +53,8 @@ final class AnalyzeEndpoint implements RestEndpoint {
         IndexMetadata index = request.hasVariable("index") ? index(state, request.variable("index")) : null;
         setLimits(analyze, index == null ? Map.of() : index.getSettingsMap());
         AnalyzeResponse response = client.analyze(state, index, analyze.build(), request.memory());
-        return analyze.getExplain()
-                ? new RestResponse.JsonResponse(200, json -> RawJson.write(json, response.getExplanation()))
+        return !response.getJson().isEmpty()
+                ? new RestResponse.JsonResponse(200, json -> RawJson.write(json, response.getJson()))
                 : RestResponse.object(json -> writeTokens(response, json));
     }
 

@@ -327,10 +327,12 @@ final class IndexEndpoint implements RestEndpoint {
         Duration timeout = TaskRunner.timeout(request);
         String description = "open indices [" + request.variable("index") + "]";
         return tasks.run(request, "indices:admin/open", description, json -> {}, task -> {
-            boolean active = awaitCopies(changeState(request, IndexMetadata.State.OPEN), copies, timeout);
+            List<IndexMetadata> opened = changeState(request, IndexMetadata.State.OPEN);
+            boolean applied = broadcast.awaitMappings(commands.state(), opened);
+            boolean active = awaitCopies(opened, copies, timeout);
             return new RestResponse.JsonResponse(200, json -> {
                 json.writeStartObject();
-                json.writeBooleanProperty("acknowledged", true);
+                json.writeBooleanProperty("acknowledged", applied);
                 json.writeBooleanProperty("shards_acknowledged", active);
                 json.writeEndObject();
             });

@@ -2,6 +2,7 @@ package io.diagon.coordinator.api.index;
 
 import io.diagon.cluster.ClusterState;
 import io.diagon.coordinator.core.access.Action;
+import io.diagon.coordinator.core.admin.ShardBroadcast;
 import io.diagon.coordinator.core.index.IndexCommands;
 import io.diagon.coordinator.core.index.IndexOptions;
 import io.diagon.coordinator.core.index.IndexResolver;
@@ -46,9 +47,11 @@ final class MappingEndpoint implements RestEndpoint {
             ParameterSet.of(IndexParameters.OPTIONS, TimeoutParameters.CHANGE, WRITE_INDEX_ONLY);
 
     private final IndexCommands commands;
+    private final ShardBroadcast broadcast;
 
-    MappingEndpoint(IndexCommands commands) {
+    MappingEndpoint(IndexCommands commands, ShardBroadcast broadcast) {
         this.commands = commands;
+        this.broadcast = broadcast;
     }
 
     @Override
@@ -106,7 +109,7 @@ final class MappingEndpoint implements RestEndpoint {
             throw new SearchException(ErrorCode.ILLEGAL_ARGUMENT, "Types cannot be provided in put mapping requests");
         }
         commands.putMapping(indices, MappingParser.parse(request.json()), TimeoutParameters.master(request));
-        return RestResponse.acknowledged(true);
+        return RestResponse.acknowledged(broadcast.awaitMappings(commands.state(), indices));
     }
 
     /** One index for each element of the expression: the write index of an alias or data stream, or the only match. */

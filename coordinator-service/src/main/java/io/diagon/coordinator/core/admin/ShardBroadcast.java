@@ -12,11 +12,14 @@ import io.diagon.protocol.cluster.Node;
 import io.diagon.protocol.cluster.ShardRouting;
 import io.diagon.protocol.common.Failure;
 import io.diagon.protocol.common.ShardId;
+import io.diagon.protocol.shard.AwaitMappingsRequest;
+import io.diagon.protocol.shard.ShardAdminServiceGrpc;
 import io.diagon.protocol.shard.ShardsRequest;
 import io.diagon.protocol.shard.ShardsResponse;
 import io.grpc.MethodDescriptor;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -33,6 +36,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ShardBroadcast {
     private static final int MAX_ROUNDS = 4;
+    private static final Duration MAPPING_TIMEOUT = Duration.ofSeconds(30);
 
     private final NodeClient client;
     private final ClusterStateWatcher watcher;
@@ -104,6 +108,27 @@ public final class ShardBroadcast {
     /** Creates a request that consists only of the shards of a node. */
     public static ShardsRequest request(List<ShardId> shards) {
         return ShardsRequest.newBuilder().addAllShards(shards).build();
+    }
+
+    /**
+     * Waits until the active copies of the indices have the mappings and analyzers of this state, so that the next write uses them. Returns false if
+     * a copy is late.
+     */
+    public boolean awaitMappings(ClusterState state, List<IndexMetadata> indices) {
+        Map<String, Long> versions = new HashMap<>();
+        List<IndexMetadata> current = indices.stream()
+                .flatMap(index -> state.indexByUuid(index.getUuid()).stream())
+                .toList();
+        current.forEach(
+                index -> versions.put(index.getUuid(), index.getMapping().getVersion()));
+        Function<List<ShardId>, AwaitMappingsRequest> request = shards -> AwaitMappingsRequest.newBuilder()
+                .addAllShards(shards)
+                .putAllVersions(versions)
+                .build();
+        return run(state, current, false, request, ShardAdminServiceGrpc.getAwaitMappingsMethod(), MAPPING_TIMEOUT)
+                .failures()
+                .stream()
+                .allMatch(ShardFailure::isCopyGone);
     }
 
     /**

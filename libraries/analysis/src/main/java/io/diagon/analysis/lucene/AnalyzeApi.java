@@ -91,21 +91,22 @@ final class AnalyzeApi {
         AnalyzeAction.Response theirs = run(analyzer);
         AnalyzeResponse.Builder response = AnalyzeResponse.newBuilder();
         if (request.getExplain()) {
-            return response.setExplanation(json(theirs)).build();
+            return response.setJson(json(theirs)).build();
         }
+        boolean hasHalfPair = false;
         for (AnalyzeAction.AnalyzeToken token : theirs.getTokens()) {
             count(TOKEN_BYTES + token.getTerm().length());
+            String indexed = new BytesRef(token.getTerm()).utf8ToString(); // with U+FFFD for half a surrogate pair
+            hasHalfPair |= !indexed.equals(token.getTerm());
             response.addTokensBuilder()
-                    // Some filters cut a pair of surrogates, which protobuf can not carry. The index has U+FFFD for
-                    // each half.
-                    .setText(new BytesRef(token.getTerm()).utf8ToString())
+                    .setText(indexed)
                     .setStartOffset(token.getStartOffset())
                     .setEndOffset(token.getEndOffset())
                     .setType(token.getType())
                     .setPosition(token.getPosition())
                     .setPositionLength(token.getPositionLength());
         }
-        return response.build();
+        return (hasHalfPair ? response.setJson(json(theirs)) : response).build();
     }
 
     private AnalyzeAction.Response run(Analyzer analyzer) {

@@ -1,5 +1,6 @@
 package io.diagon.analysis.lucene;
 
+import com.ibm.icu.text.Collator;
 import com.ibm.icu.text.FilteredNormalizer2;
 import com.ibm.icu.text.Normalizer2;
 import com.ibm.icu.text.Transliterator;
@@ -14,6 +15,7 @@ import java.util.function.UnaryOperator;
 import org.apache.lucene.analysis.Analyzer;
 import org.apache.lucene.analysis.TokenStream;
 import org.apache.lucene.analysis.Tokenizer;
+import org.apache.lucene.analysis.core.KeywordTokenizer;
 import org.apache.lucene.analysis.icu.ICUFoldingFilter;
 import org.apache.lucene.analysis.icu.ICUNormalizer2CharFilter;
 import org.apache.lucene.analysis.icu.ICUNormalizer2Filter;
@@ -21,12 +23,15 @@ import org.apache.lucene.analysis.icu.ICUTransformFilter;
 import org.apache.lucene.analysis.icu.segmentation.ICUTokenizer;
 import org.apache.lucene.analysis.icu.segmentation.ICUTokenizerFactory;
 import org.apache.lucene.util.ResourceLoader;
+import org.jspecify.annotations.Nullable;
 import org.opensearch.common.settings.Settings;
+import org.opensearch.common.xcontent.XContentType;
 import org.opensearch.env.Environment;
 import org.opensearch.index.analysis.Analysis;
 import org.opensearch.index.analysis.AnalyzerProvider;
 import org.opensearch.index.analysis.AnalyzerScope;
 import org.opensearch.index.analysis.CharFilterFactory;
+import org.opensearch.index.analysis.CustomAnalyzer;
 import org.opensearch.index.analysis.NormalizingCharFilterFactory;
 import org.opensearch.index.analysis.NormalizingTokenFilterFactory;
 import org.opensearch.index.analysis.PreBuiltAnalyzerProvider;
@@ -58,6 +63,9 @@ final class IcuComponents implements AnalysisPlugin {
                         normalizing(name, restricted(normalizer(settings.get("name", "nfkc_cf"), settings), settings)),
                 "icu_folding",
                 (_, _, name, settings) -> normalizing(name, restricted(ICUFoldingFilter.NORMALIZER, settings)),
+                "icu_collation",
+                (_, environment, name, settings) ->
+                        collating(name, CollationKeyFilter.collator(settings, rules(settings, environment))),
                 "icu_transform",
                 (_, _, name, settings) -> {
                     Transliterator transform = Transliterator.getInstance(
@@ -95,6 +103,33 @@ final class IcuComponents implements AnalysisPlugin {
 
     private static Filter normalizing(String name, Normalizer2 normalizer) {
         return new Filter(name, tokens -> new ICUNormalizer2Filter(tokens, normalizer));
+    }
+
+    /** The normalizer of a field {@code icu_collation_keyword}. */
+    static Analyzer collation(String parametersJson) {
+        Settings settings = Settings.builder()
+                .loadFromSource(parametersJson, XContentType.JSON)
+                .build();
+        return new CustomAnalyzer(
+                TokenizerFactory.newFactory("keyword", KeywordTokenizer::new),
+                new CharFilterFactory[0],
+                new TokenFilterFactory[] {
+                    collating("icu_collation", CollationKeyFilter.collator(settings, settings.get("rules")))
+                });
+    }
+
+    private static Filter collating(String name, Collator collator) {
+        return new Filter(name, tokens -> new CollationKeyFilter(tokens, collator));
+    }
+
+    /** The parameter has the rules, or the path of a file with them. */
+    private static @Nullable String rules(Settings settings, Environment environment) {
+        String rules = settings.get("rules");
+        try {
+            return rules == null ? null : Files.readString(Analysis.resolveAnalyzerPath(environment, rules));
+        } catch (IOException | IllegalArgumentException noFile) {
+            return rules;
+        }
     }
 
     private static Analyzer analyzer(Normalizer2 normalizer) {

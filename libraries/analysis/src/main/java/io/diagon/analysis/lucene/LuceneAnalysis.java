@@ -54,7 +54,7 @@ public final class LuceneAnalysis implements IndexAnalysis {
     private final AnalysisSettings settings;
     private final Path directory;
     /** Null if the settings define nothing. */
-    private volatile @Nullable IndexAnalyzers defined;
+    private final @Nullable IndexAnalyzers defined;
     /** A reload replaces the updateable ones. */
     private final Map<AnalyzerName, NamedAnalyzer> analyzers = new ConcurrentHashMap<>();
 
@@ -82,6 +82,9 @@ public final class LuceneAnalysis implements IndexAnalysis {
         if (name.getShingleSize() > 1) {
             NamedAnalyzer words = find(name.toBuilder().clearShingleSize().build());
             analyzer = words == null ? null : shingled(words, name.getShingleSize());
+        } else if (!name.getCollation().isEmpty()) {
+            analyzer =
+                    new NamedAnalyzer("collation", AnalyzerScope.INDEX, IcuComponents.collation(name.getCollation()));
         } else {
             analyzer = name.getIsNormalizer() ? normalizer(name.getName()) : analyzer(name.getName());
         }
@@ -219,13 +222,9 @@ public final class LuceneAnalysis implements IndexAnalysis {
     }
 
     @Override
-    public synchronized List<String> reload(boolean onlyUpdateable) throws IOException {
+    public synchronized List<String> reload() throws IOException {
         List<String> names = new ArrayList<>();
-        if (defined != null && !onlyUpdateable) {
-            defined = build();
-            analyzers.clear();
-            names.addAll(defined.getAnalyzers().keySet());
-        } else if (defined != null && defined.getAnalyzers().values().stream().anyMatch(LuceneAnalysis::isUpdateable)) {
+        if (defined != null && defined.getAnalyzers().values().stream().anyMatch(LuceneAnalysis::isUpdateable)) {
             build().getAnalyzers().forEach((name, analyzer) -> {
                 if (isUpdateable(analyzer)) {
                     analyzers.put(AnalyzerName.newBuilder().setName(name).build(), analyzer);

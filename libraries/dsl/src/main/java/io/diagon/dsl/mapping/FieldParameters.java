@@ -28,6 +28,21 @@ public final class FieldParameters {
             "print_format",
             "preserve_position_increments");
 
+    /** The parameters of the collator of an {@code icu_collation_keyword}. */
+    static final Set<String> COLLATOR = Set.of(
+            "language",
+            "country",
+            "variant",
+            "rules",
+            "strength",
+            "decomposition",
+            "alternate",
+            "case_level",
+            "case_first",
+            "numeric",
+            "variable_top",
+            "hiragana_quaternary_mode");
+
     private static final Set<String> ANY = Set.of("type", "fields", "copy_to", "meta", "boost");
     private static final Set<String> TEXT = Set.of(
             "index",
@@ -164,6 +179,9 @@ public final class FieldParameters {
             case WILDCARD -> ANY.contains(parameter) || WILDCARD.contains(parameter);
             case BINARY -> ANY.contains(parameter) || BINARY.contains(parameter);
             case KEYWORD -> ANY.contains(parameter) || KEYWORD.contains(parameter);
+            case ICU_COLLATION_KEYWORD ->
+                COLLATOR.contains(parameter)
+                        || (accepts(FieldType.KEYWORD, parameter) && !parameter.equals("normalizer"));
             case LONG, INTEGER, SHORT, BYTE, DOUBLE, FLOAT, HALF_FLOAT, UNSIGNED_LONG ->
                 ANY.contains(parameter) || NUMBER.contains(parameter);
             case SCALED_FLOAT -> ANY.contains(parameter) || SCALED.contains(parameter);

@@ -155,7 +155,7 @@ final class FieldParser {
         if (field.getType() == FieldType.GEO_SHAPE && GeoShapeParameters.read(field, parameter, value)) {
             return;
         }
-        if (FieldParameters.WITHOUT_EFFECT.contains(parameter)) {
+        if (FieldParameters.WITHOUT_EFFECT.contains(parameter) || FieldParameters.COLLATOR.contains(parameter)) {
             if (parameter.equals("similarity") && !Set.of("BM25", "boolean").contains(value.asText())) {
                 throw failure("Unknown Similarity type [" + value.asText() + "] for field [" + field.getName() + "]");
             }

@@ -79,7 +79,7 @@ final class SearchAfterParser {
             case LONG, INTEGER, SHORT, BYTE -> parsed.setLongValue(value.asLong());
             case BOOLEAN -> parsed.setLongValue(bool(value));
             case UNSIGNED_LONG -> parsed.setUnsignedLongValue(unsigned(value));
-            case KEYWORD, TEXT, MATCH_ONLY_TEXT, WILDCARD, BINARY ->
+            case KEYWORD, ICU_COLLATION_KEYWORD, TEXT, MATCH_ONLY_TEXT, WILDCARD, BINARY ->
                 parsed.setStringValue(ByteString.copyFromUtf8(value.asText()));
             // The shard converts the value, because it knows the formats of the field.
             case DATE,
