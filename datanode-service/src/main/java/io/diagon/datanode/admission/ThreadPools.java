@@ -25,7 +25,7 @@ public record ThreadPools(
     public static ThreadPools of(DataNodeSettings.Limits limits) {
         int processors = Runtime.getRuntime().availableProcessors();
         return new ThreadPools(
-                new WorkerPool("search", limits.searchThreads(), limits.searchQueue()),
+                WorkerPool.withSpareThreads("search", limits.searchThreads(), limits.searchQueue()),
                 new WorkerPool("write", limits.writeThreads(), limits.writeQueue()),
                 new WorkerPool("get", processors, 1000),
                 new WorkerPool("maintenance", Math.max(2, processors / 2), SHARD_TASKS),

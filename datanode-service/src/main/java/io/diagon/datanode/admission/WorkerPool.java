@@ -24,22 +24,27 @@ public final class WorkerPool implements AutoCloseable {
     private final LongAdder rejected = new LongAdder();
 
     public WorkerPool(String name, int threads, int queueCapacity) {
-        this(
-                name,
-                threads,
-                queueCapacity,
-                Thread.ofPlatform().name("diagon-" + name + "-", 0).daemon().factory());
+        this(name, threads, 0, queueCapacity, platformThreads(name));
+    }
+
+    /** A pool in which the long tasks of some users do not delay the first task of another; see {@link FairExecutor}. */
+    public static WorkerPool withSpareThreads(String name, int threads, int queueCapacity) {
+        return new WorkerPool(name, threads, threads, queueCapacity, platformThreads(name));
     }
 
     /** A pool whose threads may run the code of users. */
     public static WorkerPool sandboxed(String name, int threads, int queueCapacity) {
-        return new WorkerPool(name, threads, queueCapacity, SandboxThread.factory("diagon-" + name + "-"));
+        return new WorkerPool(name, threads, 0, queueCapacity, SandboxThread.factory("diagon-" + name + "-"));
     }
 
-    private WorkerPool(String name, int threads, int queueCapacity, ThreadFactory factory) {
+    private WorkerPool(String name, int threads, int spareThreads, int queueCapacity, ThreadFactory factory) {
         this.name = name;
         this.queueCapacity = queueCapacity;
-        this.executor = new FairExecutor(threads, queueCapacity, factory);
+        this.executor = new FairExecutor(threads, spareThreads, queueCapacity, factory);
+    }
+
+    private static ThreadFactory platformThreads(String name) {
+        return Thread.ofPlatform().name("diagon-" + name + "-", 0).daemon().factory();
     }
 
     /** Queues the task for the current user. Fails with {@code REJECTED_EXECUTION} if the queue, or the share of the user, is full. */

@@ -1,6 +1,7 @@
 package io.diagon.datanode.translog;
 
 import com.google.protobuf.WireFormat;
+import io.diagon.error.SearchException;
 import io.diagon.protocol.write.WriteOperation;
 import java.io.IOException;
 import java.lang.foreign.Arena;
@@ -10,12 +11,11 @@ import java.nio.ByteOrder;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import io.diagon.error.SearchException;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.stream.LongStream;
 import java.util.function.Consumer;
+import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -75,11 +75,14 @@ public final class DamagedLog {
             return minBytes;
         }
         try (Stream<Path> files = Files.list(directory)) {
-            files.map(Generation::numberOf).filter(number -> number >= 0).forEach(number -> minBytes.put(number, (long) RecordFormat.HEADER_BYTES));
+            files.map(Generation::numberOf)
+                    .filter(number -> number >= 0)
+                    .forEach(number -> minBytes.put(number, (long) RecordFormat.HEADER_BYTES));
         }
         try {
             Checkpoint checkpoint = Checkpoint.read(directory.resolve(Checkpoint.FILE_NAME));
-            LongStream.range(checkpoint.minGeneration(), checkpoint.generation()).forEach(sealed -> minBytes.put(sealed, Long.MAX_VALUE));
+            LongStream.range(checkpoint.minGeneration(), checkpoint.generation())
+                    .forEach(older -> minBytes.put(older, Long.MAX_VALUE));
             minBytes.put(checkpoint.generation(), checkpoint.syncedPosition());
         } catch (IOException | SearchException damaged) {
             // Only the files themselves can show a loss.

@@ -40,6 +40,21 @@ class FairExecutorTest {
     }
 
     @Test
+    void aUserWithoutATaskPassesTheLongTasksOfAnother() {
+        Semaphore longTasks = new Semaphore(0);
+        Semaphore done = new Semaphore(0);
+        try (FairExecutor withSpare =
+                new FairExecutor(1, 1, 100, Thread.ofPlatform().factory())) {
+            IntStream.range(0, 3)
+                    .forEach(
+                            _ -> CurrentUser.run("greedy", () -> withSpare.execute(longTasks::acquireUninterruptibly)));
+            CurrentUser.run("other", () -> withSpare.execute(done::release));
+            done.acquireUninterruptibly();
+            longTasks.release(3);
+        }
+    }
+
+    @Test
     void theLastPlacesAreForOtherUsers() {
         IntStream.range(0, 80).forEach(_ -> submit("greedy"));
         assertThatThrownBy(() -> submit("greedy")).isInstanceOf(RejectedExecutionException.class);

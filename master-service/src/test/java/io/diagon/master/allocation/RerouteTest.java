@@ -258,7 +258,7 @@ class RerouteTest {
                 copy.getNodeId(),
                 DiskUsage.UNKNOWN,
                 List.of(LocalShard.newBuilder()
-                        .setShard(TestCluster.id(index, 0))
+                        .setShard(TestCluster.id("films", 0))
                         .setAllocationId(copy.getAllocationId())
                         .build()));
         return reports.build();
@@ -272,7 +272,7 @@ class RerouteTest {
         cluster.apply(ShardEvents.failed(
                 cluster.state,
                 ShardFailedCommand.newBuilder()
-                        .setShard(TestCluster.id("films", 0))
+                        .setShard(TestCluster.id(index, 0))
                         .setAllocationId(copy.getAllocationId())
                         .setNodeId(copy.getNodeId())
                         .setPrimaryTerm(term)

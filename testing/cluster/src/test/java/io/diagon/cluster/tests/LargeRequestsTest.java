@@ -131,7 +131,13 @@ class LargeRequestsTest {
             RestClient.Response small = other.send(
                     "POST", "/small/_search", "{\"query\": {\"match\": {\"body\": \"w" + millis.size() % 100 + "\"}}}");
             millis.add((System.nanoTime() - start) / 1_000_000);
+            if (millis.size() % 1000 == 0) {
+                System.out.printf(
+                        "%d requests; %d of the other user's %d searches took 100 ms or more%n",
+                        next.get(), millis.stream().filter(each -> each >= 100).count(), millis.size());
+            }
             if (small.status() != 200) {
+                System.out.println("the other user got " + small);
                 failures.add("the other user got " + small);
             }
             Thread.sleep(50);
@@ -177,7 +183,8 @@ class LargeRequestsTest {
         try {
             RestClient.Response response = (reads ? reader : writer).send(parts[0], path, body);
             if (response.status() == 500) {
-                failures.add(shown + " got " + shorten(response.text()));
+                System.out.println(shown + " got " + shorten(response.text()));
+                failures.add("request " + number + " got status 500");
             }
             return response.status();
         } catch (UncheckedIOException closed) {

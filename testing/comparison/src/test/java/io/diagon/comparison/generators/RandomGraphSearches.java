@@ -4,8 +4,8 @@ import io.diagon.testing.WorldTexts;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Set;
 import java.util.Map;
+import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -63,12 +63,12 @@ public final class RandomGraphSearches extends RandomParts {
         filters.put("grams", Map.of("type", "edge_ngram", "min_gram", 2, "max_gram", 4, "preserve_original", true));
         for (int i = 0; i < FIELDS; i++) {
             Map<String, Object> parts = some(
-                            3,
-                            Map.of("type", "word_delimiter_graph"),
-                            p("catenate_all", () -> true),
-                            p("catenate_words", () -> true),
-                            p("preserve_original", () -> true),
-                            p("split_on_numerics", () -> false));
+                    3,
+                    Map.of("type", "word_delimiter_graph"),
+                    p("catenate_all", () -> true),
+                    p("catenate_words", () -> true),
+                    p("preserve_original", () -> true),
+                    p("split_on_numerics", () -> false));
             filters.put("parts" + i, parts);
             String last = one(List.of(
                     "trim",
@@ -80,7 +80,8 @@ public final class RandomGraphSearches extends RandomParts {
                     "keyword_repeat,porter_stem",
                     "shingle"));
             boolean hasParts = i % 3 == 0;
-            if (last.equals("shingle") || (hasParts && !Set.of("type", "split_on_numerics").containsAll(parts.keySet()))) {
+            if (last.equals("shingle")
+                    || (hasParts && !Set.of("type", "split_on_numerics").containsAll(parts.keySet()))) {
                 overlapping.add("f" + i);
             }
             String tokenizer = hasParts ? "whitespace" : "standard";
@@ -126,11 +127,7 @@ public final class RandomGraphSearches extends RandomParts {
             String type = overlapping.contains(field)
                     ? oneAvoiding("highlights-of-overlapping-tokens", List.of("plain"), List.of("unified"))
                     : one(List.of("unified", "plain"));
-            search.put(
-                    "highlight",
-                    Map.of(
-                            "fields",
-                            Map.of(field, Map.of("number_of_fragments", 0, "type", type))));
+            search.put("highlight", Map.of("fields", Map.of(field, Map.of("number_of_fragments", 0, "type", type))));
         }
         return json(search);
     }
