@@ -149,13 +149,15 @@ public final class ClusterStateMachine {
             storage.init(raftStorage);
             security = SecurityState.getDefaultInstance();
             publish(ClusterState.UNKNOWN);
-            load();
+            getLifeCycle().startAndTransition(this::load, IOException.class);
         }
 
+        /** Ratis calls this before it installs a snapshot from the leader, and again if that has failed. */
         @Override
         public void pause() {
-            getLifeCycle().transition(LifeCycle.State.PAUSING);
-            getLifeCycle().transition(LifeCycle.State.PAUSED);
+            if (getLifeCycle().compareAndTransition(LifeCycle.State.RUNNING, LifeCycle.State.PAUSING)) {
+                getLifeCycle().transition(LifeCycle.State.PAUSED);
+            }
         }
 
         @Override

@@ -117,6 +117,24 @@ class RaftNodeTest {
     }
 
     @Test
+    void aNewMasterGetsTheSnapshotOfTheLeader() throws Exception {
+        List<String> both = peers(2);
+        RaftNode leader = leader(List.of(start("m0", both.subList(0, 1), 10)));
+        for (int i = 0; i < 25; i++) {
+            join(leader, "n" + i);
+        }
+        await(() -> snapshots() > 0);
+        List<RaftPeers.Peer> wanted = RaftPeers.parse(both);
+        RaftNode added = start(new RaftPeers(wanted.getLast(), wanted.subList(0, 1)), 1000, Duration.ofSeconds(1));
+
+        leader.reconfigure(wanted, LONG);
+
+        await(() -> added.groupSize() == 2);
+        join(leader, "last");
+        await(() -> added.stateMachine().current().nodes().size() == 26);
+    }
+
+    @Test
     void rejectsAChangeThatIsTooLargeForTheLog() throws Exception {
         RaftNode leader = leader(List.of(start("m0", peers(1))));
         Node large = Node.newBuilder()
@@ -297,10 +315,14 @@ class RaftNodeTest {
 
     private RaftNode start(String id, List<String> peers, int snapshotEvery, Duration electionTimeout)
             throws IOException {
+        return start(RaftPeers.of(new RaftPeers.Peer(id, "", 0, 0), peers), snapshotEvery, electionTimeout);
+    }
+
+    private RaftNode start(RaftPeers peers, int snapshotEvery, Duration electionTimeout) throws IOException {
         RaftNode node = new RaftNode(
-                RaftPeers.of(new RaftPeers.Peer(id, "", 0, 0), peers),
+                peers,
                 new RaftNode.Network("127.0.0.1", null),
-                directory.resolve(id).toFile(),
+                directory.resolve(peers.self().id()).toFile(),
                 electionTimeout,
                 snapshotEvery);
         running.add(node);
