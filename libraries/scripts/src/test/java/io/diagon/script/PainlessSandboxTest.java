@@ -108,6 +108,15 @@ class PainlessSandboxTest {
     }
 
     @Test
+    void theCostOfParsingIsBoundedAndALongScriptStaysWithinIt() {
+        assertThat(run("[".repeat(16_000) + "1" + "]".repeat(16_000))).contains("too complex to parse");
+        String statement =
+                "if (m.a.b[0] > n && m['a'] != null) { n += (int) Math.max(1, [1, 2].size() * (n % 2)) } else { n-- } ";
+        assertThat(run("def m = ['a': ['b': [0]]]; int n = 0; " + statement.repeat(200) + "n"))
+                .matches("-?\\d+");
+    }
+
+    @Test
     void aScriptStopsWhenItsRequestIsOverdue() {
         Script endless = script("int f(int n) { n == 0 ? 1 : f(n - 1) + f(n - 1) } f(99)");
         assertThat(run(endless.getSource())).contains("instructions");

@@ -54,6 +54,7 @@ public final class PainlessCompiler {
         CompilerSettings settings = new CompilerSettings();
         settings.setRegexLimitFactor(REGEX_LIMIT_FACTOR);
         try {
+            ParseCost.check(source);
             SClass tree = Walker.buildPainlessTree("script", source, settings);
             ScriptScope scope = new ScriptScope(
                     PainlessApi.LOOKUP, settings, signature, "script", source, tree.getIdentifier() + 1);
