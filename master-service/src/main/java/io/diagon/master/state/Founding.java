@@ -28,7 +28,7 @@ import org.slf4j.LoggerFactory;
 record Founding(
         RaftPeers peers, RaftGroupId group, RaftProperties properties, Parameters parameters, Duration patience) {
     private static final Logger LOG = LoggerFactory.getLogger(Founding.class);
-    private static final Duration INTERVAL = Duration.ofMillis(200);
+    static final Duration INTERVAL = Duration.ofMillis(200);
 
     /** Whether the directory has a log or a snapshot of Ratis. */
     static boolean hasLog(Path directory) throws IOException {

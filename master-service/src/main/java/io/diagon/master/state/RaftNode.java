@@ -19,6 +19,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.ratis.conf.Parameters;
@@ -191,23 +192,35 @@ public final class RaftNode implements AutoCloseable {
         Founding founding =
                 new Founding(peers, GROUP, properties, parameters, electionTimeout.multipliedBy(FOUNDING_PATIENCE));
         try {
-            if (!founding.awaitEmptyPeers(() -> !isClosed && group().isEmpty())) {
+            BooleanSupplier isWaiting = () -> !isClosed && group().isEmpty();
+            if (founding.awaitEmptyPeers(isWaiting)) {
+                isEmpty = false;
+                restartServer();
                 return;
             }
-            lifecycle.lock();
-            try {
-                if (!isClosed) {
-                    isEmpty = false;
-                    server.close();
-                    server = newServer();
-                    server.start();
+            // Ratis closes a server without a group if its leader pauses before it has sent the first entry.
+            for (; isWaiting.getAsBoolean(); Thread.sleep(Founding.INTERVAL)) {
+                if (info().map(info -> info.getLifeCycleState().isClosingOrClosed())
+                        .orElse(true)) {
+                    restartServer();
                 }
-            } finally {
-                lifecycle.unlock();
             }
         } catch (IOException | InterruptedException | RuntimeException failure) {
             LOG.error("this master can not found the cluster", failure);
             hasLogFailed = true; // the leader's duties open the server again
+        }
+    }
+
+    private void restartServer() throws IOException {
+        lifecycle.lock();
+        try {
+            if (!isClosed) {
+                server.close();
+                server = newServer();
+                server.start();
+            }
+        } finally {
+            lifecycle.unlock();
         }
     }
 

@@ -256,8 +256,7 @@ class RaftNodeTest {
         FileSystemUtils.deleteRecursively(directory.resolve("m1"));
         List<RaftNode> empty = List.of(start("m0", peers), start("m1", peers));
         var _ = start("m2", peers);
-        await(() -> Thread.getAllStackTraces().keySet().stream()
-                .noneMatch(thread -> thread.getName().equals("raft-founding")));
+        LockSupport.parkNanos(Founding.INTERVAL.multipliedBy(10).toNanos());
 
         assertThat(empty).allMatch(node -> node.groupSize() == 0);
     }
