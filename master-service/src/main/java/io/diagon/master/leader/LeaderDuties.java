@@ -144,7 +144,7 @@ public final class LeaderDuties implements AutoCloseable {
     }
 
     private void runAll() {
-        run("raft_log", raft::reopenFailedLog);
+        run("raft_log", raft::restartIfStopped);
         run("election", this::runIfLeader);
     }
 

@@ -11,9 +11,14 @@ import java.util.stream.Stream;
 import org.apache.ratis.client.RaftClient;
 import org.apache.ratis.conf.Parameters;
 import org.apache.ratis.conf.RaftProperties;
+import org.apache.ratis.proto.RaftProtos.CommitInfoProto;
 import org.apache.ratis.proto.RaftProtos.LogInfoProto;
+import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
+import org.apache.ratis.protocol.GroupInfoReply;
 import org.apache.ratis.protocol.RaftGroup;
 import org.apache.ratis.protocol.RaftGroupId;
+import org.apache.ratis.protocol.RaftPeer;
+import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.retry.RetryPolicies;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -29,6 +34,7 @@ record Founding(
         RaftPeers peers, RaftGroupId group, RaftProperties properties, Parameters parameters, Duration patience) {
     private static final Logger LOG = LoggerFactory.getLogger(Founding.class);
     static final Duration INTERVAL = Duration.ofMillis(200);
+    private static final long TRANSFER_MILLIS = 3000;
 
     /** Whether the directory has a log or a snapshot of Ratis. */
     static boolean hasLog(Path directory) throws IOException {
@@ -54,6 +60,7 @@ record Founding(
                 .setParameters(parameters)
                 .setRetryPolicy(RetryPolicies.noRetry())
                 .build()) {
+            // Nothing tells this master when another one starts, so it asks again.
             for (; isWaiting.getAsBoolean(); Thread.sleep(INTERVAL)) {
                 List<String> silent = new ArrayList<>();
                 for (RaftPeers.Peer peer : others) {
@@ -67,6 +74,7 @@ record Founding(
                             LOG.info(
                                     "master [{}] has a cluster: this empty master votes only after a leader has sent it the log",
                                     peer.id());
+                            replaceStaleLeader(client, others, isWaiting);
                             return false;
                         }
                     } catch (IOException | RuntimeException unreachable) {
@@ -84,5 +92,48 @@ record Founding(
             }
             return false;
         }
+    }
+
+    /**
+     * A leader of Ratis does not send entries again that this master confirmed before it lost its volume. So this asks such a leader to hand
+     * over to another master. It returns when a leader of a later term exists, or the leader has no confirmation from this master.
+     */
+    private void replaceStaleLeader(RaftClient client, List<RaftPeers.Peer> others, BooleanSupplier isWaiting)
+            throws InterruptedException {
+        long staleTerm = Long.MAX_VALUE;
+        for (int turn = 0; isWaiting.getAsBoolean(); turn++, Thread.sleep(INTERVAL)) {
+            RaftPeerId peer = others.get(turn % others.size()).toRatis().getId();
+            try {
+                GroupInfoReply reply = client.getGroupManagementApi(peer).info(group);
+                if (reply.getRoleInfoProto().getRole() != RaftPeerRole.LEADER) {
+                    continue;
+                }
+                long term = reply.getRoleInfoProto().getLeaderInfo().getTerm();
+                if (term > staleTerm || reply.getCommitInfos().stream().noneMatch(this::isOwnConfirmation)) {
+                    return;
+                }
+                staleTerm = term;
+                for (RaftPeer successor : reply.getGroup().getPeers()) {
+                    if (!successor.getId().equals(peer)
+                            && !successor.getId().equals(self())
+                            && client.admin()
+                                    .transferLeadership(successor.getId(), peer, TRANSFER_MILLIS)
+                                    .isSuccess()) {
+                        return;
+                    }
+                }
+            } catch (IOException | RuntimeException failure) {
+                LOG.debug("master [{}] did not hand over", peer, failure);
+            }
+        }
+    }
+
+    private boolean isOwnConfirmation(CommitInfoProto info) {
+        return info.getCommitIndex() >= 0
+                && RaftPeerId.valueOf(info.getServer().getId()).equals(self());
+    }
+
+    private RaftPeerId self() {
+        return peers.self().toRatis().getId();
     }
 }

@@ -244,9 +244,10 @@ class RaftNodeTest {
         join(leader(List.of(start("m0", peers), start("m1", peers), start("m2", peers))), "n1");
         await(() -> running.stream()
                 .allMatch(node -> node.stateMachine().current().nodes().containsKey("n1")));
-        running.removeLast().close();
-        FileSystemUtils.deleteRecursively(directory.resolve("m2"));
-        RaftNode replaced = start("m2", peers);
+        int follower = running.getFirst().leads() ? 1 : 0;
+        running.remove(follower).close();
+        FileSystemUtils.deleteRecursively(directory.resolve("m" + follower));
+        RaftNode replaced = start("m" + follower, peers);
         await(() -> replaced.stateMachine().current().nodes().containsKey("n1"));
 
         while (!running.isEmpty()) {
@@ -329,15 +330,16 @@ class RaftNodeTest {
         return node;
     }
 
-    private static RaftNode leader(List<RaftNode> nodes) {
+    private RaftNode leader(List<RaftNode> nodes) {
         await(() -> nodes.stream().anyMatch(RaftNode::leads));
         return nodes.stream().filter(RaftNode::leads).findFirst().orElseThrow();
     }
 
-    private static void await(Supplier<Boolean> condition) {
+    private void await(Supplier<Boolean> condition) {
         long end = System.nanoTime() + LONG.toNanos();
         while (!condition.get()) {
             assertThat(System.nanoTime()).as("the condition is met in time").isLessThan(end);
+            running.forEach(RaftNode::restartIfStopped);
             LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(20));
         }
     }
