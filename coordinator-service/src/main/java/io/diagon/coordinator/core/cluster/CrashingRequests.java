@@ -5,10 +5,12 @@ import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.protocol.cluster.Node;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
@@ -41,10 +43,10 @@ public final class CrashingRequests {
     private final Set<String> harmless = new LinkedHashSet<>();
 
     /**
-     * The processes that one suspect is alone in flight on, or was when they died, by ephemeral node id, with the key of that suspect. A dying process
-     * also breaks the calls of harmless requests.
+     * The keys of the repeated requests that each process has not answered, in the order of their calls, by ephemeral node id. The first suspect
+     * among them is the cause of a crash. The later ones reached a process that was dying already.
      */
-    private final Map<String, String> culprits = new LinkedHashMap<>();
+    private final Map<String, List<String>> unanswered = new LinkedHashMap<>();
 
     private final Semaphore probe = new Semaphore(1);
     /** Without suspects, no fingerprint is computed. */
@@ -145,8 +147,11 @@ public final class CrashingRequests {
         RequestFingerprint suspect = request.get();
         synchronized (suspects) {
             harmless.remove(kind(suspect));
-            String culprit = culprits.get(node.getEphemeralId());
-            boolean isExplained = culprit != null && !culprit.equals(exactKey(suspect));
+            boolean isExplained = unanswered.getOrDefault(node.getEphemeralId(), List.of()).stream()
+                    .filter(suspects::containsKey)
+                    .findFirst()
+                    .filter(culprit -> !culprit.equals(exactKey(suspect)))
+                    .isPresent();
             for (RequestFingerprint.Key key : suspect.keys()) {
                 Suspect known = suspects.remove(key.text());
                 Suspect now = known == null ? new Suspect() : known;
@@ -166,37 +171,45 @@ public final class CrashingRequests {
      * has to end the turn.
      */
     public Turn awaitTurn(Supplier<RequestFingerprint> request, Node node) {
-        String key = exactKey(request.get());
+        boolean isAlone = false;
         try {
-            if (probe.tryAcquire(CRASH_REPORT_TIME.toMillis(), TimeUnit.MILLISECONDS)) {
-                synchronized (suspects) {
-                    culprits.putIfAbsent(node.getEphemeralId(), key);
-                    if (culprits.size() > MAX_KEYS) {
-                        culprits.remove(culprits.keySet().iterator().next());
-                    }
-                }
-                return failure -> endTurn(key, node, failure);
-            }
+            isAlone = probe.tryAcquire(CRASH_REPORT_TIME.toMillis(), TimeUnit.MILLISECONDS);
         } catch (InterruptedException interrupted) {
             Thread.currentThread().interrupt();
         }
-        return failure -> {};
+        Turn turn = startTurn(request, node);
+        return !isAlone
+                ? turn
+                : failure -> {
+                    turn.end(failure);
+                    probe.release();
+                };
     }
 
-    /** The time in which a suspect is alone in flight. */
+    /** Records that a request is sent to a further node, and does not wait. The caller has to end the turn. */
+    Turn startTurn(Supplier<RequestFingerprint> request, Node node) {
+        String key = exactKey(request.get());
+        synchronized (suspects) {
+            List<String> keys = unanswered.computeIfAbsent(node.getEphemeralId(), _ -> new ArrayList<>());
+            keys.add(key);
+            if (unanswered.size() > MAX_KEYS) {
+                unanswered.remove(unanswered.keySet().iterator().next());
+            }
+            return failure -> {
+                if (failure == null || !ConnectionLoss.duringCall(failure)) {
+                    synchronized (suspects) {
+                        keys.remove(key);
+                    }
+                }
+            };
+        }
+    }
+
+    /** The time in which a repeated request is in flight. */
     @FunctionalInterface
     public interface Turn {
         /** @param failure null if the node has answered */
         void end(@Nullable Throwable failure);
-    }
-
-    private void endTurn(String key, Node node, @Nullable Throwable failure) {
-        if (failure == null || !ConnectionLoss.duringCall(failure)) {
-            synchronized (suspects) {
-                culprits.remove(node.getEphemeralId(), key);
-            }
-        }
-        probe.release();
     }
 
     private static String exactKey(RequestFingerprint request) {

@@ -75,6 +75,11 @@ public final class TrackedRequest {
         return isSuspect ? crashes.awaitTurn(this::fingerprint, node) : failure -> {};
     }
 
+    /** Records that the request is sent to a second node, while the first one may be crashing. */
+    public CrashingRequests.Turn startHedge(Node node) {
+        return crashes.startTurn(this::fingerprint, node);
+    }
+
     /** Records that the request was answered completely. */
     public void onAnswered() {
         if (wasLate) {

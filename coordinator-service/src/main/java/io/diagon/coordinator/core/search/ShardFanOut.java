@@ -320,7 +320,7 @@ final class ShardFanOut<R> {
             long hedgeDelayNanos = hedges || hedging == null
                     ? Hedging.NEVER
                     : hedging.onRequest(group.node().getId());
-            InFlightCall sent = new InFlightCall(group, call(group), hedges, hedgeDelayNanos);
+            InFlightCall sent = new InFlightCall(group, call(group, hedges), hedges, hedgeDelayNanos);
             inFlight.add(sent);
             if (isSuspect) {
                 probe = sent;
@@ -345,11 +345,11 @@ final class ShardFanOut<R> {
         return !shards.isEmpty();
     }
 
-    private NodeCall<NodeResponse> call(NodeGroup group) {
-        if (tracked == null || !tracked.isSuspect()) {
+    private NodeCall<NodeResponse> call(NodeGroup group, boolean isHedge) {
+        if (tracked == null || !(isHedge || tracked.isSuspect())) {
             return call.apply(group);
         }
-        CrashingRequests.Turn turn = tracked.awaitTurn(group.node());
+        CrashingRequests.Turn turn = isHedge ? tracked.startHedge(group.node()) : tracked.awaitTurn(group.node());
         NodeCall<NodeResponse> started = call.apply(group);
         var _ = started.response().whenComplete((response, error) -> turn.end(error));
         return started;

@@ -92,6 +92,23 @@ class CrashingRequestsTest {
     }
 
     @Test
+    void blamesTheHedgeThatReachedANodeBeforeTheOtherSuspects() {
+        RequestFingerprint poison = search("books", "title", "x", 1);
+        RequestFingerprint harmless = search("films", "year", "y", 1);
+        Node second = Node.newBuilder().setName("node").setEphemeralId("b").build();
+        var _ = requests.startTurn(() -> search("songs", "slow", "z", 1), second);
+        CrashingRequests.Turn hedge = requests.startTurn(() -> poison, second);
+        assertThat(crash(poison, "a")).isFalse();
+        assertThat(crash(harmless, "a")).isFalse();
+
+        requests.awaitTurn(() -> harmless, second).end(CRASH);
+        hedge.end(CRASH);
+
+        assertThat(crash(harmless, "b")).isFalse();
+        assertThat(crash(poison, "b")).isTrue();
+    }
+
+    @Test
     void blocksSearchesOfTheSameShapeForAShorterTime() {
         RequestFingerprint request = search("books", "title", "x", 1);
         crash(request, "a");

@@ -149,7 +149,8 @@ class PoisonRequestTest {
     }
 
     private static List<String> awaitDead() {
-        Poll.until("two nodes are gone", () -> dead().size() == 2);
+        Poll.until("two nodes are gone", () -> dead().size() >= 2);
+        assertThat(dead()).as("nodes that died").hasSize(2);
         return dead();
     }
 
