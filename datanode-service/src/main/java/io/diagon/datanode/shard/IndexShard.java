@@ -19,7 +19,6 @@ import io.diagon.protocol.shard.ShardRecord;
 import io.diagon.protocol.shard.ShardRecovery;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
@@ -51,9 +50,6 @@ public final class IndexShard {
     private volatile ShardSettings settings;
     private volatile IndexMetadata appliedIndex;
     private volatile @Nullable OpenedShard opened;
-    /** Version of the mapping that {@link #update} last applied to the engine. */
-    private volatile long appliedMappingVersion = -1;
-
     private volatile AnalysisSettings appliedAnalysis;
 
     private volatile ShardObserver observer = ShardObserver.NONE;
@@ -107,7 +103,7 @@ public final class IndexShard {
             writeLock.lock();
             try {
                 replicationState.opened(result.maxSeqNo());
-                appliedMappingVersion = index.getMapping().getVersion();
+                lifecycle.mappingApplied(index.getMapping().getVersion());
                 opened = result;
                 if (assignment().primary()) {
                     becomePrimary(assignment());
@@ -133,28 +129,20 @@ public final class IndexShard {
             assign(wanted);
         }
         OpenedShard open = opened;
-        boolean newer = index.getMapping().getVersion() > appliedMappingVersion;
+        boolean newer = index.getMapping().getVersion() > lifecycle.mappingVersion();
         if (open != null && !lifecycle.isClosedOrFailed() && newer) {
             if (!index.getAnalysis().equals(appliedAnalysis)) {
                 open.engine().applyAnalysis(index.getAnalysis()); // first, because the mapping may need it
                 appliedAnalysis = index.getAnalysis();
             }
             open.engine().applyMapping(index.getMapping());
-            appliedMappingVersion = index.getMapping().getVersion();
+            lifecycle.mappingApplied(index.getMapping().getVersion());
         }
     }
 
     /** @throws SearchException PROCESS_CLUSTER_EVENT_TIMEOUT if the engine does not have this version of the mapping in time */
     public void awaitMapping(long version, Duration timeout) {
-        long end = System.nanoTime() + timeout.toNanos();
-        while (appliedMappingVersion < version && !lifecycle.isClosedOrFailed()) {
-            if (System.nanoTime() - end > 0) {
-                throw new SearchException(
-                        ErrorCode.PROCESS_CLUSTER_EVENT_TIMEOUT,
-                        "the shard has not applied the mapping within [" + timeout + "]");
-            }
-            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(1));
-        }
+        lifecycle.awaitMapping(version, timeout);
     }
 
     /** Changes the assignment under the write lock, so that operations of an older primary are either in the log before, or rejected afterwards. */

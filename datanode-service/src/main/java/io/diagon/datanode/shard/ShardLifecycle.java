@@ -3,6 +3,7 @@ package io.diagon.datanode.shard;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.protocol.common.ShardId;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -10,13 +11,14 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
-/** The state of one opening of a shard, and the listeners that wait for its start or its end. Thread-safe. */
+/** The state of one opening of a shard, and the listeners that wait for its start, its mapping or its end. Thread-safe. */
 final class ShardLifecycle {
     private final ShardId id;
     private final RefreshListeners refreshListeners;
     private final List<Runnable> closeListeners = new CopyOnWriteArrayList<>();
     private final CompletableFuture<Void> started = new CompletableFuture<>();
     private volatile ShardState state = ShardState.CREATED;
+    private volatile long mappingVersion = -1;
 
     ShardLifecycle(ShardId id, RefreshListeners refreshListeners) {
         this.id = id;
@@ -74,6 +76,7 @@ final class ShardLifecycle {
         }
         before.run();
         state = ShardState.FAILED;
+        notifyAll();
         return true;
     }
 
@@ -81,6 +84,7 @@ final class ShardLifecycle {
     synchronized boolean close() {
         boolean open = state != ShardState.CLOSED;
         state = ShardState.CLOSED;
+        notifyAll();
         return open;
     }
 
@@ -117,6 +121,35 @@ final class ShardLifecycle {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new SearchException(ErrorCode.TASK_CANCELLED, "interrupted while waiting for a shard", e);
+        }
+    }
+
+    /** The version of the mapping that the engine has; -1 before it is open. */
+    long mappingVersion() {
+        return mappingVersion;
+    }
+
+    synchronized void mappingApplied(long version) {
+        mappingVersion = version;
+        notifyAll();
+    }
+
+    /** Also returns when the shard fails or closes. */
+    synchronized void awaitMapping(long version, Duration timeout) {
+        long end = System.nanoTime() + timeout.toNanos();
+        try {
+            while (mappingVersion < version && !isClosedOrFailed()) {
+                long left = end - System.nanoTime();
+                if (left <= 0) {
+                    throw new SearchException(
+                            ErrorCode.PROCESS_CLUSTER_EVENT_TIMEOUT,
+                            "the shard has not applied the mapping within [" + timeout + "]");
+                }
+                TimeUnit.NANOSECONDS.timedWait(this, left);
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new SearchException(ErrorCode.TASK_CANCELLED, "interrupted while waiting for a mapping", e);
         }
     }
 

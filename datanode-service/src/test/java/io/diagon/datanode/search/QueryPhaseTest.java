@@ -35,6 +35,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -130,10 +131,14 @@ class QueryPhaseTest {
     @Test
     void searchesThatWereShortRunOnTheCallingThread() {
         NodeQueryRequest.Builder request = request(10, 1).setShape(7);
-        queryAndRecordAsShort(request);
+        long generation = query(request).getReaderGeneration();
         pool.close();
 
-        assertThat(query(request).hasResponse()).isTrue();
+        assertThat(IntStream.range(0, 100).anyMatch(_ -> {
+                    recordAsShort(request, generation);
+                    return query(request).hasResponse();
+                }))
+                .isTrue();
         assertThat(query(request(10, 1).setShape(8)).hasFailure())
                 .as("another shape")
                 .isTrue();
@@ -144,7 +149,7 @@ class QueryPhaseTest {
     @Test
     void aLongSearchOnTheCallingThreadStartsAgainInThePool() throws Exception {
         NodeQueryRequest.Builder request = request(10, 1).setShape(7);
-        queryAndRecordAsShort(request);
+        recordAsShort(request, query(request).getReaderGeneration());
         CountDownLatch entered = engine.block();
         CompletableFuture<ShardResult> result = CompletableFuture.supplyAsync(() -> query(request));
         entered.await();
@@ -156,8 +161,8 @@ class QueryPhaseTest {
     }
 
     /** On a busy machine the search itself may take too long to count as short. */
-    private void queryAndRecordAsShort(NodeQueryRequest.Builder request) {
-        long kind = ShortTasks.kind(request.getShape(), query(request).getReaderGeneration());
+    private void recordAsShort(NodeQueryRequest.Builder request, long generation) {
+        long kind = ShortTasks.kind(request.getShape(), generation);
         while (!shortTasks.areShort(kind, 1)) {
             shortTasks.record(kind, 0);
         }
