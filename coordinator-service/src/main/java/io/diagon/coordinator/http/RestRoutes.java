@@ -1,6 +1,7 @@
 package io.diagon.coordinator.http;
 
 import io.diagon.coordinator.core.access.Action;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.EnumMap;
@@ -138,8 +139,8 @@ public final class RestRoutes {
 
     /** Splits a path. Skips empty elements, such as the one after a trailing slash. */
     static List<String> elements(String path) {
-        return List.of(path.split("/", MAX_ELEMENTS)).stream()
-                .filter(element -> !element.isEmpty())
-                .toList();
+        List<String> elements = new ArrayList<>(Arrays.asList(path.split("/", MAX_ELEMENTS)));
+        elements.removeIf(String::isEmpty);
+        return elements;
     }
 }

@@ -23,6 +23,7 @@ public final class ShortTasks {
     /** An entry has the average in microseconds in these lower bits, and a part of the kind's hash above them. */
     private static final int TIME_BITS = 24;
 
+    /** A kind with this average never becomes short again. */
     private static final long MAX_MICROS = (1L << TIME_BITS) - 1;
 
     private final AtomicLongArray entries = new AtomicLongArray(ENTRIES);
@@ -57,7 +58,7 @@ public final class ShortTasks {
         long micros = Math.min(nanos / 1000 + 1, MAX_MICROS);
         if (isOf(kind, entry)) {
             long average = entry & MAX_MICROS;
-            micros = average + (micros - average) / NEWEST;
+            micros = average == MAX_MICROS ? average : average + (micros - average) / NEWEST;
         }
         long updated = kind & ~MAX_MICROS | micros;
         if (updated != entry) {

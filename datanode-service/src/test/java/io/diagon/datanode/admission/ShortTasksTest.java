@@ -2,6 +2,8 @@ package io.diagon.datanode.admission;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.diagon.error.ErrorCode;
+import io.diagon.error.SearchException;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
@@ -19,6 +21,19 @@ class ShortTasksTest {
         assertThat(tasks.areShort(kind, 1)).isTrue();
         assertThat(tasks.areShort(kind, 10)).as("ten tasks in a row").isFalse();
         assertThat(tasks.areShort(ShortTasks.kind(1, 3), 1)).isFalse();
+    }
+
+    @Test
+    void aKindThatNeedsAWorkerThreadNeverBecomesShort() {
+        assertThat(tasks.<String>tryOnEventLoop(kind, () -> {
+                    throw new SearchException(ErrorCode.WORKER_THREAD_REQUIRED, "");
+                }))
+                .isNull();
+        for (int i = 0; i < 1000; i++) {
+            tasks.record(kind, SHORT);
+        }
+
+        assertThat(tasks.areShort(kind, 1)).isFalse();
     }
 
     @Test

@@ -1,8 +1,14 @@
 package io.diagon.error;
 
 import com.google.protobuf.ByteString;
+import com.google.protobuf.CodedInputStream;
+import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
+import com.google.protobuf.WireFormat;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.Arrays;
 import java.util.Collection;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -31,36 +37,60 @@ public final class RequestShape {
         return shape.length() > MAX_LENGTH ? shape.substring(0, MAX_LENGTH) + "…" : shape.toString();
     }
 
-    /** A hash of the structure, of the magnitude of sizes, and of the lengths of texts and lists. Requests with the same hash take similar time. */
-    public static long hash(Message request) {
+    /**
+     * A hash of the structure, of the magnitude of sizes, and of the lengths of texts and lists. Requests with the same hash take similar time.
+     * It reads the encoded request, because the reflection of Protobuf took a sixth of the coordinator's time for a small search.
+     */
+    public static long hash(Descriptor type, ByteString request) {
+        try {
+            return hash(type, request.newCodedInput());
+        } catch (IOException malformed) {
+            throw new UncheckedIOException(malformed);
+        }
+    }
+
+    private static long hash(Descriptor type, CodedInputStream in) throws IOException {
         long hash = 1;
-        for (Map.Entry<FieldDescriptor, Object> member : request.getAllFields().entrySet()) {
-            FieldDescriptor field = member.getKey();
-            hash = 31 * hash + field.getNumber();
-            if (member.getValue() instanceof List<?> values) {
-                hash = 31 * hash + magnitude(values.size());
-                long last = 0;
-                for (Object value : values) {
-                    long next = hash(field, value);
-                    hash = next == last ? hash : 31 * hash + next;
-                    last = next;
-                }
-            } else {
-                hash = 31 * hash + hash(field, member.getValue());
+        for (int tag = in.readTag(); tag != 0; ) {
+            int listTag = tag;
+            FieldDescriptor field = type.findFieldByNumber(WireFormat.getTagFieldNumber(tag));
+            hash = 31 * hash + tag;
+            int count = 0;
+            for (long last = 0; tag == listTag; tag = in.readTag(), count++) {
+                long next = hash(field, tag, in);
+                hash = next == last ? hash : 31 * hash + next;
+                last = next;
             }
+            hash = 31 * hash + magnitude(count);
         }
         return hash;
     }
 
-    private static long hash(FieldDescriptor field, Object value) {
-        return switch (field.getJavaType()) {
-            case MESSAGE -> hash((Message) value);
-            case ENUM, BOOLEAN -> value.hashCode();
-            case STRING -> NAMES.contains(field.getName()) ? value.hashCode() : magnitude(((String) value).length());
-            case BYTE_STRING -> magnitude(((ByteString) value).size());
-            case INT -> magnitude((Integer) value);
-            case LONG, FLOAT, DOUBLE -> 1;
-        };
+    private static long hash(FieldDescriptor field, int tag, CodedInputStream in) throws IOException {
+        if (WireFormat.getTagWireType(tag) == WireFormat.WIRETYPE_VARINT) {
+            int value = (int) in.readRawVarint64();
+            return switch (field.getJavaType()) {
+                case INT -> magnitude(value);
+                case LONG -> 1;
+                default -> value;
+            };
+        }
+        if (WireFormat.getTagWireType(tag) != WireFormat.WIRETYPE_LENGTH_DELIMITED) {
+            in.skipField(tag);
+            return 1;
+        }
+        int length = in.readRawVarint32();
+        if (field.getJavaType() == FieldDescriptor.JavaType.MESSAGE) {
+            int outerLimit = in.pushLimit(length);
+            long hash = hash(field.getMessageType(), in);
+            in.popLimit(outerLimit);
+            return hash;
+        }
+        if (NAMES.contains(field.getName())) {
+            return Arrays.hashCode(in.readRawBytes(length));
+        }
+        in.skipRawBytes(length);
+        return magnitude(length);
     }
 
     private static int magnitude(int number) {

@@ -52,24 +52,26 @@ class RequestShapeTest {
         assertThat(RequestShape.of(two.addMust(term("other", "d")).build())).isNotEqualTo(RequestShape.of(one.build()));
     }
 
+    private static long hash(ShardSearchRequest search) {
+        return RequestShape.hash(ShardSearchRequest.getDescriptor(), search.toByteString());
+    }
+
     @Test
     void theHashDependsOnFieldsAndMagnitudesOnly() {
         ShardSearchRequest search = ShardSearchRequest.newBuilder()
                 .setQuery(term("name", "green"))
                 .setSize(10)
                 .build();
-        long hash = RequestShape.hash(search);
+        long hash = hash(search);
 
-        assertThat(RequestShape.hash(search.toBuilder()
+        assertThat(hash(search.toBuilder()
                         .setQuery(term("name", "brown"))
                         .setSize(12)
                         .build()))
                 .isEqualTo(hash);
-        assertThat(RequestShape.hash(
-                        search.toBuilder().setQuery(term("other", "green")).build()))
+        assertThat(hash(search.toBuilder().setQuery(term("other", "green")).build()))
                 .isNotEqualTo(hash);
-        assertThat(RequestShape.hash(search.toBuilder().setSize(10_000).build()))
-                .isNotEqualTo(hash);
+        assertThat(hash(search.toBuilder().setSize(10_000).build())).isNotEqualTo(hash);
     }
 
     @Test

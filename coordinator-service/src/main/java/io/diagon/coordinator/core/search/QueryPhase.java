@@ -11,6 +11,7 @@ import io.diagon.protocol.cluster.Node;
 import io.diagon.protocol.node.NodeQueryRequest;
 import io.diagon.protocol.node.NodeStatisticsRequest;
 import io.diagon.protocol.node.ShardResult;
+import io.diagon.protocol.search.ShardSearchRequest;
 import io.diagon.protocol.search.ShardSearchResponse;
 import io.diagon.protocol.search.TermStatistics;
 import java.io.IOException;
@@ -67,7 +68,8 @@ public final class QueryPhase {
     /** Sends the requests and returns without waiting. */
     PendingResult<Results> start(SearchPlan plan, Deadline deadline, TrackedRequest tracked) {
         List<ByteString> requests = plan.encodedRequests();
-        long shape = requests.isEmpty() ? 0 : RequestShape.hash(plan.requests().getFirst());
+        long shape =
+                requests.isEmpty() ? 0 : RequestShape.hash(ShardSearchRequest.getDescriptor(), requests.getFirst());
         BatchedReduce aggregations = new BatchedReduce(plan);
         ShardFanOut<ShardQueryResult> fanOut = new ShardFanOut<>(
                 group -> plan.request()
