@@ -38,6 +38,9 @@ thread_local std::string last_error;
 template <typename T>
 class HandleTable {
  public:
+  // A call with an invalid handle fails with this code.
+  explicit HandleTable(ErrorCode invalid = ErrorCode::kIllegalState) : invalid_(invalid) {}
+
   uint64_t add(std::shared_ptr<T> object) {
     std::lock_guard lock(mutex_);
     size_t slot;
@@ -79,18 +82,21 @@ class HandleTable {
   size_t check(uint64_t handle) const {
     size_t slot = handle & UINT32_MAX;
     if (slot >= slots_.size() || slots_[slot].uses != handle >> 32 || !slots_[slot].object) {
-      throw Error(ErrorCode::kIllegalState, "handle is closed or was never opened [" + std::to_string(handle) + "]");
+      throw Error(invalid_, "handle is closed or was never opened [" + std::to_string(handle) + "]");
     }
     return slot;
   }
 
+  const ErrorCode invalid_;
   mutable std::mutex mutex_;
   std::vector<Slot> slots_;
   std::vector<uint32_t> free_;
 };
 
+// A request may still use a shard that has just been deleted or moved. The coordinator then tries another copy.
 HandleTable<diagon::Shard>& shards() {
-  static auto& table = *new HandleTable<diagon::Shard>;  // never destroyed, because threads may outlive static objects
+  // Never destroyed, because threads may outlive static objects.
+  static auto& table = *new HandleTable<diagon::Shard>(ErrorCode::kShardNotFound);
   return table;
 }
 

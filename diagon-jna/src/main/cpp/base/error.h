@@ -22,6 +22,7 @@ enum class ErrorCode : int32_t {
   kTaskCancelled = 17,
   kCorruptIndex = 18,
   kIo = 19,
+  kShardNotFound = 20,
   kIllegalState = 36,
   kAggregationExecution = 37,
   kNumberFormat = 38,

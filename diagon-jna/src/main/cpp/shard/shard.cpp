@@ -73,7 +73,7 @@ std::shared_ptr<const Schema> Shard::schema() const {
 }
 
 void Shard::check_open() const {
-  if (closed_) throw Error(ErrorCode::kIllegalState, "shard is closed [" + directory_ + "]");
+  if (closed_) throw Error(ErrorCode::kShardNotFound, "shard is closed");
 }
 
 void Shard::close() {

@@ -12,7 +12,7 @@ void RateLimiter::acquire(size_t bytes) {
   auto begin = Clock::now();
   auto now = begin;
   for (;;) {
-    if (stopped_) throw Error(ErrorCode::kIllegalState, "the merge was stopped because its shard was closed");
+    if (stopped_) throw Error(ErrorCode::kShardNotFound, "the merge was stopped because its shard was closed");
     double rate = bytes_per_second_;
     if (rate == 0) break;
     if (now >= next_) {

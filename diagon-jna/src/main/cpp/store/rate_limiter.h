@@ -14,7 +14,7 @@ class RateLimiter {
  public:
   static constexpr double kMin = 5.0 * 1024 * 1024, kMax = 10240.0 * 1024 * 1024;  // bytes a second
 
-  // Waits until this many bytes may be written. Throws kIllegalState after stop().
+  // Waits until this many bytes may be written. Throws kShardNotFound after stop().
   void acquire(size_t bytes);
   // Removes the limit. A new limiter has none.
   void remove_limit() noexcept { bytes_per_second_ = 0; }

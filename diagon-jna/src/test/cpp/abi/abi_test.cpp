@@ -55,8 +55,8 @@ TEST(AbiTest, AHandleIsInvalidAfterItsShardIsClosed) {
   EXPECT_EQ(diagon_shard_verify(shard), DIAGON_OK);
 
   ASSERT_EQ(diagon_shard_close(shard), DIAGON_OK);
-  EXPECT_EQ(diagon_shard_close(shard), static_cast<int32_t>(ErrorCode::kIllegalState));
-  EXPECT_EQ(diagon_shard_refresh(shard, &changed), static_cast<int32_t>(ErrorCode::kIllegalState));
+  EXPECT_EQ(diagon_shard_close(shard), static_cast<int32_t>(ErrorCode::kShardNotFound));
+  EXPECT_EQ(diagon_shard_refresh(shard, &changed), static_cast<int32_t>(ErrorCode::kShardNotFound));
   EXPECT_NE(last_error().find("handle is closed"), std::string::npos);
   EXPECT_EQ(diagon_searcher_close(searcher), DIAGON_OK);  // stays valid after its shard is closed
   EXPECT_EQ(diagon_searcher_close(searcher), static_cast<int32_t>(ErrorCode::kIllegalState));
@@ -99,7 +99,7 @@ TEST(AbiTest, MalformedRequestsFail) {
       static_cast<int32_t>(ErrorCode::kIllegalArgument));
   diagon_buffer out{};
   EXPECT_EQ(diagon_shard_write(12345, bytes(garbage), length(garbage), &out),
-            static_cast<int32_t>(ErrorCode::kIllegalState));
+            static_cast<int32_t>(ErrorCode::kShardNotFound));
   EXPECT_EQ(diagon_last_error(nullptr, 0), length(last_error()));
 }
 

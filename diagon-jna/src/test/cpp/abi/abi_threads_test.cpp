@@ -111,7 +111,7 @@ TEST(AbiThreadsTest, AllFunctionsAreThreadSafeEvenAfterTheShardIsClosed) {
     threads.emplace_back([&done, call] {
       while (!done) {
         int32_t code = call();
-        EXPECT_TRUE(code == DIAGON_OK || code == static_cast<int32_t>(ErrorCode::kIllegalState)) << code;
+        EXPECT_TRUE(code == DIAGON_OK || code == static_cast<int32_t>(ErrorCode::kShardNotFound)) << code;
       }
     });
   };
@@ -144,7 +144,7 @@ TEST(AbiThreadsTest, AllFunctionsAreThreadSafeEvenAfterTheShardIsClosed) {
   while (searches < after + 3) std::this_thread::yield();
   done = true;
   for (auto& thread : threads) thread.join();
-  EXPECT_EQ(write(0), static_cast<int32_t>(ErrorCode::kIllegalState));
+  EXPECT_EQ(write(0), static_cast<int32_t>(ErrorCode::kShardNotFound));
 
   shard = open_shard(directory.path());
   EXPECT_EQ(diagon_shard_verify(shard), DIAGON_OK);
