@@ -1,6 +1,6 @@
 package io.diagon.analysis.meter;
 
-import io.diagon.script.sandbox.EmptyMatches;
+import io.diagon.script.sandbox.UserPatterns;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -13,11 +13,7 @@ public final class MeteredCalls {
     }
 
     public static Pattern compile(String expression, int flags) {
-        Pattern pattern = Pattern.compile(expression, flags);
-        if ((flags & Pattern.LITERAL) == 0 && EmptyMatches.areTooMany(expression)) {
-            throw new IllegalArgumentException("the regular expression matches an empty text in too many ways");
-        }
-        return pattern;
+        return UserPatterns.compile(expression, flags);
     }
 
     public static Matcher matcher(Pattern pattern, CharSequence text) {

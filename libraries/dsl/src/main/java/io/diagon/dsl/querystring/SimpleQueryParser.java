@@ -1,6 +1,8 @@
 package io.diagon.dsl.querystring;
 
 import io.diagon.dsl.Queries;
+import io.diagon.error.ErrorCode;
+import io.diagon.error.SearchException;
 import io.diagon.protocol.query.BoolQuery;
 import io.diagon.protocol.query.Fuzziness;
 import io.diagon.protocol.query.Operator;
@@ -10,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Parses the syntax of {@code simple_query_string}: {@code +} for AND, {@code |} for OR, {@code -} for NOT, quotes for phrases, {@code *} after
- * a prefix, parentheses, and {@code ~} for edits or slop. Invalid parts are ignored, so no text is an error.
+ * a prefix, parentheses, and {@code ~} for edits or slop. Invalid parts are ignored, so only a text with too many clauses is an error.
  */
 final class SimpleQueryParser {
     /** The operators that the parameter {@code flags} enables. Disabled operators are ordinary text. */
@@ -34,6 +36,8 @@ final class SimpleQueryParser {
     private final FieldQueries fields;
     private final Set<Feature> features;
     private int position;
+    /** Of the whole text. Each clause copies the bool query that it joins, so their number needs a limit. */
+    private int leaves;
 
     SimpleQueryParser(String text, QueryStringOptions options, FieldQueries fields, Set<Feature> features) {
         this.text = text;
@@ -71,12 +75,19 @@ final class SimpleQueryParser {
             } else if (Character.isWhitespace(c) && features.contains(Feature.WHITESPACE)) {
                 position++;
             } else if (c == '"' && features.contains(Feature.PHRASE)) {
-                partial.add(phrase());
+                partial.add(counted(phrase()));
             } else {
-                partial.add(word());
+                partial.add(counted(word()));
             }
         }
         return partial.query;
+    }
+
+    private @Nullable Query counted(@Nullable Query leaf) {
+        if (leaf != null && ++leaves > Queries.MAX_CLAUSES) {
+            throw new SearchException(ErrorCode.TOO_MANY_CLAUSES, "maxClauseCount is set to " + Queries.MAX_CLAUSES);
+        }
+        return leaf;
     }
 
     /** Ignores an opening quote without a closing one. */

@@ -2,7 +2,7 @@ package io.diagon.ingest.processors;
 
 import io.diagon.ingest.document.IngestDocument;
 import io.diagon.ingest.pipeline.ProcessorOptions;
-import io.diagon.script.sandbox.EmptyMatches;
+import io.diagon.script.sandbox.UserPatterns;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -12,29 +12,30 @@ import java.util.regex.PatternSyntaxException;
  * A regular expression of a user. Some expressions take exponential time, so a match is stopped after a second.
  *
  * <p>RE2/J would need no limit, but has neither lookarounds nor backreferences, which pipelines for OpenSearch may use. The limit costs a virtual call per
- * character. Expressions without operators can not take long, and do not pay for it.
+ * character. Short expressions without operators can not take long, and do not pay for it.
  */
 public final class Regex {
     /** A part takes 50 bytes of heap, however short it is. */
     private static final int MAX_PARTS = 500_000;
 
     private static final long MAX_NANOS = TimeUnit.SECONDS.toNanos(1);
+    private static final int MAX_SHORT_LENGTH = 100;
     private static final String OPERATORS = "\\[](){}.*+?^$|";
 
     private final Pattern pattern;
-    private final boolean isLiteral;
+    private final boolean isShortLiteral;
 
     /** @param option has the expression, and is named if that is invalid */
     public Regex(String option, String expression, ProcessorOptions options) {
         try {
-            pattern = Pattern.compile(expression);
+            pattern = UserPatterns.compile(expression, 0);
         } catch (PatternSyntaxException invalid) {
             throw options.error(option, "Invalid regex pattern. " + invalid.getMessage());
+        } catch (IllegalArgumentException refused) {
+            throw options.error(option, String.valueOf(refused.getMessage()));
         }
-        if (EmptyMatches.areTooMany(expression)) {
-            throw options.error(option, "the regular expression matches an empty text in too many ways");
-        }
-        isLiteral = expression.chars().noneMatch(c -> OPERATORS.indexOf(c) >= 0);
+        isShortLiteral =
+                expression.length() <= MAX_SHORT_LENGTH && expression.chars().noneMatch(c -> OPERATORS.indexOf(c) >= 0);
     }
 
     Matcher matcher(String text) {
@@ -42,7 +43,7 @@ public final class Regex {
     }
 
     private CharSequence limited(String text) {
-        return isLiteral ? text : new LimitedText(text, new Deadline(System.nanoTime() + MAX_NANOS));
+        return isShortLiteral ? text : new LimitedText(text, new Deadline(System.nanoTime() + MAX_NANOS));
     }
 
     /** Like {@link String#split(String, int)}. */
