@@ -23,7 +23,6 @@ public final class SourceFiltering {
     private static final long FREE_STEPS = 100_000_000;
 
     private static final long STEPS_PER_BYTE = 2000;
-    private static final long STEPS_PER_YIELD = 1_000_000;
 
     private final List<String> includes;
     private final List<String> excludes;
@@ -61,9 +60,6 @@ public final class SourceFiltering {
         }
 
         void spend(long steps) {
-            if (spent / STEPS_PER_YIELD != (spent + steps) / STEPS_PER_YIELD) {
-                Thread.yield();
-            }
             spent += steps;
             if (spent > limit) {
                 throw new SearchException(
