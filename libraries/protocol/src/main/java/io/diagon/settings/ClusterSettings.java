@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
@@ -173,7 +174,7 @@ public final class ClusterSettings {
 
     private static List<String> masters(String text, String setting) {
         List<String> masters = list(text, setting);
-        if (!masters.stream().allMatch(MASTER.asMatchPredicate())
+        if (!masters.stream().allMatch(ClusterSettings::isMaster)
                 || masters.stream()
                                 .map(master -> master.substring(0, master.indexOf('@')))
                                 .distinct()
@@ -184,6 +185,12 @@ public final class ClusterSettings {
                     "[" + setting + "] must name each master once, as id@host:raftPort:grpcPort, not [" + text + "]");
         }
         return masters;
+    }
+
+    private static boolean isMaster(String text) {
+        Matcher master = MASTER.matcher(text);
+        return master.matches()
+                && Math.max(Integer.parseInt(master.group(3)), Integer.parseInt(master.group(4))) <= 0xFFFF;
     }
 
     /** The settings that another cluster may take over. It has other masters. */

@@ -12,11 +12,11 @@ import io.diagon.protocol.record.ClusterRecord;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Decides changes of aliases. The actions of a command take effect together, or not at all. */
@@ -26,6 +26,9 @@ public final class AliasChanges {
     public static Decision update(ClusterState state, UpdateAliasesCommand command) {
         Map<String, IndexMetadata> indices = new LinkedHashMap<>();
         state.indices().values().forEach(index -> indices.put(index.getUuid(), index));
+        Set<String> names = new HashSet<>(state.indices().keySet());
+        // One builder for all actions on an index, because each new one copies the aliases.
+        Map<String, IndexMetadata.Builder> changed = new LinkedHashMap<>();
         List<ClusterRecord> records = new ArrayList<>();
         // Indices are removed first, because an alias can take the name of a removed index.
         List<UpdateAliasesCommand.Action> actions = command.getActionsList().stream()
@@ -48,31 +51,23 @@ public final class AliasChanges {
                                         + index.getBacking().getDataStream()
                                         + "]. Data streams and their backing indices don't support aliases.");
                     }
-                    check(
-                            indices.values().stream()
-                                    .map(IndexMetadata::getName)
-                                    .collect(Collectors.toSet()),
-                            action.getAlias(),
-                            index.getName());
-                    indices.put(
-                            index.getUuid(),
-                            index.toBuilder()
-                                    .putAliases(action.getAlias(), action.getMetadata())
-                                    .build());
+                    check(names, action.getAlias(), index.getName());
+                    changed.computeIfAbsent(index.getUuid(), _ -> index.toBuilder())
+                            .putAliases(action.getAlias(), action.getMetadata());
                 }
                 case REMOVE -> {
-                    if (!index.containsAliases(action.getAlias()) && action.getMustExist()) {
+                    IndexMetadata.Builder builder = changed.computeIfAbsent(index.getUuid(), _ -> index.toBuilder());
+                    if (!builder.containsAliases(action.getAlias()) && action.getMustExist()) {
                         throw new SearchException(
                                 ErrorCode.ALIASES_NOT_FOUND, "aliases [" + action.getAlias() + "] missing");
                     }
-                    indices.put(
-                            index.getUuid(),
-                            index.toBuilder().removeAliases(action.getAlias()).build());
+                    builder.removeAliases(action.getAlias());
                 }
                 case REMOVE_INDEX -> {
                     DataStreamChanges.checkNotWriteIndex(state, index);
                     IndexCreation.checkNotInSnapshot(state, List.of(index), "delete");
                     indices.remove(index.getUuid());
+                    names.remove(index.getName());
                     records.add(ClusterRecord.newBuilder()
                             .setIndexRemoved(index.getUuid())
                             .build());
@@ -80,9 +75,14 @@ public final class AliasChanges {
                 case UNRECOGNIZED -> throw new SearchException(ErrorCode.ILLEGAL_ARGUMENT, "unknown alias action");
             }
         }
+        changed.forEach((uuid, builder) -> indices.put(uuid, builder.build()));
         for (IndexMetadata index : indices.values()) {
             if (!index.equals(state.indices().get(index.getName()))) {
-                index.getAliasesMap().keySet().forEach(alias -> checkOneWriteIndex(indices.values(), alias));
+                index.getAliasesMap().forEach((name, alias) -> {
+                    if (alias.getIsWriteIndex()) {
+                        checkOneWriteIndex(indices.values(), name);
+                    }
+                });
                 records.add(Decision.put(index.toBuilder()
                         .setAliasesVersion(index.getAliasesVersion() + 1)
                         .build()));

@@ -1,5 +1,7 @@
 package io.diagon.api;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.diagon.testing.ClusterContents;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -42,6 +44,26 @@ class StateLimitsTest extends SharedClusterTest {
         rest.put("/first/_doc/2", document(60, 1000));
         rest.ok("DELETE", "/first", "");
         rest.put("/second/_doc/1", document(60, 1000));
+    }
+
+    @Test
+    void aRepositoryWithHugeSettingsIsRejected() {
+        String body = "{\"type\": \"fs\", \"settings\": {\"location\": \"" + "a/".repeat(5000) + "\"}}";
+        assertThat(rest.send("PUT", "/_snapshot/huge", body).text()).contains("its settings have more than");
+    }
+
+    @Test
+    void manyPatternsOrAliasesAreRejected() {
+        rest.put("/first", "");
+        String names = IntStream.rangeClosed(0, 50_000)
+                .mapToObj("\"a%d\""::formatted)
+                .collect(Collectors.joining(",", "[", "]"));
+        assertBadRequest("PUT", "/_index_template/t", "{\"index_patterns\": " + names + "}", "at most [1000]");
+        assertBadRequest(
+                "POST",
+                "/_aliases",
+                "{\"actions\": [{\"add\": {\"index\": \"first\", \"aliases\": " + names + "}}]}",
+                "at most [50000]");
     }
 
     @Test

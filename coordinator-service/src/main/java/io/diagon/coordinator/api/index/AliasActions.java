@@ -23,6 +23,8 @@ import org.jspecify.annotations.Nullable;
 /** Parses changes of aliases into one action for each index and alias. */
 public final class AliasActions {
     private static final IndexOptions ONLY_EXISTING = new IndexOptions(false, false, true, true, false);
+    /** Indices and aliases multiply, and the master decides about nothing else while it applies the actions. */
+    private static final int MAX_ACTIONS = 50_000;
 
     private final ClusterState state;
     private final Access access;
@@ -113,7 +115,7 @@ public final class AliasActions {
                                 new IndexOptions(false, true, true, true, false))
                         .forEach(index -> {
                             access.targets().accept(index.getName());
-                            actions.add(UpdateAliasesCommand.Action.newBuilder()
+                            append(UpdateAliasesCommand.Action.newBuilder()
                                     .setType(UpdateAliasesCommand.Action.Type.REMOVE_INDEX)
                                     .setIndexUuid(index.getUuid())
                                     .build());
@@ -129,7 +131,7 @@ public final class AliasActions {
             for (IndexMetadata index : indices) {
                 access.checkAlias(alias, index);
                 AliasJson.checkFilter(alias, metadata, index.getMapping());
-                actions.add(UpdateAliasesCommand.Action.newBuilder()
+                append(UpdateAliasesCommand.Action.newBuilder()
                         .setType(UpdateAliasesCommand.Action.Type.ADD)
                         .setIndexUuid(index.getUuid())
                         .setAlias(alias)
@@ -146,7 +148,7 @@ public final class AliasActions {
             for (String alias : index.getAliasesMap().keySet().stream().sorted().toList()) {
                 if (aliases.stream().anyMatch(pattern -> pattern.equals("_all") || Wildcards.matches(pattern, alias))) {
                     access.checkAlias(alias, index);
-                    actions.add(UpdateAliasesCommand.Action.newBuilder()
+                    append(UpdateAliasesCommand.Action.newBuilder()
                             .setType(UpdateAliasesCommand.Action.Type.REMOVE)
                             .setIndexUuid(index.getUuid())
                             .setAlias(alias)
@@ -159,6 +161,14 @@ public final class AliasActions {
             throw new SearchException(
                     ErrorCode.ALIASES_NOT_FOUND, "aliases [" + String.join(",", aliases) + "] missing");
         }
+    }
+
+    private void append(UpdateAliasesCommand.Action action) {
+        if (actions.size() == MAX_ACTIONS) {
+            throw SearchException.validation(
+                    List.of("a request changes at most [" + MAX_ACTIONS + "] pairs of index and alias"));
+        }
+        actions.add(action);
     }
 
     private ClusterState view(Access to, String expression) {

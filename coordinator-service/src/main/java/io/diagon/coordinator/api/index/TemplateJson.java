@@ -18,6 +18,11 @@ import tools.jackson.core.JsonGenerator;
 
 /** Parses and writes the JSON definitions of templates. */
 public final class TemplateJson {
+    /** Each pattern is compared with each pattern of the other templates, and each component is merged with those before it. */
+    private static final int MAX_NAMES = 1000;
+
+    private static final int MAX_PATTERN_LENGTH = 1000;
+
     private TemplateJson() {}
 
     public static IndexTemplate parse(Kind kind, String name, Json body) {
@@ -39,6 +44,13 @@ public final class TemplateJson {
         DefinitionParser.checkFilters(definition);
         if (kind != Kind.COMPONENT && template.getIndexPatternsCount() == 0) {
             throw SearchException.validation(List.of("index patterns are missing"));
+        }
+        if (template.getIndexPatternsCount() > MAX_NAMES
+                || template.getComposedOfCount() > MAX_NAMES
+                || template.getIndexPatternsList().stream()
+                        .anyMatch(pattern -> pattern.length() > MAX_PATTERN_LENGTH)) {
+            throw SearchException.validation(List.of("a template has at most [" + MAX_NAMES + "] components and ["
+                    + MAX_NAMES + "] index patterns of [" + MAX_PATTERN_LENGTH + "] characters"));
         }
         if (kind == Kind.LEGACY || body.members().containsKey("template")) {
             template.setDefinition(definition);
