@@ -3,12 +3,22 @@ package io.diagon.api;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.diagon.protocol.repository.SnapshotMetadata;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.List;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import java.util.zip.CRC32C;
+import java.util.zip.GZIPInputStream;
+import java.util.zip.GZIPOutputStream;
 import org.junit.jupiter.api.Test;
 import tools.jackson.databind.JsonNode;
 
@@ -101,6 +111,54 @@ class SnapshotTest extends SharedClusterTest {
                 .isEqualTo(
                         json("GET", "/damaged/_count?preference=_shards:2", "").get("count"));
         send("DELETE", "/rest", "");
+    }
+
+    @Test
+    void craftedMetadataAreRefused() throws Exception {
+        create("crafted", 1, 1);
+        snapshot("crafted", "s");
+        Path blob = blobs("crafted").stream()
+                .filter(file -> file.getParent().endsWith("metadata"))
+                .findFirst()
+                .orElseThrow();
+        byte[] content = Files.readAllBytes(blob);
+        InputStream message = new ByteArrayInputStream(content, 1, content.length - 1 - Integer.BYTES);
+        SnapshotMetadata.Builder metadata =
+                SnapshotMetadata.parseFrom(content[0] == 1 ? new GZIPInputStream(message) : message).toBuilder();
+        metadata.getIndicesBuilder(0).getMappingBuilder().addPropertiesBuilder().setName("_id");
+
+        writeBlob(blob, metadata.build().toByteArray(), 1);
+        assertThatThrownBy(() -> restore("crafted", "s", "copy", ""))
+                .hasMessageContaining("[_id] is defined more than once");
+        writeBlob(blob, new byte[1 << 20], (int) (Runtime.getRuntime().maxMemory() >> 23));
+        assertThatThrownBy(() -> restore("crafted", "s", "copy", "")).hasMessageContaining("a sixteenth of the heap");
+    }
+
+    /** Writes the repeated message as a compressed blob with a valid checksum. */
+    private static void writeBlob(Path blob, byte[] message, int times) throws IOException {
+        ByteArrayOutputStream member = new ByteArrayOutputStream();
+        try (OutputStream out = new GZIPOutputStream(member)) {
+            out.write(message);
+        }
+        ByteBuffer content =
+                ByteBuffer.allocate(1 + times * member.size() + Integer.BYTES).put((byte) 1);
+        IntStream.range(0, times).forEach(_ -> content.put(member.toByteArray()));
+        CRC32C checksum = new CRC32C();
+        checksum.update(content.array(), 0, content.position());
+        Files.write(blob, content.putInt((int) checksum.getValue()).array());
+    }
+
+    @Test
+    void aRenameThatTakesExponentialTimeIsRefused() throws Exception {
+        String name = "a".repeat(60);
+        create(name, 1, 1);
+        snapshot(name, "s");
+
+        assertThatThrownBy(() -> send(
+                        "POST",
+                        "/_snapshot/" + name + "/s/_restore",
+                        "{\"rename_pattern\": \"(.*a){30}b\", \"rename_replacement\": \"b\"}"))
+                .hasMessageContaining("invalid [rename_pattern]");
     }
 
     @Test

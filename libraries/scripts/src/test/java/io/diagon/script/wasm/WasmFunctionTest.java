@@ -72,6 +72,12 @@ class WasmFunctionTest {
     }
 
     @Test
+    void aHighStackAtManyBranchesIsRejected() {
+        String body = "i32.const 0 ".repeat(2000) + "(block) ".repeat(1000) + "drop ".repeat(2000);
+        assertThat(run(module("(memory 1)", body))).contains("too many values on the stack");
+    }
+
+    @Test
     void theExportMustFitTheDeclaration() {
         byte[] module = module("(memory 1)", "");
         assertThat(run(module, PLAIN.replace("'f'", "'g'"), Map.of(), Map.of()))

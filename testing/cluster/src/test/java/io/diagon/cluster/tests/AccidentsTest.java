@@ -145,6 +145,43 @@ class AccidentsTest {
         assertThat(cluster.data(NODE).resolve("indices").resolve(unwanted)).doesNotExist();
     }
 
+    /** The stale copy knows the first cluster, whose state has a higher version than that of the second. */
+    @Test
+    void aDanglingIndexIsImportedFromItsNewestCopy() throws IOException {
+        cluster.startNodes(OTHER);
+        cluster.awaitNodes(2);
+        String books = create("books", 1);
+        write("books", 0, 100);
+        IntStream.range(0, 50).forEach(n -> rest.put("/_ingest/pipeline/" + n, "{\"processors\": []}"));
+        String first = rest.get("/").get("cluster_uuid").asString();
+        cluster.killNode(OTHER);
+        cluster.killNode(MASTER);
+        Directories.remove(cluster.data(MASTER));
+        cluster.startNodes(
+                Map.of("DIAGON_NODE_ARGS", "--diagon.cluster.adopt-wait=1s --diagon.cluster.adopt=" + first), MASTER);
+        Poll.until(
+                "the adoption has ended",
+                () -> rest.send("GET", "/_cluster/health/books?wait_for_status=yellow", "")
+                                .status()
+                        == 200);
+        write("books", 100, 200);
+        cluster.killNode(NODE);
+        cluster.killNode("coordinator-0");
+        loseTheMaster();
+        for (String node : List.of(NODE, OTHER)) {
+            Path state = cluster.data(node).resolve("cluster-state");
+            Files.move(state, state.resolveSibling("cluster-state.detached"));
+        }
+        cluster.startNodes(OTHER, "coordinator-0");
+        cluster.startNodes(NODE);
+        cluster.awaitNodes(2);
+
+        rest.post("/_dangling/" + books + "?accept_data_loss=true", "");
+
+        rest.get("/_cluster/health/books?wait_for_status=green");
+        assertThat(count("books")).isEqualTo(200);
+    }
+
     private SmallDisk moveToSmallDisk(String node) throws Exception {
         assumeTrue(SmallDisk.mayMount(), "a full disk can only be tried where file systems can be mounted");
         cluster.killNode(node);
@@ -351,7 +388,11 @@ class AccidentsTest {
         cluster.killNode("master-1");
         create("after", 0);
 
-        rest.put("/_cluster/settings", "{\"persistent\": {\"cluster.masters\": \"nobody@127.0.0.1:1:2\"}}");
+        String setting = "{\"persistent\": {\"cluster.masters\": \"nobody@127.0.0.1:1:%d\"}}";
+        assertThat(rest.send("PUT", "/_cluster/settings", setting.formatted(99_999))
+                        .status())
+                .isEqualTo(400);
+        rest.put("/_cluster/settings", setting.formatted(2));
         Poll.until(
                 "the health shows the failure",
                 () -> rest.get("/_cluster/health")

@@ -9,7 +9,10 @@ import io.diagon.testing.LocalCluster;
 import io.diagon.testing.Repository;
 import io.diagon.testing.RestClient;
 import io.diagon.testing.Suite;
+import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.net.Socket;
+import java.net.URI;
 import java.net.URLEncoder;
 import java.util.ArrayList;
 import java.util.Base64;
@@ -28,12 +31,14 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import javax.net.ssl.SSLSocket;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** No large request of a reader or a writer ends a process, gets status 500, or keeps another user from searching. The heaps are those of the chart. */
@@ -65,7 +70,7 @@ class LargeRequestsTest {
                 "\"indices:*\", \"cluster:admin/ingest/pipeline/simulate\", \"cluster:monitor/*\"",
                 "books*",
                 "\"*\"");
-        other = user("other", "", "small", "\"read\"");
+        other = user("other", "", "small", "\"read\", \"write\"");
         admin.bulk("/small/_bulk?refresh=true", new Corpus(1).bulk(0, 1000));
         fill();
     }
@@ -254,12 +259,65 @@ class LargeRequestsTest {
                                         + "}}}",
                                 "\"a\"")),
                 arguments(
+                        search,
+                        "{\"query\": {\"simple_query_string\": {\"query\": \"%s\"}}}".formatted("a ".repeat(1 << 20))),
+                arguments("/books/_termvectors", "{\"doc\": {\"title\": \"" + "a ".repeat(5_000_000) + "\"}}"),
+                arguments(
+                        "/books/_analyze",
+                        "{\"tokenizer\": \"keyword\", \"text\": \"a\", \"char_filter\": [%s]}"
+                                .formatted(repeated(40, "{\"type\": \"mapping\", \"mappings\": [\"a=>aaaa\"]}"))),
+                arguments(
                         "/books/_mapping",
                         "{\"properties\": {" + repeated(500_000, "\"f%d\": {\"type\": \"long\"}") + "}}"));
     }
 
     private static String repeated(int times, String format) {
         return IntStream.range(0, times).mapToObj(format::formatted).collect(Collectors.joining(","));
+    }
+
+    /** Each flood is more than the memory or the queue for its kind of request. */
+    @ParameterizedTest(name = "{0} clients: {1} {2}")
+    @CsvSource(delimiter = '|', textBlock = """
+        60  | /books-large/_search  | {"size": 20}
+        600 | /books-large/_search  | {"_source": false, "script_fields": {"a": {"script": "int n; for (int i = 0; i < 900000; i++) n += i; n"}}}
+        600 | /books-large/_update/1 | {"script": "ctx._source.n = 1"}
+        """)
+    void clientsThatNeverReadLeaveAShareToAnotherUser(int clients, String path, String body) throws IOException {
+        fill();
+        writer.put("/books-large", "{\"settings\": {\"number_of_replicas\": 0}, \"mappings\": {\"dynamic\": false}}");
+        IntStream.range(0, 20)
+                .forEach(id -> writer.put(
+                        "/books-large/_doc/" + id + "?refresh=true", "{\"a\": \"" + "x".repeat(1 << 19) + "\"}"));
+        RestClient.Login login = new RestClient.Login(cluster.admin().tls(), "writer", PASSWORD);
+        URI address = URI.create(admin.base());
+        String request =
+                "POST %s HTTP/1.1\r\nHost: a\r\nAuthorization: %s\r\nContent-Type: application/json\r\nContent-Length: %d\r\n\r\n%s"
+                        .formatted(path, login.header(), body.length(), body);
+        List<Socket> sockets = new ArrayList<>();
+        try {
+            while (sockets.size() < clients) {
+                SSLSocket socket =
+                        (SSLSocket) login.tls().getSocketFactory().createSocket(address.getHost(), address.getPort());
+                sockets.add(socket);
+                socket.startHandshake();
+            }
+            for (Socket socket : sockets) {
+                socket.getOutputStream().write(request.getBytes(UTF_8));
+            }
+            for (int round = 0; round < 20; round++) {
+                assertThat(other.search(
+                                        "small",
+                                        "{\"size\": 1000, \"script_fields\": {\"a\": {\"script\": \"1\"}}, \"_source\": true}")
+                                .at("/hits/hits"))
+                        .hasSize(1000);
+                other.post("/small/_update/1", "{\"script\": \"ctx._source.round = 1\"}");
+            }
+        } finally {
+            for (Socket socket : sockets) {
+                socket.close();
+            }
+        }
+        assertThat(cluster.crashedNodes()).isEmpty();
     }
 
     @Test
@@ -285,6 +343,14 @@ class LargeRequestsTest {
         writer.put("/books-large/_doc/zeros", "{\"a\": [" + zeros + "]}");
         assertThat(reader.send("POST", "/books/_search", """
             {"query": {"terms": {"tag": {"index": "books-large", "id": "zeros", "path": "a"}}}}""").status()).isEqualTo(429);
+        writer.put("/books-large/_doc/names", "{" + repeated(1000, "\"" + "a".repeat(1000) + "%d\": 1") + "}");
+        assertThat(writer.send(
+                                "POST",
+                                "/books-large/_update/names",
+                                "{\"doc\": {}, \"_source\": [" + repeated(1000, "\"*" + "a".repeat(500) + "b%d\"")
+                                        + "]}")
+                        .text())
+                .contains("too many or too long");
         writer.put("/books-large/_doc/1", "{\"a\": \"" + "x".repeat(1 << 20) + "\"}");
         writer.bulk(
                 "/books-large/_bulk",
@@ -293,7 +359,7 @@ class LargeRequestsTest {
                         .collect(Collectors.joining()));
         assertThat(reader.get("/books-large/_doc/1?_source=n").at("/_source/n").asInt())
                 .isEqualTo(499);
-        writer.put("/books-large/_doc/2", "{\"a\": \"" + "x".repeat(55 << 20) + "\"}");
+        writer.put("/books-large/_doc/2", "{\"a\": \"" + "x".repeat(40 << 20) + "\"}");
         assertThat(writer.send("POST", "/books-large/_update/2", "{\"doc\": {\"n\": 1}}")
                         .status())
                 .isEqualTo(429);
