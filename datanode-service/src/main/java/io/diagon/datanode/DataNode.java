@@ -32,6 +32,7 @@ import io.diagon.datanode.repository.Repositories;
 import io.diagon.datanode.rpc.DanglingIndicesGrpcService;
 import io.diagon.datanode.rpc.GrpcReplicaConnections;
 import io.diagon.datanode.rpc.HandlerExecutors;
+import io.diagon.datanode.rpc.LargeRequests;
 import io.diagon.datanode.rpc.ReplicationGrpcService;
 import io.diagon.datanode.rpc.RepositoryGrpcService;
 import io.diagon.datanode.rpc.ShardAdminGrpcService;
@@ -280,23 +281,27 @@ public final class DataNode implements AutoCloseable {
                 writes,
                 metrics);
         return new Services(
-                new ShardSearchGrpcService(queryPhase, fetch, shards, readers, breaker),
-                new ShardWriteGrpcService(
-                        writer,
-                        new ShardReader(shards, groups, pools.get(), shortTasks, virtualThreads),
-                        virtualThreads,
-                        breaker,
-                        state::current),
+                LargeRequests.charged(new ShardSearchGrpcService(queryPhase, fetch, shards, readers, breaker), breaker),
+                LargeRequests.charged(
+                        new ShardWriteGrpcService(
+                                writer,
+                                new ShardReader(shards, groups, pools.get(), shortTasks, virtualThreads),
+                                virtualThreads,
+                                breaker,
+                                state::current),
+                        breaker),
                 replication,
-                new ShardAdminGrpcService(
-                        shards,
-                        groups,
-                        sources.engines(),
-                        cache,
-                        statistics,
-                        nodeStatistics,
-                        pools.analyze(),
-                        pools.admin()::execute),
+                LargeRequests.charged(
+                        new ShardAdminGrpcService(
+                                shards,
+                                groups,
+                                sources.engines(),
+                                cache,
+                                statistics,
+                                nodeStatistics,
+                                pools.analyze(),
+                                pools.admin()::execute),
+                        breaker),
                 new RepositoryGrpcService(repositories),
                 new DanglingIndicesGrpcService(dangling));
     }

@@ -1,5 +1,6 @@
 package io.diagon.datanode.rpc;
 
+import com.google.protobuf.MessageLite;
 import io.diagon.datanode.admission.ResponseMemory;
 import io.diagon.engine.Cancellation;
 import io.diagon.error.GrpcFailures;
@@ -22,6 +23,9 @@ import org.slf4j.LoggerFactory;
 final class Calls {
     private static final Logger LOG = LoggerFactory.getLogger(Calls.class);
 
+    /** The length of the queues bounds the memory of smaller requests. */
+    private static final int MIN_CHARGED_BYTES = 8 << 10;
+
     private Calls() {}
 
     static <T> void answer(StreamObserver<T> observer, Supplier<T> work) {
@@ -41,14 +45,18 @@ final class Calls {
         observer.onError(GrpcFailures.toStatus(cause));
     }
 
-    /** Starts the work for a user. Responds when it completes, and releases its memory then. */
+    /** Starts the work for a user. Responds when it completes, and then releases the memory of request and response. */
     static <T> void answerLater(
             StreamObserver<T> observer,
             RequestBreaker breaker,
+            MessageLite request,
             String user,
             Function<ResponseMemory, CompletableFuture<T>> work) {
         ResponseMemory memory = new ResponseMemory(breaker.open(user));
         try {
+            if (request.getSerializedSize() >= MIN_CHARGED_BYTES) {
+                memory.add(request.getSerializedSize(), "<transport_request>");
+            }
             var _ = CurrentUser.call(user, () -> work.apply(memory)).whenComplete((response, failure) -> {
                 try (memory) {
                     if (failure != null) {
@@ -69,9 +77,10 @@ final class Calls {
     static void answerShards(
             StreamObserver<NodeResponse> observer,
             RequestBreaker breaker,
+            MessageLite request,
             String user,
             Function<ResponseMemory, List<CompletableFuture<ShardResult>>> work) {
-        answerLater(observer, breaker, user, memory -> {
+        answerLater(observer, breaker, request, user, memory -> {
             List<CompletableFuture<ShardResult>> shards = work.apply(memory);
             return CompletableFuture.allOf(shards.toArray(CompletableFuture<?>[]::new))
                     .thenApply(all -> NodeResponse.newBuilder()

@@ -50,18 +50,19 @@ public final class ShardSearchGrpcService extends ShardSearchServiceGrpc.ShardSe
         Calls.answerLater(
                 observer,
                 breaker,
+                request,
                 request.getUser(),
                 memory -> query.query(request, arrival, Calls.cancellation(), memory));
     }
 
     @Override
     public void fetch(NodeFetchRequest request, StreamObserver<NodeResponse> observer) {
-        Calls.answerShards(observer, breaker, request.getUser(), memory -> fetch.fetch(request, memory));
+        Calls.answerShards(observer, breaker, request, request.getUser(), memory -> fetch.fetch(request, memory));
     }
 
     @Override
     public void collectStatistics(NodeStatisticsRequest request, StreamObserver<NodeResponse> observer) {
-        Calls.answerShards(observer, breaker, request.getUser(), _ -> fetch.statistics(request));
+        Calls.answerShards(observer, breaker, request, request.getUser(), _ -> fetch.statistics(request));
     }
 
     @Override

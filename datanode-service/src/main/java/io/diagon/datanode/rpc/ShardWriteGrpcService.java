@@ -58,6 +58,7 @@ public final class ShardWriteGrpcService extends ShardWriteServiceGrpc.ShardWrit
         Calls.answerShards(
                 observer,
                 breaker,
+                request,
                 request.getUser(),
                 memory -> request.getShardsList().stream()
                         .map(get -> reader.get(get, memory))

@@ -41,7 +41,7 @@ final class BulkAttempt {
 
     /** How many requests the operations that a node has crashed on are divided into. */
     private static final int MAX_PARTS = 16;
-    /** A larger bulk is sent in several parts, one after the other, since a node holds a call in memory before it can refuse it. */
+    /** A larger bulk is sent in several parts, one after the other, since a node refuses a call that does not fit into its memory. */
     private static final long CALL_BYTES = 16 << 20;
     /** The heap of an operation on a data node, besides its bytes. */
     private static final int OPERATION_BYTES = 512;

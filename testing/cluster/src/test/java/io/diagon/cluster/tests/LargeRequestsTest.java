@@ -45,6 +45,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 @Tag("full")
 class LargeRequestsTest {
     private static final int REQUESTS = Integer.getInteger("large.requests", 20_000);
+    private static final long REQUESTS_PER_SEED = 1_000_000;
     private static final int CLIENTS = 4;
     private static final String PASSWORD = "a password for tests";
     private static final String API = "/_plugins/_security/api/";
@@ -121,7 +122,8 @@ class LargeRequestsTest {
                     for (int n;
                             (n = next.getAndIncrement()) < REQUESTS
                                     && cluster.crashedNodes().isEmpty(); ) {
-                        Random random = new Random(new SplittableRandom(Suite.seed() + n).nextLong());
+                        Random random =
+                                new Random(new SplittableRandom(Suite.seed() * REQUESTS_PER_SEED + n).nextLong());
                         List<String> from = random.nextInt(3) == 0 ? routes : bodies;
                         statuses.merge(
                                 sendEnlarged(n, from.get(random.nextInt(from.size())), random, failures),
@@ -131,7 +133,8 @@ class LargeRequestsTest {
                 }))
                 .toList();
         List<Long> millis = new ArrayList<>();
-        while (clients.stream().anyMatch(Thread::isAlive)) {
+        while (clients.stream().anyMatch(Thread::isAlive)
+                && (failures.isEmpty() || cluster.crashedNodes().isEmpty())) {
             long start = System.nanoTime();
             RestClient.Response small = other.send(
                     "POST", "/small/_search", "{\"query\": {\"match\": {\"body\": \"w" + millis.size() % 100 + "\"}}}");
@@ -261,6 +264,10 @@ class LargeRequestsTest {
                 arguments(
                         search,
                         "{\"query\": {\"simple_query_string\": {\"query\": \"%s\"}}}".formatted("a ".repeat(1 << 20))),
+                arguments(
+                        search,
+                        "{\"query\": {\"simple_query_string\": {\"query\": \"%s\", \"fields\": [\"%s\"]}}}"
+                                .formatted("a ".repeat(1000), "f".repeat(65_000))),
                 arguments("/books/_termvectors", "{\"doc\": {\"title\": \"" + "a ".repeat(5_000_000) + "\"}}"),
                 arguments(
                         "/books/_analyze",
