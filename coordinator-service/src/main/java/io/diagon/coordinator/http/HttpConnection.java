@@ -282,7 +282,7 @@ final class HttpConnection extends ChannelDuplexHandler {
         return connections.bodies().isMemoryShort();
     }
 
-    boolean onLoop() {
+    private boolean onLoop() {
         return context().channel().eventLoop().inEventLoop();
     }
 

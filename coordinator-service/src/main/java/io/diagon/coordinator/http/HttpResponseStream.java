@@ -1,5 +1,6 @@
 package io.diagon.coordinator.http;
 
+import io.diagon.coordinator.core.cluster.BlockingRequiredException;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelFuture;
@@ -23,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Writes the response to one request. A short response is sent at once with its length; a long one is sent in chunks. Writing blocks while two chunks
- * wait for the client.
+ * wait for the client. So on an event loop, a long response fails with {@link BlockingRequiredException} before anything is sent.
  */
 final class HttpResponseStream extends OutputStream {
     private static final int FIRST_BYTES = 4 << 10;
@@ -90,6 +91,7 @@ final class HttpResponseStream extends OutputStream {
     }
 
     private void sendPart() throws IOException {
+        BlockingRequiredException.checkThread();
         ChannelFuture before = lastPart;
         if (before == null) {
             if (request.protocolVersion().equals(HttpVersion.HTTP_1_0)) {
@@ -98,7 +100,7 @@ final class HttpResponseStream extends OutputStream {
                 headers.set(HttpHeaderNames.TRANSFER_ENCODING, "chunked");
             }
             var _ = connection.write(head());
-        } else if (!connection.onLoop()) { // an event loop must not block, and writes no long responses
+        } else {
             awaitClient(before);
         }
         lastPart = connection.write(new DefaultHttpContent(written()));

@@ -70,6 +70,7 @@ final class RestDispatcher {
         private Map<String, String> query = Map.of();
         private RestApi api = RestApi.OTHER;
         private @Nullable Throwable cause;
+        private boolean isAudited;
 
         Exchange(
                 HttpRequest request,
@@ -242,32 +243,43 @@ final class RestDispatcher {
         }
 
         private void respond(RestResponse response) {
-            try (body) {
-                login.answered(response.status());
-                // The challenge would open the login dialog of the browser in front of that of the console.
-                if (response.status() == ErrorCode.UNAUTHENTICATED.status()
-                        && !request.headers().contains("x-diagon-console")) {
-                    out.header(HttpHeaderNames.WWW_AUTHENTICATE, "Basic realm=\"Diagon Search\"");
+            try {
+                if (!isAudited) {
+                    isAudited = true;
+                    login.answered(response.status());
                 }
-                RestResponse written = response;
-                try {
-                    ResponseWriter.write(response, query, out);
-                } catch (RuntimeException | Error failure) {
-                    if (out.hasStarted()) {
-                        throw failure;
-                    }
-                    out.reset();
-                    written = onFailure(failure);
-                    ResponseWriter.write(written, query, out);
-                }
-                out.finish();
-                metrics.recordResponse(api, written.status(), System.nanoTime() - startNanos, cause);
+                write(response);
+            } catch (BlockingRequiredException tooLong) {
+                out.reset();
+                Thread.startVirtualThread(() -> inContext(() -> respond(response)));
+                return;
             } catch (IOException | RuntimeException | Error failure) {
                 out.abort();
                 LOG.debug("response could not be sent", failure);
-            } finally {
-                metrics.requestEnded();
             }
+            body.close();
+            metrics.requestEnded();
+        }
+
+        private void write(RestResponse response) throws IOException {
+            // The challenge would open the login dialog of the browser in front of that of the console.
+            if (response.status() == ErrorCode.UNAUTHENTICATED.status()
+                    && !request.headers().contains("x-diagon-console")) {
+                out.header(HttpHeaderNames.WWW_AUTHENTICATE, "Basic realm=\"Diagon Search\"");
+            }
+            RestResponse written = response;
+            try {
+                ResponseWriter.write(response, query, out);
+            } catch (RuntimeException | Error failure) {
+                if (out.hasStarted() || failure instanceof BlockingRequiredException) {
+                    throw failure;
+                }
+                out.reset();
+                written = onFailure(failure);
+                ResponseWriter.write(written, query, out);
+            }
+            out.finish();
+            metrics.recordResponse(api, written.status(), System.nanoTime() - startNanos, cause);
         }
     }
 

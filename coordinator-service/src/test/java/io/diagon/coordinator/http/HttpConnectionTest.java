@@ -77,6 +77,15 @@ class HttpConnectionTest {
                 Action.MAIN,
                 request -> RestResponse.text(request.body().toStringUtf8()));
         routes.on(RestMethod.GET, "/long", Action.MAIN, request -> RestResponse.text("x".repeat(1 << 20)));
+        routes.onNonBlocking(
+                RestMethod.GET,
+                "/buckets",
+                Action.MAIN,
+                _ -> RestResponse.object(json -> {
+                    json.writeStringProperty("long", "x".repeat(1 << 20));
+                    json.writeBooleanProperty(
+                            "may_block", Thread.currentThread().isVirtual());
+                }));
         routes.on(RestMethod.GET, "/broken", Action.MAIN, request -> {
             throw new NoClassDefFoundError("missing");
         });
@@ -209,6 +218,15 @@ class HttpConnectionTest {
         assertThat(abandoned.await(50, TimeUnit.SECONDS))
                 .as("before the ordinary timeout")
                 .isTrue();
+    }
+
+    @Test
+    void aLongResponseLeavesTheEventLoop() throws IOException {
+        send("GET /buckets HTTP/1.1\r\n\r\n");
+
+        String response = received(text -> text.endsWith("\r\n0\r\n\r\n"));
+
+        assertThat(response).containsOnlyOnce("{\"long\"").contains("\"may_block\":true");
     }
 
     @Test
