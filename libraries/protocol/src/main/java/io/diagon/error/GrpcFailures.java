@@ -17,8 +17,15 @@ public final class GrpcFailures {
     public static final Metadata.Key<String> LEADER =
             Metadata.Key.of("diagon-leader", Metadata.ASCII_STRING_MARSHALLER);
 
-    /** Longer reasons are truncated, since trailers must fit into the HTTP/2 header limit of 8 KiB. */
-    private static final int MAX_REASON_LENGTH = 2000;
+    /**
+     * Trailers must fit into the HTTP/2 header limit of 8 KiB, or the client closes the connection with all its calls. A failure grows by a third
+     * in Base64. A character takes up to three bytes, and three times as many in the description.
+     */
+    private static final int MAX_FAILURE_BYTES = 4096;
+
+    private static final int MAX_REASON_LENGTH = 1000;
+    private static final int MAX_NAME_LENGTH = 255;
+    private static final int MAX_DESCRIPTION_LENGTH = 200;
 
     private GrpcFailures() {}
 
@@ -39,10 +46,11 @@ public final class GrpcFailures {
         }
         SearchException exception = asSearchException(thrown);
         Failure failure = exception.toFailure();
-        if (failure.getReason().length() > MAX_REASON_LENGTH) {
-            failure = failure.toBuilder()
-                    .setReason(failure.getReason().substring(0, MAX_REASON_LENGTH))
-                    .clearCausedBy()
+        if (failure.getSerializedSize() > MAX_FAILURE_BYTES) {
+            failure = Failure.newBuilder()
+                    .setCode(failure.getCode())
+                    .setReason(truncated(failure.getReason(), MAX_REASON_LENGTH))
+                    .setIndexName(truncated(failure.getIndexName(), MAX_NAME_LENGTH))
                     .build();
         }
         Metadata trailers = new Metadata();
@@ -51,9 +59,13 @@ public final class GrpcFailures {
             trailers.put(LEADER, leader);
         }
         return status(exception.code())
-                .withDescription(failure.getReason())
+                .withDescription(truncated(failure.getReason(), MAX_DESCRIPTION_LENGTH))
                 .withCause(thrown)
                 .asRuntimeException(trailers);
+    }
+
+    private static String truncated(String text, int length) {
+        return text.substring(0, Math.min(length, text.length()));
     }
 
     /** The exception for a client whose call failed. */

@@ -19,7 +19,7 @@ public final class SearchException extends RuntimeException {
 
     /** A parse error in a request body. Line and column start at 1; 0 if the position is unknown. */
     public SearchException(ErrorCode code, String reason, int line, int column) {
-        super(reason);
+        super(reason, null, true, hasStackTrace(code));
         this.code = code;
         this.failure = null;
         this.line = line;
@@ -27,7 +27,7 @@ public final class SearchException extends RuntimeException {
     }
 
     public SearchException(ErrorCode code, String reason, Throwable cause) {
-        super(reason, cause);
+        super(reason, cause, true, hasStackTrace(code));
         this.code = code;
         this.failure = null;
         this.line = 0;
@@ -66,11 +66,16 @@ public final class SearchException extends RuntimeException {
 
     /** An error that another node or the engine has reported. */
     public SearchException(Failure failure) {
-        super(failure.getReason());
+        super(failure.getReason(), null, true, hasStackTrace(ErrorCode.of(failure.getCode())));
         this.code = ErrorCode.of(failure.getCode());
         this.failure = failure;
         this.line = 0;
         this.column = 0;
+    }
+
+    /** A trace takes some kilobytes, and a request can have an error for each of its items. So only the errors of the server have one. */
+    private static boolean hasStackTrace(ErrorCode code) {
+        return code.status() >= 500;
     }
 
     public ErrorCode code() {
