@@ -57,6 +57,22 @@ public final class RestClient {
 
     /** @param headers alternating names and values */
     public Response send(String method, String path, String body, String... headers) {
+        return send(method, path, body, HttpResponse.BodyHandlers.ofString(), headers);
+    }
+
+    /** Reads the whole response, but keeps its text only if the status is 500. */
+    public Response sendAndDiscard(String method, String path, String body) {
+        return send(
+                method,
+                path,
+                body,
+                response -> response.statusCode() == 500
+                        ? HttpResponse.BodySubscribers.ofString(StandardCharsets.UTF_8)
+                        : HttpResponse.BodySubscribers.replacing(""));
+    }
+
+    private Response send(
+            String method, String path, String body, HttpResponse.BodyHandler<String> reader, String... headers) {
         String type = path.contains("_bulk") || path.contains("_msearch") ? "application/x-ndjson" : "application/json";
         HttpRequest.Builder request = HttpRequest.newBuilder(URI.create(base + path))
                 .timeout(Duration.ofMinutes(2))
@@ -69,7 +85,7 @@ public final class RestClient {
             request.header(headers[at], headers[at + 1]);
         }
         try {
-            HttpResponse<String> response = http.send(request.build(), HttpResponse.BodyHandlers.ofString());
+            HttpResponse<String> response = http.send(request.build(), reader);
             return new Response(response.statusCode(), response.body());
         } catch (IOException e) {
             throw new UncheckedIOException(e);

@@ -3,6 +3,7 @@ package io.diagon.ingest.pipeline;
 import io.diagon.error.SearchException;
 import io.diagon.ingest.document.Values;
 import io.diagon.ingest.pipeline.ProcessorStep.Condition;
+import io.diagon.memory.MemoryAccount;
 import io.diagon.protocol.script.Script;
 import io.diagon.script.Scripts;
 import io.diagon.script.runtime.JsonMaps;
@@ -17,13 +18,20 @@ import org.jspecify.annotations.Nullable;
  * @param factories by type of processor
  */
 public record PipelineParser(Map<String, Operation.Factory> factories, Scripts scripts) {
+    /** The heap of a parsed pipeline. Short definitions can compile to large processors. */
+    private static final long MAX_BYTES = 32 << 20;
+
+    private static final int PROCESSOR_BYTES = 1024;
+    private static final int MAX_ERRORS = 100;
+
     public Pipeline parse(String id, Map<String, @Nullable Object> definition, OperationStats stats) {
+        MemoryAccount memory = MemoryAccount.upTo(MAX_BYTES);
         ProcessorOptions options = new ProcessorOptions(null, null, definition);
         var _ = options.optionalText("description");
         var _ = options.number("version", 0);
-        List<ProcessorStep> steps = steps(options.list("processors"));
+        List<ProcessorStep> steps = steps(options.list("processors"), memory);
         List<@Nullable Object> handlers = options.optionalList("on_failure");
-        List<ProcessorStep> onFailure = handlers == null ? List.of() : steps(handlers);
+        List<ProcessorStep> onFailure = handlers == null ? List.of() : steps(handlers, memory);
         options.requireAllRead("pipeline [" + id + "]");
         if (handlers != null && onFailure.isEmpty()) {
             throw options.error(null, "pipeline [" + id + "] cannot have an empty on_failure option defined");
@@ -31,8 +39,8 @@ public record PipelineParser(Map<String, Operation.Factory> factories, Scripts s
         return new Pipeline(id, steps, onFailure, stats);
     }
 
-    /** Reports the errors of all processors, the first as the main one. */
-    private List<ProcessorStep> steps(List<@Nullable Object> definitions) {
+    /** Reports the errors of many processors, the first as the main one. */
+    private List<ProcessorStep> steps(List<@Nullable Object> definitions, MemoryAccount memory) {
         List<ProcessorStep> steps = new ArrayList<>();
         List<SearchException> errors = new ArrayList<>();
         for (Object definition : definitions) {
@@ -41,7 +49,9 @@ public record PipelineParser(Map<String, Operation.Factory> factories, Scripts s
             }
             JsonMaps.cast(byType).forEach((type, options) -> {
                 try {
-                    steps.add(step(type, options));
+                    if (errors.size() < MAX_ERRORS) {
+                        steps.add(step(type, options, memory));
+                    }
                 } catch (SearchException invalid) {
                     errors.add(invalid);
                 }
@@ -62,7 +72,8 @@ public record PipelineParser(Map<String, Operation.Factory> factories, Scripts s
     }
 
     /** @param definition the options of the processor */
-    public ProcessorStep step(String type, @Nullable Object definition) {
+    public ProcessorStep step(String type, @Nullable Object definition, MemoryAccount memory) {
+        memory.add(PROCESSOR_BYTES, "<pipeline>");
         Map<String, @Nullable Object> values =
                 switch (definition) {
                     case null ->
@@ -87,12 +98,12 @@ public record PipelineParser(Map<String, Operation.Factory> factories, Scripts s
             throw ProcessorOptions.error(type, tag, null, "No processor type exists with name [" + type + "]");
         }
         List<@Nullable Object> handlers = general.optionalList("on_failure");
-        List<ProcessorStep> onFailure = handlers == null ? List.of() : steps(handlers);
+        List<ProcessorStep> onFailure = handlers == null ? List.of() : steps(handlers, memory);
         if (handlers != null && onFailure.isEmpty()) {
             throw ProcessorOptions.error(type, tag, "on_failure", "processors list cannot be empty");
         }
         try {
-            ProcessorOptions own = general.of(type, tag);
+            ProcessorOptions own = general.of(type, tag).paidBy(memory);
             Operation operation = factory.create(own);
             own.requireAllRead("processor [" + type + "]");
             return new ProcessorStep(

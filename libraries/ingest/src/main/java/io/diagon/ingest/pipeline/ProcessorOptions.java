@@ -13,6 +13,7 @@ import io.diagon.script.runtime.JsonMaps;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -23,6 +24,7 @@ public final class ProcessorOptions {
     private final @Nullable String type;
     private final @Nullable String tag;
     private final Map<String, @Nullable Object> values;
+    private @Nullable MemoryAccount memory;
 
     /** @param type the type of the processor for error messages; null if the options are not those of one */
     public ProcessorOptions(@Nullable String type, @Nullable String tag, Map<String, @Nullable Object> values) {
@@ -34,6 +36,16 @@ public final class ProcessorOptions {
     /** The same options, as those of a processor of this type. */
     public ProcessorOptions of(String itsType, @Nullable String itsTag) {
         return new ProcessorOptions(itsType, itsTag, values);
+    }
+
+    ProcessorOptions paidBy(MemoryAccount pipeline) {
+        memory = pipeline;
+        return this;
+    }
+
+    /** Pays for what a processor of an ingest pipeline compiles from these options. */
+    public MemoryAccount memory() {
+        return Objects.requireNonNull(memory);
     }
 
     /** @param owner such as {@code processor [set]} */

@@ -117,7 +117,7 @@ final class ListOperations {
         }
         Map.Entry<String, @Nullable Object> only =
                 processor.entrySet().iterator().next();
-        ProcessorStep step = parser.step(only.getKey(), only.getValue());
+        ProcessorStep step = parser.step(only.getKey(), only.getValue(), options.memory());
         return document -> {
             List<?> list = field.list(document, "cannot loop over its elements.");
             if (list != null) {

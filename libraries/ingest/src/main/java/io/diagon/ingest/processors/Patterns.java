@@ -36,6 +36,10 @@ public final class Patterns {
     private static final Pattern REFERENCE = Pattern.compile("%\\{([A-z0-9]+)");
     private static final int MAX_EXPANDED_LENGTH = 200_000;
     private static final int MAX_LEVELS = 100;
+    /** A compiled pattern keeps the map of all definitions, and code for each character of its expansion. */
+    private static final long DEFINITION_BYTES = 48;
+
+    private static final long CHARACTER_BYTES = 8;
 
     private Patterns() {}
 
@@ -57,12 +61,14 @@ public final class Patterns {
         if (own != null) {
             own.forEach((name, definition) -> definitions.put(name, String.valueOf(definition)));
         }
-        if (expandedLength(combined(patterns, traces), definitions, new HashMap<>(), 0) > MAX_EXPANDED_LENGTH) {
+        double length = expandedLength(combined(patterns, traces), definitions, new HashMap<>(), 0);
+        if (length > MAX_EXPANDED_LENGTH) {
             throw options.error(
                     "patterns",
                     "with their definitions, they have more than [" + MAX_EXPANDED_LENGTH + "] characters or ["
                             + MAX_LEVELS + "] levels");
         }
+        options.memory().add(DEFINITION_BYTES * definitions.size() + CHARACTER_BYTES * (long) length, "<grok>");
         Grok grok;
         try {
             grok = new Grok(definitions, combined(patterns, traces), WATCHDOG, LOG::debug, capturesAll);

@@ -189,7 +189,7 @@ class LargeRequestsTest {
         String shown = "request " + number + ": " + parts[0] + ' ' + shorten(path) + ' ' + shorten(body);
         long start = System.nanoTime();
         try {
-            RestClient.Response response = (reads ? reader : writer).send(parts[0], path, body);
+            RestClient.Response response = (reads ? reader : writer).sendAndDiscard(parts[0], path, body);
             if (response.status() == 500) {
                 System.out.println(shown + " got " + shorten(response.text()));
                 failures.add("request " + number + " got status 500");
@@ -268,6 +268,14 @@ class LargeRequestsTest {
                         search,
                         "{\"query\": {\"simple_query_string\": {\"query\": \"%s\", \"fields\": [\"%s\"]}}}"
                                 .formatted("a ".repeat(1000), "f".repeat(65_000))),
+                arguments(simulate, pipeline.formatted(repeated(200_000, "{\"unknown%d\": {}}"), "{}")),
+                arguments(
+                        simulate,
+                        pipeline.formatted(
+                                repeated(
+                                        30_000,
+                                        "{\"grok\": {\"field\": \"a\", \"patterns\": [\"%%{COMBINEDAPACHELOG}\"]}}"),
+                                "{}")),
                 arguments("/books/_termvectors", "{\"doc\": {\"title\": \"" + "a ".repeat(5_000_000) + "\"}}"),
                 arguments(
                         "/books/_analyze",
