@@ -26,6 +26,10 @@ public final class ResponseMemory implements AutoCloseable {
         documents.addAndGet(bytes);
     }
 
+    public long bytes() {
+        return memory.bytes();
+    }
+
     /** Whether the portion is full, so that the coordinator has to request the other documents. */
     public boolean portionIsFull() {
         return documents.get() >= PORTION_BYTES;

@@ -26,6 +26,9 @@ final class Calls {
     /** The length of the queues bounds the memory of smaller requests. */
     private static final int MIN_CHARGED_BYTES = 8 << 10;
 
+    /** Smaller responses seldom wait, and release their memory at once. */
+    private static final int MIN_WAITING_BYTES = 64 << 10;
+
     private Calls() {}
 
     static <T> void answer(StreamObserver<T> observer, Supplier<T> work) {
@@ -57,19 +60,31 @@ final class Calls {
             if (request.getSerializedSize() >= MIN_CHARGED_BYTES) {
                 memory.add(request.getSerializedSize(), "<transport_request>");
             }
+            Context call = Context.current();
             var _ = CurrentUser.call(user, () -> work.apply(memory)).whenComplete((response, failure) -> {
-                try (memory) {
+                try {
                     if (failure != null) {
                         fail(observer, failure);
                     } else {
                         observer.onNext(response);
                         observer.onCompleted();
                     }
+                } finally {
+                    release(memory, call);
                 }
             });
         } catch (Throwable e) {
             memory.close();
             fail(observer, e);
+        }
+    }
+
+    /** A response waits in network buffers until the coordinator reads it. gRPC cancels the context of the call when it is sent. */
+    private static void release(ResponseMemory memory, Context call) {
+        if (memory.bytes() < MIN_WAITING_BYTES) {
+            memory.close();
+        } else {
+            call.addListener(_ -> memory.close(), Runnable::run);
         }
     }
 
