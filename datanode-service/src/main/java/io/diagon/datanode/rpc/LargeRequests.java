@@ -1,16 +1,12 @@
 package io.diagon.datanode.rpc;
 
-import com.google.protobuf.CodedInputStream;
-import com.google.protobuf.MessageLite;
-import com.google.protobuf.UnsafeByteOperations;
-import io.diagon.error.ErrorCode;
 import io.diagon.error.GrpcFailures;
 import io.diagon.error.SearchException;
+import io.diagon.memory.LargeMessages;
 import io.diagon.memory.RequestBreaker;
 import io.diagon.memory.RequestMemory;
 import io.grpc.BindableService;
 import io.grpc.ForwardingServerCallListener.SimpleForwardingServerCallListener;
-import io.grpc.KnownLength;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.ServerCall;
@@ -18,7 +14,6 @@ import io.grpc.ServerCallHandler;
 import io.grpc.ServerMethodDefinition;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.StatusRuntimeException;
-import java.io.IOException;
 import java.io.InputStream;
 import java.util.Objects;
 
@@ -27,9 +22,6 @@ import java.util.Objects;
  * The handler then charges that user.
  */
 public final class LargeRequests {
-    /** Smaller requests are parsed without a charge: few threads parse at a time, and the breaker has a lock. */
-    private static final int MIN_BYTES = 256 << 10;
-
     private LargeRequests() {}
 
     /** @param service has only unary methods. A refused call fails with CIRCUIT_BREAKING, and does not reach the service */
@@ -48,40 +40,26 @@ public final class LargeRequests {
         ServerCallHandler<Object, R> handler = (ServerCallHandler<Object, R>) method.getServerCallHandler();
         return ServerMethodDefinition.create(
                 descriptor.toBuilder(
-                                new Parser(descriptor.getRequestMarshaller(), breaker),
+                                new Parser(new LargeMessages<>(descriptor.getRequestMarshaller()), breaker),
                                 descriptor.getResponseMarshaller())
                         .build(),
                 (call, headers) -> new Listener(call, handler.startCall(call, headers)));
     }
 
     /** Returns the request or the {@link SearchException} that refuses it. If it threw, gRPC would hide the reason from the caller. */
-    private record Parser(MethodDescriptor.Marshaller<?> plain, RequestBreaker breaker)
+    private record Parser(LargeMessages<?> messages, RequestBreaker breaker)
             implements MethodDescriptor.Marshaller<Object> {
         @Override
         public Object parse(InputStream stream) {
-            try {
-                int size = stream instanceof KnownLength ? stream.available() : 0;
-                return size < MIN_BYTES ? plain.parse(stream) : parseLarge(stream, size);
+            int size = LargeMessages.size(stream);
+            if (size == 0) {
+                return messages.parse(stream);
+            }
+            try (RequestMemory memory = breaker.open()) {
+                memory.add(2L * size, "<transport_request>"); // the bytes, and the texts that are decoded from them
+                return messages.parse(stream);
             } catch (SearchException refused) {
                 return refused;
-            } catch (IOException e) {
-                return new SearchException(ErrorCode.INTERNAL, "request can not be parsed", e);
-            }
-        }
-
-        /** Fields of bytes point into one array, where gRPC would make three copies. So whoever keeps such a field keeps the whole request. */
-        private Object parseLarge(InputStream stream, int size) throws IOException {
-            try (RequestMemory memory = breaker.open()) {
-                memory.add(2L * size, "<transport_request>"); // the array, and the texts that are decoded from it
-                byte[] bytes = new byte[size];
-                int length = stream.readNBytes(bytes, 0, size);
-                CodedInputStream input =
-                        UnsafeByteOperations.unsafeWrap(bytes, 0, length).newCodedInput();
-                input.enableAliasing(true);
-                Object prototype = ((MethodDescriptor.PrototypeMarshaller<?>) plain).getMessagePrototype();
-                return ((MessageLite) Objects.requireNonNull(prototype))
-                        .getParserForType()
-                        .parseFrom(input);
             }
         }
 

@@ -3,6 +3,7 @@ package io.diagon.coordinator.core.cluster;
 import io.diagon.cluster.ClusterState;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
+import io.diagon.memory.LargeMessages;
 import io.diagon.protocol.cluster.Node;
 import io.diagon.protocol.cluster.NodeRole;
 import io.diagon.protocol.node.NodeFetchRequest;
@@ -54,6 +55,13 @@ public final class NodeClient {
             @DefaultValue("50") float failureRate,
             @DefaultValue("2s") Duration openTime) {}
 
+    private static final MethodDescriptor<NodeQueryRequest, NodeResponse> QUERY =
+            LargeMessages.inResponsesOf(ShardSearchServiceGrpc.getQueryMethod());
+    private static final MethodDescriptor<NodeFetchRequest, NodeResponse> FETCH =
+            LargeMessages.inResponsesOf(ShardSearchServiceGrpc.getFetchMethod());
+    private static final MethodDescriptor<NodeGetRequest, NodeResponse> GET =
+            LargeMessages.inResponsesOf(ShardWriteServiceGrpc.getGetMethod());
+
     private final NodeConnections connections;
     private volatile CallLimits limits;
     private final NodeLoad load;
@@ -85,20 +93,17 @@ public final class NodeClient {
     }
 
     public NodeCall<NodeResponse> query(Node node, NodeQueryRequest request) {
-        return search(
-                node, ShardSearchServiceGrpc.getQueryMethod(), request, limits.callTimeout(), NodeClient::loadReport);
+        return search(node, QUERY, request, limits.callTimeout(), NodeClient::loadReport);
     }
 
     public NodeCall<NodeResponse> fetch(Node node, NodeFetchRequest request) {
         return search(
-                node,
-                ShardSearchServiceGrpc.getFetchMethod(),
-                request.toBuilder().setScriptMillis(scriptMillis()).build());
+                node, FETCH, request.toBuilder().setScriptMillis(scriptMillis()).build());
     }
 
     /** @param limit timeout of the call */
     public NodeCall<NodeResponse> get(Node node, NodeGetRequest request, Duration limit) {
-        return search(node, ShardWriteServiceGrpc.getGetMethod(), request, limit, response -> null);
+        return search(node, GET, request, limit, response -> null);
     }
 
     public NodeCall<NodeResponse> statistics(Node node, NodeStatisticsRequest request) {

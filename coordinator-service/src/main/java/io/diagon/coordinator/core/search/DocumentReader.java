@@ -192,7 +192,8 @@ public final class DocumentReader {
                     shard -> shard.withCopies(selector.selection(watcher.refresh(), options.preference())
                             .copies(shard.id().getIndexUuid(), shard.id().getNumber())),
                     null,
-                    tracked);
+                    tracked,
+                    memory);
             return fanOut.start(missing.stream().map(ShardItems::shard).toList(), deadline, this::isComplete);
         }
 

@@ -151,7 +151,8 @@ public final class FetchPhase {
                             .add(result.getResponse(), plan.request().memory()),
                     shard -> shard.withCopies(List.of()),
                     null,
-                    tracked);
+                    tracked,
+                    plan.request().memory());
             return fanOut.start(
                     incomplete.stream().map(ShardFetch::shard).toList(),
                     deadline,

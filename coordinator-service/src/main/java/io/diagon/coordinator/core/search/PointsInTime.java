@@ -96,6 +96,7 @@ public final class PointsInTime {
                         .build(),
                 shard -> planner.refreshCopies(shard, request),
                 null,
+                null,
                 null);
         fanOut.run(plan.shards(), Deadline.of(request.nanoTime(), 0, timeout));
         List<SearchContext.Reader> readers = fanOut.results();

@@ -1,6 +1,7 @@
 package io.diagon.coordinator.core.search;
 
 import com.google.protobuf.ByteString;
+import io.diagon.coordinator.core.cluster.EventLoops;
 import io.diagon.coordinator.core.cluster.NodeClient;
 import io.diagon.coordinator.core.cluster.PendingResult;
 import io.diagon.coordinator.core.cluster.Preference;
@@ -39,6 +40,15 @@ public final class QueryPhase {
      */
     public record ShardQueryResult(
             PlannedShard shard, Node node, ShardSearchResponse response, int encodedBytes, long readerGeneration) {
+        int documentBytes() {
+            return response.getFetched().getSerializedSize();
+        }
+
+        /** Such documents are charged when they arrive. The others are charged once for all shards, which spares the breaker. */
+        boolean hasLargeDocuments() {
+            return !EventLoops.isShortWork(documentBytes());
+        }
+
         ShardQueryResult withoutAggregations() {
             return with(response.toBuilder().clearAggregations().build());
         }
@@ -82,11 +92,16 @@ public final class QueryPhase {
                                         .build())),
                 (shard, node, result) -> {
                     plan.request().cancellation().addEngineNanos(result.getTookNanos());
-                    return aggregations.take(decode(shard, node, result));
+                    ShardQueryResult decoded = decode(shard, node, result);
+                    if (decoded.hasLargeDocuments()) {
+                        plan.request().memory().add(decoded.documentBytes(), "<documents>");
+                    }
+                    return aggregations.take(decoded);
                 },
                 shard -> planner.refreshCopies(shard, plan.request()),
                 Preference.parse(plan.request().options().preference()).isCustom() ? null : hedging,
-                tracked);
+                tracked,
+                plan.request().memory());
         fanOut.limitShardsPerNode(plan.request().options().fanOut().shardsPerNode());
         return fanOut.start(plan.shards(), deadline, result -> true).then(done -> {
             boolean stoppedEarly =
@@ -132,7 +147,8 @@ public final class QueryPhase {
                 (shard, node, result) -> TermStatistics.parseFrom(result.getResponse()),
                 shard -> planner.refreshCopies(shard, plan.request()),
                 null,
-                tracked);
+                tracked,
+                plan.request().memory());
         fanOut.limitShardsPerNode(plan.request().options().fanOut().shardsPerNode());
         fanOut.run(plan.shards(), deadline);
         return StatisticsSum.of(fanOut.results());

@@ -66,9 +66,8 @@ final class ReducePhase {
         long documents = 0;
         long others = 0;
         for (ShardQueryResult result : results.shardResults()) {
-            int fetched = result.response().getFetched().getSerializedSize();
-            documents += fetched;
-            others += result.encodedBytes() - fetched;
+            documents += result.hasLargeDocuments() ? 0 : result.documentBytes();
+            others += result.encodedBytes() - result.documentBytes();
         }
         return documents + HEAP_FACTOR * (others + results.aggregations().heldBytes());
     }

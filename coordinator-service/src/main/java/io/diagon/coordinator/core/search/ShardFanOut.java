@@ -8,6 +8,7 @@ import io.diagon.coordinator.core.cluster.TrackedRequest;
 import io.diagon.coordinator.core.search.PlannedShard.NodeGroup;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
+import io.diagon.memory.RequestMemory;
 import io.diagon.protocol.cluster.Node;
 import io.diagon.protocol.common.Failure;
 import io.diagon.protocol.node.NodeResponse;
@@ -68,10 +69,17 @@ final class ShardFanOut<R> {
         private final boolean isHedge;
         private final long hedgeDelayNanos;
         private final long sentAt = System.nanoTime();
+        private final WaitingResponse waiting;
         private long hedgeAt;
 
         /** @param hedgeDelayNanos time before another copy is asked as well, or {@link Hedging#NEVER} */
-        InFlightCall(NodeGroup group, NodeCall<NodeResponse> call, boolean isHedge, long hedgeDelayNanos) {
+        InFlightCall(
+                NodeGroup group,
+                NodeCall<NodeResponse> call,
+                boolean isHedge,
+                long hedgeDelayNanos,
+                WaitingResponse waiting) {
+            this.waiting = waiting;
             this.group = group;
             this.call = call;
             this.isHedge = isHedge;
@@ -89,6 +97,7 @@ final class ShardFanOut<R> {
     private final UnaryOperator<PlannedShard> refreshCopies;
     private final @Nullable Hedging hedging;
     private final @Nullable TrackedRequest tracked;
+    private final @Nullable RequestMemory memory;
     private final ResponseQueue<InFlightCall, NodeResponse> responses = new ResponseQueue<>(ShardFanOut::needsThread);
     private final Map<Integer, R> results = new TreeMap<>();
     private final Map<Integer, ShardFailure> failures = new TreeMap<>();
@@ -114,13 +123,16 @@ final class ShardFanOut<R> {
      * @param refreshCopies looks up the copies of a shard in a newer cluster state
      * @param hedging null: a shard is never requested from two copies at once
      * @param tracked null: the request can not crash a node
+     * @param memory pays for large responses until they are decoded; null: there are none
      */
     ShardFanOut(
             Function<NodeGroup, NodeCall<NodeResponse>> call,
             Decoder<R> decoder,
             UnaryOperator<PlannedShard> refreshCopies,
             @Nullable Hedging hedging,
-            @Nullable TrackedRequest tracked) {
+            @Nullable TrackedRequest tracked,
+            @Nullable RequestMemory memory) {
+        this.memory = memory;
         this.call = call;
         this.decoder = decoder;
         this.refreshCopies = refreshCopies;
@@ -320,12 +332,13 @@ final class ShardFanOut<R> {
             long hedgeDelayNanos = hedges || hedging == null
                     ? Hedging.NEVER
                     : hedging.onRequest(group.node().getId());
-            InFlightCall sent = new InFlightCall(group, call(group, hedges), hedges, hedgeDelayNanos);
+            InFlightCall sent =
+                    new InFlightCall(group, call(group, hedges), hedges, hedgeDelayNanos, new WaitingResponse(memory));
             inFlight.add(sent);
             if (isSuspect) {
                 probe = sent;
             }
-            responses.add(sent, sent.call.response());
+            responses.add(sent, sent.call.response().thenApply(sent.waiting::arrive));
         }
     }
 
@@ -436,7 +449,7 @@ final class ShardFanOut<R> {
             waitingForProbe.clear();
         }
         if (response != null) {
-            read(group, response);
+            completed.waiting.decode(() -> read(group, response));
             if (tracked != null && wasProbe && results.size() > resultsBefore) {
                 tracked.onSurvived();
             }

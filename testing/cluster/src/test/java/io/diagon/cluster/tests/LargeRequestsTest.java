@@ -24,6 +24,8 @@ import java.util.Random;
 import java.util.SplittableRandom;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.regex.Matcher;
@@ -378,6 +380,13 @@ class LargeRequestsTest {
         assertThat(writer.send("POST", "/books-large/_update/2", "{\"doc\": {\"n\": 1}}")
                         .status())
                 .isEqualTo(429);
+        writer.put("/books-large/_doc/2?refresh=true", "{\"a\": \"" + "x".repeat(20 << 20) + "\"}");
+        String searches = "{}\n{\"query\": {\"ids\": {\"values\": [2]}}}\n".repeat(50);
+        try (ExecutorService clients = Executors.newVirtualThreadPerTaskExecutor()) {
+            IntStream.range(0, 8)
+                    .forEach(_ ->
+                            clients.execute(() -> reader.sendAndDiscard("POST", "/books-large/_msearch", searches)));
+        }
 
         assertThat(cluster.crashedNodes()).isEmpty();
     }
