@@ -85,7 +85,7 @@ TEST(RateLimiterTest, StopFailsAWaitingThread) {
     try {
       limit.acquire(1);
     } catch (const Error& error) {
-      failed = error.code() == ErrorCode::kIllegalState;
+      failed = error.code() == ErrorCode::kShardNotFound;
     }
   });
   limit.stop();
