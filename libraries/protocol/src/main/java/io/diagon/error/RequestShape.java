@@ -34,7 +34,12 @@ public final class RequestShape {
     public static String of(Message request) {
         StringBuilder shape = new StringBuilder();
         write(request, shape);
-        return shape.length() > MAX_LENGTH ? shape.substring(0, MAX_LENGTH) + "…" : shape.toString();
+        return truncated(shape);
+    }
+
+    /** Every part is truncated too, so that the memory does not grow with the request. */
+    private static String truncated(CharSequence text) {
+        return text.length() > MAX_LENGTH ? text.subSequence(0, MAX_LENGTH) + "…" : text.toString();
     }
 
     /**
@@ -108,10 +113,11 @@ public final class RequestShape {
             separator = " ";
             Collection<?> values = member.getValue() instanceof List<?> list ? list : List.of(member.getValue());
             Set<String> shapes = new LinkedHashSet<>();
+            int length = 0;
             for (Object value : values) {
-                String one = value(field, value);
-                if (!one.isEmpty()) {
-                    shapes.add(one);
+                String one = truncated(value(field, value));
+                if (!one.isEmpty() && shapes.add(one) && (length += one.length()) > MAX_LENGTH) {
+                    break;
                 }
             }
             if (!shapes.isEmpty()) {

@@ -13,4 +13,12 @@ public final class HeapArrays {
         long bytes = length + HEADER_BYTES;
         return bytes < REGION_BYTES / 2 ? bytes : (bytes + REGION_BYTES - 1) / REGION_BYTES * REGION_BYTES;
     }
+
+    /**
+     * The buffers that a parser needs for a moment, if the JSON is one long text: two bytes for each character, and a copy. Those of shorter JSON
+     * count as 0, because the heap beyond the breaker's limit has room for them.
+     */
+    public static long parserBytes(long jsonBytes) {
+        return jsonBytes < 4 << 20 ? 0 : 3 * jsonBytes;
+    }
 }

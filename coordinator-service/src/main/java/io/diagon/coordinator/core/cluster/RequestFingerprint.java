@@ -1,10 +1,13 @@
 package io.diagon.coordinator.core.cluster;
 
 import com.google.protobuf.Message;
+import com.google.protobuf.StringValue;
 import io.diagon.error.RequestShape;
 import io.diagon.protocol.search.FetchSpec;
 import io.diagon.protocol.search.SearchBody;
-import java.nio.charset.StandardCharsets;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.security.DigestOutputStream;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.time.Duration;
@@ -29,19 +32,18 @@ public record RequestFingerprint(List<Key> keys) {
     record Key(String text, Duration blockTime) {}
 
     public static RequestFingerprint ofSearch(Collection<String> indices, SearchBody body) {
-        String names = digest(String.join("/", new TreeSet<>(indices)).getBytes(StandardCharsets.UTF_8));
+        String names = digest(StringValue.of(String.join("/", new TreeSet<>(indices))));
         SearchBody sent = SearchBody.newBuilder()
                 .setShard(body.getShard().toBuilder().clearNowMillis())
                 .setFetch(FetchSpec.newBuilder(body.getFetch()).clearNowMillis())
                 .build();
         return new RequestFingerprint(List.of(
-                new Key(names + digest(sent.toByteArray()), SAME_REQUEST),
-                new Key(names + RequestShape.of(sent), SAME_SHAPE)));
+                new Key(names + digest(sent), SAME_REQUEST), new Key(names + RequestShape.of(sent), SAME_SHAPE)));
     }
 
     /** The fingerprint of a request that is identified by its whole content only. */
     public static RequestFingerprint of(String index, Message request) {
-        return new RequestFingerprint(List.of(new Key(index + "/" + digest(request.toByteArray()), SAME_REQUEST)));
+        return new RequestFingerprint(List.of(new Key(index + "/" + digest(request), SAME_REQUEST)));
     }
 
     /** The fingerprint of several requests that are sent as one. */
@@ -50,11 +52,13 @@ public record RequestFingerprint(List<Key> keys) {
                 requests.stream().flatMap(request -> request.keys().stream()).toList());
     }
 
-    private static String digest(byte[] bytes) {
+    private static String digest(Message message) {
         try {
-            return HexFormat.of().formatHex(MessageDigest.getInstance("SHA-256").digest(bytes), 0, 16);
-        } catch (NoSuchAlgorithmException impossible) {
-            throw new IllegalStateException("every Java has SHA-256", impossible);
+            MessageDigest digest = MessageDigest.getInstance("SHA-256");
+            message.writeTo(new DigestOutputStream(OutputStream.nullOutputStream(), digest));
+            return HexFormat.of().formatHex(digest.digest(), 0, 16);
+        } catch (NoSuchAlgorithmException | IOException impossible) {
+            throw new IllegalStateException("every Java has SHA-256, and nothing is written", impossible);
         }
     }
 }

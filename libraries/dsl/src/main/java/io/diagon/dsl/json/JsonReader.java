@@ -3,6 +3,7 @@ package io.diagon.dsl.json;
 import com.google.protobuf.ByteString;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
+import io.diagon.memory.HeapArrays;
 import io.diagon.memory.MemoryAccount;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -38,11 +39,12 @@ final class JsonReader {
         this.memory = memory.inSteps();
     }
 
-    private void account(int bytes) {
+    private void account(long bytes) {
         memory.add(bytes, "<request_body>");
     }
 
     Json read(ByteString body) {
+        account(HeapArrays.parserBytes(body.size()));
         try (JsonParser parser = FACTORY.createParser(ObjectReadContext.empty(), body.newInput())) {
             if (parser.nextToken() == null) {
                 throw new SearchException(ErrorCode.PARSING, "request body is required");

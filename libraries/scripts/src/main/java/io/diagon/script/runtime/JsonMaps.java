@@ -3,6 +3,7 @@ package io.diagon.script.runtime;
 import com.google.protobuf.ByteString;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
+import io.diagon.memory.HeapArrays;
 import io.diagon.memory.MemoryAccount;
 import java.math.BigDecimal;
 import java.math.BigInteger;
@@ -61,6 +62,7 @@ public final class JsonMaps {
     public static @Nullable Object read(ByteString json, MemoryAccount memory) {
         MemoryAccount charges = memory.inSteps();
         charges.add(2L * json.size(), LABEL); // a copy of the bytes, and the texts
+        charges.add(HeapArrays.parserBytes(json.size()), LABEL);
         try (JsonParser parser = FACTORY.createParser(ObjectReadContext.empty(), json.toByteArray())) {
             if (parser.nextToken() == null) {
                 throw new SearchException(ErrorCode.PARSE, "request body or source parameter is required");

@@ -278,6 +278,7 @@ class LargeRequestsTest {
                                         30_000,
                                         "{\"grok\": {\"field\": \"a\", \"patterns\": [\"%%{COMBINEDAPACHELOG}\"]}}"),
                                 "{}")),
+                arguments(search, "{\"sort\": \"" + "a".repeat(95_000_000) + "\"}"),
                 arguments("/books/_termvectors", "{\"doc\": {\"title\": \"" + "a ".repeat(5_000_000) + "\"}}"),
                 arguments(
                         "/books/_analyze",
