@@ -38,6 +38,8 @@ public final class NativeScripts {
     private static final int OPEN = 0;
     private static final int COMBINE = 2;
     private static final int MAX_BLOCK = 1024;
+    /** Each shard of a search copies a script with its parameters to the heap, and parses it there. */
+    private static final long MAX_SCRIPT_BYTES = Runtime.getRuntime().maxMemory() / 64;
 
     private static final ScopedValue<NativeScripts> CURRENT = ScopedValue.newInstance();
     private static final long UPCALL = upcall();
@@ -97,6 +99,11 @@ public final class NativeScripts {
     private void answer(Call call) throws InvalidProtocolBufferException {
         int handle = (int) call.get(HANDLE);
         if (call.get(OPERATION) == OPEN) {
+            if (call.get(SCRIPT_LENGTH) > MAX_SCRIPT_BYTES) {
+                throw new SearchException(
+                        ErrorCode.ILLEGAL_ARGUMENT,
+                        "a script with its parameters has more than [" + MAX_SCRIPT_BYTES + "] bytes");
+            }
             handle = host.open(ScriptField.parseFrom(
                     call.array(SCRIPT, call.get(SCRIPT_LENGTH)).toArray(ValueLayout.JAVA_BYTE)));
             call.members.setAtIndex(ValueLayout.JAVA_LONG, HANDLE, handle);

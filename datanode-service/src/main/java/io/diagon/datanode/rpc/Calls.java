@@ -58,7 +58,8 @@ final class Calls {
         ResponseMemory memory = new ResponseMemory(breaker.open(user));
         try {
             if (request.getSerializedSize() >= MIN_CHARGED_BYTES) {
-                memory.add(request.getSerializedSize(), "<transport_request>");
+                // The engine passes scripts and texts of the request back to Java, as bytes and as strings.
+                memory.add(3L * request.getSerializedSize(), "<transport_request>");
             }
             Context call = Context.current();
             var _ = CurrentUser.call(user, () -> work.apply(memory)).whenComplete((response, failure) -> {
