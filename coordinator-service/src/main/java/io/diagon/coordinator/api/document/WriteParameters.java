@@ -40,7 +40,8 @@ final class WriteParameters {
                 request.access(),
                 refresh(request),
                 request.get(TimeoutParameters.TIMEOUT, BulkOptions.DEFAULT_TIMEOUT),
-                request.get(TimeoutParameters.ACTIVE_SHARDS, BulkOptions.FROM_INDEX));
+                request.get(TimeoutParameters.ACTIVE_SHARDS, BulkOptions.FROM_INDEX),
+                request.memory());
     }
 
     static RefreshPolicy refresh(RestRequest request) {

@@ -11,6 +11,7 @@ import io.diagon.error.ConnectionLoss;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.memory.CurrentUser;
+import io.diagon.memory.HeapArrays;
 import io.diagon.protocol.cluster.IndexMetadata;
 import io.diagon.protocol.cluster.Node;
 import io.diagon.protocol.cluster.ShardRouting;
@@ -19,6 +20,7 @@ import io.diagon.protocol.node.NodeBulkResponse;
 import io.diagon.protocol.node.ShardBulk;
 import io.diagon.protocol.node.ShardBulkResult;
 import io.diagon.protocol.node.ShardWriteServiceGrpc;
+import io.diagon.protocol.write.WriteResult;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -55,6 +57,8 @@ final class BulkAttempt {
     private final List<RoutedItem> toRetry = new ArrayList<>();
     private final List<NodeBulkResponse> answers = new ArrayList<>();
     private boolean hasLostNode;
+    /** Set when the returned sources have used up the memory. Then no further item is sent. */
+    private @Nullable SearchException outOfMemory;
 
     /** @param timeout the remaining time of the request */
     BulkAttempt(
@@ -108,7 +112,9 @@ final class BulkAttempt {
             long total = 0;
             for (; next < items.size() && total < CALL_BYTES; next++) {
                 RoutedItem item = items.get(next);
-                if (!waiting.isEmpty() && waiting.contains(shardOf(item))) {
+                if (outOfMemory != null) {
+                    fail(item, outOfMemory);
+                } else if (!waiting.isEmpty() && waiting.contains(shardOf(item))) {
                     toRetry.add(item);
                 } else {
                     part.add(item);
@@ -193,6 +199,9 @@ final class BulkAttempt {
             for (int i = 0; i < items.size(); i++) {
                 RoutedItem item = items.get(i);
                 crashes.onAnswered(item::fingerprint);
+                if (!keepSource(item, result.getResults(i))) {
+                    continue;
+                }
                 responses[item.position()] = new BulkItemResponse(
                         item.item(),
                         item.index().getName(),
@@ -203,6 +212,25 @@ final class BulkAttempt {
                         Math.min(copies, result.getSuccessfulCopies()));
             }
         }
+    }
+
+    /** Charges the source that an update returns. Without room for it, the item fails, unless it has been written. Returns false if it has failed. */
+    private boolean keepSource(RoutedItem item, WriteResult result) {
+        long bytes =
+                result.getSource().size() + result.getTranslated().getSource().size();
+        if (bytes == 0 || !item.operation().getUpdate().getReturnSource()) {
+            return true;
+        }
+        try {
+            options.memory().add(HeapArrays.bytes(bytes), "<updated_sources>");
+        } catch (SearchException full) {
+            outOfMemory = full;
+            if (result.getOutcome() == WriteResult.Outcome.NOOP) {
+                fail(item, full);
+                return false;
+            }
+        }
+        return true;
     }
 
     /**

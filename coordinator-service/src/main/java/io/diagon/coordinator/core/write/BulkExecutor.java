@@ -18,6 +18,7 @@ import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.index.Wildcards;
 import io.diagon.ingest.IngestPipelines;
+import io.diagon.memory.MemoryAccount;
 import io.diagon.memory.RequestBreaker;
 import io.diagon.memory.RequestMemory;
 import io.diagon.protocol.cluster.ClusterCommand;
@@ -123,8 +124,8 @@ public final class BulkExecutor {
     private List<BulkItemResponse> executeAll(List<BulkItem> items, BulkOptions options) {
         long end = System.nanoTime() + options.timeout().toNanos();
         BulkItemResponse[] responses = new BulkItemResponse[items.size()];
-        List<RoutedItem> routed = route(items, responses, options);
         try (RequestMemory added = breaker.open()) {
+            List<RoutedItem> routed = route(items, responses, options, added.inSteps());
             long start = System.nanoTime();
             List<RoutedItem> embedded = new SemanticDocuments(embeddings, breaker, added).embed(routed, responses);
             send(
@@ -172,7 +173,9 @@ public final class BulkExecutor {
         return execute(List.of(item), options).getFirst();
     }
 
-    private List<RoutedItem> route(List<BulkItem> items, BulkItemResponse[] responses, BulkOptions options) {
+    /** @param memory pays for the parsed queries of percolator fields */
+    private List<RoutedItem> route(
+            List<BulkItem> items, BulkItemResponse[] responses, BulkOptions options, MemoryAccount memory) {
         record Key(String name, boolean requireAlias, WriteOperation.Type type) {}
         Map<Key, Object> targets = new HashMap<>();
         Map<String, Optional<PercolatorQueries>> queries = new HashMap<>(); // by index uuid
@@ -194,6 +197,9 @@ public final class BulkExecutor {
                     one = queries.computeIfAbsent(one.index().getUuid(), uuid -> queries(target))
                             .map(one::withQueries)
                             .orElse(one);
+                    one.operation()
+                            .getPercolatorQueriesList()
+                            .forEach(query -> memory.add(query.getQuery().size(), "<percolator>"));
                 }
                 crashes.check(one::fingerprint);
                 routed.add(one);
@@ -324,11 +330,18 @@ public final class BulkExecutor {
      * @param timeout how long to retry while a shard has no active primary
      * @param activeCopies {@code wait_for_active_shards}: how many copies of a shard must be active, including the primary; {@link #ALL}: all of
      *     them; {@link #FROM_INDEX}: the index setting decides
+     * @param memory pays for the sources that updates return
      */
-    public record BulkOptions(Access access, RefreshPolicy refresh, Duration timeout, int activeCopies) {
+    public record BulkOptions(
+            Access access, RefreshPolicy refresh, Duration timeout, int activeCopies, MemoryAccount memory) {
         public static final int ALL = ActiveShardCount.ALL;
         public static final int FROM_INDEX = -2;
         public static final Duration DEFAULT_TIMEOUT = Duration.ofMinutes(1);
+
+        /** For writes that return no sources. */
+        public BulkOptions(Access access, RefreshPolicy refresh, Duration timeout, int activeCopies) {
+            this(access, refresh, timeout, activeCopies, MemoryAccount.upTo(0));
+        }
 
         Access accessOf(BulkItem item) {
             return access.to(

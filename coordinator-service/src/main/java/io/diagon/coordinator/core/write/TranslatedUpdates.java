@@ -80,8 +80,8 @@ final class TranslatedUpdates {
         long end = System.nanoTime() + options.timeout().toNanos();
         WriteOperation.Builder merge = item.operation().toBuilder();
         merge.getUpdateBuilder().setTranslateOnly(true);
-        BulkOptions withoutRefresh =
-                new BulkOptions(options.access(), RefreshPolicy.NONE, options.timeout(), options.activeCopies());
+        BulkOptions withoutRefresh = new BulkOptions(
+                options.access(), RefreshPolicy.NONE, options.timeout(), options.activeCopies(), options.memory());
         while (true) {
             BulkItemResponse merged = execute(item.with(merge.build()), withoutRefresh);
             if (!merged.result().hasTranslated()) {

@@ -279,6 +279,7 @@ class LargeRequestsTest {
                                         "{\"grok\": {\"field\": \"a\", \"patterns\": [\"%%{COMBINEDAPACHELOG}\"]}}"),
                                 "{}")),
                 arguments(search, "{\"sort\": \"" + "a".repeat(95_000_000) + "\"}"),
+                arguments(search, "{\"query\": {\"script\": {\"script\": \"" + "a".repeat(30 << 20) + "\"}}}"),
                 arguments("/books/_termvectors", "{\"doc\": {\"title\": \"" + "a ".repeat(5_000_000) + "\"}}"),
                 arguments(
                         "/books/_analyze",
@@ -382,6 +383,13 @@ class LargeRequestsTest {
                         .status())
                 .isEqualTo(429);
         writer.put("/books-large/_doc/2?refresh=true", "{\"a\": \"" + "x".repeat(20 << 20) + "\"}");
+        writer.put("/books/_doc/large", "{\"flat\": {\"a\": \"b\"}" + " ".repeat(8 << 20) + "}");
+        assertThat(writer.sendAndDiscard(
+                                "POST",
+                                "/books/_bulk",
+                                "{\"update\": {\"_id\": \"large\", \"_source\": true}}\n{\"doc\": {}}\n".repeat(100))
+                        .status())
+                .isEqualTo(200);
         String searches = "{}\n{\"query\": {\"ids\": {\"values\": [2]}}}\n".repeat(50);
         try (ExecutorService clients = Executors.newVirtualThreadPerTaskExecutor()) {
             IntStream.range(0, 8)
