@@ -29,7 +29,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.slf4j.MDC;
 
-/** Processes every request of the REST API: finds its route, authorizes it, calls the handler, writes the response or the error, and records metrics. */
+/**
+ * Processes every request of the REST API: finds its route, authorizes it, calls the handler, writes the response or the error, and records metrics.
+ * The file has over 400 lines because each of these steps can move the same exchange to another thread.
+ */
 final class RestDispatcher {
     private static final Logger LOG = LoggerFactory.getLogger(RestDispatcher.class);
     private static final String OPAQUE_ID = "X-Opaque-Id";

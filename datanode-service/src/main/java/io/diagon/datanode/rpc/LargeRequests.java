@@ -63,6 +63,7 @@ public final class LargeRequests {
             }
         }
 
+        /** Only a gRPC client serializes requests, so the server never calls this. */
         @Override
         public InputStream stream(Object request) {
             throw new UnsupportedOperationException("a server sends no requests");

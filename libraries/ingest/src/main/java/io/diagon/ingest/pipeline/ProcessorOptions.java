@@ -43,7 +43,7 @@ public final class ProcessorOptions {
         return this;
     }
 
-    /** Pays for what a processor of an ingest pipeline compiles from these options. */
+    /** Returns the memory account of the pipeline. Only the options of an ingest processor have one. */
     public MemoryAccount memory() {
         return Objects.requireNonNull(memory);
     }

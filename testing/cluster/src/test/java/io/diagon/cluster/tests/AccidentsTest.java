@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Causes each accident of {@code docs/guides/operations/accidents.md}, and follows its drill. */
+/** Causes each accident of {@code docs/guides/operations/accidents.md}, and follows its drill. The file has over 400 lines because it mirrors that page. */
 @Tag("full")
 class AccidentsTest {
     private static final String MASTER = "master-0";

@@ -43,7 +43,10 @@ import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** No large request of a reader or a writer ends a process, gets status 500, or keeps another user from searching. The heaps are those of the chart. */
+/**
+ * No large request of a reader or a writer ends a process, gets status 500, or keeps another user from searching. The heaps are those of the chart.
+ * The file has over 400 lines because the generator and the fixed cases share one cluster and its users.
+ */
 @Tag("full")
 class LargeRequestsTest {
     private static final int REQUESTS = Integer.getInteger("large.requests", 20_000);
