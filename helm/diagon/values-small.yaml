@@ -10,7 +10,7 @@ coordinator:
   replicas: 1
   resources:
     requests: {cpu: 100m, memory: 384Mi}
-    limits: {memory: 640Mi}
+    limits: {memory: 768Mi}
 dataNode:
   resources:
     requests: {cpu: 100m, memory: 768Mi}

@@ -42,8 +42,8 @@ defaultResources:
     limits: {memory: 512Mi}
   # -- Default requests and limits of coordinators
   coordinator:
-    requests: {cpu: 200m, memory: 768Mi}
-    limits: {memory: 768Mi}
+    requests: {cpu: 200m, memory: 1Gi}
+    limits: {memory: 1Gi}
   # -- Default requests and limits of data nodes
   dataNode:
     requests: {cpu: 300m, memory: 1Gi}

@@ -103,6 +103,17 @@ public final class LocalCluster implements AutoCloseable {
         return startForMeasurement(Repository.ROOT, dataNodes, options);
     }
 
+    /** A secure cluster whose nodes have the heaps, and the memory for the engine, that the chart's default limits give them. */
+    public static LocalCluster startLikeTheChart() {
+        return new LocalCluster(
+                Directories.create(),
+                Map.of(
+                        "DIAGON_MASTER_OPTS", "-Xmx307m",
+                        "DIAGON_DATA_NODE_OPTS", "-Xmx256m -Ddiagon.native-memory.limit-bytes=" + (384 << 20),
+                        "DIAGON_COORDINATOR_OPTS", "-Xmx512m"),
+                List.of("--secure", "--data-nodes", "1"));
+    }
+
     /** @param checkout a built copy of this repository, whose services run */
     public static LocalCluster startForMeasurement(Path checkout, int dataNodes, String... options) {
         return new LocalCluster(
@@ -236,6 +247,17 @@ public final class LocalCluster implements AutoCloseable {
             }
         }
         return processes;
+    }
+
+    /** The resident memory of each running node without its mapped files, in MiB. A container is killed when this exceeds its limit. */
+    public Map<String, Long> anonymousMemory() {
+        Map<String, Long> mebibytes = new TreeMap<>();
+        processes()
+                .forEach((name, pid) -> Repository.read(Path.of("/proc/" + pid + "/status"))
+                        .lines()
+                        .filter(line -> line.startsWith("RssAnon:"))
+                        .forEach(line -> mebibytes.put(name, Long.parseLong(line.replaceAll("\\D", "")) >> 10)));
+        return mebibytes;
     }
 
     public boolean isRunning(String name) {

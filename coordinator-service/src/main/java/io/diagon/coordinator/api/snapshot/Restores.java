@@ -25,7 +25,7 @@ import io.diagon.protocol.lifecycle.RecoverySource;
 import io.diagon.protocol.repository.SnapshotMetadata;
 import io.diagon.protocol.security.SecurityResource;
 import io.diagon.protocol.snapshot.Snapshot;
-import io.diagon.script.sandbox.EmptyMatches;
+import io.diagon.script.sandbox.UserPatterns;
 import io.diagon.settings.IndexSettings;
 import io.diagon.settings.Setting;
 import io.diagon.settings.ValueType;
@@ -36,7 +36,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -212,10 +211,12 @@ public final class Restores {
         String pattern = body.required(prefix + "pattern").asText();
         String replacement = body.required(prefix + "replacement").asText();
         try {
-            if (pattern.length() + replacement.length() > MAX_RENAME_LENGTH || EmptyMatches.areTooMany(pattern)) {
+            if (pattern.length() + replacement.length() > MAX_RENAME_LENGTH) {
                 throw new IllegalArgumentException("it takes too long");
             }
-            return Pattern.compile(pattern).matcher(new TimedText(name, end)).replaceAll(replacement);
+            return UserPatterns.compile(pattern, 0)
+                    .matcher(new TimedText(name, end))
+                    .replaceAll(replacement);
         } catch (IllegalArgumentException | IndexOutOfBoundsException | StackOverflowError invalid) {
             throw new SearchException(
                     ErrorCode.ILLEGAL_ARGUMENT,

@@ -22,6 +22,7 @@ import java.util.Map;
 import java.util.Queue;
 import java.util.Random;
 import java.util.SplittableRandom;
+import java.util.TreeMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.ExecutorService;
@@ -44,7 +45,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * No large request of a reader or a writer ends a process, gets status 500, or keeps another user from searching. The heaps are those of the chart.
+ * No large request of a reader or a writer ends a process, gets status 500, or keeps another user from searching. The nodes stay within the memory limits of the chart.
  * The file has over 400 lines because the generator and the fixed cases share one cluster and its users.
  */
 @Tag("full")
@@ -64,7 +65,7 @@ class LargeRequestsTest {
 
     @BeforeAll
     static void start() {
-        cluster = LocalCluster.startForMeasurement(1, "--secure");
+        cluster = LocalCluster.startLikeTheChart();
         admin = cluster.rest();
         reader = user(
                 "reader",
@@ -138,12 +139,14 @@ class LargeRequestsTest {
                 }))
                 .toList();
         List<Long> millis = new ArrayList<>();
+        Map<String, Long> peakMebibytes = new TreeMap<>();
         while (clients.stream().anyMatch(Thread::isAlive)
                 && (failures.isEmpty() || cluster.crashedNodes().isEmpty())) {
             long start = System.nanoTime();
             RestClient.Response small = other.send(
                     "POST", "/small/_search", "{\"query\": {\"match\": {\"body\": \"w" + millis.size() % 100 + "\"}}}");
             millis.add((System.nanoTime() - start) / 1_000_000);
+            cluster.anonymousMemory().forEach((node, used) -> peakMebibytes.merge(node, used, Math::max));
             if (millis.size() % 1000 == 0) {
                 System.out.printf(
                         "%d requests; %d of the other user's %d searches took 100 ms or more%n",
@@ -157,15 +160,18 @@ class LargeRequestsTest {
         }
         Collections.sort(millis);
         System.out.printf(
-                "statuses %s; the other user's %d searches: p50 %d ms, p99 %d ms, max %d ms%n",
+                "statuses %s; the other user's %d searches: p50 %d ms, p99 %d ms, max %d ms; most MiB %s%n",
                 statuses,
                 millis.size(),
                 millis.get(millis.size() / 2),
                 millis.get(millis.size() * 99 / 100),
-                millis.getLast());
+                millis.getLast(),
+                peakMebibytes);
 
         assertThat(cluster.crashedNodes()).isEmpty();
         assertThat(failures).isEmpty();
+        assertThat(peakMebibytes)
+                .allSatisfy((node, used) -> assertThat(used).isLessThan(node.startsWith("master") ? 512 : 1024));
     }
 
     /** Returns the status; 0 if the connection was closed, as for a body that is refused before its end. */
@@ -381,6 +387,9 @@ class LargeRequestsTest {
                         .collect(Collectors.joining()));
         assertThat(reader.get("/books-large/_doc/1?_source=n").at("/_source/n").asInt())
                 .isEqualTo(499);
+        assertThat(writer.send("PUT", "/books-large/_doc/2", "{\"a\": \"" + "x".repeat(60 << 20) + "\"}")
+                        .status())
+                .isEqualTo(429);
         writer.put("/books-large/_doc/2", "{\"a\": \"" + "x".repeat(40 << 20) + "\"}");
         assertThat(writer.send("POST", "/books-large/_update/2", "{\"doc\": {\"n\": 1}}")
                         .status())
