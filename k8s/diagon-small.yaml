@@ -835,7 +835,7 @@ spec:
                 - "10"
           resources:
             limits:
-              memory: 640Mi
+              memory: 768Mi
             requests:
               cpu: 100m
               memory: 384Mi

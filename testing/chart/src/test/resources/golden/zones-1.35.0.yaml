@@ -1233,10 +1233,10 @@ spec:
                 - "10"
           resources:
             limits:
-              memory: 768Mi
+              memory: 1Gi
             requests:
               cpu: 200m
-              memory: 768Mi
+              memory: 1Gi
           volumeMounts:
             - name: config
               mountPath: /etc/diagon
