@@ -27,6 +27,7 @@
     <module>libraries/ingest</module>
     <module>libraries/storage</module>
     <module>libraries/embeddings</module>
+    <module>libraries/attachments</module>
     <module>libraries/console</module>
     <module>diagon-jna</module>
     <module>master-service</module>

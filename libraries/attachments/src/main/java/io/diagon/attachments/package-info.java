@@ -1,0 +1,2 @@
+/** The optional module that extracts text from files. */
+package io.diagon.attachments;
