@@ -37,6 +37,11 @@
       <groupId>tools.jackson.dataformat</groupId>
       <artifactId>jackson-dataformat-yaml</artifactId>
     </dependency>
+    <dependency>
+      <groupId>com.maxmind.db</groupId>
+      <artifactId>maxmind-db</artifactId>
+      <version>4.2.0</version>
+    </dependency>
     <!-- Parses IP addresses without a DNS lookup -->
     <dependency>
       <groupId>io.netty</groupId>

@@ -85,4 +85,36 @@ int64_t GeoCells::cell_of(int64_t point) const {
   return static_cast<int64_t>(uint64_t{precision_} << (2 * kMaxZoom) | x << kMaxZoom | y);
 }
 
+void GeoCells::for_each_cell(const std::function<bool(const Extent&)>& accepts,
+                             const std::function<void(int64_t)>& add) const {
+  // The columns and rows of an area, as fractions of all. Rows count from the south.
+  struct Area {
+    double west, south, width, height;
+    uint32_t halvings;
+  };
+  auto latitude = [this](double row) {
+    return tiles_ ? std::atan(std::sinh(std::numbers::pi * (2 * row - 1))) * 180 / std::numbers::pi : row * 180 - 90;
+  };
+  std::vector<Area> open{{0, 0, 1, 1, 0}};
+  while (!open.empty()) {
+    Area area = open.back();
+    open.pop_back();
+    Extent extent;
+    extent.west = area.west * 360 - 180;
+    extent.east = (area.west + area.width) * 360 - 180;
+    extent.south = latitude(area.south);
+    extent.north = latitude(area.south + area.height);
+    if (!accepts(extent)) continue;
+    if (area.halvings == precision_ * (tiles_ ? 2 : 5)) {
+      add(cell_of(encode_point({latitude(area.south + area.height / 2), (extent.west + extent.east) / 2})));
+      continue;
+    }
+    const bool halves_width = area.halvings++ % 2 == 0;
+    (halves_width ? area.width : area.height) /= 2;
+    open.push_back(area);
+    (halves_width ? area.west : area.south) += halves_width ? area.width : area.height;
+    open.push_back(area);
+  }
+}
+
 }  // namespace diagon

@@ -2,7 +2,9 @@
 
 #include <cstdint>
 
+#include <functional>
 #include "diagon/v1/aggregation.pb.h"
+#include "geo/edges.h"
 
 namespace diagon {
 
@@ -18,6 +20,9 @@ class GeoCells {
 
   // The cell that contains a point, which is a column value.
   int64_t cell_of(int64_t point) const;
+  // Passes on the cells whose areas are accepted. It halves the world, so an area around an accepted one must be
+  // accepted.
+  void for_each_cell(const std::function<bool(const Extent&)>& accepts, const std::function<void(int64_t)>& add) const;
 
  private:
   uint32_t precision_;

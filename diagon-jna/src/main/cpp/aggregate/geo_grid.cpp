@@ -7,6 +7,7 @@
 #include "aggregate/geo_cell.h"
 #include "aggregate/values_source.h"
 #include "base/error.h"
+#include "query/geo_relation.h"
 #include "values/geo_point.h"
 #include "values/geohash.h"
 
@@ -18,7 +19,7 @@ class GeoGridAggregator final : public Aggregator {
   GeoGridAggregator(const v1::Aggregation& aggregation, const AggregationContext& context)
       : context_(context),
         spec_(aggregation.terms()),
-        source_(spec_.source(), context, spec_.grid().tiles() ? "geotile_grid" : "geohash_grid", Accepts::kPoints),
+        source_(spec_.source(), context, spec_.grid().tiles() ? "geotile_grid" : "geohash_grid", Accepts::kShapes),
         grid_(spec_.grid()),
         buckets_(context),
         sub_aggregators_(aggregation.sub_aggregations(), context) {
@@ -41,7 +42,10 @@ class GeoGridAggregator final : public Aggregator {
     auto add = [&](size_t i, int64_t point) {
       if (i != last) add_document(docs[last], owner_at(owners, last));
       last = i;
-      if (!box_ || (!box_->empty() && box_->contains(point))) cells_.push_back(grid_.cell_of(point));
+      if (source_.is_string())
+        add_shape(column_->term(static_cast<uint32_t>(point)));
+      else if (!box_ || (!box_->empty() && box_->contains(point)))
+        cells_.push_back(grid_.cell_of(point));
     };
     auto missing = source_.missing();
     each_value(column_, docs, add, [&](size_t i) {
@@ -80,6 +84,30 @@ class GeoGridAggregator final : public Aggregator {
   }
 
  private:
+  void add_shape(std::string_view value) {
+    shape_.decode(value);
+    const v1::GeoGrid& grid = spec_.grid();
+    auto is_in_bounds = [&](const Extent& cell) {
+      const auto& box = grid.bounds();
+      const bool from_left = cell.east >= box.left(), to_right = cell.west <= box.right();
+      return !grid.has_bounds() || (cell.north >= box.bottom() && cell.south <= box.top() &&
+                                    (box.left() <= box.right() ? from_left && to_right : from_left || to_right));
+    };
+    grid_.for_each_cell(
+        [&](const Extent& area) {
+          return is_in_bounds(area) &&
+                 intersects(shape_,
+                            Region({ShapePart::Kind::kBox, {{{area.west, area.south}, {area.east, area.north}}}}));
+        },
+        [&](int64_t cell) {
+          if (cells_.size() == cells_.capacity()) {
+            reserve_memory(context_, (cells_.size() + 1) * sizeof(cell));
+            context_.deadline->expired();
+          }
+          cells_.push_back(cell);
+        });
+  }
+
   // Counts a document once in each of its cells.
   void add_document(uint32_t doc, uint32_t owner) {
     if (cells_.size() > 1) {
@@ -104,6 +132,7 @@ class GeoGridAggregator final : public Aggregator {
   BucketOrds buckets_;
   SubAggregators sub_aggregators_;
   const Column* column_ = nullptr;
+  StoredShape shape_;
   std::vector<int64_t> cells_;  // of the current document
   std::vector<uint32_t> matched_, matched_buckets_;
 };

@@ -5,6 +5,7 @@
 #include "aggregate/values_source.h"
 #include "base/error.h"
 #include "columns/compensated_sum.h"
+#include "geo/stored_shape.h"
 #include "values/geo_point.h"
 
 namespace diagon {
@@ -23,6 +24,7 @@ struct CoordinateRange {
 
 struct GeoBounds {
   static constexpr const char* kName = "geo_bounds";
+  static constexpr Accepts kAccepts = Accepts::kShapes;
   CoordinateRange latitudes, west, east;
 
   void add(GeoPoint point) noexcept {
@@ -42,6 +44,7 @@ struct GeoBounds {
 
 struct Centroid {
   static constexpr const char* kName = "geo_centroid";
+  static constexpr Accepts kAccepts = Accepts::kPoints;
   uint64_t count = 0;
   CompensatedSum latitude, longitude;
 
@@ -59,19 +62,23 @@ struct Centroid {
   }
 };
 
-// Adds all points of each owner to a metric.
+// Adds all points of each owner to a metric. Those of a shape are two corners of its bounding box.
 template <typename Metric>
 class GeoMetricAggregator final : public Aggregator {
  public:
   GeoMetricAggregator(const v1::ValueSource& source, const AggregationContext& context)
-      : context_(context), source_(source, context, Metric::kName, Accepts::kPoints) {}
+      : context_(context), source_(source, context, Metric::kName, Metric::kAccepts) {}
 
   void begin_segment(size_t segment) override { column_ = source_.column(segment); }
 
   void collect(std::span<const uint32_t> docs, const uint32_t* owners) override {
-    auto add = [&](size_t i, int64_t point) {
+    auto add = [&](size_t i, int64_t value) {
       make_room(metrics_, owner_at(owners, i), context_);
-      metrics_[owner_at(owners, i)].add(decode_point(point));
+      Metric& metric = metrics_[owner_at(owners, i)];
+      if (!source_.is_string()) return metric.add(decode_point(value));
+      const Extent box = StoredExtent::of(column_->term(static_cast<uint32_t>(value))).decoded();
+      metric.add({box.south, box.west});
+      metric.add({box.north, box.east});
     };
     auto missing = source_.missing();
     each_value(column_, docs, add, [&](size_t i) {

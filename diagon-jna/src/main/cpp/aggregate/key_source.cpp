@@ -229,7 +229,7 @@ class Dates {
     if (format_) {
       auto parsed = format_->parse(text_of(value), zone_, false);
       if (!parsed) {
-        throw Error(ErrorCode::kParsing,
+        throw Error(ErrorCode::kParse,
                     "failed to parse date field [" + text_of(value) + "] with format [" + format_->pattern() + "]");
       }
       millis = *parsed;

@@ -81,7 +81,8 @@ IncludeExclude::IncludeExclude(const v1::Aggregation& aggregation, const ValuesS
   const v1::TermsAggregation& spec = aggregation.terms();
   bool is_text = source.is_string() && (source.field() == nullptr || source.field()->type != v1::IP);
   active_ = !spec.include_regexp().empty() || !spec.exclude_regexp().empty() ||
-            spec.include_values_size() + spec.exclude_values_size() > 0 || spec.num_partitions() > 0;
+            spec.include_values_size() + spec.exclude_values_size() > 0 || spec.num_partitions() > 0 ||
+            spec.includes_nothing();
   partition_ = spec.partition();
   num_partitions_ = spec.num_partitions();
   if (!is_text && !(spec.include_regexp().empty() && spec.exclude_regexp().empty())) {
@@ -91,7 +92,7 @@ IncludeExclude::IncludeExclude(const v1::Aggregation& aggregation, const ValuesS
                     "applied to string fields. "
                     "Use an array of values for include/exclude clauses");
   }
-  has_include_ = spec.include_values_size() > 0;
+  has_include_ = spec.include_values_size() > 0 || spec.includes_nothing();
   for (const auto& value : spec.include_values()) add(value, source, include_);
   for (const auto& value : spec.exclude_values()) add(value, source, exclude_);
   include_regexp_ = compile_term_pattern(spec.include_regexp(), context);

@@ -25,14 +25,12 @@ ValuesSource::ValuesSource(const v1::ValueSource& requested, const QueryContext&
                            Accepts accepts, const ZoneRules& zone)
     : context_(context) {
   const v1::ValueSource source = resolved(requested, context);
-  bool numbers_only = accepts == Accepts::kNumbers || accepts == Accepts::kRanges || accepts == Accepts::kPoints;
+  bool numbers_only = accepts == Accepts::kNumbers || accepts == Accepts::kRanges || accepts >= Accepts::kPoints;
   field_ = context.field(source.field());
   v1::ValueFormat::Kind type = v1::ValueFormat::KIND_UNSPECIFIED;  // of an unmapped field
   if (source.field() == "_index" && numbers_only)
     throw Error(ErrorCode::kIllegalArgument,
                 std::string("Field [_index] of type [_index] is not supported for aggregation [") + aggregation + "]");
-  if (source.field() == "_id" || source.field() == "_seq_no")
-    throw Error(ErrorCode::kIllegalArgument, "Aggregations on the [" + source.field() + "] field are not supported");
   if (field_ != nullptr && (field_->type == v1::FLAT_OBJECT || !field_->path.empty()))
     throw Error(
         ErrorCode::kIllegalArgument,
@@ -45,10 +43,11 @@ ValuesSource::ValuesSource(const v1::ValueSource& requested, const QueryContext&
     if (field_->millis != nullptr) field_ = field_->millis;
     kind_ = field_->column_kind();
     bool points = field_->type == v1::GEO_POINT;
+    bool shapes = accepts == Accepts::kShapes && field_->type == v1::GEO_SHAPE;
     bool accepted =
-        accepts == Accepts::kAll || (accepts == Accepts::kRanges && field_->is_range()) ||
-        (accepts == Accepts::kPoints ? points : !points && !field_->is_range() && field_->type != v1::GEO_SHAPE);
-    if (!accepted || (numbers_only && is_string() && !field_->is_range())) {
+        accepts == Accepts::kAll || shapes || (accepts == Accepts::kRanges && field_->is_range()) ||
+        (accepts >= Accepts::kPoints ? points : !points && !field_->is_range() && field_->type != v1::GEO_SHAPE);
+    if (!accepted || (numbers_only && is_string() && !field_->is_range() && !shapes)) {
       throw Error(ErrorCode::kIllegalArgument, "Field [" + field_->name + "] of type [" + field_->type_name() +
                                                    "] is not supported for aggregation [" + aggregation + "]");
     }

@@ -25,7 +25,8 @@ enum class Accepts : uint8_t {
   kTokens,   // the same, and text fields without fielddata
   kNumbers,  // numbers, dates and booleans
   kRanges,   // the same, and ranges of numbers and dates
-  kPoints    // geo_point
+  kPoints,   // geo_point
+  kShapes    // geo_point and geo_shape
 };
 
 // The doc values that an aggregation reads: the column of each segment, and the value for documents without one.

@@ -130,7 +130,7 @@ class ChainBuilder {
 
 std::optional<NativeChain> NativeChain::of(const v1::AnalyzerName& name, const v1::AnalysisSettings& settings) {
   ChainBuilder builder(settings);
-  const bool is_native = name.shingle_size() <= 1 && name.collation().empty() &&
+  const bool is_native = name.shingle_size() <= 1 && name.max_prefix() == 0 && name.collation().empty() &&
                          (name.is_normalizer() ? builder.normalizer(builder.named(settings.normalizers(), name.name()))
                                                : builder.analyzer(builder.named(settings.analyzers(), name.name())));
   return is_native ? std::optional(std::move(builder.chain)) : std::nullopt;

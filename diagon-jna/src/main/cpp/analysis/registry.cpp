@@ -52,6 +52,8 @@ const Analyzer* AnalyzerRegistry::lookup(const Key& key) const {
   name.set_is_normalizer(std::get<1>(key));
   name.set_shingle_size(std::get<2>(key));
   name.set_collation(std::get<3>(key));
+  name.set_min_prefix(std::get<4>(key));
+  name.set_max_prefix(std::get<5>(key));
   std::optional<NativeChain> chain = NativeChain::of(name, settings_);
   Analyzer::Description description;
   description.set_position_increment_gap(kPositionIncrementGap);
@@ -75,17 +77,23 @@ const Analyzer* AnalyzerRegistry::analyzer(std::string_view name) const {
 }
 
 const Analyzer* AnalyzerRegistry::normalizer(std::string_view name) const {
-  if (const Analyzer* found = lookup({std::string(name), true, 0, ""})) return found;
+  if (const Analyzer* found = lookup({std::string(name), true, 0, "", 0, 0})) return found;
   throw Error(ErrorCode::kMapperParsing, "normalizer [" + std::string(name) + "] not found");
 }
 
 const Analyzer* AnalyzerRegistry::shingled(const Analyzer& analyzer, uint32_t size) const {
-  if (const Analyzer* found = lookup({analyzer.name().name(), false, size, ""})) return found;
+  if (const Analyzer* found = lookup({analyzer.name().name(), false, size, "", 0, 0})) return found;
   throw Error(ErrorCode::kMapperParsing, "analyzer [" + analyzer.name().name() + "] has no shingles");
 }
 
+const Analyzer* AnalyzerRegistry::prefixed(const Analyzer& analyzer, uint32_t min, uint32_t max) const {
+  const v1::AnalyzerName& name = analyzer.name();
+  if (const Analyzer* found = lookup({name.name(), false, name.shingle_size(), "", min, max})) return found;
+  throw Error(ErrorCode::kMapperParsing, "analyzer [" + name.name() + "] has no prefixes");
+}
+
 const Analyzer* AnalyzerRegistry::collation(const std::string& parameters_json) const {
-  if (const Analyzer* found = lookup({"", true, 0, parameters_json})) return found;
+  if (const Analyzer* found = lookup({"", true, 0, parameters_json, 0, 0})) return found;
   throw Error(ErrorCode::kMapperParsing, "collation needs the text library");
 }
 

@@ -22,12 +22,14 @@ class AnalyzerRegistry {
   ~AnalyzerRegistry();
 
   // Returns null if there is no such analyzer.
-  const Analyzer* find(std::string_view name) const { return lookup({std::string(name), false, 0, ""}); }
+  const Analyzer* find(std::string_view name) const { return lookup({std::string(name), false, 0, "", 0, 0}); }
   // These throw kMapperParsing if there is none.
   const Analyzer* analyzer(std::string_view name) const;
   const Analyzer* normalizer(std::string_view name) const;
   // The analyzer with shingles of this size as its tokens.
   const Analyzer* shingled(const Analyzer& analyzer, uint32_t size) const;
+  // The analyzer with the prefixes of its tokens or shingles. Their lengths are in UTF-16 code units.
+  const Analyzer* prefixed(const Analyzer& analyzer, uint32_t min, uint32_t max) const;
   // The normalizer that makes collation keys. Throws kIllegalArgument if a parameter is invalid.
   const Analyzer* collation(const std::string& parameters_json) const;
 
@@ -35,7 +37,8 @@ class AnalyzerRegistry {
   uint64_t library_handle() const;
 
  private:
-  using Key = std::tuple<std::string, bool, uint32_t, std::string>;  // the members of an AnalyzerName
+  using Key =
+      std::tuple<std::string, bool, uint32_t, std::string, uint32_t, uint32_t>;  // the members of an AnalyzerName
 
   const Analyzer* lookup(const Key& key) const;
 

@@ -28,6 +28,7 @@ enum class ErrorCode : int32_t {
   kNumberFormat = 38,
   kJsonParse = 39,
   kDiskFull = 45,
+  kParse = 51,
   kScript = 53,
   kScriptHostRequired = 54,
   kWorkerThreadRequired = 72,

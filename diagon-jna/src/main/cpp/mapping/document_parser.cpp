@@ -1,3 +1,4 @@
+// Over 400 lines, because the functions of the walk call each other and share its state.
 #include "mapping/document_parser.h"
 
 #include <algorithm>
@@ -22,17 +23,22 @@ using simdjson::dom::element_type;
 // Parses one document.
 class DocumentWalker {
  public:
-  DocumentWalker(const Schema& schema, std::string_view id, const ParseOptions& options, FieldSink& sink,
-                 v1::IndexMapping& missing)
+  DocumentWalker(const Schema& schema, const SourceParser& source, std::string_view id, const ParseOptions& options,
+                 FieldSink& sink, v1::IndexMapping& missing)
       : schema_(schema),
         id_(id),
         options_(options),
         sink_(sink),
-        values_(sink),
+        values_(source, sink),
         missing_(schema, options.limits, missing) {}
 
-  void constants() {
+  // Called after the last value.
+  void finish() {
     for (const FieldDef* field : schema_.constants()) values_.add_null(*field);
+    const std::string& timestamp = schema_.mapping().timestamp_field();
+    if (timestamp.empty() || timestamps_ == 1 || options_.acknowledged || options_.only_library_texts) return;
+    throw failed_to_parse(ErrorCode::kIllegalArgument,
+                          "documents must contain a single-valued timestamp field '" + timestamp + "' of date type");
   }
 
   // `path` has its old value again when this returns.
@@ -114,8 +120,20 @@ class DocumentWalker {
     return value.is_array() && value.get_array().value_unsafe().size() == 0;
   }
 
+  static bool takes_object(const FieldDef& field) {
+    return field.type == v1::GEO_POINT || field.type == v1::GEO_SHAPE || field.type == v1::COMPLETION ||
+           field.type == v1::FLAT_OBJECT || field.type == v1::RANK_FEATURES || field.type == v1::PERCOLATOR ||
+           field.is_range() || field.join != nullptr;
+  }
+
+  bool is_flat(std::string_view path) const { return schema_.object(schema_.owner(path))->is_flat; }
+
   void member(std::string& path, const element& value, size_t depth, size_t arrays) {
     const FieldDef* field = schema_.find(path);
+    if (field != nullptr && value.is_object() && !takes_object(*field) && is_flat(path)) {
+      object(value.get_object().value_unsafe(), path, depth + 1);
+      return;
+    }
     if (field != nullptr && field->name == path) {
       values(*field, value);
       if (field->type == v1::GEO_POINT && !field->multi_fields.empty()) add_geohashes(*field, value);
@@ -164,12 +182,11 @@ class DocumentWalker {
 
   // Handles a path that is not in the mapping. The `dynamic` setting of the innermost mapped object above it applies.
   void unmapped(std::string& path, const element& value, size_t depth, size_t arrays) {
-    std::string_view owner = path;
-    const ObjectDef* object_above = nullptr;
-    while (object_above == nullptr) {
-      size_t dot = owner.rfind('.');
-      owner = owner.substr(0, dot == std::string_view::npos ? 0 : dot);
-      object_above = schema_.object(owner);
+    const std::string_view owner = schema_.owner(path);
+    const ObjectDef* object_above = schema_.object(owner);
+    if (object_above->is_flat && object_above->enabled && value.is_object()) {
+      object(value.get_object().value_unsafe(), path, depth + 1);
+      return;
     }
     const v1::Dynamic dynamic = object_above->dynamic;
     if (!object_above->enabled || dynamic == v1::DYNAMIC_FALSE || options_.leave_unmapped) return;
@@ -190,6 +207,7 @@ class DocumentWalker {
 
   // Throws if a parent of the path is a field, because fields cannot contain fields.
   void check_parents(const std::string& path) const {
+    if (is_flat(path)) return;
     for (size_t dot = path.find('.'); dot != std::string::npos; dot = path.find('.', dot + 1)) {
       std::string above = path.substr(0, dot);
       const FieldDef* field = schema_.find(above);
@@ -290,15 +308,21 @@ class DocumentWalker {
       for (element item : items) values(field, item);
       return;
     }
-    bool takes_object = field.type == v1::GEO_POINT || field.type == v1::GEO_SHAPE || field.type == v1::COMPLETION;
-    if (value.is_object() && !takes_object && !field.is_range() && field.join == nullptr)
-      throw malformed_value(field.name, field.type_name(), value);
-    single(field, value);
-    if (field.type == v1::GEO_SHAPE) return;  // its multi-fields have no values
-    if (field.type != v1::GEO_POINT) {        // see add_geohashes
-      for (const FieldDef* sub : field.multi_fields) single(*sub, value);
+    if (value.is_object() && !takes_object(field)) {
+      if (!field.ignore_malformed) throw malformed_value(field.name, field.type_name(), value);
+      return;
     }
+    with_multi_fields(field, value);
+    if (field.type == v1::GEO_SHAPE) return;
     for (const std::string& target : field.copy_to) copy(target, value);
+  }
+
+  // The multi-fields of a geo_shape have no values. For those of a geo_point, see add_geohashes.
+  void with_multi_fields(const FieldDef& field, const element& value) {
+    single(field, value);
+    if (field.type == v1::GEO_SHAPE || field.type == v1::GEO_POINT) return;
+    const DepthGuard guard("the mapping");
+    for (const FieldDef* sub : field.multi_fields) with_multi_fields(*sub, value);
   }
 
   // As in OpenSearch, the value of the multi-fields of a geo_point is its geohash, or a list of several in brackets.
@@ -322,7 +346,7 @@ class DocumentWalker {
   void copy(const std::string& target, const element& value) {
     const FieldDef* field = schema_.find(target);
     if (field != nullptr && field->name == target) {
-      single(*field, value);
+      with_multi_fields(*field, value);
       return;
     }
     if (field != nullptr)
@@ -362,6 +386,7 @@ class DocumentWalker {
         check_constant(field, value);
       } else if (!value.is_null()) {
         values_.add(field, value);
+        if (field.is_date() && field.name == schema_.mapping().timestamp_field()) ++timestamps_;
       } else if (field.null_value) {
         values_.add_null(field);
       }
@@ -384,6 +409,7 @@ class DocumentWalker {
   ValueParser values_;
   MissingFields missing_;
   size_t nested_documents_ = 0;
+  size_t timestamps_ = 0;  // values in the timestamp field
   bool has_join_value_ = false;
   int next_query_ = 0;  // in options_.percolator_queries
 };
@@ -392,19 +418,17 @@ class DocumentWalker {
 
 void DocumentParser::parse(const Schema& schema, std::string_view id, std::string_view source,
                            const ParseOptions& options, FieldSink& sink, v1::IndexMapping& missing) {
-  padded_.reserve(source.size() + simdjson::SIMDJSON_PADDING);
-  padded_.assign(source);
   element document;
-  auto error = parser_.parse(padded_.data(), padded_.size(), false).get(document);
+  auto error = parser_.parse(source).get(document);
   if (error) {
     throw Error(ErrorCode::kMapperParsing, std::string("failed to parse: ") + simdjson::error_message(error));
   }
   if (!document.is_object()) throw Error(ErrorCode::kMapperParsing, "failed to parse: a document has to be an object");
   std::string path;
   if (!schema.object("")->enabled) return;
-  DocumentWalker walker(schema, id, options, sink, missing);
+  DocumentWalker walker(schema, parser_, id, options, sink, missing);
   walker.object(document.get_object().value_unsafe(), path, 1);
-  walker.constants();
+  walker.finish();
 }
 
 }  // namespace diagon

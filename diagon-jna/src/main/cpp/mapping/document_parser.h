@@ -12,6 +12,7 @@
 #include "diagon/v1/write.pb.h"
 #include "mapping/dynamic_mapping.h"
 #include "mapping/schema.h"
+#include "mapping/source_parser.h"
 #include "values/number.h"
 
 namespace diagon {
@@ -68,8 +69,7 @@ class DocumentParser {
              FieldSink& sink, v1::IndexMapping& missing);
 
  private:
-  simdjson::dom::parser parser_;
-  std::string padded_;
+  SourceParser parser_;
 };
 
 }  // namespace diagon

@@ -116,7 +116,7 @@ constexpr size_t kMaxPathBytes = 2'000'000;
 }  // namespace
 
 MissingFields::MissingFields(const Schema& schema, MappingLimits limits, v1::IndexMapping& missing)
-    : schema_(schema), limits_(limits), missing_(missing), fields_(schema.fields().size() + schema.object_count()) {}
+    : schema_(schema), limits_(limits), missing_(missing), fields_(schema.field_count()) {}
 
 void MissingFields::count(size_t fields) {
   fields_ += fields;
@@ -133,6 +133,8 @@ v1::FieldMapping& MissingFields::place(std::string_view path, size_t depth) {
   if (path_bytes_ > kMaxPathBytes)
     reject_argument("Limit of total length of field names [" + std::to_string(kMaxPathBytes) + "] has been exceeded");
   size_t dot = path.rfind('.');
+  if (std::string_view owner = schema_.owner(path); schema_.object(owner)->is_flat)
+    dot = owner.empty() ? std::string_view::npos : owner.size();
   auto* siblings = missing_.mutable_properties();
   if (dot != std::string_view::npos) {
     v1::FieldMapping& parent = place(path.substr(0, dot), depth - 1);

@@ -7,7 +7,7 @@
 namespace diagon {
 namespace {
 
-constexpr std::array<std::pair<v1::FieldType, const char*>, 41> kTypes = {
+constexpr std::array<std::pair<v1::FieldType, const char*>, 42> kTypes = {
     {{v1::TEXT, "text"},
      {v1::KEYWORD, "keyword"},
      {v1::LONG, "long"},
@@ -48,6 +48,7 @@ constexpr std::array<std::pair<v1::FieldType, const char*>, 41> kTypes = {
      {v1::RANK_FEATURE, "rank_feature"},
      {v1::RANK_FEATURES, "rank_features"},
      {v1::KNN_VECTOR, "knn_vector"},
+     {v1::VERSION, "version"},
      {v1::SEMANTIC, "semantic"}}};
 
 }  // namespace
@@ -80,6 +81,7 @@ const JoinDef::Relation* JoinDef::of_child(std::string_view kind) const noexcept
 
 std::string FieldDef::type_name() const {
   if (join != nullptr) return name == join->field->name ? "join" : "parent";
+  if (is_version) return name_of(v1::VERSION);
   if (is_collated()) return name_of(v1::ICU_COLLATION_KEYWORD);
   return constant ? "constant_keyword" : counts_tokens ? "token_count" : name_of(type);
 }

@@ -65,6 +65,8 @@ int64_t encode_number(const FieldDef& field, const Number& number) {
     if (number.kind == Number::Kind::kUnsigned) return static_cast<int64_t>(number.unsigned_integer);
     if (number.kind == Number::Kind::kLong && number.integer >= 0) return number.integer;
     if (number.kind == Number::Kind::kDouble && number.real >= 0 && number.real < 18446744073709551616.0) {
+      if (!field.coerce && number.real != std::trunc(number.real))
+        throw Error(ErrorCode::kMapperParsing, "Value [" + text_of(number) + "] has a decimal part");
       return static_cast<int64_t>(static_cast<uint64_t>(number.real));
     }
     out_of_range(text_of(number), "an unsigned long");

@@ -9,7 +9,7 @@ namespace diagon {
 
 void ValueParser::feature(const FieldDef& field, std::string_view name, const Json& value) {
   std::string text = value.is_string() ? std::string(value.get_string().value_unsafe()) : simdjson::minify(value);
-  auto number = parse_number(text);
+  auto number = number_in_text(field, text);
   if (!number) throw Error(ErrorCode::kNumberFormat, "For input string: \"" + text + "\"");
   auto feature = static_cast<float>(number->as_double());
   if (!field.positive_score_impact) feature = 1 / feature;

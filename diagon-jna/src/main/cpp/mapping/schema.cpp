@@ -1,3 +1,4 @@
+// Over 400 lines, because the definition of a field and of its hidden multi-fields is built in one pass.
 #include "mapping/schema.h"
 
 #include <algorithm>
@@ -29,6 +30,7 @@ v1::FieldType bound_type(v1::FieldType range) {
 v1::FieldType basic_type(v1::FieldType type) {
   switch (type) {
     case v1::JOIN:
+    case v1::VERSION:
     case v1::ICU_COLLATION_KEYWORD:
     case v1::CONSTANT_KEYWORD: return v1::KEYWORD;
     case v1::TOKEN_COUNT: return v1::INTEGER;
@@ -83,20 +85,23 @@ void check_template(const v1::DynamicTemplate& given, const AnalyzerRegistry& an
 
 }  // namespace
 
-Schema::Schema(v1::IndexMapping mapping, std::shared_ptr<const AnalyzerRegistry> analyzers, Bm25Parameters bm25)
-    : mapping_(std::move(mapping)), analyzers_(std::move(analyzers)), bm25_(bm25) {
+Schema::Schema(v1::IndexMapping mapping, std::shared_ptr<const AnalyzerRegistry> analyzers)
+    : mapping_(std::move(mapping)), analyzers_(std::move(analyzers)) {
   ObjectDef root;
   if (mapping_.dynamic() != v1::DYNAMIC_UNSPECIFIED) root.dynamic = mapping_.dynamic();
   root.enabled = !mapping_.has_enabled() || mapping_.enabled();
+  root.is_flat = mapping_.disable_objects();
   objects_[""] = root;
   add_object(mapping_.properties(), "", root);
   for (const auto& [name, field] : fields_) {
     by_name_[name] = &field;
+    field_count_ += field.is_hidden() ? 0 : 1;
     has_library_analyzers_ |= field.library_analyzer() != nullptr;
   }
   for (const auto& [name, target] : aliases_) {
     if (auto found = fields_.find(target); found != fields_.end()) by_name_.try_emplace(name, &found->second);
   }
+  field_count_ += objects_.size() - 1;
   find_stored_paths();
 }
 
@@ -125,6 +130,7 @@ void Schema::add_object(const google::protobuf::RepeatedPtrField<v1::FieldMappin
       if (child.type() == v1::NESTED) object.nested = add_nested(child, name, parent.nested);
       if (child.dynamic() != v1::DYNAMIC_UNSPECIFIED) object.dynamic = child.dynamic();
       object.enabled = parent.enabled && (!child.has_enabled() || child.enabled());
+      object.is_flat = child.disable_objects();
       objects_[name] = object;
       add_object(child.properties(), name, object);
     } else if (child.type() == v1::ALIAS) {
@@ -164,7 +170,7 @@ void Schema::set_analyzers(const v1::FieldMapping& mapping, FieldDef& text) cons
     *each = analyzers_->shingled(**each, mapping.shingle_size());
 }
 
-const FieldDef* Schema::add_field(const v1::FieldMapping& mapping, const std::string& name, const NestedDef* nested) {
+FieldDef* Schema::add_field(const v1::FieldMapping& mapping, const std::string& name, const NestedDef* nested) {
   const DepthGuard guard("the mapping");
   auto [at, added] = fields_.try_emplace(name);
   FieldDef& field = at->second;
@@ -178,14 +184,20 @@ const FieldDef* Schema::add_field(const v1::FieldMapping& mapping, const std::st
                     field.type != v1::FLAT_OBJECT && field.type != v1::PERCOLATOR && !field.is_feature();
   field.doc_values = !field.is_text() && (mapping.has_doc_values() ? mapping.doc_values() : by_default);
   field.norms = mapping.has_norms() ? mapping.norms() : field.type == v1::TEXT;
-  field.ignore_malformed = mapping.ignore_malformed();
+  field.ignore_malformed = mapping.has_ignore_malformed() ? mapping.ignore_malformed() : settings().ignore_malformed();
   field.ignore_z_value = !mapping.has_ignore_z_value() || mapping.ignore_z_value();
-  field.coerce = mapping.has_coerce() ? mapping.coerce() : field.type != v1::GEO_SHAPE;
+  field.coerce = mapping.has_coerce()      ? mapping.coerce()
+                 : settings().has_coerce() ? settings().coerce()
+                                           : field.type != v1::GEO_SHAPE;
   field.clockwise = mapping.clockwise();
   auto points_only = mapping.other_parameters().find("points_only");  // JSON
   field.points_only = points_only != mapping.other_parameters().end() && points_only->second == "true";
-  auto similarity = mapping.other_parameters().find("similarity");
-  field.boolean_similarity = similarity != mapping.other_parameters().end() && similarity->second == "\"boolean\"";
+  field.similarity = &similarity(text_parameter(mapping, "similarity"));
+  field.scores_terms =
+      mapping.use_similarity() ||
+      (mapping.type() != v1::KEYWORD && mapping.type() != v1::FLAT_OBJECT && mapping.type() != v1::CONSTANT_KEYWORD);
+  field.splits_queries = mapping.split_queries_on_whitespace();
+  if (mapping.has_boost()) field.boost = mapping.boost();
   field.positive_score_impact = !mapping.has_positive_score_impact() || mapping.positive_score_impact();
   field.ignore_above = mapping.ignore_above();
   if (mapping.has_position_increment_gap()) field.position_increment_gap = mapping.position_increment_gap();
@@ -233,7 +245,15 @@ const FieldDef* Schema::add_field(const v1::FieldMapping& mapping, const std::st
     v1::FieldMapping paths;
     paths.set_type(v1::KEYWORD);
     paths.set_doc_values(false);
-    field.paths = add_field(paths, name + ".paths.", nested);  // the names of users do not end with a dot
+    field.paths = add_field(paths, name + ".paths.", nested);
+  }
+  field.is_version = mapping.type() == v1::VERSION;
+  if ((field.type == v1::BOOLEAN || field.is_version) && field.indexed) {
+    v1::FieldMapping terms;
+    terms.set_type(v1::KEYWORD);
+    terms.set_doc_values(false);
+    terms.set_use_similarity(true);
+    field.terms = add_field(terms, name + ".terms.", nested);
   }
   if (field.type == v1::PERCOLATOR) {
     v1::FieldMapping hidden;
@@ -271,7 +291,59 @@ const FieldDef* Schema::add_field(const v1::FieldMapping& mapping, const std::st
   if (mapping.type() == v1::JOIN) add_join(mapping, field);
   for (const auto& sub : mapping.fields())
     field.multi_fields.push_back(add_field(sub, name + "." + sub.name(), nested));
+  if (field.type == v1::TEXT && field.indexed) add_phrases_and_prefixes(mapping, field);
   return &field;
+}
+
+void Schema::add_phrases_and_prefixes(const v1::FieldMapping& mapping, FieldDef& text) {
+  text.is_search_as_you_type = mapping.type() == v1::SEARCH_AS_YOU_TYPE;
+  if (!text.is_search_as_you_type && !mapping.index_phrases() && !mapping.has_index_prefixes()) return;
+  v1::FieldMapping sub = mapping;
+  sub.set_type(v1::TEXT);
+  sub.clear_fields();
+  sub.clear_copy_to();
+  sub.clear_store();
+  sub.clear_boost();
+  sub.clear_index_phrases();
+  sub.clear_index_prefixes();
+  if (mapping.index_phrases()) {
+    sub.set_shingle_size(2);
+    text.shingles = {text.multi_fields.emplace_back(add_field(sub, text.name + ".phrases.", text.nested))};
+  }
+  if (!text.is_search_as_you_type && !mapping.has_index_prefixes()) return;
+
+  std::vector<FieldDef*> searched{&text};
+  for (const auto& each : mapping.fields()) {
+    if (each.shingle_size() == text.shingles.size() + 2)
+      text.shingles.push_back(searched.emplace_back(&fields_.at(text.name + "." + each.name())));
+  }
+  constexpr uint32_t kMaxTypedPrefix = 20;
+  const uint32_t min = text.is_search_as_you_type ? 1 : mapping.index_prefixes().min_chars();
+  const uint32_t max = text.is_search_as_you_type ? kMaxTypedPrefix : mapping.index_prefixes().max_chars();
+  sub.set_shingle_size(static_cast<uint32_t>(searched.size()));
+  sub.set_norms(false);
+  FieldDef* prefixes =
+      add_field(sub, text.name + (text.is_search_as_you_type ? "._index_prefix" : ".prefixes."), text.nested);
+  prefixes->analyzer = analyzers_->prefixed(*prefixes->analyzer, min, max);
+  text.multi_fields.push_back(prefixes);
+  for (FieldDef* each : searched) {
+    each->prefixes = prefixes;
+    each->min_prefix = min;
+    each->max_prefix = max;
+  }
+}
+
+const v1::Similarity& Schema::similarity(const std::string& name) const {
+  static const v1::Similarity kBoolean = [] {
+    v1::Similarity boolean;
+    boolean.set_type(v1::Similarity::BOOLEAN);
+    return boolean;
+  }();
+  auto found = settings().similarities().find(name.empty() ? "default" : name);
+  if (found != settings().similarities().end()) return found->second;
+  if (name.empty() || name == "BM25") return v1::Similarity::default_instance();
+  if (name == "boolean") return kBoolean;
+  throw Error(ErrorCode::kMapperParsing, "Unknown Similarity type [" + name + "]");
 }
 
 void Schema::add_join(const v1::FieldMapping& mapping, FieldDef& field) {
@@ -281,6 +353,7 @@ void Schema::add_join(const v1::FieldMapping& mapping, FieldDef& field) {
   field.join = join_.get();
   v1::FieldMapping keyword;
   keyword.set_type(v1::KEYWORD);
+  keyword.set_use_similarity(true);
   for (const auto& relation : mapping.relations()) {
     const FieldDef* parent_id = add_field(keyword, field.name + "#" + relation.parent(), field.nested);
     fields_.at(parent_id->name).join = join_.get();
@@ -312,6 +385,7 @@ FieldDef Schema::unmapped_text(const std::string& name) const {
   field.type = v1::TEXT;
   field.doc_values = false;
   field.norms = field.freqs = field.positions = true;
+  field.similarity = &similarity();
   set_analyzers({}, field);
   return field;
 }
@@ -323,7 +397,7 @@ std::vector<const FieldDef*> Schema::expand(std::string_view pattern) const {
     return found;
   }
   for (const auto& [name, field] : fields_) {
-    if (name.back() != '.' && matches_wildcard(pattern, name)) found.push_back(&field);
+    if (!field.is_hidden() && matches_wildcard(pattern, name)) found.push_back(&field);
   }
   for (const auto& [name, target] : aliases_) {
     if (!matches_wildcard(pattern, name) || matches_wildcard(pattern, target)) continue;
@@ -335,6 +409,14 @@ std::vector<const FieldDef*> Schema::expand(std::string_view pattern) const {
 const ObjectDef* Schema::object(std::string_view path) const {
   auto found = objects_.find(path);
   return found == objects_.end() ? nullptr : &found->second;
+}
+
+std::string_view Schema::owner(std::string_view path) const {
+  do {
+    size_t dot = path.rfind('.');
+    path = path.substr(0, dot == std::string_view::npos ? 0 : dot);
+  } while (object(path) == nullptr);
+  return path;
 }
 
 bool matches_wildcard(std::string_view pattern, std::string_view text) noexcept {
@@ -358,11 +440,8 @@ bool matches_wildcard(std::string_view pattern, std::string_view text) noexcept 
 }
 
 std::shared_ptr<const Schema> schema_of(const v1::ShardConfig& config) {
-  Bm25Parameters bm25;
-  if (config.has_similarity_k1()) bm25.k1 = config.similarity_k1();
-  if (config.has_similarity_b()) bm25.b = config.similarity_b();
   return std::make_shared<const Schema>(
-      config.mapping(), std::make_shared<const AnalyzerRegistry>(config.analysis(), config.index_name()), bm25);
+      config.mapping(), std::make_shared<const AnalyzerRegistry>(config.analysis(), config.index_name()));
 }
 
 void check_definition(const v1::ShardConfig& config) {

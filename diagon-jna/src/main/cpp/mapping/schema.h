@@ -82,8 +82,12 @@ struct FieldDef {
   bool counts_gaps = true;     // and of positions without a token
   bool coerce = true;
   bool positive_score_impact = true;  // rank_feature
-  bool boolean_similarity = false;    // text, keyword: every match scores the boost
-  uint32_t ignore_above = 0;          // characters; 0: no limit
+  bool scores_terms = true;           // false: every match of a term query scores the boost
+  bool splits_queries = false;        // keyword: match queries split their text at white space
+  bool is_version = false;            // keyword: the column has a form that sorts by precedence
+  float boost = 1;                    // multiplies the scores of term queries
+  const v1::Similarity* similarity = &v1::Similarity::default_instance();
+  uint32_t ignore_above = 0;  // characters; 0: no limit
   uint32_t position_increment_gap = 100;
   double scaling_factor = 1;
   std::optional<v1::Value> null_value;
@@ -95,6 +99,12 @@ struct FieldDef {
   std::shared_ptr<const DateFormat> format;   // date, date_nanos, date_range
   std::string print_format;                   // date, date_nanos; empty: the first of `format`
   std::vector<const FieldDef*> multi_fields;
+  std::vector<const FieldDef*> shingles;  // text: the multi-fields that phrases use, with shingles of 2, 3, … tokens
+  const FieldDef* prefixes = nullptr;     // text: the multi-field with the prefixes of its terms
+  uint32_t min_prefix = 0;                // the lengths of these prefixes, in UTF-16 code units
+  uint32_t max_prefix = 0;
+  bool is_search_as_you_type = false;
+  const FieldDef* terms = nullptr;        // boolean, version: a hidden field with the values as terms
   const FieldDef* paths = nullptr;        // flat_object: a hidden field with the terms "path=value"
   std::string path;                       // "path=" if the field stands for one path of a flat_object
   const FieldDef* query_terms = nullptr;  // percolator: hidden fields with the terms
@@ -111,8 +121,10 @@ struct FieldDef {
   bool is_keyword() const noexcept { return type == v1::KEYWORD || type == v1::WILDCARD || type == v1::FLAT_OBJECT; }
   // Whether every matching term scores 1. Its frequencies do not count.
   bool has_constant_score() const noexcept {
-    return type == v1::MATCH_ONLY_TEXT || type == v1::WILDCARD || boolean_similarity;
+    return type == v1::MATCH_ONLY_TEXT || type == v1::WILDCARD || similarity->type() == v1::Similarity::BOOLEAN;
   }
+  // Users can not name a hidden field: their names do not end with a dot.
+  bool is_hidden() const noexcept { return name.ends_with('.'); }
   // The analyzer or normalizer for the values of documents, if it is one of the text library; otherwise null.
   const Analyzer* library_analyzer() const noexcept {
     const Analyzer* used = is_text() && !indexed ? nullptr : analyzer != nullptr ? analyzer : normalizer;
@@ -136,14 +148,8 @@ struct FieldDef {
 struct ObjectDef {
   v1::Dynamic dynamic = v1::DYNAMIC_TRUE;
   bool enabled = true;
+  bool is_flat = false;               // disable_objects: the names of its fields may have dots, and it has no objects
   const NestedDef* nested = nullptr;  // the innermost nested object that this object is or is part of, if any
-};
-
-// The settings index.similarity.default.*.
-struct Bm25Parameters {
-  float k1 = 1.2f;
-  float b = 0.75f;
-  bool operator==(const Bm25Parameters&) const = default;
 };
 
 // Convert between types and their names, such as KEYWORD and "keyword". An unknown name gives nothing.
@@ -154,7 +160,7 @@ inline bool is_object(v1::FieldType type) noexcept { return type == v1::OBJECT |
 // The fields of an index by full path. Immutable and thread-safe.
 class Schema {
  public:
-  Schema(v1::IndexMapping mapping, std::shared_ptr<const AnalyzerRegistry> analyzers, Bm25Parameters bm25 = {});
+  Schema(v1::IndexMapping mapping, std::shared_ptr<const AnalyzerRegistry> analyzers);
 
   // Follows aliases. Returns null if there is no such field.
   const FieldDef* find(std::string_view name) const;
@@ -169,6 +175,8 @@ class Schema {
   const std::map<std::string, std::string, std::less<>>& aliases() const noexcept { return aliases_; }
   // Returns null if there is no such object. The path "" is the root.
   const ObjectDef* object(std::string_view path) const;
+  // The path of the innermost mapped object around a path.
+  std::string_view owner(std::string_view path) const;
   const std::map<std::string, FieldDef, std::less<>>& fields() const noexcept { return fields_; }
   // The nested objects by path.
   const std::map<std::string, NestedDef, std::less<>>& nested() const noexcept { return nested_; }
@@ -176,12 +184,15 @@ class Schema {
   const std::vector<const FieldDef*>& constants() const noexcept { return constants_; }
   // Null if the mapping has no join field.
   const JoinDef* join() const noexcept { return join_.get(); }
-  size_t object_count() const noexcept { return objects_.size() - 1; }  // without the root
   const v1::IndexMapping& mapping() const noexcept { return mapping_; }
   // The paths of documents that are stored outside of the source, because fields are mapped with "store" and the
   // mapping disables or filters the source.
   const std::optional<v1::SourceFilter>& stored_paths() const noexcept { return stored_paths_; }
-  const Bm25Parameters& bm25() const noexcept { return bm25_; }
+  const v1::SchemaSettings& settings() const noexcept { return mapping_.settings(); }
+  // An empty name stands for the default of the index. Throws kMapperParsing if there is no such similarity.
+  const v1::Similarity& similarity(const std::string& name = "") const;
+  // The number of fields that index.mapping.total_fields.limit counts.
+  size_t field_count() const noexcept { return field_count_; }
   // Whether a field has a library_analyzer.
   bool has_library_analyzers() const noexcept { return has_library_analyzers_; }
   const AnalyzerRegistry& analyzers() const noexcept { return *analyzers_; }
@@ -194,13 +205,14 @@ class Schema {
   // Throws kMapperParsing if there is no such analyzer, or if only searches may use it.
   const Analyzer* index_analyzer(const std::string& name) const;
   void set_analyzers(const v1::FieldMapping& mapping, FieldDef& text) const;
-  const FieldDef* add_field(const v1::FieldMapping& mapping, const std::string& name, const NestedDef* nested);
+  FieldDef* add_field(const v1::FieldMapping& mapping, const std::string& name, const NestedDef* nested);
+  void add_phrases_and_prefixes(const v1::FieldMapping& mapping, FieldDef& text);
   void find_stored_paths();
   void add_join(const v1::FieldMapping& mapping, FieldDef& field);
 
   v1::IndexMapping mapping_;
   std::shared_ptr<const AnalyzerRegistry> analyzers_;
-  Bm25Parameters bm25_;
+  size_t field_count_ = 0;
   std::optional<v1::SourceFilter> stored_paths_;
   std::map<std::string, FieldDef, std::less<>> fields_;
   std::vector<const FieldDef*> constants_;

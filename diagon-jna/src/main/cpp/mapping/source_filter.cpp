@@ -6,6 +6,7 @@
 
 #include "base/depth_guard.h"
 #include "mapping/schema.h"
+#include "mapping/source_parser.h"
 
 namespace diagon {
 namespace {
@@ -14,19 +15,16 @@ using simdjson::dom::element;
 
 class Filter {
  public:
-  Filter(const v1::SourceFilter& filter, bool keeps_places) : filter_(filter), keeps_places_(keeps_places) {}
+  Filter(const SourceParser& source, const v1::SourceFilter& filter, bool keeps_places)
+      : source_(source), filter_(filter), keeps_places_(keeps_places) {}
 
   // Appends the part of the object at the path that is kept; empty: the document.
   void part(const simdjson::dom::object& members, const std::string& path, std::string& out) const {
-    bool included = filter_.includes().empty();
-    for (size_t end = 0; end != std::string::npos && !path.empty();) {
-      end = path.find('.', end + 1);
-      const std::string outer = path.substr(0, end);
-      included |= matches(filter_.includes(), outer);
-      if (!matches(filter_.excludes(), outer)) continue;
+    if (!path.empty() && matches(filter_.excludes(), path)) {
       out = "{}";
       return;
     }
+    const bool included = filter_.includes().empty() || (!path.empty() && matches(filter_.includes(), path));
     object(members, path, included, out);
   }
 
@@ -50,9 +48,11 @@ class Filter {
  private:
   using Patterns = google::protobuf::RepeatedPtrField<std::string>;
 
-  static bool matches(const Patterns& patterns, const std::string& path) {
-    return std::any_of(patterns.begin(), patterns.end(),
-                       [&](const std::string& pattern) { return matches_wildcard(pattern, path); });
+  // Whether a pattern matches the path, or its part before a dot.
+  static bool matches(const Patterns& patterns, std::string_view path) {
+    return std::ranges::any_of(patterns, [path](const std::string& pattern) {
+      return matches_wildcard(pattern, path) || matches_wildcard(pattern + ".*", path);
+    });
   }
 
   // Returns whether anything is kept.
@@ -76,10 +76,11 @@ class Filter {
       out += ']';
       return included || out != "[]";
     }
-    if (included) out += simdjson::minify(value);
+    if (included) out += value.is_number() ? source_.text(value) : simdjson::minify(value);
     return included;
   }
 
+  const SourceParser& source_;
   const v1::SourceFilter& filter_;
   const bool keeps_places_;
 };
@@ -102,11 +103,10 @@ void append_member_name(std::string_view name, std::string& out) {
 
 std::string filter_source(std::string_view source, const v1::SourceFilter& filter, const std::string& path,
                           bool keeps_places) {
-  simdjson::dom::parser parser;
-  simdjson::padded_string padded(source);
+  SourceParser parser;
   std::string kept;
-  const element document = parser.parse(padded);
-  Filter(filter, keeps_places).part(document.get_object().value_unsafe(), path, kept);
+  const element document = parser.parse(source);
+  Filter(parser, filter, keeps_places).part(document.get_object().value_unsafe(), path, kept);
   return kept;
 }
 

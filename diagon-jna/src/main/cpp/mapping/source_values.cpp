@@ -8,28 +8,26 @@
 namespace diagon {
 namespace {
 
-void collect(simdjson::dom::element element, std::string_view path, std::vector<std::string>& out) {
+void collect(const SourceParser& source, simdjson::dom::element element, std::string_view path,
+             std::vector<std::string>& out) {
   const DepthGuard guard("the document");
   switch (element.type()) {
     case simdjson::dom::element_type::ARRAY:
-      for (simdjson::dom::element child : simdjson::dom::array(element)) collect(child, path, out);
+      for (simdjson::dom::element child : simdjson::dom::array(element)) collect(source, child, path, out);
       return;
     case simdjson::dom::element_type::OBJECT:
       if (path.empty()) return;
       for (simdjson::dom::key_value_pair member : simdjson::dom::object(element)) {
         if (member.key == path)
-          collect(member.value, "", out);
+          collect(source, member.value, "", out);
         else if (path.size() > member.key.size() && path.starts_with(member.key) && path[member.key.size()] == '.') {
-          collect(member.value, path.substr(member.key.size() + 1), out);
+          collect(source, member.value, path.substr(member.key.size() + 1), out);
         }
       }
       return;
     case simdjson::dom::element_type::NULL_VALUE: return;
-    case simdjson::dom::element_type::STRING:
-      if (path.empty()) out.emplace_back(std::string_view(element));
-      return;
     default:
-      if (path.empty()) out.push_back(simdjson::minify(element));
+      if (path.empty()) out.push_back(source.text(element));
   }
 }
 
@@ -44,14 +42,14 @@ std::string source_path(const Schema& schema, const FieldDef& field) {
 }
 
 void SourceValues::parse(std::string_view source) {
-  if (parser_.parse(source.data(), source.size()).get(root_) != simdjson::SUCCESS) {
+  if (parser_.parse(source).get(root_) != simdjson::SUCCESS) {
     throw Error(ErrorCode::kJsonParse, "cannot highlight a document because its _source is not valid JSON");
   }
 }
 
 std::vector<std::string> SourceValues::at(std::string_view path) const {
   std::vector<std::string> out;
-  collect(root_, path, out);
+  collect(parser_, root_, path, out);
   return out;
 }
 

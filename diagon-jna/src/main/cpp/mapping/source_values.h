@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "mapping/schema.h"
+#include "mapping/source_parser.h"
 
 namespace diagon {
 
@@ -22,7 +23,7 @@ class SourceValues {
   std::vector<std::string> at(std::string_view path) const;
 
  private:
-  simdjson::dom::parser parser_;
+  SourceParser parser_;
   simdjson::dom::element root_;
 };
 

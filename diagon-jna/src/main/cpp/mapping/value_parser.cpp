@@ -1,6 +1,9 @@
+// Over 400 lines, because it has a function for each type of field.
 #include "mapping/value_parser.h"
 
 #include <algorithm>
+#include <cctype>
+#include <cmath>
 
 #include "base/depth_guard.h"
 #include "base/error.h"
@@ -13,6 +16,7 @@
 #include "mapping/value_range.h"
 #include "values/geohash.h"
 #include "values/ip.h"
+#include "values/version.h"
 
 namespace diagon {
 namespace {
@@ -35,7 +39,7 @@ v1::Value to_value(const element& value) {
   return typed;
 }
 
-bool boolean(const element& value) {
+bool parse_boolean(const element& value) {
   if (value.is_bool()) return value.get_bool().value_unsafe();
   if (value.is_string()) {
     std::string_view word = value.get_string().value_unsafe();
@@ -92,6 +96,22 @@ GeoPoint parse_position(const simdjson::dom::object& members, bool heights) {
 }
 
 }  // namespace
+
+// As in Java, a double may have spaces around it and end in a letter for its type, and a long may not.
+std::optional<Number> ValueParser::number_in_text(const FieldDef& field, std::string_view text) {
+  if (field.type != v1::LONG && field.type != v1::UNSIGNED_LONG) {
+    if (text.size() > 1 && std::string_view("fFdD").find(text.back()) != std::string_view::npos &&
+        std::isdigit(static_cast<unsigned char>(text[text.size() - 2])))
+      text.remove_suffix(1);
+    return parse_number(text);
+  }
+  if (text.find(' ') != std::string_view::npos) return std::nullopt;
+  // A double has too few digits for the integers of this type.
+  if (field.type == v1::UNSIGNED_LONG && text.find_first_not_of("0123456789.") == std::string_view::npos &&
+      text.find('.') == text.rfind('.'))
+    text = text.substr(0, text.find('.'));
+  return parse_number(text);
+}
 
 GeoPoint ValueParser::point(const Json& value, bool heights) {
   const DepthGuard guard("the document");
@@ -162,11 +182,11 @@ int64_t ValueParser::count_tokens(const FieldDef& field, std::string_view value)
 
 void ValueParser::add(const FieldDef& field, const element& value) {
   if (field.counts_tokens) {
-    sink_.number(field, count_tokens(field, text(value)));
+    sink_.number(field, count_tokens(field, source_.text(value)));
   } else if (field.is_numeric()) {
     number(field, value);
   } else if (field.type == v1::BOOLEAN) {
-    sink_.number(field, boolean(value) ? 1 : 0);
+    boolean(field, parse_boolean(value));
   } else if (field.type == v1::GEO_POINT) {
     geo_point(field, point(value, field.ignore_z_value));
   } else if (field.type == v1::GEO_SHAPE) {
@@ -183,17 +203,17 @@ void ValueParser::add(const FieldDef& field, const element& value) {
     features(field, value);
   } else if (field.is_date()) {
     if (value.is_bool()) throw Error(ErrorCode::kMapperParsing, "a boolean is not a date");
-    date(field, text(value));
+    date(field, source_.text(value));
   } else {
     std::string held;
     std::string_view plain =
-        value.is_string() ? value.get_string().value_unsafe() : std::string_view(held = text(value));
+        value.is_string() ? value.get_string().value_unsafe() : std::string_view(held = source_.text(value));
     string(field, plain);
   }
 }
 
 void ValueParser::add_flat(const FieldDef& field, const std::string& path, const Json& value) {
-  std::string term = text(value), with_path = path + "=" + term;
+  std::string term = source_.text(value), with_path = path + "=" + term;
   if (with_path.size() > kMaxTermBytes) fail_immense_term(field);
   sink_.term(field, term);
   sink_.term(*field.paths, with_path);
@@ -204,7 +224,7 @@ void ValueParser::add_null(const FieldDef& field) {
   if (field.is_numeric())
     sink_.number(field, encode_number(field, number_of(value)));
   else if (field.type == v1::BOOLEAN)
-    sink_.number(field, text_of(value) == "true" ? 1 : 0);
+    boolean(field, text_of(value) == "true");
   else if (field.is_date())
     date(field, text_of(value));
   else if (field.type == v1::GEO_POINT)
@@ -293,6 +313,7 @@ void ValueParser::completion(const FieldDef& field, const element& value, uint32
 }
 
 void ValueParser::geo_point(const FieldDef& field, GeoPoint point) {
+  if (field.ignore_malformed) point = wrap_point(point);
   check_point(point, field.name);
   sink_.number(field, encode_point(point));
 }
@@ -318,14 +339,16 @@ void ValueParser::number(const FieldDef& field, const element& value) {
     case element_type::DOUBLE:
       parsed.kind = Number::Kind::kDouble;
       parsed.real = value.get_double().value_unsafe();
+      if (parsed.real == kNumberOutOfRange && !parse_number(source_.text(value))) parsed.real = HUGE_VAL;
       break;
     case element_type::STRING: {
       if (!field.coerce) throw Error(ErrorCode::kIllegalArgument, std::string("value passed as String"));
       std::string_view digits = value.get_string().value_unsafe();
-      // A double has too few digits for the integers of this type.
-      if (field.type == v1::UNSIGNED_LONG && digits.find_first_not_of("0123456789.") == std::string_view::npos)
-        digits = digits.substr(0, digits.find('.'));
-      auto read = parse_number(digits);
+      if (digits.empty()) {
+        if (field.null_value) add_null(field);
+        return;
+      }
+      auto read = number_in_text(field, digits);
       if (!read)
         throw Error(ErrorCode::kNumberFormat,
                     "For input string: \"" + std::string(value.get_string().value_unsafe()) + "\"");
@@ -335,6 +358,11 @@ void ValueParser::number(const FieldDef& field, const element& value) {
     default: throw Error(ErrorCode::kIllegalArgument, "a number was expected");
   }
   sink_.number(field, encode_number(field, parsed));
+}
+
+void ValueParser::boolean(const FieldDef& field, bool value) {
+  sink_.number(field, value ? 1 : 0);
+  if (field.terms != nullptr) sink_.term(*field.terms, value ? "T" : "F");
 }
 
 void ValueParser::date(const FieldDef& field, const std::string& value) {
@@ -361,13 +389,19 @@ void ValueParser::string(const FieldDef& field, std::string_view value) {
     sink_.term(field, *address);
     return;
   }
+  if (field.is_version) {
+    if (value.size() > kMaxTermBytes / 2) fail_immense_term(field);
+    sink_.term(field, sortable_version(value));
+    if (field.terms != nullptr) sink_.term(*field.terms, value);
+    return;
+  }
   if (field.ignore_above > 0 && value.size() > field.ignore_above && count_code_points(value) > field.ignore_above)
     return;
   if (field.type == v1::BINARY) {
+    if (!field.doc_values && !field.stored) return;
     constexpr std::string_view kBase64 = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/=-_\r\n";
     if (value.find_first_not_of(kBase64) != std::string_view::npos)
       throw Error(ErrorCode::kIllegalArgument, "a binary value must be encoded in base64");
-    if (!field.doc_values && !field.stored) return;
   }
   TokenStream normalized;
   if (field.normalizer != nullptr) {

@@ -6,7 +6,9 @@
 
 #include "mapping/document_parser.h"
 #include "mapping/schema.h"
+#include "mapping/source_parser.h"
 #include "values/geo_point.h"
+#include "values/number.h"
 
 namespace diagon {
 
@@ -15,7 +17,8 @@ class ValueParser {
  public:
   using Json = simdjson::dom::element;
 
-  explicit ValueParser(FieldSink& sink) : sink_(sink) {}
+  // source: has parsed the values.
+  ValueParser(const SourceParser& source, FieldSink& sink) : source_(source), sink_(sink) {}
 
   // Throws if the field cannot have the value.
   void add(const FieldDef& field, const Json& value);
@@ -36,8 +39,10 @@ class ValueParser {
   static std::string preview(const Json& value);
 
  private:
+  static std::optional<Number> number_in_text(const FieldDef& field, std::string_view text);
   static int64_t count_tokens(const FieldDef& field, std::string_view value);
   void number(const FieldDef& field, const Json& value);
+  void boolean(const FieldDef& field, bool value);
   void date(const FieldDef& field, const std::string& value);
   void string(const FieldDef& field, std::string_view value);
   void range(const FieldDef& field, const Json& value);
@@ -49,6 +54,7 @@ class ValueParser {
   void geo_shape(const FieldDef& field, const Json& value);
   void vector(const FieldDef& field, const Json& value);
 
+  const SourceParser& source_;
   FieldSink& sink_;
 };
 

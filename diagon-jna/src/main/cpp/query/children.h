@@ -32,6 +32,12 @@ void for_each_child(const v1::Query& query, F&& f) {
       all(query.bool_().should(), ChildRole::kClause);
       all(query.bool_().filter(), ChildRole::kClause);
       return all(query.bool_().must_not(), ChildRole::kExclusion);
+    case v1::Query::kQueryString:
+      for (const auto& clause : query.query_string().clauses()) {
+        inner(clause, clause.modifier() == v1::QueryStringQuery::Clause::PROHIBITED ? ChildRole::kExclusion
+                                                                                    : ChildRole::kClause);
+      }
+      return;
     case v1::Query::kConstantScore: return filter(query.constant_score(), ChildRole::kClause);
     case v1::Query::kDisMax: return all(query.dis_max().queries(), ChildRole::kClause);
     case v1::Query::kSpan: return all(query.span().clauses(), ChildRole::kClause);

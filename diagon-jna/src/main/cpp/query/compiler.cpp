@@ -4,7 +4,7 @@
 #include <utility>
 
 #include "base/depth_guard.h"
-#include "query/clauses/clauses.h"
+#include "query/clauses/text.h"
 #include "query/explain.h"
 #include "query/profiler.h"
 
@@ -37,9 +37,11 @@ WeightPtr Compiler::compile(const v1::Query& query, float outer_boost, bool scor
   scores_ = scores;
   const float boost = drops_boosts_ ? 1 : outer_boost * (query.has_boost() ? query.boost() : 1.0f);
   drops_boosts_ &= query.has_bool_() || query.dis_max().queries_size() == 1;
-  WeightPtr weight = context_.profiler == nullptr
-                         ? compile_kind(query, boost)
-                         : context_.profiler->query(query, [&] { return compile_kind(query, boost); });
+  auto create = [&] {
+    return context_.profiler == nullptr ? compile_kind(query, boost)
+                                        : context_.profiler->query(query, [&] { return compile_kind(query, boost); });
+  };
+  WeightPtr weight = depth_ == 1 ? as_part_of_query(create) : create();
   if (context_.explains && weight->description().empty()) weight->set_description(describe(query));
   return weight;
 }
@@ -64,7 +66,7 @@ WeightPtr Compiler::compile_kind(const v1::Query& query, float boost) {
     case v1::Query::kRankFeature: return compile_rank_feature(*this, query.rank_feature(), boost);
     case v1::Query::kMatch: return compile_match(*this, query.match(), boost);
     case v1::Query::kMatchPhrase: return compile_match_phrase(*this, query.match_phrase(), boost);
-    case v1::Query::kMultiMatch: return compile_multi_match(*this, query.multi_match(), boost);
+    case v1::Query::kMultiMatch: return multi_match_clauses(*this, query.multi_match(), boost).join(*this);
     case v1::Query::kRange: return compile_range(*this, query.range(), boost);
     case v1::Query::kBool: return compile_bool(*this, query.bool_(), boost);
     case v1::Query::kPrefix: return compile_prefix(*this, query.prefix(), boost);
@@ -94,6 +96,8 @@ WeightPtr Compiler::compile_kind(const v1::Query& query, float boost) {
     case v1::Query::kDistanceFeature: return compile_distance_feature(*this, query.distance_feature(), boost);
     case v1::Query::kCombinedFields: return compile_combined_fields(*this, query.combined_fields(), boost);
     case v1::Query::kKnn: return compile_knn(*this, query.knn(), boost);
+    case v1::Query::kQueryString: return compile_query_string(*this, query.query_string(), boost);
+    case v1::Query::kEachField: return each_field_clauses(*this, query.each_field(), boost).join(*this);
     case v1::Query::KIND_NOT_SET: break;
   }
   throw Error(ErrorCode::kParsing, "query malformed, no query given");
@@ -103,21 +107,21 @@ namespace {
 
 // Caches the norm tables of the last fields, because building one takes longer than a small search. Each thread has its
 // own cache.
-std::shared_ptr<const Bm25> similarity_of(uint64_t doc_count, uint64_t token_count, Bm25Parameters parameters) {
+std::shared_ptr<const Bm25> similarity_of(uint64_t doc_count, uint64_t token_count, const v1::Similarity& definition) {
+  if (&definition != &v1::Similarity::default_instance())
+    return std::make_shared<Bm25>(doc_count, token_count, definition);
   struct Known {
     uint64_t doc_count = 0, token_count = 0;
-    Bm25Parameters parameters;
     std::shared_ptr<const Bm25> similarity;
   };
   thread_local std::array<Known, 8> known;
   thread_local size_t oldest = 0;
   for (const Known& entry : known) {
-    if (entry.similarity != nullptr && entry.doc_count == doc_count && entry.token_count == token_count &&
-        entry.parameters == parameters)
+    if (entry.similarity != nullptr && entry.doc_count == doc_count && entry.token_count == token_count)
       return entry.similarity;
   }
   Known& entry = known[oldest++ % known.size()];
-  entry = {doc_count, token_count, parameters, std::make_shared<Bm25>(doc_count, token_count, parameters)};
+  entry = {doc_count, token_count, std::make_shared<Bm25>(doc_count, token_count)};
   return entry.similarity;
 }
 
@@ -128,7 +132,7 @@ std::shared_ptr<const Bm25> Compiler::similarity(const FieldDef& field) {
   if (found != nullptr) return found;
   if (field.has_constant_score()) return found = Bm25::constant();
   FieldStatistics known = statistics(field);
-  return found = similarity_of(known.doc_count, known.token_count, context_.schema().bm25());
+  return found = similarity_of(known.doc_count, known.token_count, *field.similarity);
 }
 
 Compiler::FieldStatistics Compiler::statistics(const FieldDef& field) const {
@@ -147,20 +151,21 @@ Compiler::FieldStatistics Compiler::statistics(const FieldDef& field) const {
   return sum;
 }
 
-uint64_t Compiler::doc_freq(const FieldDef& field, const std::string& term) const {
+Compiler::TermStatistics Compiler::statistics(const FieldDef& field, const std::string& term) const {
   if (context_.statistics != nullptr) {
     for (const auto& statistics : context_.statistics->fields()) {
       if (statistics.name() != field.name) continue;
       for (const auto& known : statistics.terms()) {
-        if (known.text() == term) return known.doc_freq();
+        if (known.text() == term) return {known.doc_freq(), known.total_term_freq()};
       }
     }
   }
-  uint64_t sum = 0;
+  TermStatistics sum;
   for (size_t i = 0; i < snapshot().segment_count(); ++i) {
     const InvertedField* inverted = snapshot().segment(i).inverted(field.name);
     if (inverted == nullptr) continue;
-    if (auto found = inverted->find(term)) sum += found->doc_freq;
+    if (auto found = inverted->find(term))
+      sum = {sum.doc_freq + found->doc_freq, sum.total_term_freq + found->total_term_freq};
   }
   return sum;
 }

@@ -59,10 +59,18 @@ class Compiler {
   WeightPtr compile_filter(const v1::Query& query, Boosts boosts = Boosts::kDrop);
 
   // Null if the field is not mapped; the query then matches nothing.
-  const FieldDef* field(const std::string& name) const { return context_.field(name); }
+  const FieldDef* field(const std::string& name) const { return with_terms(context_.field(name)); }
+  // The field in which a version is searched as it was written. Other fields stay.
+  static const FieldDef* with_terms(const FieldDef* field) {
+    return field != nullptr && field->is_version && field->terms != nullptr ? field->terms : field;
+  }
   // Uses the statistics of the whole index if the request has them, otherwise those of this shard.
   std::shared_ptr<const Bm25> similarity(const FieldDef& field);
-  uint64_t doc_freq(const FieldDef& field, const std::string& term) const;
+  struct TermStatistics {
+    uint64_t doc_freq = 0, total_term_freq = 0;
+  };
+  TermStatistics statistics(const FieldDef& field, const std::string& term) const;
+  uint64_t doc_freq(const FieldDef& field, const std::string& term) const { return statistics(field, term).doc_freq; }
   struct FieldStatistics {
     uint64_t doc_count = 0, token_count = 0;
   };

@@ -36,17 +36,20 @@ bool Deadline::expired() const {
 
 namespace {
 
-// The metadata fields that have terms but no doc values. Returns null for other names.
+// Returns null for other names. Queries on _id and _seq_no do not use their definitions, see is_computed.
 const FieldDef* metadata_field(const std::string& name) {
-  auto keyword = [](const char* field_name) {
+  auto define = [](const char* field_name, v1::FieldType type, bool has_terms) {
     FieldDef field;
     field.name = field_name;
-    field.type = v1::KEYWORD;
-    field.doc_values = false;
+    field.type = type;
+    field.indexed = has_terms;
+    field.doc_values = field.fielddata = !has_terms;
     return field;
   };
-  static const FieldDef routing = keyword("_routing"), ignored = keyword("_ignored");
-  return name == routing.name ? &routing : name == ignored.name ? &ignored : nullptr;
+  static const std::array kFields{define("_routing", v1::KEYWORD, true), define("_ignored", v1::KEYWORD, true),
+                                  define("_id", v1::KEYWORD, false), define("_seq_no", v1::LONG, false)};
+  auto found = std::ranges::find(kFields, name, &FieldDef::name);
+  return found == kFields.end() ? nullptr : &*found;
 }
 
 }  // namespace
@@ -109,14 +112,15 @@ uint32_t NestedParents::first_of(uint32_t parent, uint32_t from) const {
 }
 
 void load_fielddata(const QueryContext& context, const FieldDef& field) {
-  constexpr uint64_t kBytesPerPosting = 24;  // while the column is built
+  constexpr uint64_t kBytesPerPosting = 24, kBytesPerId = 128;  // while the column is built
   for (size_t i = 0; i < context.snapshot.segment_count(); ++i) {
     const SegmentReader& segment = context.snapshot.segment(i);
     const InvertedField* inverted = segment.inverted(field.name);
-    if (inverted == nullptr || segment.column(field.name) != nullptr) continue;
+    if ((inverted == nullptr && field.is_text()) || segment.column(field.name) != nullptr) continue;
     // The column also has the documents that the user may not see.
-    uint64_t bytes =
-        inverted->sum_doc_freq * kBytesPerPosting * segment.max_doc() / std::max(segment.counted_docs(), 1u);
+    uint64_t bytes = inverted == nullptr ? segment.max_doc() * kBytesPerId
+                                         : inverted->sum_doc_freq * kBytesPerPosting * segment.max_doc() /
+                                               std::max(segment.counted_docs(), 1u);
     context.memory->reserve(bytes, "fielddata");
     segment.load_fielddata(field.name);
     context.memory->release(bytes);

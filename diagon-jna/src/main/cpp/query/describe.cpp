@@ -12,6 +12,14 @@ std::string range_text(const v1::RangeQuery& range) {
          " TO " + (range.has_to() ? text_of(range.to()) : "*") + (range.include_to() ? "]" : "}");
 }
 
+template <typename Query>
+std::string fields_text(const Query& query) {
+  std::string text;
+  for (int i = 0; i < query.fields_size() && i <= kMaxValues; ++i)
+    text += (i == 0 ? "" : "|") + (i == kMaxValues ? "..." : query.fields(i).field());
+  return text;
+}
+
 std::string terms_text(const v1::TermsQuery& terms) {
   if (terms.has_bitmap()) return terms.field() + ":(bitmap)";
   std::string text = terms.field() + ":(";
@@ -38,7 +46,11 @@ std::string describe(const v1::Query& query) {
     case v1::Query::kExists: return query.exists().field() + ":*";
     case v1::Query::kRange: return range_text(query.range());
     case v1::Query::kConstantScore: return describe(query.constant_score().filter());
+    case v1::Query::kQueryString:
     case v1::Query::kBool: return "bool";
+    case v1::Query::kMultiMatch:
+      return fields_text(query.multi_match()) + ":" + text_of(query.multi_match().match().query());
+    case v1::Query::kEachField: return fields_text(query.each_field()) + describe(query.each_field().query());
     case v1::Query::kNested: return "nested(" + query.nested().path() + ")";
     case v1::Query::kGeo: return query.geo().field() + ":(region)";
     case v1::Query::kGeoShape: return query.geo_shape().field() + ":(shape)";

@@ -86,8 +86,8 @@ void explain_bm25(const Bm25& similarity, const Bm25Factors& factors, uint32_t d
   v1::Explanation& tf = add_detail(score, Bm25::score(1, factors.freq, similarity.norm_inverse[factors.norm]),
                                    "tf, computed as freq / (freq + k1 * (1 - b + b * dl / avgdl)) from:");
   add_detail(tf, factors.freq, "freq, occurrences in the document");
-  add_detail(tf, similarity.parameters.k1, "k1, saturation of the frequency");
-  add_detail(tf, similarity.parameters.b, "b, influence of the length");
+  add_detail(tf, similarity.k1, "k1, saturation of the frequency");
+  add_detail(tf, similarity.b, "b, influence of the length");
   add_detail(tf, static_cast<float>(decode_length(factors.norm)), "dl, length of the field");
   add_detail(tf, similarity.average_length, "avgdl, average length of the field");
 }

@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "mapping/schema.h"
+#include "mapping/source_parser.h"
 #include "query/context.h"
 
 namespace diagon {
@@ -27,7 +28,7 @@ class NestedObjects {
   const Snapshot& snapshot_;
   std::vector<const NestedDef*> levels_;  // from the outside in
   std::string source_;                    // of root_
-  simdjson::dom::parser parser_;
+  SourceParser parser_;
   simdjson::dom::element root_;
 };
 

@@ -44,6 +44,8 @@ class Scorer {
   uint32_t seek(uint32_t target) { return before(target) ? advance(target) : doc_; }
   // The score of doc().
   virtual float score() = 0;
+  // How often doc() has the term, phrase or span. Only the scorers of these know it, after advance.
+  virtual float frequency() const { return 1; }
   // An estimate of the number of matches.
   virtual uint64_t cost() const = 0;
   // Scripts are slow, and may fail on documents that other clauses exclude. So such a scorer should only get `apply`.

@@ -14,7 +14,8 @@ namespace diagon {
 struct Bm25 {
   // Computes norm_inverse for all 256 norms. doc_count: the documents that have the field; token_count: the tokens in
   // them.
-  Bm25(uint64_t doc_count, uint64_t token_count, Bm25Parameters parameters = {}) noexcept;
+  Bm25(uint64_t doc_count, uint64_t token_count,
+       const v1::Similarity& definition = v1::Similarity::default_instance()) noexcept;
 
   // Scores every term that matches with its weight.
   static std::shared_ptr<const Bm25> constant();
@@ -30,7 +31,8 @@ struct Bm25 {
   bool is_constant = false;
   std::array<float, 256> norm_inverse;
   std::optional<FeatureFunction> feature;  // scores the values of a rank feature instead
-  Bm25Parameters parameters;
+  float k1, b;
+  float scale;  // of all scores: k1 + 1 for LegacyBM25, otherwise 1
   float average_length;
 };
 

@@ -138,10 +138,11 @@ std::unique_ptr<FieldComparator> make_field_comparator(const v1::SortField& sort
   }
   if (sort.has_distance()) return distance_comparator(sort, context);
   if (sort.field() == "_id" || sort.field() == "_index") return metadata_comparator(sort, context);
-  const FieldDef* field = context.schema().find(sort.field());
+  const FieldDef* field =
+      sort.field().starts_with('_') ? context.field(sort.field()) : context.schema().find(sort.field());
   FieldDef unmapped;
   if (field == nullptr) {
-    auto type = field_type_of(sort.unmapped_type());
+    auto type = field_type_of(sort.unmapped_type() == "string" ? "keyword" : sort.unmapped_type());
     if (!type) throw Error(ErrorCode::kQueryShard, "No mapping found for [" + sort.field() + "] in order to sort on");
     unmapped.name = sort.field();
     unmapped.type = *type;

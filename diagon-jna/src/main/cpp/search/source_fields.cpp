@@ -26,7 +26,8 @@ class ResponseValues final : public FieldSink {
   void text(const FieldDef&, std::string_view value) override {
     out_.add_values()->set_string_value(std::string(value));
   }
-  void term(const FieldDef&, std::string_view value) override {
+  void term(const FieldDef& field, std::string_view value) override {
+    if (field.is_hidden() && field_.type == v1::BOOLEAN) return;
     out_.add_values()->set_string_value(std::string(value));
   }
   void number(const FieldDef& field, int64_t value) override {
@@ -83,7 +84,7 @@ SourceFieldFetcher::SourceFieldFetcher(const QueryContext& context, const v1::Fe
       if (matches_wildcard(each.field(), alias)) add(alias);
     }
   }
-  // A field has the values at its own path. Multi-fields and targets of copy_to have those of other fields.
+  // A field has the values at its own path. Multi-fields have those of their parents.
   for (const auto& [path, def] : schema.fields()) {
     auto read_here = [&](const FieldDef* field) {
       auto found = requested.find(field);
@@ -92,7 +93,6 @@ SourceFieldFetcher::SourceFieldFetcher(const QueryContext& context, const v1::Fe
     };
     read_here(&def);
     for (const FieldDef* sub : def.multi_fields) read_here(sub);
-    for (const std::string& target : def.copy_to) read_here(schema.find(target));
   }
 }
 
@@ -100,6 +100,7 @@ void SourceFieldFetcher::add_field(const FieldDef& def, const std::string& name,
   Field field{name, def, {}};
   // As in the document, with all digits.
   if (def.type == v1::HALF_FLOAT || def.type == v1::RANK_FEATURE || def.vector) field.def.type = v1::FLOAT;
+  field.def.is_version = false;
   if (def.type == v1::BINARY) field.def.doc_values = true;  // so that the parser returns it
   field.format = field.def.value_format();
   if (!format.empty()) {
@@ -120,7 +121,7 @@ void SourceFieldFetcher::add_field(const FieldDef& def, const std::string& name,
 void SourceFieldFetcher::add(std::string_view source, v1::FetchedDocument& out) {
   if (fields_.empty() || source.empty()) return;
   Json document;
-  if (parser_.parse(source.data(), source.size()).get(document) != simdjson::SUCCESS) return;
+  if (parser_.parse(source).get(document) != simdjson::SUCCESS) return;
   std::vector<std::vector<Found>> found(fields_.size());
   std::string path;
   find_members(document, 0, path, found);
@@ -191,7 +192,7 @@ void SourceFieldFetcher::add_value(const Field& field, const Json& value, v1::Fi
       out.add_values()->set_string_value(std::string(value.get_string().value_unsafe()));  // such as 10.0.0.0/8
     } else {
       ResponseValues values(def, out);
-      ValueParser parser(values);
+      ValueParser parser(parser_, values);
       if (value.is_null())
         parser.add_null(def);
       else

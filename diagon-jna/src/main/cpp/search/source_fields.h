@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "mapping/schema.h"
+#include "mapping/source_parser.h"
 #include "query/context.h"
 
 namespace diagon {
@@ -40,11 +41,11 @@ class SourceFieldFetcher {
 
   void find_members(const Json& value, uint32_t depth, std::string& path, std::vector<std::vector<Found>>& out) const;
   static void find_values(const Field& field, const Json& value, uint32_t depth, std::vector<Found>& out);
-  static void add_value(const Field& field, const Json& value, v1::FieldValues& out);
+  void add_value(const Field& field, const Json& value, v1::FieldValues& out);
 
   std::vector<Field> fields_;
   std::multimap<std::string, size_t, std::less<>> places_;  // numbers of fields by path in the document
-  simdjson::dom::parser parser_;
+  SourceParser parser_;
 };
 
 }  // namespace diagon

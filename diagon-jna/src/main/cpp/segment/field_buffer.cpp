@@ -20,6 +20,7 @@ FieldBuffer::FieldBuffer(const FieldDef& field)
       positions_(field.positions),
       norms_(field.norms),
       features_(field.is_feature()),
+      counts_overlaps_(field.similarity->counts_overlaps()),
       kind_(field.column_kind()),
       column_(kind_),
       vector_type_(field.vector) {}
@@ -65,7 +66,7 @@ void FieldBuffer::add_tokens(const TokenStream& tokens, uint32_t position_increm
     for (size_t i = 0; i < count; ++i) {
       const Token& token = tokens[first + i];
       position_ += token.position_increment;
-      length_ += token.frequency - (token.position_increment == 0 ? 1 : 0);
+      length_ += token.frequency - (token.position_increment == 0 && !counts_overlaps_ ? 1 : 0);
       log_.add(terms_.intern(probes[i]),
                token.frequency == 1 ? static_cast<uint32_t>(position_) : kFrequencyMark | token.frequency);
     }

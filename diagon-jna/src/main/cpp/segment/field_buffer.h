@@ -35,6 +35,7 @@ class FieldBuffer {
 
   uint32_t doc() const noexcept { return doc_; }
   // Whether the column has a value of the current document.
+  bool has_tokens() const noexcept { return length_ > 0; }  // in the current document
   bool has_value() const noexcept { return !column_.empty() && column_.values().back().first == doc_; }
   // Whether begin() was called, but not end().
   bool is_open() const noexcept { return is_open_; }
@@ -57,7 +58,7 @@ class FieldBuffer {
   void write_column(std::string_view name, uint32_t max_doc, const std::vector<uint32_t>& order,
                     const std::vector<uint32_t>& old_to_new, SectionWriter& out) const;
 
-  const bool freqs_, positions_, norms_, features_;
+  const bool freqs_, positions_, norms_, features_, counts_overlaps_;
   const Column::Kind kind_;
   TermTable terms_;
   OccurrenceLog log_;

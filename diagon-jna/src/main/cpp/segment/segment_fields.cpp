@@ -7,6 +7,7 @@
 #include "base/error.h"
 #include "base/memory.h"
 #include "columns/column_writer.h"
+#include "segment/segment_reader.h"
 
 namespace diagon {
 namespace {
@@ -35,6 +36,27 @@ std::shared_ptr<const SectionFile> uninvert(const std::string& name, const Inver
   }
   SectionWriter out;
   column.finish(name, max_doc, {terms.begin(), terms.end()}, out);
+  return SectionFile::of_bytes(out.finish(), "fielddata of " + name);
+}
+
+std::shared_ptr<const SectionFile> metadata_column(const std::string& name, const SegmentReader& reader) {
+  const bool is_id = name == "_id";
+  ColumnWriter column(is_id ? Column::Kind::kOrdinal : Column::Kind::kLong);
+  std::vector<std::pair<std::string, uint32_t>> ids;
+  for (uint32_t doc = 0; doc < reader.max_doc(); ++doc) {
+    if (is_id)
+      ids.emplace_back(reader.id_of(doc), doc);
+    else
+      column.add(doc, reader.seq_no_of(doc));
+  }
+  std::ranges::sort(ids);
+  std::vector<std::string_view> terms;
+  for (const auto& [id, doc] : ids) {
+    if (terms.empty() || terms.back() != id) terms.push_back(id);
+    column.add(doc, static_cast<int64_t>(terms.size() - 1));
+  }
+  SectionWriter out;
+  column.finish(name, reader.max_doc(), terms, out);
   return SectionFile::of_bytes(out.finish(), "fielddata of " + name);
 }
 
@@ -127,14 +149,14 @@ const VectorField* SegmentFields::vectors(std::string_view field) const {
   });
 }
 
-void SegmentFields::load_fielddata(const std::string& field) const {
+void SegmentFields::load_fielddata(const std::string& field, const SegmentReader& reader) const {
   const InvertedField* source = inverted(field);
-  if (source == nullptr) return;
+  if (fielddata_ == nullptr || (source == nullptr && field != "_id" && field != "_seq_no")) return;
   std::lock_guard lock(fielddata_->mutex);
   auto [at, added] = fielddata_->fields.try_emplace(field);
   if (!added) return;
   try {
-    at->second.file = uninvert(field, *source, max_doc_);
+    at->second.file = source != nullptr ? uninvert(field, *source, max_doc_) : metadata_column(field, reader);
     at->second.column = open_column(*at->second.file, field, max_doc_);
   } catch (...) {
     fielddata_->fields.erase(at);

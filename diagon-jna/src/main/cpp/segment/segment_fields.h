@@ -15,6 +15,8 @@
 
 namespace diagon {
 
+class SegmentReader;
+
 // The inverted indexes, columns and vectors of documents that are numbered from 0: those of a segment, or the nested
 // documents at one path. Immutable.
 class SegmentFields {
@@ -32,9 +34,9 @@ class SegmentFields {
   const InvertedField* inverted(std::string_view field) const;
   const Column* column(std::string_view field) const;
   const VectorField* vectors(std::string_view field) const;
-  // From now on column() has the terms of a text field. They are computed from the postings, and kept in memory as long
-  // as the segment. Thread-safe.
-  void load_fielddata(const std::string& field) const;
+  // From now on column() has the terms of a text field, from its postings, or the _id or _seq_no of the reader's
+  // documents. They stay in memory as long as the segment. Thread-safe.
+  void load_fielddata(const std::string& field, const SegmentReader& reader) const;
   // The memory of each text field that was loaded.
   std::map<std::string, uint64_t> fielddata_bytes() const;
   const std::map<std::string, std::unique_ptr<const InvertedField>, std::less<>>& all_inverted() const noexcept {

@@ -34,7 +34,7 @@ struct StoredDocument {
 // Text fields are indexed by their tokens, keyword fields by their normalized value, and ip fields by their 16 bytes.
 // Numbers, dates and booleans have no terms: queries on them read the column. They therefore have a column even if the
 // mapping has doc_values: false and index: true; the schema keeps aggregations and sorts from using it. The field
-// "_field_names" has the names of those fields of a document that have neither norms nor a column, "_ignored" those
+// "_field_names" has the names of those fields of a document that have neither a length nor a column, "_ignored" those
 // with a value that was not indexed, and "_routing" the routing values.
 class SegmentReader {
  public:

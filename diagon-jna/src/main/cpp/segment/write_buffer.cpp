@@ -135,7 +135,8 @@ void WriteBuffer::index(const Schema& schema, uint32_t doc, const std::string& r
         throw Error(error.code(), "failed to analyze field [" + field->name + "]: " + error.what());
       parsed.ignored_fields.push_back(field);
     }
-    if (!field->norms) parsed.named_fields.push_back({field, document});
+    if (!field->norms || !buffer_of(*field, places_[document]).has_tokens())
+      parsed.named_fields.push_back({field, document});
   }
   for (size_t i = 0; i < parsed.term_count; ++i) {
     const auto& [field, document, value] = parsed.terms[i];
@@ -154,7 +155,7 @@ void WriteBuffer::index(const Schema& schema, uint32_t doc, const std::string& r
       fail_second_value(*field);
     }
     buffer.add_term(value, field->has_terms(), field->has_column());
-    if (!field->has_column()) parsed.named_fields.push_back({field, document});
+    if (!field->has_column() && !field->is_hidden()) parsed.named_fields.push_back({field, document});
   }
   for (const auto& [field, document, value] : parsed.numbers) {
     if (field->has_column()) buffer_of(*field, places_[document]).add_number(value);

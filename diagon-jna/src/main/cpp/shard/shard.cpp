@@ -45,14 +45,17 @@ Shard::Shard(std::string directory, const v1::ShardConfig& config)
 
 void Shard::apply_mapping(const v1::IndexMapping& mapping) {
   std::lock_guard lock(write_mutex_);
-  if (mapping.version() <= schema_->mapping().version()) return;
-  replace_schema_locked(std::make_shared<const Schema>(mapping, schema_->shared_analyzers(), schema_->bm25()));
+  const bool is_newer = mapping.version() > schema_->mapping().version();
+  if (!is_newer && !mapping.has_settings()) return;
+  v1::IndexMapping next = is_newer ? mapping : schema_->mapping();
+  *next.mutable_settings() = mapping.has_settings() ? mapping.settings() : schema_->settings();
+  replace_schema_locked(std::make_shared<const Schema>(std::move(next), schema_->shared_analyzers()));
 }
 
 void Shard::apply_analysis(const v1::AnalysisSettings& analysis) {
   auto analyzers = std::make_shared<const AnalyzerRegistry>(analysis, name_.index);
   std::lock_guard lock(write_mutex_);
-  replace_schema_locked(std::make_shared<const Schema>(schema_->mapping(), std::move(analyzers), schema_->bm25()));
+  replace_schema_locked(std::make_shared<const Schema>(schema_->mapping(), std::move(analyzers)));
 }
 
 // Searches resolve fields by the schema of their snapshot, so there has to be a new one.
@@ -167,6 +170,23 @@ void Shard::verify() const {
   verify_commit(directory_, commit_generation_ > 0);
 }
 
+static uint64_t live_nested_docs(const Segment& segment) {
+  const std::vector<NestedDocuments>& all = segment.core()->nested();
+  uint64_t count = 0;
+  for (const NestedDocuments& nested : all) {
+    count += nested.parents.size();
+    if (segment.live_docs() == nullptr) continue;
+    std::vector<const NestedDocuments*> around;
+    for (auto* outer = find_outer(all, nested.path); outer != nullptr; outer = find_outer(all, outer->path))
+      around.push_back(outer);
+    for (uint32_t doc : nested.parents) {
+      for (const NestedDocuments* outer : around) doc = outer->parents[doc];
+      count -= segment.live_docs()->get(doc) ? 0 : 1;
+    }
+  }
+  return count;
+}
+
 v1::EngineStats Shard::stats() const {
   v1::EngineStats stats;
   auto searchable = snapshot();
@@ -190,6 +210,7 @@ v1::EngineStats Shard::stats() const {
     one.set_docs(segment.live_doc_count());
     one.set_deleted_docs(segment.max_doc() - segment.live_doc_count());
     one.set_bytes(segment.core()->file().bytes().size());
+    one.set_nested_docs(live_nested_docs(segment));
     one.set_committed(segment.core()->committed());
   }
   auto write = [](const std::map<std::string, uint64_t>& fields, auto* out) {
@@ -202,6 +223,8 @@ v1::EngineStats Shard::stats() const {
   write(fielddata, stats.mutable_fielddata());
   write(completion, stats.mutable_completion());
   stats.mutable_dropped_segments()->Add(dropped_segments_.begin(), dropped_segments_.end());
+  stats.set_merged_docs(merged_docs_);
+  stats.set_merged_bytes(merged_bytes_);
   stats.set_docs(docs);
   stats.set_deleted_docs(deleted);
   stats.set_segments(searchable->segment_count());

@@ -89,6 +89,10 @@ bool Shard::merge_into_one(const std::vector<Segment>& inputs, bool reorder) {
     remove_file(path);
     throw;
   }
+  for (const Segment& input : inputs) {
+    merged_docs_ += input.max_doc();
+    merged_bytes_ += input.core()->file().bytes().size();
+  }
   return true;
 }
 

@@ -1,6 +1,7 @@
 #include <algorithm>
 
 #include "base/error.h"
+#include "base/utf8.h"
 #include "shard/shard.h"
 
 namespace diagon {
@@ -12,7 +13,8 @@ std::string quoted(std::string_view id, const std::string& rest) {
 
 void describe_failure(const Error& error, v1::Failure& failure) {
   failure.set_code(static_cast<int32_t>(error.code()));
-  failure.set_reason(error.what());
+  // A message may quote a part of a character. Java could not read the result, and the shard would fail.
+  failure.set_reason(map_code_points(error.what(), [](int32_t valid) { return valid; }));
   if (error.cause() != nullptr) describe_failure(*error.cause(), *failure.mutable_caused_by());
 }
 

@@ -88,7 +88,7 @@ int64_t millis_of(v1::CalendarUnit unit) {
 }
 
 [[noreturn]] void fail(std::string_view text, const DateFormat& format) {
-  throw Error(ErrorCode::kParsing,
+  throw Error(ErrorCode::kParse,
               "failed to parse date field [" + std::string(text) + "] with format [" + format.pattern() + "]");
 }
 

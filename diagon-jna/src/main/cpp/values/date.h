@@ -50,7 +50,7 @@ class DateFormat {
 };
 
 // Evaluates date math: "now", or a date and "||", then any number of +1d, -2M or /y. The units are y M w d h H m s.
-// With round_up, "/" rounds to the last millisecond of the unit. Throws kParsing with the message: failed to parse date
+// With round_up, "/" rounds to the last millisecond of the unit. Throws kParse with the message: failed to parse date
 // field [x] with format [y].
 int64_t parse_date_math(std::string_view text, const DateFormat& format, const ZoneRules& zone, int64_t now_millis,
                         bool round_up);

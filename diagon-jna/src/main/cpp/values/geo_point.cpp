@@ -111,6 +111,18 @@ GeoPoint decode_point(int64_t value) noexcept {
   return {static_cast<int32_t>(value >> 32) * kLatitudeUnit, static_cast<int32_t>(value) * kLongitudeUnit};
 }
 
+GeoPoint wrap_point(GeoPoint point) noexcept {
+  if (std::abs(point.latitude) > 90) {
+    point.latitude = std::remainder(point.latitude, 360.0);
+    if (std::abs(point.latitude) > 90) {  // beyond a pole
+      point.latitude = std::copysign(180.0, point.latitude) - point.latitude;
+      point.longitude += 180;
+    }
+  }
+  if (std::abs(point.longitude) > 180) point.longitude = std::remainder(point.longitude, 360.0);
+  return point;
+}
+
 void check_point(GeoPoint point, std::string_view field) {
   auto fail = [field](const char* what, double value) {
     std::string shown(32, '\0');

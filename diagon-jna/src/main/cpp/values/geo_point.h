@@ -20,6 +20,8 @@ GeoPoint decode_point(int64_t value) noexcept;
 
 // Throws kIllegalArgument unless the latitude is in [-90, 90] and the longitude in [-180, 180].
 void check_point(GeoPoint point, std::string_view field);
+// Returns the same place with coordinates in their ranges.
+GeoPoint wrap_point(GeoPoint point) noexcept;
 
 // Parses "latitude,longitude", "POINT (longitude latitude)" or a geohash, which stands for the south-west corner of its
 // cell. Points may have a height, which is ignored, unless `heights` is false. Throws kParsing.

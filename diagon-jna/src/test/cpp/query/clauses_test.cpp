@@ -212,7 +212,7 @@ TEST_F(ClausesTest, InvalidFunctionsFailEvenIfNothingIsScored) {
                  auto& filter = *query.mutable_constant_score()->mutable_filter();
                  auto& range = *filter.mutable_function_score()->add_functions()->mutable_filter()->mutable_range();
                  range.set_field("number");
-                 range.set_format("epoch_millis");
+                 *range.mutable_from() = text("no number");
                }),
                Error);
 }
@@ -275,9 +275,11 @@ TEST_F(ClausesTest, ARequiredMatchNoneHidesInvalidClauses) {
 TEST_F(ClausesTest, ClausesWithoutTokensAreIgnoredOnlyInTextQueries) {
   auto required = [&](bool of_text, const std::vector<std::string>& words) {
     return find([&](v1::Query& query) {
-      query.mutable_bool_()->set_ignore_empty_clauses(of_text);
+      if (of_text) query.mutable_query_string()->set_default_operator(v1::AND);
       for (const std::string& word : words) {
-        auto& match = *query.mutable_bool_()->add_must()->mutable_match();
+        auto& match = *(of_text ? query.mutable_query_string()->add_clauses()->mutable_query()
+                                : query.mutable_bool_()->add_must())
+                           ->mutable_match();
         match.set_field("body");
         *match.mutable_query() = text(word);
       }

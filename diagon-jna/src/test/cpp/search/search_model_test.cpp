@@ -23,11 +23,8 @@ class Model {
     for (const auto& document : documents_) {
       token_count_ += document.words.size();
       body_count_ += document.words.empty() ? 0 : 1;
-      tag_count_ += document.tags.size();
-      tagged_ += document.tags.empty() ? 0 : 1;
       for (const auto& word : std::set<std::string>(document.words.begin(), document.words.end()))
         ++word_frequency_[word];
-      for (const auto& tag : document.tags) ++tag_frequency_[tag];
     }
   }
 
@@ -145,8 +142,7 @@ class Model {
         const std::string& wanted = query.term().value().string_value();
         if (query.term().field() == "body") return word_score(wanted, document, boost);
         if (std::count(document.tags.begin(), document.tags.end(), wanted) == 0) return std::nullopt;
-        return bm25(boost, tag_frequency_.at(wanted), tagged_, 1, 1,
-                    static_cast<double>(tag_count_) / static_cast<double>(tagged_));
+        return boost;
       }
       case v1::Query::kRange: {
         const auto& range = query.range();
@@ -272,8 +268,8 @@ class Model {
   std::mt19937 random_;
   SearchFixture fixture_;
   std::vector<ModelDocument> documents_;
-  std::map<std::string, uint64_t> word_frequency_, tag_frequency_;
-  uint64_t token_count_ = 0, body_count_ = 0, tag_count_ = 0, tagged_ = 0;
+  std::map<std::string, uint64_t> word_frequency_;
+  uint64_t token_count_ = 0, body_count_ = 0;
 };
 
 TEST(SearchModelTest, RandomQueriesAgreeWithTheModel) {

@@ -266,18 +266,6 @@ WeightPtr disjunction_weight(Compiler& compiler, std::vector<WeightPtr> clauses)
 
 namespace {
 
-// Removes clauses whose text had no tokens. Returns true if only match_all clauses remain.
-bool drop_clauses_without_tokens(const v1::BoolQuery& query, BoolClauses& clauses) {
-  auto has_no_tokens = [](const WeightPtr& weight) { return weight->has_no_tokens(); };
-  size_t dropped = 0;
-  for (auto* kind : {&clauses.must, &clauses.should, &clauses.filter, &clauses.must_not})
-    dropped += std::erase_if(*kind, has_no_tokens);
-  auto all = std::count_if(query.should().begin(), query.should().end(),
-                           [](const auto& clause) { return clause.has_match_all(); });
-  return dropped > 0 && clauses.must.empty() && clauses.filter.empty() && clauses.must_not.empty() &&
-         clauses.should.size() == static_cast<size_t>(all);
-}
-
 // The field that OpenSearch looks up before it compiles the query; null: none.
 const std::string* looked_up_field(const v1::Query& query) {
   switch (query.kind_case()) {
@@ -330,7 +318,6 @@ WeightPtr compile_bool(Compiler& compiler, const v1::BoolQuery& query, float boo
     clauses.filter.push_back(compiler.compile_filter(clause));
   }
   for (const auto& clause : query.must_not()) clauses.must_not.push_back(compiler.compile_filter(clause));
-  if (query.ignore_empty_clauses() && drop_clauses_without_tokens(query, clauses)) return no_tokens_weight();
   bool alone = clauses.must.empty() && clauses.filter.empty();
   int count = static_cast<int>(clauses.should.size());
   // A bool query with only must_not clauses matches every other document; minimum_should_match does not apply to it.

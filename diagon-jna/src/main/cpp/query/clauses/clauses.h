@@ -39,6 +39,14 @@ WeightPtr term_weight(Compiler& compiler, const FieldDef& field, const std::stri
 // The same, scored by the given similarity.
 WeightPtr term_weight(const Snapshot& snapshot, const FieldDef& field, const std::string& term,
                       std::shared_ptr<const Bm25> similarity, float weight);
+// A term query as the mapping defines it: with the boost of the field, and with a constant score for most keywords.
+WeightPtr field_term_weight(Compiler& compiler, const FieldDef& field, const std::string& term, float boost,
+                            uint64_t doc_freq = 0);
+// Whether the field has a similarity that model_weight computes, and scores are needed.
+bool scores_by_model(const Compiler& compiler, const FieldDef& field);
+// Scores the matches of a term, phrase or span by their frequencies. terms: those that they consist of.
+WeightPtr model_weight(Compiler& compiler, const FieldDef& field, WeightPtr matches,
+                       const std::vector<Compiler::TermStatistics>& terms, float boost);
 // Documents that contain one of several terms at the same position, scored as if they were one term.
 WeightPtr synonym_weight(Compiler& compiler, const FieldDef& field, const std::vector<std::string>& terms, float boost);
 // terms[i]: the alternatives at positions[i].
@@ -65,7 +73,7 @@ WeightPtr compile_terms_set(Compiler& compiler, const v1::TermsSetQuery& query, 
 WeightPtr compile_rank_feature(Compiler& compiler, const v1::RankFeatureQuery& query, float boost);
 WeightPtr compile_match(Compiler& compiler, const v1::MatchQuery& query, float boost);
 WeightPtr compile_match_phrase(Compiler& compiler, const v1::MatchPhraseQuery& query, float boost);
-WeightPtr compile_multi_match(Compiler& compiler, const v1::MultiMatchQuery& query, float boost);
+WeightPtr compile_query_string(Compiler& compiler, const v1::QueryStringQuery& query, float boost);
 WeightPtr compile_range(Compiler& compiler, const v1::RangeQuery& query, float boost);
 WeightPtr compile_bool(Compiler& compiler, const v1::BoolQuery& query, float boost);
 // Whether a required clause is match_none, has an unmapped field or names another index, at any depth. As OpenSearch
@@ -117,6 +125,14 @@ WeightPtr points_in_shape_weight(Compiler& compiler, const FieldDef& field, cons
 WeightPtr exact_value_weight(Compiler& compiler, const FieldDef& field, const v1::Value& value, float boost);
 // Documents with a column value in [low, high].
 WeightPtr column_range_weight(Compiler& compiler, const FieldDef& field, int64_t low, int64_t high, float boost);
+// The same for booleans, which are 0 and 1. A single value is scored like a term.
+WeightPtr boolean_weight(Compiler& compiler, const FieldDef& field, int64_t low, int64_t high, float boost);
+// Whether the prefix is a term of FieldDef::prefixes.
+bool has_indexed_prefix(const FieldDef& field, std::string_view prefix);
+WeightPtr prefix_weight(Compiler& compiler, const FieldDef& field, const std::string& prefix, float boost,
+                        const v1::Rewrite& rewrite);
+// Normalizes the literal parts of a wildcard pattern. Without a normalizer, it returns the pattern.
+std::string normalize_pattern(const Analyzer* normalizer, const std::string& pattern);
 // The first `limit` terms of the field in this shard that start with the prefix and are accepted, in ascending order.
 std::vector<std::string> expand_terms(const Compiler& compiler, const FieldDef& field, std::string_view prefix,
                                       const std::function<bool(std::string_view)>& accept, size_t limit);
@@ -171,60 +187,6 @@ WeightPtr term_union_weight(Compiler& compiler, const FieldDef& field, AddTerms 
 WeightPtr term_scan_weight(Compiler& compiler, const FieldDef& field, std::string first,
                            std::function<bool(std::string_view)> more, std::function<bool(std::string_view)> accept,
                            float boost);
-
-// ---- text ----
-
-// The tokens of a query text, analyzed by the named analyzer, or else by the field's search analyzer (for phrases: its
-// search quote analyzer). terms[i] are the alternatives at positions[i].
-struct AnalyzedText {
-  std::vector<std::vector<std::string>> terms;
-  std::vector<uint32_t> positions;  // ascending; a gap stands for removed tokens
-  bool ends_with_word = false;      // whether the last token ends where the text ends
-  std::optional<TokenGraph> graph;  // only if a token spans several positions
-};
-AnalyzedText text_of_path(const TokenGraph::Path& path);
-AnalyzedText analyze_query(const Compiler& compiler, const FieldDef& field, const std::string& analyzer,
-                           const std::string& text, bool phrase = false);
-
-// A match query on one mapped field.
-WeightPtr match_field(Compiler& compiler, const FieldDef& field, const v1::MatchQuery& query, float boost);
-WeightPtr match_phrase_field(Compiler& compiler, const FieldDef& field, const v1::MatchPhraseQuery& query, float boost);
-// The alternatives at one position of a match query.
-WeightPtr position_weight(Compiler& compiler, const FieldDef& field, const std::vector<std::string>& terms,
-                          const v1::MatchQuery& query, float boost, bool prefix);
-// A phrase without a graph. Its terms are not empty.
-WeightPtr analyzed_phrase_weight(Compiler& compiler, const FieldDef& field, AnalyzedText text,
-                                 const v1::MatchPhraseQuery& query, float boost);
-// How a match query finds the alternatives at one position, and a phrase. prefix: the last token is a prefix.
-struct GraphClauses {
-  std::function<WeightPtr(const std::vector<std::string>& terms, bool prefix)> position;
-  std::function<WeightPtr(AnalyzedText words, bool prefix)> phrase;
-};
-// A match query whose text is a graph. Each part is one clause.
-WeightPtr graph_weight(Compiler& compiler, const FieldDef& field, const TokenGraph& graph, const v1::MatchQuery& query,
-                       const GraphClauses& clauses);
-WeightPtr graph_phrase_weight(Compiler& compiler, const FieldDef& field, const TokenGraph& graph,
-                              const v1::MatchPhraseQuery& query, float boost);
-// Combines the positions of a match query by its operator and minimum_should_match.
-WeightPtr join_positions(Compiler& compiler, std::vector<WeightPtr> positions, const v1::MatchQuery& query);
-// The same, but minimum_should_match also applies to a single clause.
-WeightPtr join_clauses(Compiler& compiler, std::vector<WeightPtr> positions, const v1::MatchQuery& query);
-// For cutoff_frequency: documents must match the clauses of rare terms, which are joined like positions. Frequent terms
-// only add to their scores. If all terms are frequent, documents must match all of them. doc_freqs[i]: that of the term
-// of clauses[i].
-WeightPtr join_by_frequency(Compiler& compiler, std::vector<WeightPtr> clauses, const std::vector<uint64_t>& doc_freqs,
-                            const v1::MatchQuery& query);
-
-// With lenient, a value that the field cannot contain matches nothing instead of failing.
-template <typename F>
-WeightPtr leniently(bool lenient, F&& make) {
-  if (!lenient) return make();
-  try {
-    return make();
-  } catch (const Error&) {
-    return match_none_weight();
-  }
-}
 
 // Regexp states are created while terms are matched, but OpenSearch creates them with the query. So their errors are
 // reported in the same way.

@@ -2,7 +2,7 @@
 #include <cmath>
 
 #include "postings/norm.h"
-#include "query/clauses/clauses.h"
+#include "query/clauses/text.h"
 #include "query/explain.h"
 
 namespace diagon {
@@ -140,7 +140,8 @@ WeightPtr compile_combined_fields(Compiler& compiler, const v1::CombinedFieldsQu
     sum.doc_count = std::max(sum.doc_count, documents);
     sum.token_count += static_cast<uint64_t>(static_cast<double>(weight) * static_cast<double>(tokens));
   }
-  auto similarity = std::make_shared<const Bm25>(sum.doc_count, sum.token_count, compiler.context().schema().bm25());
+  auto similarity =
+      std::make_shared<const Bm25>(sum.doc_count, sum.token_count, compiler.context().schema().similarity());
   AnalyzedText text = analyze_query(compiler, *fields[0].field, "", query.query());
   if (text.terms.empty()) return no_tokens_weight();
   if (text.terms.size() > kMaxClauses)
@@ -165,10 +166,7 @@ WeightPtr compile_combined_fields(Compiler& compiler, const v1::CombinedFieldsQu
   if (positions.size() == 1 && !query.minimum_should_match().empty() &&
       resolve_minimum_should_match(query.minimum_should_match(), optional) > optional)
     return match_none_weight();
-  v1::MatchQuery rules;
-  rules.set_operator_(query.operator_());
-  rules.set_minimum_should_match(query.minimum_should_match());
-  return join_positions(compiler, std::move(positions), rules);
+  return position_clauses(std::move(positions), query.operator_()).join(compiler, query.minimum_should_match());
 }
 
 }  // namespace diagon

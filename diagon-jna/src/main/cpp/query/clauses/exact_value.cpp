@@ -16,7 +16,7 @@ namespace diagon {
 bool boolean_of(const v1::Value& value) {
   std::string text = text_of(value);
   if (text == "true") return true;
-  if (text == "false" || text.empty()) return false;
+  if (text == "false") return false;
   throw Error(ErrorCode::kIllegalArgument, "Can't parse boolean value [" + text + "], expected [true] or [false]");
 }
 
@@ -59,6 +59,13 @@ WeightPtr column_range_weight(Compiler& compiler, const FieldDef& field, int64_t
   return constant_score_weight(filter_weight(scorer, count), boost);
 }
 
+WeightPtr boolean_weight(Compiler& compiler, const FieldDef& field, int64_t low, int64_t high, float boost) {
+  if (low > high) return match_none_weight();
+  if (low < high || field.terms == nullptr || !compiler.scores())
+    return column_range_weight(compiler, field, low, high, boost);
+  return term_weight(compiler, *field.terms, low == 1 ? "T" : "F", boost * field.boost);
+}
+
 WeightPtr term_range_weight(Compiler& compiler, const FieldDef& field, const TermRange& range, float boost) {
   auto below_high = [range](std::string_view term) {
     return !range.high || term < *range.high || (range.include_high && term == *range.high);
@@ -93,9 +100,10 @@ WeightPtr exact_value_weight(Compiler& compiler, const FieldDef& field, const v1
     case v1::FLAT_OBJECT:
     case v1::KEYWORD: {
       std::string term = term_of(field, value);
-      if (field.has_terms()) return term_weight(compiler, field, term, boost);
-      return term_range_weight(compiler, field, {term, term, true, true}, boost);
+      if (field.has_terms()) return field_term_weight(compiler, field, term, boost);
+      return term_range_weight(compiler, field, {term, term, true, true}, boost * field.boost);
     }
+    case v1::BOOLEAN: return boolean_weight(compiler, field, boolean_of(value), boolean_of(value), boost);
     case v1::RANK_FEATURE:
     case v1::RANK_FEATURES:
       throw Error(ErrorCode::kQueryShard,
@@ -127,12 +135,12 @@ WeightPtr exact_value_weight(Compiler& compiler, const FieldDef& field, const v1
       *range.mutable_from() = *range.mutable_to() = value;
       range.set_include_from(true);
       range.set_include_to(true);
-      return compile_range(compiler, range, boost);
+      return compile_range(compiler, range, boost * field.boost);
     }
     default: {
       auto point = point_of(field, value);
       if (!point) return match_none_weight();
-      return column_range_weight(compiler, field, *point, *point, boost);
+      return column_range_weight(compiler, field, *point, *point, boost * field.boost);
     }
   }
 }

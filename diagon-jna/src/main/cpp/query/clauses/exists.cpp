@@ -20,11 +20,14 @@ class NormScorer final : public WindowScorer {
   const uint8_t* norms_;
 };
 
-std::unique_ptr<Scorer> holders(const SegmentReader& reader, const std::string& field) {
+std::unique_ptr<Scorer> with_values(const SegmentReader& reader, const std::string& field) {
   if (const Column* column = reader.column(field)) return exists_scorer(*column);
   const InvertedField* inverted = reader.inverted(field);
-  if (inverted != nullptr && inverted->norms != nullptr)
-    return std::make_unique<NormScorer>(inverted->norms, reader.max_doc(), inverted->doc_count);
+  if (inverted == nullptr || inverted->norms == nullptr) return nullptr;
+  return std::make_unique<NormScorer>(inverted->norms, reader.max_doc(), inverted->doc_count);
+}
+
+std::unique_ptr<Scorer> with_name(const SegmentReader& reader, const std::string& field) {
   const InvertedField* names = reader.inverted("_field_names");
   if (names == nullptr) return nullptr;
   auto found = names->find(field);
@@ -36,10 +39,10 @@ std::unique_ptr<Scorer> holders(const SegmentReader& reader, const std::string& 
 }  // namespace
 
 WeightPtr compile_exists(Compiler& compiler, const v1::ExistsQuery& query, float boost) {
-  if (query.field() == "_id" || query.field() == "_index") return match_all_weight(compiler.snapshot(), boost);
+  if (is_computed(query.field()) || query.field() == "_version") return match_all_weight(compiler.snapshot(), boost);
   bool is_pattern = query.field().find('*') != std::string::npos;
   bool is_object = compiler.context().schema().object(query.field()) != nullptr;
-  const FieldDef* single = is_pattern || is_object ? nullptr : compiler.field(query.field());
+  const FieldDef* single = is_pattern || is_object ? nullptr : compiler.context().field(query.field());
   bool is_metadata = single != nullptr && compiler.context().schema().find(single->name) == nullptr;
   if (is_metadata || (single != nullptr && !single->path.empty())) {
     auto all = [](std::string_view) { return true; };
@@ -58,9 +61,12 @@ WeightPtr compile_exists(Compiler& compiler, const v1::ExistsQuery& query, float
                 "failed to create query: [rank_features] fields do not support [exists] queries");
   std::vector<WeightPtr> holding;
   for (const FieldDef* field : fields) {
-    holding.push_back(filter_weight([&snapshot = compiler.snapshot(), name = field->name](size_t segment) {
-      return holders(snapshot.segment(segment), name);
-    }));
+    for (auto* holders : {with_values, with_name}) {
+      if (holders == with_name && field->has_column()) continue;
+      holding.push_back(filter_weight([&snapshot = compiler.snapshot(), name = field->name, holders](size_t segment) {
+        return holders(snapshot.segment(segment), name);
+      }));
+    }
   }
   if (holding.empty()) return match_none_weight();
   return constant_score_weight(disjunction_weight(compiler, std::move(holding)), boost);

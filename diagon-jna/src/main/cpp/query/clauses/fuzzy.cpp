@@ -60,7 +60,6 @@ WeightPtr compile_fuzzy(Compiler& compiler, const v1::FuzzyQuery& query, float b
   }
   if (!field->has_terms()) fail_not_indexed(*field);
   std::string term = term_of(*field, query.value());
-  if (query.normalize() && field->is_text()) term = field->search_analyzer->normalize(term);
   FuzzyOptions options;
   options.edits = edits_of(query.fuzziness(), term.substr(field->path.size()));
   options.prefix_length = query.prefix_length() + static_cast<uint32_t>(count_code_points(field->path));

@@ -4,7 +4,7 @@
 #include "base/utf8.h"
 #include "query/automata/fuzzy_terms_enum.h"
 #include "query/automata/regexp.h"
-#include "query/clauses/clauses.h"
+#include "query/clauses/text.h"
 #include "query/positions/interval_rules.h"
 #include "query/positions/query.h"
 

@@ -1,6 +1,6 @@
 // Match and phrase queries whose tokens form a graph. They have the clauses of OpenSearch's MatchQuery, and so its
 // scores.
-#include "query/clauses/clauses.h"
+#include "query/clauses/text.h"
 
 namespace diagon {
 namespace {
@@ -84,8 +84,8 @@ AnalyzedText text_of_path(const TokenGraph::Path& path) {
   return text;
 }
 
-WeightPtr graph_weight(Compiler& compiler, const FieldDef& field, const TokenGraph& graph, const v1::MatchQuery& query,
-                       const GraphClauses& clauses) {
+TextClauses graph_clauses(Compiler& compiler, const FieldDef& field, const TokenGraph& graph,
+                          const v1::MatchQuery& query, const GraphClauses& clauses) {
   const bool uses_phrases = !query.synonyms_match_all_words() && field.positions;
   std::vector<WeightPtr> parts;
   for (const TokenGraph::Part& part : graph.parts) {
@@ -106,7 +106,8 @@ WeightPtr graph_weight(Compiler& compiler, const FieldDef& field, const TokenGra
     }
     parts.push_back(disjunction_weight(compiler, std::move(any)));
   }
-  return parts.empty() ? match_none_weight() : join_clauses(compiler, std::move(parts), query);
+  if (parts.empty()) return match_none_weight();
+  return {std::move(parts), query.operator_()};
 }
 
 WeightPtr graph_phrase_weight(Compiler& compiler, const FieldDef& field, const TokenGraph& graph,

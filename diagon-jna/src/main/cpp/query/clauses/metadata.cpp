@@ -1,7 +1,7 @@
 #include <algorithm>
 
 #include "mapping/value_range.h"
-#include "query/clauses/clauses.h"
+#include "query/clauses/text.h"
 #include "query/scorers/window_scorer.h"
 #include "values/number.h"
 
@@ -43,17 +43,21 @@ WeightPtr seq_no_weight(const Snapshot& snapshot, int64_t low, int64_t high) {
   });
 }
 
+// Nested documents have the id of the document around them.
 WeightPtr ids_weight(Compiler& compiler, std::vector<std::string> ids, float boost) {
   return constant_score_weight(
-      filter_weight([&snapshot = compiler.snapshot(), ids = std::move(ids)](size_t segment) -> std::unique_ptr<Scorer> {
-        const SegmentReader& reader = snapshot.segment(segment);
-        BitSet bits(reader.max_doc());
+      filter_weight([&snapshot = compiler.snapshot(), nested = compiler.context().nested,
+                     ids = std::move(ids)](size_t segment) -> std::unique_ptr<Scorer> {
+        const SegmentReader& documents = (nested == nullptr ? snapshot : *snapshot.nested("")).segment(segment);
+        std::optional<NestedParents> parents;
+        if (nested != nullptr) parents.emplace(snapshot, segment, *nested, nullptr);
+        BitSet bits(snapshot.segment(segment).max_doc());
         uint64_t found = 0;
         for (const std::string& id : ids) {
-          if (auto doc = reader.find_id(id)) {
-            bits.set(*doc);
-            ++found;
-          }
+          auto doc = documents.find_id(id);
+          if (!doc) continue;
+          const uint32_t end = parents ? parents->first_of(*doc + 1) : *doc + 1;
+          for (uint32_t each = parents ? parents->first_of(*doc) : *doc; each < end; ++each, ++found) bits.set(each);
         }
         if (found == 0) return nullptr;
         return std::make_unique<BitSetScorer>(std::move(bits), found);
@@ -76,8 +80,10 @@ void reject_if_computed(const std::string& field, const char* kind) {
 }
 
 WeightPtr index_name_weight(Compiler& compiler, const TermMatcher& matcher, float boost) {
-  std::string_view name = compiler.snapshot().name().index;
-  if (!name.starts_with(matcher.prefix) || !matcher.accept(name)) return match_none_weight();
+  auto matches = [&](std::string_view name) { return name.starts_with(matcher.prefix) && matcher.accept(name); };
+  if (!matches(compiler.snapshot().name().index) &&
+      std::ranges::none_of(compiler.context().schema().settings().aliases(), matches))
+    return match_none_weight();
   return match_all_weight(compiler.snapshot(), boost);
 }
 

@@ -155,13 +155,13 @@ std::string normalized(const FieldDef& field, const std::string& text) {
   return field.is_keyword() && field.normalizer != nullptr ? field.normalizer->normalize(text) : text;
 }
 
-// Normalizes the literal parts of a wildcard pattern.
-std::string normalized_pattern(const FieldDef& field, const std::string& pattern, bool normalizes_text) {
+}  // namespace
+
+std::string normalize_pattern(const Analyzer* normalizer, const std::string& pattern) {
+  if (normalizer == nullptr) return pattern;
   std::string out, literal;
   auto flush = [&] {
-    if (!literal.empty())
-      out +=
-          field.is_text() && normalizes_text ? field.search_analyzer->normalize(literal) : normalized(field, literal);
+    if (!literal.empty()) out += normalizer->normalize(literal);
     literal.clear();
   };
   for (size_t i = 0; i < pattern.size(); ++i) {
@@ -176,8 +176,6 @@ std::string normalized_pattern(const FieldDef& field, const std::string& pattern
   flush();
   return out;
 }
-
-}  // namespace
 
 std::vector<std::string> expand_terms(const Compiler& compiler, const FieldDef& field, std::string_view prefix,
                                       const std::function<bool(std::string_view)>& accept, size_t limit) {
@@ -273,14 +271,36 @@ WeightPtr multi_term_weight(Compiler& compiler, const FieldDef& field, std::stri
   return term_scan_weight(compiler, field, std::move(prefix), more, std::move(accept), boost);
 }
 
+bool has_indexed_prefix(const FieldDef& field, std::string_view prefix) {
+  // Four bytes of UTF-8 are two code units.
+  const size_t units = count_code_points(prefix) +
+                       static_cast<size_t>(std::ranges::count_if(prefix, [](unsigned char c) { return c >= 0xF0; }));
+  return field.prefixes != nullptr && units >= field.min_prefix && units <= field.max_prefix;
+}
+
+WeightPtr prefix_weight(Compiler& compiler, const FieldDef& field, const std::string& prefix, float boost,
+                        const v1::Rewrite& rewrite) {
+  auto scan = [&] {
+    return multi_term_weight(
+        compiler, field, prefix, [](std::string_view) { return true; }, boost, rewrite);
+  };
+  if (!has_indexed_prefix(field, prefix)) return scan();
+  if (compiler.visitor() != nullptr) scan();  // highlights are in the field itself
+  WeightPtr term = term_weight(compiler, *field.prefixes, prefix, boost);
+  return rewrite.method() == v1::Rewrite::CONSTANT_SCORE ? constant_score_weight(std::move(term), boost)
+                                                         : std::move(term);
+}
+
 WeightPtr compile_prefix(Compiler& compiler, const v1::PrefixQuery& query, float boost) {
   if (query.field() == "_index")
-    return index_name_weight(compiler, prefix_matcher(query.value(), query.case_insensitive()), boost);
+    return index_name_weight(compiler, wildcard_matcher(query.value() + "*", query.case_insensitive()), boost);
   reject_if_computed(query.field(), "prefix");
   const FieldDef* field = compiler.field(query.field());
   if (field == nullptr) return match_none_weight();
   require_text(*field, "prefix");
-  TermMatcher matcher = prefix_matcher(normalized(*field, query.value()), query.case_insensitive());
+  if (!query.case_insensitive())
+    return prefix_weight(compiler, *field, normalized(*field, query.value()), boost, query.rewrite());
+  TermMatcher matcher = prefix_matcher(normalized(*field, query.value()), true);
   return multi_term_weight(compiler, *field, matcher.prefix, matcher.accept, boost, query.rewrite());
 }
 
@@ -291,8 +311,7 @@ WeightPtr compile_wildcard(Compiler& compiler, const v1::WildcardQuery& query, f
   const FieldDef* field = compiler.field(query.field());
   if (field == nullptr) return match_none_weight();
   require_text(*field, "wildcard");
-  TermMatcher matcher =
-      wildcard_matcher(normalized_pattern(*field, query.value(), query.normalize()), query.case_insensitive());
+  TermMatcher matcher = wildcard_matcher(normalize_pattern(field->normalizer, query.value()), query.case_insensitive());
   return multi_term_weight(compiler, *field, matcher.prefix, matcher.accept, boost, query.rewrite());
 }
 
@@ -306,8 +325,7 @@ WeightPtr compile_regexp(Compiler& compiler, const v1::RegexpQuery& query, float
   options.case_insensitive = query.case_insensitive();
   if (query.max_determinized_states() != 0) options.max_states = query.max_determinized_states();
   options.memory = compiler.context().memory;
-  const std::string pattern = field->is_text() && query.normalize() ? field->search_analyzer->normalize(query.value())
-                                                                    : normalized(*field, query.value());
+  const std::string pattern = normalized(*field, query.value());
   auto regexp = as_part_of_query([&] { return std::make_shared<Regexp>(pattern, options); });
   auto accept = [regexp](std::string_view term) { return as_part_of_query([&] { return regexp->matches(term); }); };
   return multi_term_weight(compiler, *field, regexp->prefix(), accept, boost, query.rewrite());

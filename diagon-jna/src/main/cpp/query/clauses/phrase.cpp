@@ -14,7 +14,8 @@ class PhraseWeight final : public Weight {
  public:
   // terms[i]: the alternatives at positions[i].
   PhraseWeight(const Snapshot& snapshot, const std::string& field, const std::vector<std::vector<std::string>>& terms,
-               std::vector<uint32_t> positions, uint32_t slop, std::shared_ptr<const Bm25> similarity)
+               std::vector<uint32_t> positions, uint32_t slop, std::shared_ptr<const Bm25> similarity,
+               bool needs_frequency)
       : snapshot_(snapshot),
         found_(snapshot.segment_count()),
         positions_(std::move(positions)),
@@ -25,7 +26,8 @@ class PhraseWeight final : public Weight {
         text_ += (i > 0 ? "|" : text_.empty() ? "" : " ") + alternatives[i];
     }
     text_ = field + ":\"" + text_ + "\"";
-    exact_ = slop == 0 && std::all_of(terms.begin(), terms.end(), [](const auto& t) { return t.size() == 1; });
+    exact_ = !needs_frequency && slop == 0 &&
+             std::all_of(terms.begin(), terms.end(), [](const auto& t) { return t.size() == 1; });
     for (size_t s = 0; s < found_.size(); ++s) {
       Found& found = found_[s];
       found.field = snapshot.segment(s).inverted(field);
@@ -162,8 +164,15 @@ WeightPtr phrase_weight(Compiler& compiler, const FieldDef& field, std::vector<s
   require_positions(field);
   if (compiler.visitor() != nullptr) compiler.visitor()->visit_phrase(field, terms, positions, slop);
   auto similarity = compiler.similarity(field);
-  auto result =
-      std::make_unique<PhraseWeight>(compiler.snapshot(), field.name, terms, std::move(positions), slop, similarity);
+  auto result = std::make_unique<PhraseWeight>(compiler.snapshot(), field.name, terms, std::move(positions), slop,
+                                               similarity, scores_by_model(compiler, field));
+  if (scores_by_model(compiler, field)) {
+    std::vector<Compiler::TermStatistics> statistics;
+    for (const auto& alternatives : terms) {
+      for (const std::string& term : alternatives) statistics.push_back(compiler.statistics(field, term));
+    }
+    return model_weight(compiler, field, std::move(result), statistics, boost);
+  }
   std::vector<uint64_t> doc_freqs;
   size_t next = 0;
   for (const auto& alternatives : terms) {

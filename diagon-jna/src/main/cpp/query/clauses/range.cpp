@@ -2,6 +2,7 @@
 #include "query/clauses/clauses.h"
 #include "query/scorers/column_scorer.h"
 #include "values/number.h"
+#include "values/version.h"
 
 namespace diagon {
 namespace {
@@ -59,17 +60,8 @@ WeightPtr range_relation_weight(Compiler& compiler, const FieldDef& field, const
 WeightPtr compile_range(Compiler& compiler, const v1::RangeQuery& query, float boost) {
   if (query.field() == "_seq_no") return seq_no_range_weight(compiler, query, boost);
   reject_if_computed(query.field(), "range");
-  const FieldDef* field = compiler.field(query.field());
+  const FieldDef* field = compiler.context().field(query.field());
   if (field == nullptr) return match_none_weight();
-  bool dates = field->is_date() || field->type == v1::DATE_RANGE;
-  if (!query.format().empty() && !dates) {
-    throw Error(ErrorCode::kQueryShard,
-                "Field [" + field->name + "] of type [" + field->type_name() + "] does not support custom formats");
-  }
-  if (query.has_time_zone() && !dates) {
-    throw Error(ErrorCode::kQueryShard,
-                "Field [" + field->name + "] of type [" + field->type_name() + "] does not support custom time zones");
-  }
   if (field->is_range()) return range_relation_weight(compiler, *field, query, boost);
   switch (field->type) {
     case v1::BINARY: throw Error(ErrorCode::kQueryShard, "Binary fields do not support searching");
@@ -92,18 +84,25 @@ WeightPtr compile_range(Compiler& compiler, const v1::RangeQuery& query, float b
         range.low = field->path;
         range.high = field->path + '\xFF';
       }
-      if (query.has_from()) range.low = term_of(*field, query.from());
-      if (query.has_to()) range.high = term_of(*field, query.to());
+      auto bound = [field](const v1::Value& value) {
+        return field->is_version ? sortable_version(text_of(value)) : term_of(*field, value);
+      };
+      if (query.has_from()) range.low = bound(query.from());
+      if (query.has_to()) range.high = bound(query.to());
       range.include_low = query.include_from();
       range.include_high = query.include_to();
       return term_range_weight(compiler, *field, range, boost);
     }
+    case v1::BOOLEAN: {
+      const ValueRange bounds = boolean_range(query);
+      return boolean_weight(compiler, *field, bounds.low, bounds.high, boost);
+    }
     default: break;
   }
-  ValueRange bounds =
-      field->type == v1::BOOLEAN ? boolean_range(query) : value_range(*field, query, compiler.context().now_millis);
+  const ValueRange bounds = value_range(*field, query, compiler.context().now_millis);
   if (bounds.empty) return match_none_weight();
-  return column_range_weight(compiler, *field, bounds.low, bounds.high, boost);
+  return column_range_weight(compiler, *field, bounds.low, bounds.high,
+                             field->is_numeric() ? boost * field->boost : boost);
 }
 
 }  // namespace diagon

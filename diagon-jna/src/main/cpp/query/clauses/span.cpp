@@ -30,15 +30,18 @@ class SpanCompiler {
 
   SpanCompiler(Compiler& compiler, PositionsQuery& query) : compiler_(compiler), query_(query) {}
 
-  // The sum of the inverse document frequencies of all terms that spans can have.
-  float idf(const Bm25& similarity) const {
-    double sum = 0;
+  // Of all terms that spans can have.
+  std::vector<Compiler::TermStatistics> statistics() const {
+    std::vector<Compiler::TermStatistics> all;
     for (const auto& [field, terms] : scored_terms_) {
-      for (const std::string& term : terms) {
-        uint64_t doc_freq = compiler_.doc_freq(*field, term);
-        if (doc_freq > 0) sum += similarity.idf(doc_freq);
-      }
+      for (const std::string& term : terms) all.push_back(compiler_.statistics(*field, term));
     }
+    return all;
+  }
+  float idf(const Bm25& similarity) const {
+    if (similarity.is_constant) return 1;
+    double sum = 0;
+    for (const auto& term : statistics()) sum += term.doc_freq > 0 ? similarity.idf(term.doc_freq) : 0;
     return static_cast<float>(sum);
   }
   void visit(const std::shared_ptr<const PositionsQuery>& query, const Span& root) const {
@@ -209,7 +212,10 @@ WeightPtr compile_span(Compiler& compiler, const v1::SpanQuery& query, float boo
   auto similarity = compiler.similarity(*field);
   PositionsScore score;
   score.weight = boost * (compiler.scores() ? spans.idf(*similarity) : 1.0f);
-  return positions_weight(compiler.context(), std::move(positions), root.clause, score, similarity, field->name);
+  WeightPtr matches =
+      positions_weight(compiler.context(), std::move(positions), root.clause, score, similarity, field->name);
+  if (!scores_by_model(compiler, *field)) return matches;
+  return model_weight(compiler, *field, std::move(matches), spans.statistics(), boost);
 }
 
 }  // namespace diagon

@@ -27,13 +27,13 @@ class SynonymScorer final : public Scorer {
     std::erase_if(cursors_, [](const auto& cursor) { return cursor->doc() == kNoMoreDocs; });
     return doc_ = min_doc;
   }
-  float freq() const {
+  float frequency() const override {
     uint32_t freq = 0;
     for (const auto& cursor : cursors_) freq += cursor->doc() == doc_ ? cursor->freq() : 0;
     return static_cast<float>(freq);
   }
   float score() override {
-    return Bm25::score(weight_, freq(), norm_inverse_[norms_ == nullptr ? kNoNorm : norms_[doc_]]);
+    return Bm25::score(weight_, frequency(), norm_inverse_[norms_ == nullptr ? kNoNorm : norms_[doc_]]);
   }
   uint64_t cost() const override { return cost_; }
   // No frequency scores more.
@@ -84,7 +84,7 @@ class SynonymWeight final : public Weight {
                  {"Synonym(" + field_ + ":" + terms + ")",
                   boost_,
                   {doc_freq_},
-                  static_cast<const SynonymScorer&>(*matches).freq(),
+                  matches->frequency(),
                   norms == nullptr ? kNoNorm : norms[doc]},
                  doc, out);
   }
@@ -102,14 +102,17 @@ class SynonymWeight final : public Weight {
 
 WeightPtr synonym_weight(Compiler& compiler, const FieldDef& field, const std::vector<std::string>& terms,
                          float boost) {
-  uint64_t doc_freq = 0;
+  Compiler::TermStatistics all;
   for (const std::string& term : terms) {
     if (compiler.visitor() != nullptr) compiler.visitor()->visit_term(field, term);
-    doc_freq = std::max(doc_freq, compiler.doc_freq(field, term));
+    const auto [doc_freq, total_term_freq] = compiler.statistics(field, term);
+    all = {std::max(all.doc_freq, doc_freq), all.total_term_freq + total_term_freq};
   }
-  if (doc_freq == 0) return match_none_weight();
-  return std::make_unique<SynonymWeight>(compiler.snapshot(), field.name, terms, compiler.similarity(field), boost,
-                                         doc_freq);
+  if (all.doc_freq == 0) return match_none_weight();
+  WeightPtr matches = std::make_unique<SynonymWeight>(compiler.snapshot(), field.name, terms,
+                                                      compiler.similarity(field), boost, all.doc_freq);
+  if (!scores_by_model(compiler, field)) return matches;
+  return model_weight(compiler, field, std::move(matches), {all}, boost);
 }
 
 }  // namespace diagon

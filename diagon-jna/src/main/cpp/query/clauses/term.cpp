@@ -104,10 +104,24 @@ WeightPtr term_weight(Compiler& compiler, const FieldDef& field, const std::stri
   if (doc_freq == 0 && compiler.scores())
     doc_freq = compiler.context().statistics == nullptr ? result->doc_freq() : compiler.doc_freq(field, term);
   result->set_boost(boost, compiler.scores() ? doc_freq : 0);
-  return result;
+  if (!scores_by_model(compiler, field)) return result;
+  return model_weight(compiler, field, std::move(result),
+                      {{doc_freq, compiler.statistics(field, term).total_term_freq}}, boost);
+}
+
+WeightPtr field_term_weight(Compiler& compiler, const FieldDef& field, const std::string& term, float boost,
+                            uint64_t doc_freq) {
+  boost *= field.boost;
+  if (field.scores_terms || !compiler.scores()) return term_weight(compiler, field, term, boost, doc_freq);
+  if (QueryVisitor* visitor = compiler.visitor())
+    boost == 0 ? visitor->visit_unscored_term(field, term) : visitor->visit_term(field, term);
+  return constant_score_weight(term_weight(compiler.snapshot(), field, term, Bm25::constant(), 1), boost);
 }
 
 WeightPtr compile_term(Compiler& compiler, const v1::TermQuery& query, float boost) {
+  if (query.field() == "_index" && query.case_insensitive())
+    return index_name_weight(compiler, wildcard_matcher(text_of(query.value()), true), boost);
+  if (query.case_insensitive()) reject_if_computed(query.field(), "case insensitive term");
   if (is_computed(query.field())) return computed_values_weight(compiler, query.field(), {{&query.value()}}, boost);
   const FieldDef* field = compiler.field(query.field());
   if (field == nullptr) return match_none_weight();
@@ -118,7 +132,8 @@ WeightPtr compile_term(Compiler& compiler, const v1::TermQuery& query, float boo
   }
   std::string wanted = fold_case(term_of(*field, query.value()).substr(field->path.size()));
   return multi_term_weight(
-      compiler, *field, "", [wanted](std::string_view term) { return fold_case(term) == wanted; }, boost);
+      compiler, *field, "", [wanted](std::string_view term) { return fold_case(term) == wanted; },
+      boost * field->boost);
 }
 
 namespace {
@@ -175,13 +190,15 @@ WeightPtr compile_terms(Compiler& compiler, const v1::TermsQuery& query, float b
     if (auto point = point_of(*field, value)) points.push_back(*point);
   }
   if (points.empty()) return match_none_weight();
+  if (field->type == v1::BOOLEAN)
+    return boolean_weight(compiler, *field, std::ranges::min(points), std::ranges::max(points), boost);
   if (!field->has_column()) fail_not_indexed(*field);
   auto scorer = [&snapshot = compiler.snapshot(), name = field->name,
                  points = std::move(points)](size_t segment) -> std::unique_ptr<Scorer> {
     const Column* column = snapshot.segment(segment).column(name);
     return column == nullptr ? nullptr : in_set_scorer(*column, points);
   };
-  return constant_score_weight(filter_weight(std::move(scorer)), boost);
+  return constant_score_weight(filter_weight(std::move(scorer)), boost * field->boost);
 }
 
 }  // namespace diagon

@@ -30,11 +30,11 @@ void add_document(const std::string& source, std::shared_ptr<const Schema>& sche
   for (v1::IndexMapping missing; !buffer.add(*schema, {"_temp_id", "", source, ""}, options, missing);
        missing.Clear()) {
     v1::IndexMapping mapping = schema->mapping();
-    options.leave_unmapped = !mapping.unmapped_percolator_fields_as_text();
+    options.leave_unmapped = !mapping.settings().unmapped_percolator_fields_as_text();
     if (options.leave_unmapped) continue;
     add_properties(missing.properties(), *mapping.mutable_properties());
     mapping.set_version(mapping.version() + 1);
-    schema = std::make_shared<const Schema>(std::move(mapping), schema->shared_analyzers(), schema->bm25());
+    schema = std::make_shared<const Schema>(std::move(mapping), schema->shared_analyzers());
   }
 }
 

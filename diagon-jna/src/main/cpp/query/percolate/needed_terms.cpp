@@ -7,7 +7,7 @@
 
 #include "base/depth_guard.h"
 #include "mapping/value_range.h"
-#include "query/clauses/clauses.h"
+#include "query/clauses/text.h"
 #include "segment/segment.h"
 #include "values/number.h"
 
@@ -92,6 +92,7 @@ class TermExtractor {
       case v1::Query::kMultiMatch: return multi_match(query.multi_match());
       case v1::Query::kRange: return range(field(query.range()), query.range());
       case v1::Query::kBool: return boolean(query.bool_());
+      case v1::Query::kQueryString: return query_string(query.query_string());
       case v1::Query::kConstantScore: return of(query.constant_score().filter());
       case v1::Query::kDisMax: return any_clause(all(query.dis_max().queries()));
       case v1::Query::kBoosting: return of(query.boosting().positive());
@@ -176,7 +177,8 @@ class TermExtractor {
   NeededTerms match(const FieldDef* field, const v1::MatchQuery& query) {
     if (field == nullptr || query.has_fuzziness() || query.last_token_is_prefix()) return {};
     if (!field->is_text())
-      return query.lenient() || !query.analyzer().empty() ? NeededTerms{} : value(field, query.query());
+      return query.lenient() || !query.analyzer().empty() || field->splits_queries ? NeededTerms{}
+                                                                                   : value(field, query.query());
     AnalyzedText text = analyze_query(compiler_, *field, query.analyzer(), text_of(query.query()));
     if (text.terms.empty()) return {};
     Clauses positions;
@@ -205,9 +207,10 @@ class TermExtractor {
   NeededTerms multi_match(const v1::MultiMatchQuery& query) {
     v1::MatchQuery each = query.match();
     each.set_lenient(false);
-    if (query.type() == v1::MultiMatchQuery::BOOL_PREFIX || query.type() == v1::MultiMatchQuery::PHRASE_PREFIX)
+    if (query.type() == v1::MultiMatchQuery::BOOL_PREFIX || query.type() == v1::MultiMatchQuery::PHRASE_PREFIX ||
+        !query.selection().suffix().empty())
       return {};
-    if (query.type() == v1::MultiMatchQuery::CROSS_FIELDS) {
+    if (query.type() == v1::MultiMatchQuery::CROSS_FIELDS || query.has_selection()) {  // of a query string
       each.set_operator_(v1::OR);
       each.clear_minimum_should_match();
     }
@@ -217,6 +220,18 @@ class TermExtractor {
       const FieldDef* searched = compiler_.field(given.field());
       if (searched == nullptr || !searched->is_text()) return {};
       clauses.push_back(match(searched, each));
+    }
+    return clauses.empty() ? NeededTerms{} : any_clause(std::move(clauses));
+  }
+
+  // Analysis decides which clauses are required. Each match needs one of them, unless one is negated.
+  NeededTerms query_string(const v1::QueryStringQuery& query) {
+    Clauses clauses;
+    for (const auto& clause : query.clauses()) {
+      if (clause.modifier() != v1::QueryStringQuery::Clause::PROHIBITED)
+        clauses.push_back(of(clause.query()));
+      else if (query.is_simple())
+        return {};
     }
     return clauses.empty() ? NeededTerms{} : any_clause(std::move(clauses));
   }
@@ -271,7 +286,7 @@ void index_percolator_query(const Schema& schema, const FieldDef& field, const s
   Deadline deadline;
   QueryContext context{nothing, 0, nullptr, 0, &memory, &deadline};
   context.unmapped =
-      schema.mapping().unmapped_percolator_fields_as_text() ? UnmappedFields::kAreText : UnmappedFields::kFail;
+      schema.settings().unmapped_percolator_fields_as_text() ? UnmappedFields::kAreText : UnmappedFields::kFail;
   Compiler compiler(context, true);
   compiler.compile(query, 1);
   NeededTerms needed = needed_terms(compiler, query);

@@ -26,8 +26,7 @@ class PhraseScorer final : public Scorer {
   PhraseScorer(std::vector<PhrasePosition> positions, uint32_t slop, const uint8_t* norms, const Bm25& similarity,
                float weight);
 
-  // Of the phrase in the current document.
-  float frequency() const noexcept { return frequency_; }
+  float frequency() const override { return frequency_; }
   uint32_t advance(uint32_t target) override;
   float score() override;
   uint64_t cost() const override { return cost_; }

@@ -7,15 +7,18 @@
 
 namespace diagon {
 
-float PositionsScore::operator()(const Intervals& found, uint32_t doc) const noexcept {
-  float frequency = 0;
-  if (similarity == nullptr) {
-    for (const Interval& interval : found)
-      frequency += 1.0f / static_cast<float>(std::max(interval.end - interval.start + 2 - min_extent, 1));
-    return weight * (1.0f - 1.0f / (1.0f + frequency));
+float PositionsScore::frequency(const Intervals& found) const noexcept {
+  float sum = 0;
+  for (const Interval& each : found) {
+    sum = similarity == nullptr
+              ? sum + 1.0f / static_cast<float>(std::max(each.end - each.start + 2 - min_extent, 1))
+              : static_cast<float>(static_cast<double>(sum) + 1.0 / (1.0 + static_cast<double>(each.width)));
   }
-  for (const Interval& span : found)
-    frequency = static_cast<float>(static_cast<double>(frequency) + 1.0 / (1.0 + static_cast<double>(span.width)));
+  return sum;
+}
+
+float PositionsScore::operator()(float frequency, uint32_t doc) const noexcept {
+  if (similarity == nullptr) return weight * (1.0f - 1.0f / (1.0f + frequency));
   // With field_masking_span, a document may match without having the field of the norms.
   const uint8_t norm = norms == nullptr || norms[doc] == 0 ? kNoNorm : norms[doc];
   return Bm25::score(weight, frequency, similarity->norm_inverse[norm]);
@@ -40,7 +43,7 @@ uint32_t PositionsScorer::keep_matches(uint32_t* docs, double* scores, uint32_t 
       evaluator_.next_document();
       const Intervals& found = evaluator_.evaluate(root_, *this);
       if (found.empty()) continue;
-      if (scores != nullptr) scores[kept] = compute_score_(found, doc);
+      if (scores != nullptr) scores[kept] = compute_score_(frequency_ = compute_score_.frequency(found), doc);
       docs[kept++] = doc;
     }
   }

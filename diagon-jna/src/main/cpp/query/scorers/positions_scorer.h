@@ -18,7 +18,8 @@ struct PositionsScore {
   const Bm25* similarity = nullptr;
   const uint8_t* norms = nullptr;
 
-  float operator()(const Intervals& found, uint32_t doc) const noexcept;
+  float frequency(const Intervals& found) const noexcept;
+  float operator()(float frequency, uint32_t doc) const noexcept;
 };
 
 // Documents in which a source has intervals or spans. Positions are read only in the documents of the approximation.
@@ -35,6 +36,7 @@ class PositionsScorer final : public Scorer, private PositionReader {
 
   uint32_t advance(uint32_t target) override;
   float score() override { return score_; }
+  float frequency() const override { return frequency_; }
   uint64_t cost() const override { return approximation_->cost(); }
   uint32_t next_batch(uint32_t& from, uint32_t limit, uint32_t* docs, double* scores) override;
   uint32_t apply(Occur occur, uint32_t* docs, double* scores, uint32_t count) override;
@@ -52,7 +54,7 @@ class PositionsScorer final : public Scorer, private PositionReader {
   uint32_t root_;
   PositionsScore compute_score_;
   uint32_t located_ = 0;  // index of the current document among those that are looked up together
-  float score_ = 0;
+  float score_ = 0, frequency_ = 0;
 };
 
 }  // namespace diagon

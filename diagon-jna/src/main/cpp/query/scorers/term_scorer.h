@@ -28,6 +28,7 @@ class TermScorer final : public Scorer {
 
   uint32_t advance(uint32_t target) override;
   float score() override { return score_of(doc_, cursor_->freq()); }
+  float frequency() const override { return static_cast<float>(cursor_->freq()); }
   uint64_t cost() const override { return doc_freq_; }
   uint32_t next_batch(uint32_t& from, uint32_t limit, uint32_t* docs, double* scores) override;
   uint32_t apply(Occur occur, uint32_t* docs, double* scores, uint32_t count) override;

@@ -1,7 +1,9 @@
 #include "query/script/script_call.h"
+#include <bit>
 #include <numeric>
 #include "columns/column.h"
 #include "query/nested_objects.h"
+#include "vectors/vector_field.h"
 
 namespace diagon {
 
@@ -31,6 +33,11 @@ diagon_script_column ScriptCall::read(const std::string& name, uint32_t from, ui
   }
   const FieldDef* field = context_.schema().find(name);
   if (field == nullptr) return {};
+  if (field->vector) {
+    Values& out = columns_.emplace_back();
+    read_vectors(*field, docs, out);
+    return {v1::ValueFormat::DOUBLE, out.offsets.data(), out.values.data()};
+  }
   require_doc_values(context_, *field);
   if (field->is_range() || field->type == v1::GEO_SHAPE || field->type == v1::FLAT_OBJECT)
     throw Error(ErrorCode::kIllegalArgument, "scripts can not read fields of type [" + field->type_name() + "]");
@@ -49,6 +56,22 @@ v1::ValueFormat::Kind ScriptCall::read_metadata(const std::string& field, std::s
   for (uint32_t doc : docs)
     out.values.push_back(field == "_doc" ? context_.snapshot.base_of(segment_) + doc : reader.seq_no_of(doc));
   return v1::ValueFormat::LONG;
+}
+
+// The values of a document are the elements of its vector, in their order.
+void ScriptCall::read_vectors(const FieldDef& field, std::span<const uint32_t> docs, Values& out) {
+  const VectorField* vectors = context_.snapshot.segment(segment_).vectors(field.name);
+  std::vector<float> elements(field.vector->values());
+  context_.memory->reserve(docs.size() * elements.size() * 2 * sizeof(int64_t), "script");
+  reserved_ += docs.size() * elements.size() * 2 * sizeof(int64_t);
+  out.offsets.push_back(0);
+  for (uint32_t doc : docs) {
+    if (auto ordinal = vectors == nullptr ? std::nullopt : vectors->ordinal(doc)) {
+      decode_vector(*field.vector, vectors->values(*ordinal), elements.data());
+      for (float element : elements) out.values.push_back(std::bit_cast<int64_t>(static_cast<double>(element)));
+    }
+    out.offsets.push_back(static_cast<uint32_t>(out.values.size()));
+  }
 }
 
 void ScriptCall::read_column(const Column* column, std::span<const uint32_t> docs, Values& out) {

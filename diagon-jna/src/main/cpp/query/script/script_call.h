@@ -32,6 +32,7 @@ class ScriptCall final : public diagon_script_call {
   };
 
   v1::ValueFormat::Kind read_metadata(const std::string& field, std::span<const uint32_t> docs, Values& out) const;
+  void read_vectors(const FieldDef& field, std::span<const uint32_t> docs, Values& out);
   void read_column(const Column* column, std::span<const uint32_t> docs, Values& out);
   std::string source_of(uint32_t doc) const;
 

@@ -15,6 +15,11 @@ namespace {
 void drop_must_not(v1::Query& query) {
   while (query.has_boosting()) query = v1::Query(query.boosting().positive());
   if (query.has_bool_()) query.mutable_bool_()->clear_must_not();
+  if (query.has_query_string()) {
+    for (auto& clause : *query.mutable_query_string()->mutable_clauses()) {
+      if (clause.modifier() == v1::QueryStringQuery::Clause::PROHIBITED) clause.mutable_query()->mutable_match_none();
+    }
+  }
   if (query.has_function_score()) query.mutable_function_score()->clear_functions();
   for_each_mutable_child(query, [](v1::Query& child, ChildRole role) {
     if (role == ChildRole::kClause || role == ChildRole::kNested) drop_must_not(child);

@@ -10,6 +10,7 @@
 #include "base/error.h"
 #include "mapping/schema.h"
 #include "mapping/source_filter.h"
+#include "mapping/source_parser.h"
 
 namespace diagon {
 namespace {
@@ -38,7 +39,8 @@ const unsigned char* unsigned_bytes(std::string_view text) {
 // Each method appends a value, and returns whether it is visible or contains a visible one.
 class FieldRules::SourceWriter {
  public:
-  SourceWriter(const FieldRules& rules, std::string& out) : rules_(rules), out_(out) {}
+  SourceWriter(const FieldRules& rules, const SourceParser& source, std::string& out)
+      : rules_(rules), source_(source), out_(out) {}
 
   bool write(simdjson::dom::element value, const std::string& path) {
     const DepthGuard guard("the document");
@@ -48,11 +50,9 @@ class FieldRules::SourceWriter {
     if (value.is_array()) return write_array(value.get_array().value_unsafe(), path) || visible;
     if (!visible) return false;
     if (value.is_null() || !rules_.is_masked(path))
-      out_ += simdjson::minify(value);
-    else if (value.is_string())
-      out_ += '"' + rules_.mask(value.get_string().value_unsafe()) + '"';
+      out_ += value.is_number() ? source_.text(value) : simdjson::minify(value);
     else
-      out_ += '"' + rules_.mask(simdjson::minify(value)) + '"';
+      out_ += '"' + rules_.mask(source_.text(value)) + '"';
     return true;
   }
 
@@ -90,6 +90,7 @@ class FieldRules::SourceWriter {
   }
 
   const FieldRules& rules_;
+  const SourceParser& source_;
   std::string& out_;
 };
 
@@ -120,9 +121,8 @@ void FieldRules::prune(google::protobuf::RepeatedPtrField<v1::FieldMapping>& fie
 std::string FieldRules::restrict_source(std::string_view source) const {
   std::string visible;
   if (source.empty()) return visible;
-  simdjson::dom::parser parser;
-  const simdjson::padded_string padded(source);
-  SourceWriter(*this, visible).write_object(parser.parse(padded).get_object(), "");
+  SourceParser parser;
+  SourceWriter(*this, parser, visible).write_object(parser.parse(source).get_object(), "");
   return visible;
 }
 

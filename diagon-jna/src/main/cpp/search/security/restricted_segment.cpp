@@ -37,7 +37,8 @@ RestrictedSegment::RestrictedSegment(const SegmentReader& all, BitSet visible, c
 }
 
 bool RestrictedSegment::is_hidden(std::string_view field) const {
-  return schema_.find(field) == nullptr && !has_field_names(field) && field != "_routing" && field != "_doc_count";
+  return schema_.find(field) == nullptr && !has_field_names(field) && field != "_routing" && field != "_doc_count" &&
+         field != "_id" && field != "_seq_no";
 }
 
 const InvertedField* RestrictedSegment::inverted(std::string_view field) const {

@@ -22,8 +22,7 @@ class RestrictedSnapshot final : public Snapshot {
     if (restriction.has_fields()) {
       const Schema& whole = all.schema();
       rules_ = std::make_unique<FieldRules>(restriction.fields());
-      schema_ =
-          std::make_unique<Schema>(rules_->restrict_mapping(whole.mapping()), whole.shared_analyzers(), whole.bm25());
+      schema_ = std::make_unique<Schema>(rules_->restrict_mapping(whole.mapping()), whole.shared_analyzers());
     }
     MemoryBudget memory;
     const Deadline never;  // a must_not clause that stops early would show too much

@@ -181,7 +181,6 @@ class CoordinatorApplicationTest {
                 "GET|/books/_explain/1||400|query is missing",
                 "GET|/_cat/nodes?format=csv||400|csv",
                 "POST|/_bulk|{\"index\":{}}|400|illegal_argument_exception",
-                "GET|/_nodes/hot_threads||400|[hot_threads] is not supported",
                 "GET|/_nodes/_local/usage||400|[usage] is not supported",
                 "GET|/_plugins/_sql/stats||400|[_plugins/_sql] is not supported",
                 "POST|/_nodes/reload_secure_settings||400|[reload_secure_settings] is not supported",
@@ -201,7 +200,7 @@ class CoordinatorApplicationTest {
     @Test
     @Order(3)
     void rejectsUnsupportedAndTooLongBodies() throws Exception {
-        assertThat(call("POST", "/books/_search", "a: 1", "application/yaml").statusCode())
+        assertThat(call("POST", "/books/_search", "<a/>", "application/xml").statusCode())
                 .isEqualTo(406);
         assertThat(call("POST", "/books/_search", " ".repeat(200_000), "application/json")
                         .statusCode())

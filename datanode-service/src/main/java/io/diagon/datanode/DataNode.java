@@ -230,10 +230,12 @@ public final class DataNode implements AutoCloseable {
                 groups,
                 pools,
                 pressure,
+                new RequestBreaker(
+                        new BreakerLimit(state::current, Runtime.getRuntime().maxMemory())),
                 cache,
                 leases,
                 readers);
-        ShardStatistics statistics = new ShardStatistics(cache, readers);
+        ShardStatistics statistics = new ShardStatistics(cache);
         this.nodeStatistics = new NodeStatistics(sources, metrics.sampler());
         this.scripts = new Scripts(state::awaitVersion);
         this.queryPhase = new QueryPhase(
@@ -269,8 +271,7 @@ public final class DataNode implements AutoCloseable {
     private Services services(DynamicMappingWriter writes, MetricSources sources, ShardStatistics statistics) {
         FetchPhase fetch = new FetchPhase(
                 shards, pools.search(), new ScriptPool(pools.searchScript(), scripts), shortTasks, readers, metrics);
-        RequestBreaker breaker = new RequestBreaker(
-                new BreakerLimit(state::current, Runtime.getRuntime().maxMemory()));
+        RequestBreaker breaker = sources.breaker();
         PrimaryWriter writer = new PrimaryWriter(
                 shards,
                 groups,

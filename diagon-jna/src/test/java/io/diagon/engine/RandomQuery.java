@@ -10,6 +10,7 @@ import io.diagon.protocol.query.ExprQuery;
 import io.diagon.protocol.query.Expression;
 import io.diagon.protocol.query.Expression.Op;
 import io.diagon.protocol.query.FieldAndBoost;
+import io.diagon.protocol.query.FieldSelection;
 import io.diagon.protocol.query.IdsQuery;
 import io.diagon.protocol.query.MatchAllQuery;
 import io.diagon.protocol.query.MatchNoneQuery;
@@ -94,6 +95,7 @@ final class RandomQuery {
                 query.setMultiMatch(MultiMatchQuery.newBuilder()
                         .addFields(FieldAndBoost.newBuilder().setField("text").setBoost(2))
                         .addFields(FieldAndBoost.newBuilder().setField(random.nextBoolean() ? "ta*" : "*"))
+                        .setSelection(FieldSelection.newBuilder().setIsLenientWithAllFields(true))
                         .setType(MULTI_MATCH_TYPES.get(random.nextInt(3)))
                         .setMatch(MatchQuery.newBuilder().setQuery(string(shard.text(2)))));
             case 16 ->

@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import io.diagon.protocol.mapping.FieldMapping;
 import io.diagon.protocol.mapping.FieldType;
 import io.diagon.protocol.mapping.IndexMapping;
+import io.diagon.protocol.mapping.Similarity;
 import io.diagon.protocol.shard.ShardConfig;
 import io.diagon.protocol.write.WriteBatch;
 import io.diagon.protocol.write.WriteOperation;
@@ -39,7 +40,14 @@ final class RandomShard {
                 .setIndexName("random")
                 .setReorder(random.nextInt(3) == 0);
         if (random.nextInt(3) == 0) {
-            config.setSimilarityK1(random.nextInt(4) * 0.7f).setSimilarityB(random.nextInt(5) * 0.25f);
+            config.getMappingBuilder()
+                    .getSettingsBuilder()
+                    .putSimilarities(
+                            "default",
+                            Similarity.newBuilder()
+                                    .setK1(random.nextInt(4) * 0.7f)
+                                    .setB(random.nextInt(5) * 0.25f)
+                                    .build());
         }
         if (random.nextInt(3) == 0) {
             for (String field : List.of("day", random.nextBoolean() ? "tag" : "price")) {

@@ -145,8 +145,12 @@ class SecurityConfiguration {
 
     @Bean
     RestSecurity restSecurity(
-            Authenticator authenticator, ClusterStateWatcher watcher, AuditLog audit, SecurityProperties properties) {
-        return new RequestLogins(authenticator, watcher::current, audit, properties.trustedProxies());
+            Authenticator authenticator,
+            SecurityStore store,
+            ClusterStateWatcher watcher,
+            AuditLog audit,
+            SecurityProperties properties) {
+        return new RequestLogins(authenticator, store, watcher::current, audit, properties.trustedProxies());
     }
 
     @Bean

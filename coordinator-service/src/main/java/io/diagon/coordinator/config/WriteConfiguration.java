@@ -19,13 +19,16 @@ import io.diagon.coordinator.core.write.BulkExecutor;
 import io.diagon.coordinator.core.write.WriteMetrics;
 import io.diagon.ingest.IngestPipelines;
 import io.diagon.ingest.pipeline.OperationStats;
+import io.diagon.ingest.processors.ProcessorFiles;
 import io.diagon.membership.MasterAddresses;
 import io.diagon.memory.RequestBreaker;
 import io.diagon.script.ScriptThreads;
 import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.MeterRegistry;
+import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
+import org.springframework.core.env.Environment;
 
 /** The components of writes, index administration and statistics. */
 @Configuration(proxyBeanMethods = false)
@@ -52,8 +55,8 @@ class WriteConfiguration {
     }
 
     @Bean
-    StatsCollector statsCollector(NodeClient client, Registration registration) {
-        return new StatsCollector(client, registration.id());
+    StatsCollector statsCollector(NodeClient client, Registration registration, RequestBreaker breaker) {
+        return new StatsCollector(client, registration.id(), breaker);
     }
 
     @Bean
@@ -84,11 +87,16 @@ class WriteConfiguration {
 
     @Bean
     IngestPipelines ingestPipelines(
-            ClusterStateWatcher watcher, ScriptThreads threads, Embeddings embeddings, MeterRegistry meters) {
+            ClusterStateWatcher watcher,
+            ScriptThreads threads,
+            Embeddings embeddings,
+            Environment environment,
+            MeterRegistry meters) {
         IngestPipelines pipelines = new IngestPipelines(
                 watcher::current,
                 threads.scripts(),
                 embeddings,
+                Binder.get(environment).bindOrCreate("diagon.ingest", ProcessorFiles.class),
                 Runtime.getRuntime().availableProcessors());
         FunctionCounter.builder("diagon.ingest.documents", pipelines.total(), OperationStats::count)
                 .description("documents that went through an ingest pipeline")

@@ -16,10 +16,15 @@ import io.netty.handler.codec.http.HttpRequest;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.handler.codec.http.HttpUtil;
 import io.netty.handler.codec.http.HttpVersion;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.io.UncheckedIOException;
 import java.util.Arrays;
 import java.util.concurrent.TimeUnit;
+import java.util.regex.Pattern;
+import java.util.zip.Deflater;
+import java.util.zip.GZIPOutputStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -29,6 +34,10 @@ import org.jspecify.annotations.Nullable;
 final class HttpResponseStream extends OutputStream {
     private static final int FIRST_BYTES = 4 << 10;
     private static final int PART_BYTES = 256 << 10;
+    private static final Pattern ACCEPTS_GZIP = Pattern.compile("(?i)\\bgzip\\b(?!\\s*;\\s*q=0(\\.0*)?\\s*(,|$))");
+    /** A shorter response fits into one packet, so compression would only cost time. */
+    private static final int MIN_COMPRESSED_BYTES = 1400;
+
     /** How long to wait for a client that does not read. */
     private static final long WRITE_TIMEOUT_SECONDS = 60;
     /** The same while memory is short, since the response holds memory that other requests need. A client has to read 128 kB/s then. */
@@ -43,6 +52,9 @@ final class HttpResponseStream extends OutputStream {
     private byte[] bytes = new byte[FIRST_BYTES];
     private int size;
     private @Nullable ChannelFuture lastPart;
+
+    /** Null unless the response is compressed. */
+    private @Nullable Gzip gzip;
 
     HttpResponseStream(HttpConnection connection, HttpRequest request, boolean keepAlive) {
         this.connection = connection;
@@ -94,6 +106,7 @@ final class HttpResponseStream extends OutputStream {
         BlockingRequiredException.checkThread();
         ChannelFuture before = lastPart;
         if (before == null) {
+            chooseEncoding();
             if (request.protocolVersion().equals(HttpVersion.HTTP_1_0)) {
                 keepAlive = false; // HTTP 1.0 has no chunks: the end of the connection ends the response
             } else {
@@ -103,7 +116,7 @@ final class HttpResponseStream extends OutputStream {
         } else {
             awaitClient(before);
         }
-        lastPart = connection.write(new DefaultHttpContent(written()));
+        lastPart = connection.write(new DefaultHttpContent(written(false)));
         bytes = new byte[PART_BYTES];
         size = 0;
     }
@@ -131,23 +144,64 @@ final class HttpResponseStream extends OutputStream {
         return new DefaultHttpResponse(HttpVersion.HTTP_1_1, HttpResponseStatus.valueOf(status), headers);
     }
 
-    private ByteBuf written() {
-        return Unpooled.wrappedBuffer(bytes, 0, size);
+    private void chooseEncoding() {
+        String accepted = size < MIN_COMPRESSED_BYTES ? null : request.headers().get(HttpHeaderNames.ACCEPT_ENCODING);
+        if (accepted != null
+                && ACCEPTS_GZIP.matcher(accepted).find()
+                && !headers.contains(HttpHeaderNames.CONTENT_ENCODING)) {
+            headers.set(HttpHeaderNames.CONTENT_ENCODING, "gzip").add(HttpHeaderNames.VARY, "accept-encoding");
+            gzip = new Gzip();
+        }
+    }
+
+    private ByteBuf written(boolean isLast) {
+        return gzip == null
+                ? Unpooled.wrappedBuffer(bytes, 0, size)
+                : Unpooled.wrappedBuffer(gzip.compress(bytes, size, isLast));
+    }
+
+    /** Compresses the parts of one response. It takes the fastest level, because short responses are written on an event loop. */
+    private static final class Gzip {
+        private final ByteArrayOutputStream compressed = new ByteArrayOutputStream();
+        private @Nullable GZIPOutputStream stream;
+
+        byte[] compress(byte[] part, int length, boolean isLast) {
+            try {
+                if (stream == null) {
+                    stream = new GZIPOutputStream(compressed, FIRST_BYTES) {
+                        {
+                            def.setLevel(Deflater.BEST_SPEED);
+                        }
+                    };
+                }
+                stream.write(part, 0, length);
+                if (isLast) {
+                    stream.close();
+                }
+            } catch (IOException impossible) {
+                throw new UncheckedIOException(impossible);
+            }
+            byte[] result = compressed.toByteArray();
+            compressed.reset();
+            return result;
+        }
     }
 
     /** Sends the rest of the response. */
     void finish() {
         if (hasStarted()) {
-            connection.finish(new DefaultLastHttpContent(written()), keepAlive);
+            connection.finish(new DefaultLastHttpContent(written(true)), keepAlive);
             return;
         }
         HttpUtil.setKeepAlive(headers, request.protocolVersion(), keepAlive);
-        headers.set(HttpHeaderNames.CONTENT_LENGTH, size);
+        chooseEncoding();
+        ByteBuf content = written(true);
+        headers.set(HttpHeaderNames.CONTENT_LENGTH, content.readableBytes());
         connection.finish(
                 new DefaultFullHttpResponse(
                         HttpVersion.HTTP_1_1,
                         HttpResponseStatus.valueOf(status),
-                        written(),
+                        content,
                         headers,
                         EmptyHttpHeaders.INSTANCE),
                 keepAlive);

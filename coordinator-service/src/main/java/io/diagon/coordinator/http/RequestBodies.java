@@ -9,11 +9,12 @@ import io.diagon.memory.HeapArrays;
 import io.diagon.memory.RequestBreaker;
 import io.diagon.memory.RequestMemory;
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.OutputStream;
 import java.util.Arrays;
-import java.util.zip.GZIPInputStream;
 
 /**
  * Buffers request bodies. One limit applies to each body, another one to all bodies together. Memory is reserved as a body arrives, not by its {@code
@@ -32,6 +33,11 @@ final class RequestBodies {
         this.maxBytes = maxBytes;
         this.maxInFlightBytes = maxInFlightBytes;
         this.breaker = breaker;
+    }
+
+    @FunctionalInterface
+    interface Decoder {
+        void decode(InputStream in, OutputStream out) throws IOException;
     }
 
     /** One request body. Closing it releases the memory of the request. Used by one thread at a time. */
@@ -76,21 +82,23 @@ final class RequestBodies {
             return UnsafeByteOperations.unsafeWrap(bytes, 0, size);
         }
 
-        /** Decompresses a gzip body. */
-        void decompress() throws IOException {
-            InputStream compressed = new ByteArrayInputStream(bytes, 0, size);
+        /** Replaces the body by what the decoder makes of it. The limits apply to the result too. */
+        void rewrite(Decoder decoder) throws IOException {
+            InputStream encoded = new ByteArrayInputStream(bytes, 0, size);
             bytes = EMPTY;
             size = 0;
             contentLength = -1;
-            try (InputStream plain = new GZIPInputStream(compressed)) {
-                for (int next = plain.read(); next >= 0; next = plain.read()) {
-                    if (size == bytes.length) {
-                        grow(size + 1L);
-                    }
-                    bytes[size++] = (byte) next;
-                    size += Math.max(0, plain.read(bytes, size, bytes.length - size));
+            decoder.decode(encoded, new OutputStream() {
+                @Override
+                public void write(int next) {
+                    write(new byte[] {(byte) next}, 0, 1);
                 }
-            }
+
+                @Override
+                public void write(byte[] source, int offset, int length) {
+                    add(Unpooled.wrappedBuffer(source, offset, length));
+                }
+            });
         }
 
         private void grow(long needed) {

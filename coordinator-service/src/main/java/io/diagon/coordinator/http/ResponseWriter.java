@@ -33,7 +33,7 @@ final class ResponseWriter {
     static void write(RestResponse response, Map<String, String> parameters, HttpResponseStream out)
             throws IOException {
         out.status(response.status());
-        String contentType = ResponseFormat.of(parameters).contentType();
+        String contentType = ContentFormat.of(parameters).contentType();
         switch (response) {
             case RestResponse.JsonResponse json -> {
                 out.header(HttpHeaderNames.CONTENT_TYPE, contentType);
@@ -59,8 +59,8 @@ final class ResponseWriter {
 
     static void json(RestResponse.JsonResponse response, Map<String, String> parameters, OutputStream out)
             throws IOException {
-        ResponseFormat format = ResponseFormat.of(parameters);
-        boolean pretty = format == ResponseFormat.JSON && isOn(GlobalParameters.PRETTY, parameters);
+        ContentFormat format = ContentFormat.of(parameters);
+        boolean pretty = format == ContentFormat.JSON && isOn(GlobalParameters.PRETTY, parameters);
         ObjectWriteContext context = pretty ? new Indented() : ObjectWriteContext.empty();
         String paths = response.body() instanceof RestResponse.ErrorBody
                 ? ""

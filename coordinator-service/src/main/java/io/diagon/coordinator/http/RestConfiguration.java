@@ -10,6 +10,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import org.springframework.beans.factory.annotation.Value;
+import org.springframework.boot.context.properties.EnableConfigurationProperties;
 import org.springframework.boot.reactor.netty.NettyReactiveWebServerFactory;
 import org.springframework.boot.web.server.WebServerFactoryCustomizer;
 import org.springframework.context.annotation.Bean;
@@ -20,6 +21,7 @@ import reactor.netty.resources.LoopResources;
 
 /** Creates the REST API's server. Without security, it shares its port with Spring Boot's management endpoints. */
 @Configuration(proxyBeanMethods = false)
+@EnableConfigurationProperties(Cors.class)
 class RestConfiguration {
     /** The share of the heap that request bodies may use. */
     private static final double BODY_SHARE = 0.4;
@@ -38,6 +40,7 @@ class RestConfiguration {
             MeterRegistry meters,
             RequestBreaker breaker,
             LoopResources loops,
+            Cors cors,
             @Value("${management.endpoints.web.base-path:/actuator}") String managementPath,
             @Value("${diagon.http.max-content-length:100MB}") DataSize maxContentLength,
             @Value("${diagon.http.max-connections:8192}") int maxConnections,
@@ -53,7 +56,7 @@ class RestConfiguration {
                 .description("limit for the request bodies in memory")
                 .register(meters);
         return new HttpConnections(
-                new RestDispatcher(routes, new RestMetrics(meters)),
+                new RestDispatcher(routes, new RestMetrics(meters), cors),
                 security.orElse(RestSecurity.OFF),
                 bodies,
                 new HttpConnections.Limits(maxConnections, RequestHeads.DEFAULT_LIMIT, idle, readTimeout),

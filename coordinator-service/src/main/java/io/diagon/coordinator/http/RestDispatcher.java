@@ -18,7 +18,6 @@ import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
@@ -31,17 +30,19 @@ import org.slf4j.MDC;
 
 /**
  * Processes every request of the REST API: finds its route, authorizes it, calls the handler, writes the response or the error, and records metrics.
- * The file has over 400 lines because each of these steps can move the same exchange to another thread.
  */
 final class RestDispatcher {
     private static final Logger LOG = LoggerFactory.getLogger(RestDispatcher.class);
+    private static final String OLD_PLUGINS = "/_opendistro/";
     private static final String OPAQUE_ID = "X-Opaque-Id";
 
     private final RestRoutes routes;
     private final RestMetrics metrics;
+    private final Cors cors;
     private final ConsoleFiles console = new ConsoleFiles();
 
-    RestDispatcher(RestRoutes routes, RestMetrics metrics) {
+    RestDispatcher(RestRoutes routes, RestMetrics metrics, Cors cors) {
+        this.cors = cors;
         this.routes = routes;
         this.metrics = metrics;
     }
@@ -98,6 +99,12 @@ final class RestDispatcher {
                 Thread.startVirtualThread(this::serveConsole);
                 return;
             }
+            boolean isAllowedOrigin = cors.admit(request, out);
+            if (rejection == null && isAllowedOrigin && Cors.isPreflight(request)) {
+                isAudited = true; // it has no credentials, and is no failed login
+                respond(new RestResponse.TextResponse(200, ""));
+                return;
+            }
             Exception refusal = rejection == null ? login.refusal() : rejection;
             if (refusal != null) {
                 respond(onFailure(refusal));
@@ -108,7 +115,9 @@ final class RestDispatcher {
                 int mark = uri.indexOf('?');
                 String path = mark < 0 ? uri : uri.substring(0, mark);
                 query = parseQuery(mark < 0 ? null : uri.substring(mark + 1));
-                String format = ResponseFormat.accepted(request.headers().get(HttpHeaderNames.ACCEPT));
+                String format = ContentFormat.accepted(
+                        request.headers().get(HttpHeaderNames.ACCEPT),
+                        request.headers().get(HttpHeaderNames.CONTENT_TYPE));
                 if (format != null) {
                     query.putIfAbsent(GlobalParameters.FORMAT.name(), format);
                 }
@@ -123,11 +132,14 @@ final class RestDispatcher {
                 route.checkParameters(path, query);
                 Map<String, String> parameters = new HashMap<>(query);
                 bind(route, match.variables(), parameters);
-                checkSite(request, method);
+                if (!isAllowedOrigin) {
+                    Cors.rejectOtherSites(request);
+                }
                 Access access = login.authorize(route.action(), parameters.getOrDefault("index", ""));
-                boolean isGzipped = isGzipped(request);
-                Runnable work = () -> handle(route, isGzipped, new Target(method, path, parameters, access));
-                if (route.isNonBlocking() && !isGzipped && EventLoops.isShortWork(body.size())) {
+                parameters.computeIfPresent("index", (_, indices) -> access.inTenant(indices));
+                BodyDecoder decoder = BodyDecoder.of(request, body.size(), route.otherContentType());
+                Runnable work = () -> handle(route, decoder, new Target(method, path, parameters, access));
+                if (route.isNonBlocking() && !decoder.isNeeded() && EventLoops.isShortWork(body.size())) {
                     work.run();
                 } else {
                     Thread.startVirtualThread(work);
@@ -147,14 +159,12 @@ final class RestDispatcher {
 
         private record Target(RestMethod method, String path, Map<String, String> parameters, Access access) {}
 
-        private void handle(RestRoute route, boolean isGzipped, Target target) {
+        private void handle(RestRoute route, BodyDecoder decoder, Target target) {
             inContext(() -> {
                 RestResponse response;
                 try {
-                    if (isGzipped) {
-                        body.decompress();
-                    }
-                    ByteString content = bodyOrSource(request, route, target.parameters(), body);
+                    decoder.decode(body);
+                    ByteString content = bodyOrSource(target.parameters(), body);
                     response = route.handler()
                             .handle(new RestRequest(
                                     target.method(),
@@ -164,9 +174,9 @@ final class RestDispatcher {
                                     body.memory(),
                                     target.access()));
                 } catch (BlockingRequiredException blocking) {
-                    Thread.startVirtualThread(() -> handle(route, isGzipped, target));
+                    Thread.startVirtualThread(() -> handle(route, decoder, target));
                     return;
-                } catch (IOException | RuntimeException | Error failure) {
+                } catch (RuntimeException | Error failure) {
                     response = onFailure(failure);
                 }
                 respondOrWait(response);
@@ -324,60 +334,20 @@ final class RestDispatcher {
         }
     }
 
-    private static ByteString bodyOrSource(
-            HttpRequest request, RestRoute route, Map<String, String> parameters, RequestBodies.Body body) {
+    private static ByteString bodyOrSource(Map<String, String> parameters, RequestBodies.Body body) {
         if (body.size() == 0) {
             String source = parameters.get(GlobalParameters.SOURCE.name());
             return source == null ? ByteString.EMPTY : ByteString.copyFromUtf8(source);
         }
-        checkContentType(request.headers().get(HttpHeaderNames.CONTENT_TYPE), route.otherContentType());
         return body.content();
-    }
-
-    /** A form on any web page can make a browser send a POST, with the password that it remembers or to a cluster on its own machine. */
-    private static void checkSite(HttpRequest request, RestMethod method) {
-        String site = method == RestMethod.POST ? request.headers().get("sec-fetch-site") : null;
-        if ("cross-site".equals(site) || "same-site".equals(site)) {
-            throw new SearchException(ErrorCode.FORBIDDEN, "requests from other web sites are not permitted");
-        }
-    }
-
-    private static boolean isGzipped(HttpRequest request) {
-        String encoding = request.headers().get(HttpHeaderNames.CONTENT_ENCODING);
-        if (encoding == null || encoding.equalsIgnoreCase("identity")) {
-            return false;
-        }
-        if (encoding.equalsIgnoreCase("gzip")) {
-            return true;
-        }
-        throw new SearchException(ErrorCode.ILLEGAL_ARGUMENT, "content encoding is not supported [" + encoding + "]");
-    }
-
-    /** The content type of a request body is not supported. The response is a 406 with a plain text reason, as in OpenSearch. */
-    static final class NotAcceptableException extends RuntimeException {
-        private static final long serialVersionUID = 1L;
-
-        NotAcceptableException(String reason) {
-            super(reason);
-        }
-    }
-
-    private static void checkContentType(@Nullable String header, @Nullable String other) {
-        if (header == null) {
-            throw new NotAcceptableException("Content-Type header is missing");
-        }
-        int semicolon = header.indexOf(';');
-        String type =
-                (semicolon < 0 ? header : header.substring(0, semicolon)).trim().toLowerCase(Locale.ROOT);
-        boolean accepted = type.equals("application/json") || type.equals(other);
-        if (!accepted) {
-            throw new NotAcceptableException("Content-Type header [" + header + "] is not supported");
-        }
     }
 
     /** Decodes the elements after splitting the path, because they may contain encoded slashes. */
     private static List<String> decodedElements(String rawPath) {
-        return RestRoutes.elements(rawPath).stream()
+        // The plugins of OpenSearch still answer under their name in Open Distro.
+        String path =
+                rawPath.startsWith(OLD_PLUGINS) ? "/_plugins/" + rawPath.substring(OLD_PLUGINS.length()) : rawPath;
+        return RestRoutes.elements(path).stream()
                 .map(element -> decode(element.replace("+", "%2B")))
                 .toList();
     }

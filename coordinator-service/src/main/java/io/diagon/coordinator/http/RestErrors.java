@@ -1,7 +1,7 @@
 package io.diagon.coordinator.http;
 
 import com.google.protobuf.ByteString;
-import io.diagon.coordinator.http.RestDispatcher.NotAcceptableException;
+import io.diagon.coordinator.http.BodyDecoder.NotAcceptableException;
 import io.diagon.dsl.json.RawJson;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.GrpcFailures;

@@ -19,8 +19,6 @@ public final class RestRoutes {
     /** The last element contains the rest of a longer path. */
     private static final int MAX_ELEMENTS = 32;
 
-    private static final String LINES = "application/x-ndjson";
-
     private final PathNode root = new PathNode();
     private final Map<String, RestRoute> byName = new HashMap<>();
 
@@ -53,12 +51,6 @@ public final class RestRoutes {
         add(new RestRoute(method, path, action, handler, byName(parameters), null, true, RestApi.of(method, path)));
     }
 
-    /** Registers a blocking handler that also accepts newline-delimited JSON. */
-    public void onLines(
-            RestMethod method, String path, Action action, RestHandler handler, ParameterSet... parameters) {
-        onContent(LINES, method, path, action, handler, parameters);
-    }
-
     /** Registers a blocking handler that accepts another content type besides JSON. */
     public void onContent(
             String contentType,
@@ -73,7 +65,7 @@ public final class RestRoutes {
 
     /** Registers the refusal of an API that is not supported. It accepts any URL parameter and newline-delimited JSON. */
     public void onUnsupported(RestMethod method, String path, RestHandler handler) {
-        add(new RestRoute(method, path, Action.UNSUPPORTED, handler, Map.of(), LINES, false, RestApi.OTHER));
+        add(new RestRoute(method, path, Action.UNSUPPORTED, handler, Map.of(), null, false, RestApi.OTHER));
     }
 
     /** Fails if two declarations have the same name. */

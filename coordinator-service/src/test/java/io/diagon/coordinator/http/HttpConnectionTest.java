@@ -101,7 +101,8 @@ class HttpConnectionTest {
         });
         routes.onNonBlocking(RestMethod.GET, "/trouble", Action.MAIN, request -> later(false));
         return new HttpConnections(
-                new RestDispatcher(routes, new RestMetrics(new SimpleMeterRegistry())),
+                new RestDispatcher(
+                        routes, new RestMetrics(new SimpleMeterRegistry()), new Cors(false, "", 0, "", "", false)),
                 (request, _) -> request.uri().equals("/stranger")
                         ? CompletableFuture.completedFuture(new Refused(Authenticator.unauthorized()))
                         : RestSecurity.Login.UNRESTRICTED,

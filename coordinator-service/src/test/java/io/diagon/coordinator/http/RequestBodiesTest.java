@@ -20,6 +20,8 @@ import org.junit.jupiter.api.Test;
 class RequestBodiesTest {
     private static final int MAX_BYTES = 100_000;
 
+    private static final BodyDecoder GZIP = new BodyDecoder("gzip", ContentFormat.JSON);
+
     private final RequestBodies bodies =
             new RequestBodies(MAX_BYTES, 2 * MAX_BYTES + 1000, new RequestBreaker(() -> Long.MAX_VALUE));
 
@@ -63,7 +65,7 @@ class RequestBodiesTest {
                     send(content, chunked, random);
                     assertThat(chunked.content()).as("seed %s", seed).isEqualTo(ByteString.copyFrom(content));
                     send(gzip(content), compressed, random);
-                    compressed.decompress();
+                    GZIP.decode(compressed);
                     assertThat(compressed.content()).as("seed %s", seed).isEqualTo(ByteString.copyFrom(content));
                 }
             }
@@ -83,7 +85,7 @@ class RequestBodiesTest {
         }
         try (RequestBodies.Body body = bodies.open("")) {
             send(gzip(content), body, random);
-            assertRefused(ErrorCode.CONTENT_TOO_LONG, body::decompress);
+            assertRefused(ErrorCode.CONTENT_TOO_LONG, () -> GZIP.decode(body));
         }
         assertThat(bodies.inFlightBytes()).isZero();
     }

@@ -49,8 +49,9 @@ class ResponseWriterTest {
 
     @Test
     void acceptHeaderSelectsTheFormat() {
-        assertThat(ResponseFormat.accepted("application/yaml; charset=UTF-8")).isEqualTo("yaml");
-        assertThat(ResponseFormat.accepted("*/*")).isNull();
+        assertThat(ContentFormat.accepted("application/yaml; charset=UTF-8", null))
+                .isEqualTo("yaml");
+        assertThat(ContentFormat.accepted("*/*", null)).isNull();
     }
 
     private void write(Map<String, String> parameters) throws IOException {

@@ -12,6 +12,7 @@ import io.diagon.datanode.settings.DataNodeSettings;
 import io.diagon.datanode.shard.EngineProvider;
 import io.diagon.datanode.shard.ShardRegistry;
 import io.diagon.datanode.shard.ShardStore;
+import io.diagon.memory.RequestBreaker;
 
 /** The parts of the node that its metrics are read from. */
 public record MetricSources(
@@ -24,6 +25,7 @@ public record MetricSources(
         PrimaryGroups groups,
         ThreadPools pools,
         IndexingPressure pressure,
+        RequestBreaker breaker,
         RequestCache cache,
         ReaderLeases leases,
         OpenReaders readers) {}

@@ -59,7 +59,7 @@ public final class NodeStatistics {
         WorkerPool write = sources.pools().write();
         DiskSpace disk = sources.disk();
         IndexingPressure pressure = sources.pressure();
-        return ProcessCounters.read()
+        return ProcessCounters.read(sources.breaker())
                 .setNativeMemoryBytes(sources.engines().memoryBytes())
                 .setNativeMemoryLimitBytes(sources.limits().nativeMemoryBytes())
                 .setSearchQueue(search.queued())

@@ -1,6 +1,5 @@
 package io.diagon.datanode.metrics;
 
-import io.diagon.datanode.search.OpenReaders;
 import io.diagon.datanode.search.RequestCache;
 import io.diagon.datanode.shard.IndexShard;
 import io.diagon.datanode.shard.ShardCounters;
@@ -12,6 +11,7 @@ import io.diagon.error.SearchException;
 import io.diagon.protocol.cluster.LocalShard;
 import io.diagon.protocol.shard.EngineStats;
 import io.diagon.protocol.shard.SearchGroupStats;
+import io.diagon.protocol.shard.SegmentStats;
 import io.diagon.protocol.shard.ShardStats;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -22,11 +22,9 @@ import java.util.function.Function;
 /** Statistics of the shards on this node. */
 public final class ShardStatistics {
     private final RequestCache cache;
-    private final OpenReaders readers;
 
-    public ShardStatistics(RequestCache cache, OpenReaders readers) {
+    public ShardStatistics(RequestCache cache) {
         this.cache = cache;
-        this.readers = readers;
     }
 
     /** Current statistics. Waits for a running write or refresh. */
@@ -54,12 +52,12 @@ public final class ShardStatistics {
                 .setState(shard.state().name())
                 .setDataPath(shard.store().directory(shard.key()).toString())
                 .setRequestCacheBytes(cachedBytes)
-                .setOpenReaders(readers.size(shard));
+                .setRefreshListeners(shard.writesAwaitingRefresh());
         addCounters(answer, shard.counters());
         try {
             EngineStats engine = stats.apply(shard);
             TranslogStats translog = shard.translog().stats();
-            answer.setEngine(engine)
+            answer.setEngine(withNestedDocuments(engine))
                     .setMaxSeqNo(engine.getMaxSeqNo())
                     .setLocalCheckpoint(engine.getMaxSeqNo())
                     .setGlobalCheckpoint(shard.replicationState().globalCheckpoint())
@@ -74,6 +72,16 @@ public final class ShardStatistics {
         return answer.build();
     }
 
+    /** The statistics of OpenSearch count each nested object as a document. */
+    private static EngineStats withNestedDocuments(EngineStats engine) {
+        EngineStats.Builder all = engine.toBuilder();
+        for (SegmentStats.Builder segment : all.getSearchableSegmentsBuilderList()) {
+            segment.setDocs(segment.getDocs() + segment.getNestedDocs());
+            all.setDocs(all.getDocs() + segment.getNestedDocs());
+        }
+        return all.build();
+    }
+
     private static void addCounters(ShardStats.Builder stats, ShardCounters counters) {
         for (int status = 0; status < counters.writeStatuses.length(); status++) {
             if (counters.writeStatuses.get(status) > 0) {
@@ -82,19 +90,32 @@ public final class ShardStatistics {
         }
         stats.setIndexTotal(counters.index.count())
                 .setIndexNanos(counters.index.nanos())
+                .setIndexCurrent(counters.index.current())
+                .setDeleteCurrent(counters.delete.current())
                 .setIndexFailed(counters.indexFailed.sum())
                 .setNoopUpdates(counters.noopUpdates.sum())
                 .setDeleteTotal(counters.delete.count())
                 .setDeleteNanos(counters.delete.nanos())
                 .setGetTotal(counters.get.count())
                 .setGetNanos(counters.get.nanos())
-                .setGetMissing(counters.getMissing.sum())
+                .setGetMissing(counters.getMissing.count())
+                .setGetMissingNanos(counters.getMissing.nanos())
+                .setGetCurrent(counters.get.current())
                 .setQueryTotal(counters.query.count())
                 .setQueryNanos(counters.query.nanos())
-                .setQueryCurrent(counters.queryCurrent.get())
+                .setQueryCurrent(counters.query.current())
+                .setQueryFailed(counters.queryFailed.sum())
+                .setFetchCurrent(counters.fetch.current())
                 .setFetchTotal(counters.fetch.count())
                 .setFetchNanos(counters.fetch.nanos())
-                .setScrollTotal(counters.scroll.sum())
+                .setScrollTotal(counters.scroll.count())
+                .setScrollNanos(counters.scroll.nanos())
+                .setScrollCurrent(counters.scroll.current())
+                .setPointInTimeTotal(counters.pointInTime.count())
+                .setPointInTimeNanos(counters.pointInTime.nanos())
+                .setPointInTimeCurrent(counters.pointInTime.current())
+                .setRecoveriesAsSource(counters.recoverySource.current())
+                .setRecoveryThrottleNanos(counters.recoverySource.nanos())
                 .setRefreshTotal(counters.refresh.count())
                 .setRefreshNanos(counters.refresh.nanos())
                 .setFlushTotal(counters.flush.count())

@@ -20,6 +20,10 @@ final class ActiveCopies {
         notifyAll();
     }
 
+    synchronized int started() {
+        return active;
+    }
+
     synchronized int total() {
         return total;
     }

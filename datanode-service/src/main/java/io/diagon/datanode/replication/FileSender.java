@@ -3,6 +3,7 @@ package io.diagon.datanode.replication;
 import io.diagon.datanode.recovery.CommitSnapshot;
 import io.diagon.datanode.recovery.RateLimiter;
 import io.diagon.datanode.shard.IndexShard;
+import io.diagon.datanode.shard.ShardCounters;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.protocol.replication.FileChunk;
@@ -43,18 +44,22 @@ final class FileSender {
         if (!slots.tryAcquire(1, TimeUnit.SECONDS)) {
             throw new SearchException(ErrorCode.REJECTED_EXECUTION, "too many copies are recovering by files");
         }
+        ShardCounters.Operation counter = shard.counters().recoverySource;
+        counter.begin(1);
         try {
             shard.maintenance().verify();
             try (CommitSnapshot held = shard.maintenance().holdCommit(allocationId)) {
-                send(held, stream, closed);
+                counter.record(send(held, stream, closed));
                 LOG.info("files sent to a copy [{}] [{}]", shard.key(), allocationId);
             }
         } finally {
+            counter.end(1);
             slots.release();
         }
     }
 
-    private void send(CommitSnapshot held, ReplicaStream stream, BooleanSupplier closed) throws InterruptedException {
+    /** Returns the nanoseconds for which it has paused. */
+    private long send(CommitSnapshot held, ReplicaStream stream, BooleanSupplier closed) throws InterruptedException {
         List<StoredFile> files = held.describe();
         stream.send(ReplicateRequest.newBuilder()
                 .setOfferFiles(OfferFiles.newBuilder().addAllFiles(files))
@@ -88,6 +93,7 @@ final class FileSender {
                 .setInstallFiles(InstallFiles.newBuilder().setCommittedSeqNo(held.committedSeqNo()))
                 .build());
         stream.take();
+        return throttled;
     }
 
     /** Pauses. Returns the nanoseconds. */

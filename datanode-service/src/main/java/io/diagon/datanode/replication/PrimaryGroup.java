@@ -380,6 +380,10 @@ public final class PrimaryGroup {
         return tracker.globalCheckpoint();
     }
 
+    public int startedCopies() {
+        return active.started();
+    }
+
     public int totalCopies() {
         return active.total();
     }

@@ -13,6 +13,7 @@ import io.diagon.datanode.shard.ShardRegistry;
 import io.diagon.datanode.shard.ShardSettings;
 import io.diagon.engine.NativeTexts;
 import io.diagon.error.GrpcFailures;
+import io.diagon.metrics.HotThreads;
 import io.diagon.protocol.common.ShardId;
 import io.diagon.protocol.shard.AnalyzeResponse;
 import io.diagon.protocol.shard.AwaitMappingsRequest;
@@ -174,6 +175,10 @@ public final class ShardAdminGrpcService extends ShardAdminServiceGrpc.ShardAdmi
     public void stats(NodeStatsRequest request, StreamObserver<NodeStats> observer) {
         Calls.answer(observer, () -> {
             NodeStats.Builder stats = NodeStats.newBuilder();
+            if (request.hasHotThreads()) {
+                return stats.setHotThreads(HotThreads.describe(request.getHotThreads()))
+                        .build();
+            }
             Collection<IndexShard> asked = asked(request);
             stats.addAllShards(request.getRecent() ? shardStatistics.recent(asked) : shardStatistics.now(asked));
             if (request.getWithNode()) {

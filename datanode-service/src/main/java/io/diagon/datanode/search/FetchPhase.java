@@ -8,6 +8,7 @@ import io.diagon.datanode.admission.WorkerPool;
 import io.diagon.datanode.shard.IndexShard;
 import io.diagon.datanode.shard.ShardObserver;
 import io.diagon.datanode.shard.ShardRegistry;
+import io.diagon.datanode.shard.SlowLog;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.GrpcFailures;
 import io.diagon.error.SearchException;
@@ -114,6 +115,7 @@ public final class FetchPhase {
 
     private ByteString fetch(IndexShard shard, ShardFetch fetch, ByteString spec, ResponseMemory memory) {
         long start = System.nanoTime();
+        shard.counters().fetch.begin(1);
         try (ReaderLeases.Lease lease =
                 readers.existing(shard, fetch.getTarget().getReaderId(), fetch.getReaderGeneration())) {
             int[] docs =
@@ -123,7 +125,9 @@ public final class FetchPhase {
             return documents;
         } finally {
             long took = System.nanoTime() - start;
+            shard.counters().fetch.end(1);
             shard.counters().fetch.record(took);
+            SlowLog.onFetch(shard, took, fetch.getDocsCount());
             observer.fetched(took);
         }
     }

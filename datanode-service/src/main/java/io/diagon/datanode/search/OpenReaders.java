@@ -2,6 +2,7 @@ package io.diagon.datanode.search;
 
 import com.google.protobuf.ByteString;
 import io.diagon.datanode.shard.IndexShard;
+import io.diagon.datanode.shard.ShardCounters;
 import io.diagon.datanode.shard.ShardState;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
@@ -33,6 +34,7 @@ public final class OpenReaders {
         private final int ordinal;
         private final ByteString pointInTime;
         private volatile ByteString scrollPosition = ByteString.EMPTY;
+        private final long opened;
         private long keepAliveNanos;
         private long expiry;
 
@@ -48,6 +50,7 @@ public final class OpenReaders {
             this.ordinal = ordinal;
             this.pointInTime = pointInTime;
             this.keepAliveNanos = keepAliveNanos;
+            this.opened = now;
             this.expiry = now + keepAliveNanos;
         }
 
@@ -83,7 +86,6 @@ public final class OpenReaders {
                     "trying to create too many open readers (scrolls and points in time), must be less than or equal to ["
                             + limit + "]");
         }
-        shard.counters().scroll.increment();
         String id = UUID.randomUUID().toString();
         readers.put(
                 id,
@@ -94,7 +96,12 @@ public final class OpenReaders {
                         request.getPointInTime(),
                         Math.max(1, request.getKeepAliveMillis()) * 1_000_000L,
                         nanoTime.getAsLong()));
+        counter(shard, request.getPointInTime()).begin(1);
         return id;
+    }
+
+    private static ShardCounters.Operation counter(IndexShard shard, ByteString pointInTime) {
+        return pointInTime.isEmpty() ? shard.counters().scroll : shard.counters().pointInTime;
     }
 
     /** The reader with the id; without an id, the reader of what is searchable now. */
@@ -138,6 +145,9 @@ public final class OpenReaders {
             OpenReader reader = readers.remove(id);
             if (reader != null) {
                 reader.lease.close();
+                ShardCounters.Operation counter = counter(reader.shard, reader.pointInTime);
+                counter.end(1);
+                counter.record(nanoTime.getAsLong() - reader.opened);
                 closed.add(id);
             }
         }

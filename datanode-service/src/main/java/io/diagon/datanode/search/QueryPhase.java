@@ -11,6 +11,7 @@ import io.diagon.datanode.shard.IndexShard;
 import io.diagon.datanode.shard.ShardMaintenance;
 import io.diagon.datanode.shard.ShardObserver;
 import io.diagon.datanode.shard.ShardRegistry;
+import io.diagon.datanode.shard.SlowLog;
 import io.diagon.engine.Cancellation;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.GrpcFailures;
@@ -287,7 +288,7 @@ public final class QueryPhase {
                 return timedOut();
             }
             IndexShard shard = shards.get(target.getShard());
-            shard.counters().queryCurrent.incrementAndGet();
+            shard.counters().query.begin(1);
             try (ReaderLeases.Lease lease =
                     readers.use(shard, target.getReaderId(), shared.request.getKeepAliveMillis())) {
                 // The first search on a reader prepares data for all others, so it may take longer.
@@ -328,15 +329,19 @@ public final class QueryPhase {
                 observer.queried(started - shared.arrivalNanos, took);
                 return answer.setResponse(response).setTookNanos(took).build();
             } catch (SearchException e) {
+                if (e.code() != ErrorCode.SCRIPT_HOST_REQUIRED) {
+                    shard.counters().queryFailed.increment();
+                }
                 ShardMaintenance.failIfFatal(shard, e);
                 throw e;
             } finally {
-                shard.counters().queryCurrent.decrementAndGet();
+                shard.counters().query.end(1);
             }
         }
 
         private void count(IndexShard shard, long nanos) {
             shard.counters().query.record(nanos);
+            SlowLog.onQuery(shard, nanos, shared.request.getShardSearchRequest());
             for (String group : shared.request.getStatsGroupsList()) {
                 shard.counters().queryOf(group).record(nanos);
             }

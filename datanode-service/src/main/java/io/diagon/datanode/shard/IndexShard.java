@@ -13,6 +13,7 @@ import io.diagon.protocol.cluster.IndexMetadata;
 import io.diagon.protocol.common.ShardId;
 import io.diagon.protocol.mapping.AnalysisSettings;
 import io.diagon.protocol.mapping.IndexMapping;
+import io.diagon.protocol.mapping.SchemaSettings;
 import io.diagon.protocol.shard.CorruptionMarker;
 import io.diagon.protocol.shard.EngineStats;
 import io.diagon.protocol.shard.ShardRecord;
@@ -51,6 +52,8 @@ public final class IndexShard {
     private volatile IndexMetadata appliedIndex;
     private volatile @Nullable OpenedShard opened;
     private volatile AnalysisSettings appliedAnalysis;
+    private volatile IndexMapping engineMapping;
+    private volatile SchemaSettings appliedSettings;
 
     private volatile ShardObserver observer = ShardObserver.NONE;
     private volatile EngineStats recentStats = EngineStats.getDefaultInstance();
@@ -69,6 +72,8 @@ public final class IndexShard {
         this.settings = ShardSettings.of(index);
         this.appliedIndex = index;
         this.appliedAnalysis = index.getAnalysis();
+        this.engineMapping = ShardSettings.engineMapping(index);
+        this.appliedSettings = engineMapping.getSettings();
         this.recovery = recovery;
         this.failureListener = failureListener;
     }
@@ -123,6 +128,7 @@ public final class IndexShard {
     public void update(IndexMetadata index, ShardAssignment wanted) {
         if (!index.equals(appliedIndex)) {
             settings = ShardSettings.of(index);
+            engineMapping = ShardSettings.engineMapping(index);
             appliedIndex = index;
         }
         if (!wanted.equals(assignment())) {
@@ -130,12 +136,16 @@ public final class IndexShard {
         }
         OpenedShard open = opened;
         boolean newer = index.getMapping().getVersion() > lifecycle.mappingVersion();
-        if (open != null && !lifecycle.isClosedOrFailed() && newer) {
+        IndexMapping mapping = engineMapping;
+        if (open != null
+                && !lifecycle.isClosedOrFailed()
+                && (newer || !mapping.getSettings().equals(appliedSettings))) {
             if (!index.getAnalysis().equals(appliedAnalysis)) {
                 open.engine().applyAnalysis(index.getAnalysis()); // first, because the mapping may need it
                 appliedAnalysis = index.getAnalysis();
             }
-            open.engine().applyMapping(index.getMapping());
+            open.engine().applyMapping(mapping);
+            appliedSettings = mapping.getSettings();
             lifecycle.mappingApplied(index.getMapping().getVersion());
         }
     }
@@ -307,6 +317,10 @@ public final class IndexShard {
 
     public ShardMaintenance maintenance() {
         return opened().maintenance();
+    }
+
+    public int writesAwaitingRefresh() {
+        return refreshListeners.size();
     }
 
     RefreshListeners refreshListeners() {

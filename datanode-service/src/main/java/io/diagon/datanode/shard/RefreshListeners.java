@@ -27,6 +27,10 @@ final class RefreshListeners {
         return taken;
     }
 
+    synchronized int size() {
+        return waiting.size();
+    }
+
     synchronized boolean any() {
         return !waiting.isEmpty();
     }

@@ -13,6 +13,20 @@ public final class ShardCounters {
     public static final class Operation {
         private final LongAdder count = new LongAdder();
         private final LongAdder nanos = new LongAdder();
+        private final AtomicInteger current = new AtomicInteger();
+
+        /** The operations count as running until {@link #end}. */
+        public void begin(int operations) {
+            current.addAndGet(operations);
+        }
+
+        public void end(int operations) {
+            current.addAndGet(-operations);
+        }
+
+        public int current() {
+            return current.get();
+        }
 
         public void record(long elapsedNanos) {
             record(1, elapsedNanos);
@@ -43,17 +57,22 @@ public final class ShardCounters {
     public final Operation refresh = new Operation();
     public final Operation flush = new Operation();
     public final Operation merge = new Operation();
+    public final Operation getMissing = new Operation();
+    public final Operation scroll = new Operation();
+    public final Operation pointInTime = new Operation();
+
+    /** Files that are sent to recovering copies. Its time is what the limit of their rate has cost. */
+    public final Operation recoverySource = new Operation();
+
     public final LongAdder indexFailed = new LongAdder();
     /** Writes by the first digit of their HTTP status. */
     public final AtomicLongArray writeStatuses = new AtomicLongArray(6);
 
     public final LongAdder noopUpdates = new LongAdder();
     public final LongAdder periodicFlushes = new LongAdder();
-    public final LongAdder getMissing = new LongAdder();
-    public final LongAdder scroll = new LongAdder();
+    public final LongAdder queryFailed = new LongAdder();
     public final LongAdder requestCacheHits = new LongAdder();
     public final LongAdder requestCacheMisses = new LongAdder();
-    public final AtomicInteger queryCurrent = new AtomicInteger();
     private final Map<String, Operation> queryByGroup = new ConcurrentHashMap<>();
 
     /** The searches of a group that users have named. */

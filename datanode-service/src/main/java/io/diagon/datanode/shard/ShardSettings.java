@@ -4,12 +4,14 @@ import io.diagon.cluster.Snapshots;
 import io.diagon.index.IndexSortSettings;
 import io.diagon.protocol.cluster.IndexMetadata;
 import io.diagon.protocol.lifecycle.Split;
+import io.diagon.protocol.mapping.IndexMapping;
+import io.diagon.protocol.mapping.SchemaSettings;
 import io.diagon.protocol.shard.CheckDefinitionRequest;
 import io.diagon.protocol.shard.ShardConfig;
 import io.diagon.settings.IndexSettings;
+import io.diagon.settings.SimilaritySettings;
 import java.time.Duration;
 import java.util.Map;
-import java.util.Set;
 
 /**
  * The index settings that an open shard follows.
@@ -23,6 +25,7 @@ import java.util.Set;
  * @param maxFields limit of fields that documents may add to the mapping
  * @param maxDepth limit of levels of objects in documents
  * @param maxNestedObjects limit of nested documents in one document
+ * @param slowLog from when operations are logged
  * @param isRemote whether reads may wait for a repository, so that no event loop may run them
  */
 public record ShardSettings(
@@ -37,6 +40,7 @@ public record ShardSettings(
         int maxFields,
         int maxDepth,
         int maxNestedObjects,
+        SlowLog.Settings slowLog,
         boolean isRemote) {
 
     /** The log starts a new file when the current one is larger than this. */
@@ -45,7 +49,6 @@ public record ShardSettings(
     /** A split fails if its new shards fall behind by more than this. */
     private static final long SPLIT_RETENTION_BYTES = 8L << 30;
 
-    private static final Set<String> DENSE = Set.of("best_compression", "zlib");
     /** Zstandard level for stored fields. The default is 3. */
     private static final int DENSE_LEVEL = 9;
 
@@ -63,6 +66,7 @@ public record ShardSettings(
                 IndexSettings.TOTAL_FIELDS_LIMIT.in(settings),
                 IndexSettings.DEPTH_LIMIT.in(settings),
                 IndexSettings.NESTED_OBJECTS_LIMIT.in(settings),
+                SlowLog.Settings.of(settings),
                 Snapshots.isRemote(index));
     }
 
@@ -97,7 +101,7 @@ public record ShardSettings(
     static ShardConfig engineConfig(IndexMetadata index, int shard) {
         Map<String, String> settings = index.getSettingsMap();
         return ShardConfig.newBuilder()
-                .setMapping(index.getMapping())
+                .setMapping(engineMapping(index))
                 .setAnalysis(index.getAnalysis())
                 .setIndexName(index.getName())
                 .setShardNumber(shard)
@@ -105,10 +109,36 @@ public record ShardSettings(
                 .setMaxMergedSegmentBytes(Math.max(1, IndexSettings.MAX_MERGED_SEGMENT.in(settings)))
                 .setThrottleMerges(IndexSettings.MERGE_THROTTLE.in(settings))
                 .addAllIndexSort(IndexSortSettings.parse(settings))
-                .setCompressionLevel(DENSE.contains(IndexSettings.CODEC.in(settings)) ? DENSE_LEVEL : 0)
+                .setCompressionLevel(compressionLevel(settings))
                 .setReorder(IndexSettings.REORDER.in(settings))
-                .setSimilarityK1(IndexSettings.SIMILARITY_K1.in(settings))
-                .setSimilarityB(IndexSettings.SIMILARITY_B.in(settings))
                 .build();
+    }
+
+    private static int compressionLevel(Map<String, String> settings) {
+        return switch (IndexSettings.CODEC.in(settings)) {
+            case "best_compression", "zlib" -> DENSE_LEVEL;
+            case "zstd", "zstd_no_dict" -> IndexSettings.COMPRESSION_LEVEL.in(settings);
+            default -> 0;
+        };
+    }
+
+    /** The mapping with the settings and names that the engine needs. They can change while the shard is open. */
+    static IndexMapping engineMapping(IndexMetadata index) {
+        Map<String, String> settings = index.getSettingsMap();
+        SchemaSettings.Builder schema = SchemaSettings.newBuilder()
+                .putAllSimilarities(SimilaritySettings.parse(settings))
+                .setIgnoreMalformed(IndexSettings.IGNORE_MALFORMED.in(settings))
+                .setUnmappedPercolatorFieldsAsText(IndexSettings.UNMAPPED_PERCOLATOR_FIELDS_AS_TEXT.in(settings))
+                .addAllAliases(index.getAliasesMap().keySet());
+        if (settings.containsKey(IndexSettings.DEFAULT_FIELDS.name())) {
+            schema.addAllDefaultFields(IndexSettings.DEFAULT_FIELDS.in(settings));
+        }
+        if (settings.containsKey(IndexSettings.COERCE.name())) {
+            schema.setCoerce(IndexSettings.COERCE.in(settings));
+        }
+        if (index.hasBacking()) {
+            schema.addAliases(index.getBacking().getDataStream());
+        }
+        return index.getMapping().toBuilder().setSettings(schema).build();
     }
 }

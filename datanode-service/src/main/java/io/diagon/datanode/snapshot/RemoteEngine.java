@@ -172,7 +172,7 @@ final class RemoteEngine implements ShardEngine {
 
     @Override
     public void applyMapping(IndexMapping mapping) {
-        if (mapping.getVersion() > config.getMapping().getVersion()) {
+        if (mapping.getVersion() >= config.getMapping().getVersion() && !mapping.equals(config.getMapping())) {
             evict(() -> config = config.toBuilder().setMapping(mapping).build());
             generation.incrementAndGet();
         }

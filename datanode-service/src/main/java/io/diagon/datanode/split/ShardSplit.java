@@ -217,8 +217,7 @@ final class ShardSplit implements Runnable {
 
     /** The shard may have an older document with the same id and another routing, which the operation has replaced. */
     private WriteOperation inShard(WriteOperation operation, int number) {
-        String routing = operation.getRouting().isEmpty() ? operation.getId() : operation.getRouting();
-        return DocumentRouter.shard(routing, target) == number
+        return DocumentRouter.shard(operation.getId(), operation.getRouting(), target) == number
                 ? operation
                 : operation.toBuilder()
                         .setType(WriteOperation.Type.DELETE)

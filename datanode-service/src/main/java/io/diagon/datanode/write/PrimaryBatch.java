@@ -5,6 +5,7 @@ import io.diagon.datanode.admission.WorkerPool;
 import io.diagon.datanode.replication.PrimaryGroup;
 import io.diagon.datanode.shard.DynamicMappingWriter;
 import io.diagon.datanode.shard.IndexShard;
+import io.diagon.datanode.shard.SlowLog;
 import io.diagon.engine.PreparedTokens;
 import io.diagon.engine.ShardEngine;
 import io.diagon.error.ErrorCode;
@@ -278,8 +279,21 @@ final class PrimaryBatch implements PrimaryGroup.Batch, AutoCloseable {
 
     private void write(List<Integer> positions, List<WriteOperation> batch) {
         long start = System.nanoTime();
-        List<WriteResult> written = writes.write(shard.id(), engine, request(batch), this::call);
-        count(batch, written, System.nanoTime() - start);
+        int deletes = (int) batch.stream()
+                .filter(operation -> operation.getType() == WriteOperation.Type.DELETE)
+                .count();
+        List<WriteResult> written;
+        shard.counters().delete.begin(deletes);
+        shard.counters().index.begin(batch.size() - deletes);
+        try {
+            written = writes.write(shard.id(), engine, request(batch), this::call);
+        } finally {
+            shard.counters().delete.end(deletes);
+            shard.counters().index.end(batch.size() - deletes);
+        }
+        long nanosEach = (System.nanoTime() - start) / batch.size();
+        count(written, deletes, nanosEach);
+        SlowLog.onWrites(shard, nanosEach, batch);
         for (int i = 0; i < batch.size(); i++) {
             WriteResult result = written.get(i);
             WriteOperation asked = operations.get(positions.get(i));
@@ -312,13 +326,10 @@ final class PrimaryBatch implements PrimaryGroup.Batch, AutoCloseable {
                 .build();
     }
 
-    private void count(List<WriteOperation> batch, List<WriteResult> written, long nanos) {
-        int deletes = 0;
+    private void count(List<WriteResult> written, int deletes, long nanosEach) {
         int failed = 0;
         int[] statuses = new int[shard.counters().writeStatuses.length()];
-        for (int i = 0; i < batch.size(); i++) {
-            WriteResult result = written.get(i);
-            deletes += batch.get(i).getType() == WriteOperation.Type.DELETE ? 1 : 0;
+        for (WriteResult result : written) {
             failed += result.hasFailure() ? 1 : 0;
             int status = result.hasFailure()
                     ? ErrorCode.of(result.getFailure().getCode()).status()
@@ -328,9 +339,8 @@ final class PrimaryBatch implements PrimaryGroup.Batch, AutoCloseable {
         for (int status = 0; status < statuses.length; status++) {
             shard.counters().writeStatuses.addAndGet(status, statuses[status]);
         }
-        long each = nanos / batch.size();
-        shard.counters().delete.record(deletes, deletes * each);
-        shard.counters().index.record(batch.size() - deletes, (batch.size() - deletes) * each);
+        shard.counters().delete.record(deletes, deletes * nanosEach);
+        shard.counters().index.record(written.size() - deletes, (written.size() - deletes) * nanosEach);
         shard.counters().indexFailed.add(failed);
     }
 }

@@ -118,6 +118,7 @@ public final class PrimaryWriter {
             PrimaryBatch batch,
             RefreshPolicy refresh,
             long timeoutMillis) {
+        int started = group.startedCopies();
         int copies = Integer.MAX_VALUE;
         do {
             copies = Math.min(copies, group.replicate(batch, timeoutMillis));
@@ -129,6 +130,7 @@ public final class PrimaryWriter {
                 .setForcedRefresh(forced)
                 .setTotalCopies(group.totalCopies())
                 .setSuccessfulCopies(copies)
+                .setFailedCopies(Math.max(0, started - copies))
                 .build();
     }
 

@@ -6,6 +6,7 @@ import io.diagon.datanode.admission.WorkerPool;
 import io.diagon.datanode.replication.PrimaryGroup;
 import io.diagon.datanode.replication.PrimaryGroups;
 import io.diagon.datanode.shard.IndexShard;
+import io.diagon.datanode.shard.ShardCounters;
 import io.diagon.datanode.shard.ShardRegistry;
 import io.diagon.datanode.shard.ShardState;
 import io.diagon.error.ErrorCode;
@@ -15,6 +16,7 @@ import io.diagon.protocol.node.NodeGetRequest.ShardGet;
 import io.diagon.protocol.node.ShardResult;
 import io.diagon.protocol.write.GetRequest;
 import io.diagon.protocol.write.GetResponse;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -176,6 +178,7 @@ public final class ShardReader {
     private static GetResponse read(IndexShard shard, GetRequest request, ResponseMemory memory) {
         long start = System.nanoTime();
         GetResponse.Builder response = GetResponse.newBuilder();
+        shard.counters().get.begin(request.getDocumentsCount());
         try {
             if (request.getRefresh()) {
                 shard.maintenance().refresh();
@@ -202,14 +205,18 @@ public final class ShardReader {
                 response.addAllDocuments(part.getDocumentsList());
                 count = bytes < SMALL_BYTES ? Math.min(2 * count, MOST_DOCUMENTS) : FIRST_DOCUMENTS;
             }
-            shard.counters()
-                    .getMissing
-                    .add(response.getDocumentsList().stream()
-                            .filter(document -> !document.getFound())
-                            .count());
             return response.build();
         } finally {
-            shard.counters().get.record(response.getDocumentsCount(), System.nanoTime() - start);
+            shard.counters().get.end(request.getDocumentsCount());
+            count(shard.counters(), response.getDocumentsList(), System.nanoTime() - start);
         }
+    }
+
+    /** The engine reads the documents together, so each gets an equal share of the time. */
+    private static void count(ShardCounters counters, List<GetResponse.Document> documents, long nanos) {
+        long missing =
+                documents.stream().filter(document -> !document.getFound()).count();
+        counters.get.record(documents.size(), nanos);
+        counters.getMissing.record(missing, missing == 0 ? 0 : nanos * missing / documents.size());
     }
 }

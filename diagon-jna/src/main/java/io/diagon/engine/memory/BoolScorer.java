@@ -6,7 +6,6 @@ import io.diagon.protocol.query.BoolQuery;
 import io.diagon.protocol.query.Query;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.Stream;
 
 /** Scores a bool query: the sum of its matching must and should clauses. */
 record BoolScorer(
@@ -20,16 +19,6 @@ record BoolScorer(
         List<Scorer> mustNot = compile(compiler, query.getMustNotList(), 1);
         if (must.size() + should.size() + filter.size() + mustNot.size() == 0) {
             return Scorer.all(boost);
-        }
-        if (query.getIgnoreEmptyClauses()) {
-            boolean removed = Stream.of(must, should, filter, mustNot)
-                            .filter(clauses -> clauses.removeIf(WITHOUT_TOKENS::equals))
-                            .count()
-                    > 0;
-            long all = query.getShouldList().stream().filter(Query::hasMatchAll).count();
-            if (removed && must.size() + filter.size() + mustNot.size() == 0 && should.size() == all) {
-                return WITHOUT_TOKENS;
-            }
         }
         boolean onlyShould = must.size() + filter.size() == 0;
         int least = onlyShould && !should.isEmpty() ? 1 : 0;

@@ -62,8 +62,11 @@ public final class InMemoryShardEngine implements ShardEngine {
 
     @Override
     public synchronized void applyMapping(IndexMapping mapping) {
-        if (mapping.getVersion() > documents.schema().mapping().getVersion()) {
-            change(config -> config.setMapping(mapping));
+        IndexMapping current = documents.schema().mapping();
+        boolean isNewer = mapping.getVersion() > current.getVersion();
+        if (isNewer || mapping.hasSettings()) {
+            change(config -> config.setMapping((isNewer ? mapping : current)
+                    .toBuilder().setSettings((mapping.hasSettings() ? mapping : current).getSettings())));
         }
     }
 

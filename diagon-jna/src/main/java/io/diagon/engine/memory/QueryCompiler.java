@@ -11,6 +11,7 @@ import io.diagon.protocol.common.Value;
 import io.diagon.protocol.mapping.FieldType;
 import io.diagon.protocol.query.BoostingQuery;
 import io.diagon.protocol.query.DisMaxQuery;
+import io.diagon.protocol.query.EachFieldQuery;
 import io.diagon.protocol.query.FieldAndBoost;
 import io.diagon.protocol.query.MatchPhraseQuery;
 import io.diagon.protocol.query.MatchQuery;
@@ -41,7 +42,7 @@ import org.apache.lucene.util.automaton.Operations;
 import org.apache.lucene.util.automaton.RegExp;
 import org.jspecify.annotations.Nullable;
 
-/** Compiles the queries of one search into scorers. */
+/** Compiles the queries of one search into scorers. The file has over 400 lines because it has a case for each kind of query. */
 final class QueryCompiler {
     private final MemorySchema schema;
     private final long nowMillis;
@@ -69,6 +70,8 @@ final class QueryCompiler {
             case MULTI_MATCH -> multiMatch(query.getMultiMatch(), boost);
             case RANGE -> range(query.getRange(), boost);
             case BOOL -> BoolScorer.of(this, query.getBool(), boost);
+            case QUERY_STRING -> QueryStrings.group(this, query.getQueryString(), boost);
+            case EACH_FIELD -> eachField(query.getEachField(), boost);
             case PREFIX -> prefix(query.getPrefix(), boost);
             case WILDCARD -> wildcard(query.getWildcard(), boost);
             case REGEXP -> regexp(query.getRegexp(), boost);
@@ -138,6 +141,9 @@ final class QueryCompiler {
         if (field.hasStrings()) {
             return texts.term(field, plain.toString(), boost);
         }
+        if (field.type() == FieldType.BOOLEAN) {
+            return texts.flag(field, FieldValues.docValue(field, plain), boost);
+        }
         if (field.type() == FieldType.DATE) {
             return range(
                     RangeQuery.newBuilder()
@@ -202,28 +208,15 @@ final class QueryCompiler {
 
     private Scorer multiMatch(MultiMatchQuery query, float boost) {
         MatchQuery match = query.getMatch();
-        boolean lenient = match.getLenient()
-                || query.getFieldsList().stream()
-                        .anyMatch(field -> field.getField().equals("*"));
+        boolean lenient = match.getLenient() || query.getSelection().getIsLenientWithAllFields();
         MatchPhraseQuery phrase = MatchPhraseQuery.newBuilder()
                 .setQuery(match.getQuery())
                 .setAnalyzer(match.getAnalyzer())
                 .setZeroTermsAll(match.getZeroTermsAll())
                 .setLenient(lenient)
                 .build();
-        List<Map.Entry<Field, Float>> boosts = new ArrayList<>();
-        for (FieldAndBoost given : query.getFieldsList()) {
-            boolean named = given.getField().indexOf('*') < 0;
-            for (Field field : schema.expand(given.getField())) {
-                if (named || lenient || field.hasStrings()) {
-                    boosts.add(Map.entry(field, boost * (given.hasBoost() ? given.getBoost() : 1)));
-                }
-            }
-        }
+        List<Map.Entry<Field, Float>> boosts = fields(query.getFieldsList(), boost);
         MatchQuery.Builder words = match.toBuilder().setLenient(lenient);
-        if (boosts.size() == 1 && !query.getSingleFieldMinimumShouldMatch().isEmpty()) {
-            words.setMinimumShouldMatch(query.getSingleFieldMinimumShouldMatch());
-        }
         List<Scorer> scorers = boosts.stream()
                 .map(field -> query.getType() == MultiMatchQuery.Type.PHRASE
                         ? phrase(field.getKey(), phrase, field.getValue())
@@ -231,6 +224,34 @@ final class QueryCompiler {
                 .toList();
         float sum = query.getType() == MultiMatchQuery.Type.MOST_FIELDS ? 1 : 0;
         return disMax(scorers, query.hasTieBreaker() ? query.getTieBreaker() : sum);
+    }
+
+    /** Expands patterns. No field stands for all. */
+    private List<Map.Entry<Field, Float>> fields(List<FieldAndBoost> given, float boost) {
+        return (given.isEmpty()
+                        ? List.of(FieldAndBoost.newBuilder().setField("*").build())
+                        : given)
+                .stream()
+                        .flatMap(each -> schema.expand(each.getField()).stream()
+                                .map(field -> Map.entry(field, boost * (each.hasBoost() ? each.getBoost() : 1))))
+                        .toList();
+    }
+
+    private Scorer eachField(EachFieldQuery query, float boost) {
+        if (query.getQuery().hasExists() && query.getFieldsCount() == 0) {
+            return Scorer.all(boost);
+        }
+        List<Scorer> scorers = new ArrayList<>();
+        for (Map.Entry<Field, Float> field : fields(query.getFieldsList(), boost)) {
+            try {
+                scorers.add(compile(QueryStrings.onField(query.getQuery(), field.getKey()), field.getValue()));
+            } catch (SearchException unsuitable) {
+                if (!query.getLenient() && !query.getSelection().getIsLenientWithAllFields()) {
+                    throw unsuitable;
+                }
+            }
+        }
+        return disMax(scorers, query.getTieBreaker());
     }
 
     private static Scorer disMax(List<Scorer> scorers, float tieBreaker) {
@@ -264,12 +285,6 @@ final class QueryCompiler {
         Field field = schema.find(query.getField());
         if (field == null) {
             return Scorer.none();
-        }
-        if (field.type() != FieldType.DATE && (!query.getFormat().isEmpty() || query.hasTimeZone())) {
-            throw new SearchException(
-                    ErrorCode.QUERY_SHARD,
-                    "Field [" + field.name() + "] of type [" + field.typeName() + "] does not support custom "
-                            + (query.hasTimeZone() ? "time zones" : "formats"));
         }
         ToIntFunction<Comparable<?>> from =
                 query.hasFrom() ? comparison(field, query, query.getFrom(), !query.getIncludeFrom()) : value -> 1;
@@ -329,8 +344,7 @@ final class QueryCompiler {
 
     private Scorer wildcard(WildcardQuery query, float boost) {
         Field field = schema.find(query.getField());
-        boolean lowerCase = query.getNormalize() && field != null && field.isText();
-        String pattern = lowerCase ? query.getValue().toLowerCase(Locale.ROOT) : query.getValue();
+        String pattern = query.getValue();
         StringBuilder regex = new StringBuilder();
         for (int i = 0; i < pattern.length(); i++) {
             char c = pattern.charAt(i);

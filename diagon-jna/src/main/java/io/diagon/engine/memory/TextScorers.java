@@ -9,10 +9,10 @@ import io.diagon.protocol.mapping.FieldMapping;
 import io.diagon.protocol.query.MatchPhraseQuery;
 import io.diagon.protocol.query.MatchQuery;
 import io.diagon.protocol.query.Operator;
-import io.diagon.protocol.shard.ShardConfig;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.stream.IntStream;
 import org.apache.lucene.util.SmallFloat;
 
@@ -50,13 +50,33 @@ final class TextScorers {
                     tokens += content.length;
                 }
             }
-            ShardConfig config = snapshot.schema().config();
-            return new Similarity(
-                    docCount,
-                    docCount == 0 ? 1 : (float) (tokens / (double) docCount),
-                    config.hasSimilarityK1() ? config.getSimilarityK1() : 1.2f,
-                    config.hasSimilarityB() ? config.getSimilarityB() : 0.75f);
+            return similarity(docCount, tokens);
         });
+    }
+
+    private Similarity similarity(long docCount, long tokens) {
+        var definition = snapshot.schema()
+                .mapping()
+                .getSettings()
+                .getSimilaritiesOrDefault("default", io.diagon.protocol.mapping.Similarity.getDefaultInstance());
+        return new Similarity(
+                docCount,
+                docCount == 0 ? 1 : (float) (tokens / (double) docCount),
+                definition.hasK1() ? definition.getK1() : 1.2f,
+                definition.hasB() ? definition.getB() : 0.75f);
+    }
+
+    /** A boolean is scored like a term without a frequency. */
+    Scorer flag(Field field, Comparable<?> value, float boost) {
+        List<Set<Comparable<?>>> values = snapshot.documents().stream()
+                .map(document -> Set.<Comparable<?>>copyOf(document.values(field)))
+                .filter(distinct -> !distinct.isEmpty())
+                .toList();
+        Similarity similarity =
+                similarity(values.size(), values.stream().mapToLong(Set::size).sum());
+        float idf = similarity.idf(
+                values.stream().filter(distinct -> distinct.contains(value)).count());
+        return Scorer.constant(document -> document.values(field).contains(value), similarity.score(boost * idf, 1, 1));
     }
 
     private float idf(Field field, String term) {
@@ -73,6 +93,11 @@ final class TextScorers {
     }
 
     Scorer term(Field field, String term, float boost) {
+        if (!field.isText() && !field.mapping().getUseSimilarity()) {
+            return Scorer.constant(
+                    document -> document.content(field) instanceof Content content && content.terms.containsKey(term),
+                    boost);
+        }
         Similarity similarity = similarity(field);
         float weight = boost * idf(field, term);
         return document -> {

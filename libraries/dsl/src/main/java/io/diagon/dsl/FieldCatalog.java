@@ -113,7 +113,7 @@ public final class FieldCatalog {
         return switch (type) {
             case MATCH_ONLY_TEXT, SEARCH_AS_YOU_TYPE, SEMANTIC -> FieldType.TEXT;
             case TOKEN_COUNT -> FieldType.INTEGER;
-            case WILDCARD, FLAT_OBJECT, CONSTANT_KEYWORD, ICU_COLLATION_KEYWORD, JOIN -> FieldType.KEYWORD;
+            case WILDCARD, FLAT_OBJECT, CONSTANT_KEYWORD, ICU_COLLATION_KEYWORD, JOIN, VERSION -> FieldType.KEYWORD;
             default -> type;
         };
     }
@@ -187,6 +187,7 @@ public final class FieldCatalog {
                     CONSTANT_KEYWORD,
                     ICU_COLLATION_KEYWORD,
                     JOIN,
+                    VERSION,
                     PERCOLATOR,
                     SEARCH_AS_YOU_TYPE,
                     RANK_FEATURE,

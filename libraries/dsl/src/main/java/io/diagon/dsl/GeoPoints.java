@@ -78,7 +78,7 @@ public final class GeoPoints {
             return point(latitude.asDouble(), longitude.asDouble());
         }
         if (geohash != null && members.size() == 1) {
-            return parseGeohash(geohash, geohash.asText());
+            return parseGeohash(geohash, geohash.asText(), false, false);
         }
         if (coordinates != null && members.containsKey("type") && members.size() == 2) {
             return position(coordinates, coordinates.elements());
@@ -103,7 +103,7 @@ public final class GeoPoints {
             return position(value, coordinates);
         }
         if (text.indexOf(',') < 0) {
-            return parseGeohash(value, text);
+            return parseGeohash(value, text, false, false);
         }
         String[] parts = text.split(",", -1);
         if (parts.length > 3) {
@@ -122,8 +122,16 @@ public final class GeoPoints {
         }
     }
 
-    /** Returns the south-west corner of the cell. Each character halves its longitudes and latitudes in turn, five times in all. */
-    private static GeoPoint parseGeohash(Json value, String text) {
+    /** The same as {@link #parse}, but a geohash stands for the given corner of its cell. */
+    public static GeoPoint parseCorner(Json value, boolean isNorth, boolean isEast) {
+        boolean isGeohash = value.isString()
+                && value.text().indexOf(',') < 0
+                && !WKT.matcher(value.text()).matches();
+        return isGeohash ? parseGeohash(value, value.text(), isNorth, isEast) : parse(value);
+    }
+
+    /** Returns a corner of the cell. Each character halves its longitudes and latitudes in turn, five times in all. */
+    private static GeoPoint parseGeohash(Json value, String text, boolean isNorth, boolean isEast) {
         if (text.isEmpty()) {
             throw value.error(ErrorCode.PARSING, "empty geohash");
         }
@@ -143,7 +151,7 @@ public final class GeoPoints {
                 turn = 1 - turn;
             }
         }
-        return point(corner[1], corner[0]);
+        return point(corner[1] + (isNorth ? extent[1] : 0), corner[0] + (isEast ? extent[0] : 0));
     }
 
     public static GeoPoint point(double latitude, double longitude) {

@@ -80,7 +80,7 @@ public final class QueryParameters {
         return text;
     }
 
-    /** Reads {@code fuzziness}: 0, 1, 2, AUTO or AUTO:low,high. */
+    /** Reads {@code fuzziness}: AUTO, AUTO:low,high or a number. More than two edits are two. */
     public static Fuzziness fuzziness(Json value) {
         String text = value.asText().toUpperCase(Locale.ROOT);
         if (text.equals("AUTO")) {
@@ -101,16 +101,29 @@ public final class QueryParameters {
                     .setHigh(high)
                     .build();
         }
-        return switch (text) {
-            case "0", "0.0" -> Fuzziness.newBuilder().setEdits(0).build();
-            case "1", "1.0" -> Fuzziness.newBuilder().setEdits(1).build();
-            case "2", "2.0" -> Fuzziness.newBuilder().setEdits(2).build();
-            default ->
-                throw value.error(
-                        ErrorCode.ILLEGAL_ARGUMENT,
-                        "Valid edit distances are [0, 1, 2] but was ["
-                                + value.asText().toLowerCase(Locale.ROOT) + "]");
-        };
+        if (!text.matches("\\+?(\\d+\\.?\\d*|\\.\\d+)(E[-+]?\\d)?[FD]?")) {
+            throw value.error(ErrorCode.ILLEGAL_ARGUMENT, "Invalid fuzziness value: " + value.asText());
+        }
+        return Fuzziness.newBuilder()
+                .setEdits((int) Math.min(2, Float.parseFloat(text)))
+                .build();
+    }
+
+    /** The number of edits that a fuzziness allows for a word. */
+    public static int edits(Fuzziness fuzziness, String word) {
+        int length = word.codePointCount(0, word.length());
+        return !fuzziness.getAuto()
+                ? fuzziness.getEdits()
+                : length < fuzziness.getLow() ? 0 : length < fuzziness.getHigh() ? 1 : 2;
+    }
+
+    /** Adds a field with an optional boost. It replaces an earlier one with the same name. */
+    public static void addField(Json value, List<FieldAndBoost> fields) {
+        FieldAndBoost field = fieldAndBoost(value);
+        if (fields.size() <= Queries.MAX_CLAUSES) { // longer lists only stay valid if most of their fields are unmapped
+            fields.removeIf(earlier -> earlier.getField().equals(field.getField()));
+        }
+        fields.add(field);
     }
 
     /** Reads a field with an optional boost, such as {@code title^2}. */

@@ -8,6 +8,7 @@ import io.diagon.ingest.pipeline.OperationStats;
 import io.diagon.ingest.pipeline.Pipeline;
 import io.diagon.ingest.pipeline.PipelineParser;
 import io.diagon.ingest.pipeline.ProcessorFailure;
+import io.diagon.ingest.processors.ProcessorFiles;
 import io.diagon.ingest.processors.Processors;
 import io.diagon.ingest.processors.TextEmbedder;
 import io.diagon.memory.MemoryAccount;
@@ -39,10 +40,11 @@ public final class IngestPipelines implements AutoCloseable {
     private final Map<String, Parsed> parsed = new ConcurrentHashMap<>();
 
     /** @param threads how many documents go through pipelines at the same time */
-    public IngestPipelines(Supplier<ClusterState> state, Scripts scripts, TextEmbedder embeddings, int threads) {
+    public IngestPipelines(
+            Supplier<ClusterState> state, Scripts scripts, TextEmbedder embeddings, ProcessorFiles files, int threads) {
         this.threads = new ScriptThreads("ingest", threads, MAX_TIME, scripts);
         this.state = state;
-        this.parser = Processors.parser(this::find, scripts, embeddings);
+        this.parser = Processors.parser(this::find, scripts, embeddings, files);
     }
 
     /** Runs a task with pipelines on the threads for them, and waits for it. */

@@ -5,6 +5,7 @@ import io.diagon.cluster.ClusterState;
 import io.diagon.ingest.document.IngestDocument;
 import io.diagon.ingest.pipeline.Pipeline;
 import io.diagon.ingest.pipeline.ProcessorFailure;
+import io.diagon.ingest.processors.ProcessorFiles;
 import io.diagon.ingest.processors.TextEmbedder;
 import io.diagon.protocol.cluster.ClusterStateMessage;
 import io.diagon.protocol.cluster.StoredCode;
@@ -17,8 +18,20 @@ import org.jspecify.annotations.Nullable;
 /** Runs processors over one document, as tests write both: as JSON with single quotes. */
 final class PipelineRunner {
     private final ClusterStateMessage.Builder state = ClusterStateMessage.newBuilder();
-    private final IngestPipelines pipelines = new IngestPipelines(
-            () -> ClusterState.of(state.build()), new Scripts(_ -> ClusterState.of(state.build())), new NoModels(), 1);
+    private final IngestPipelines pipelines;
+
+    PipelineRunner() {
+        this(ProcessorFiles.NONE);
+    }
+
+    PipelineRunner(ProcessorFiles files) {
+        pipelines = new IngestPipelines(
+                () -> ClusterState.of(state.build()),
+                new Scripts(_ -> ClusterState.of(state.build())),
+                new NoModels(),
+                files,
+                1);
+    }
 
     IngestPipelines pipelines() {
         return pipelines;

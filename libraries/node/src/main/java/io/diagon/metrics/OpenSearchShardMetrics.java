@@ -71,7 +71,10 @@ public final class OpenSearchShardMetrics {
                 "get_exists_count",
                 "get requests for existing documents",
                 shard -> shard.getGetTotal() - shard.getGetMissing());
-        sum("search_open_contexts_number", "open scrolls and points in time", ShardStats::getOpenReaders);
+        sum(
+                "search_open_contexts_number",
+                "open scrolls and points in time",
+                shard -> shard.getScrollCurrent() + shard.getPointInTimeCurrent());
         sum("search_query_count", "queries", ShardStats::getQueryTotal);
         seconds("search_query_time_seconds", "querying", ShardStats::getQueryNanos);
         sum("search_query_current_number", "running queries", ShardStats::getQueryCurrent);

@@ -18,9 +18,17 @@ public final class DocumentRouter {
 
     private DocumentRouter() {}
 
-    public static int shard(String routing, IndexMetadata index) {
+    /** @param routing empty: the id is the routing value */
+    public static int shard(String id, String routing, IndexMetadata index) {
+        int partitions = IndexSettings.ROUTING_PARTITION_SIZE.in(index.getSettingsMap());
+        return shardOfHash(
+                hash(routing.isEmpty() ? id : routing) + (partitions == 1 ? 0 : Math.floorMod(hash(id), partitions)),
+                index);
+    }
+
+    private static int shardOfHash(int hash, IndexMetadata index) {
         int routingShards = routingShards(index);
-        return Math.floorMod(hash(routing), routingShards) / (routingShards / index.getNumberOfShards());
+        return Math.floorMod(hash, routingShards) / (routingShards / index.getNumberOfShards());
     }
 
     /**
@@ -36,7 +44,11 @@ public final class DocumentRouter {
             }
         }
         for (String value : routing) {
-            shards.add(shard(value, index));
+            for (int partition = 0;
+                    partition < IndexSettings.ROUTING_PARTITION_SIZE.in(index.getSettingsMap());
+                    partition++) {
+                shards.add(shardOfHash(hash(value) + partition, index));
+            }
         }
         return shards;
     }

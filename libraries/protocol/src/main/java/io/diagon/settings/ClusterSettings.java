@@ -13,7 +13,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** All cluster settings. Unknown settings are rejected, so that no accepted setting is without effect. */
+/** The cluster settings that Diagon acts on. The rest of those of OpenSearch are {@link OtherSettings}. Unknown settings are rejected. */
 public final class ClusterSettings {
     private static final String ALLOCATION = "cluster.routing.allocation.";
     private static final String FORCED_AWARENESS = ALLOCATION + "awareness.force.";
@@ -43,7 +43,7 @@ public final class ClusterSettings {
             Setting.dynamic(ALLOCATION + "total_shards_per_node", "-1", ValueType.integer(-1));
 
     public static final Setting<List<String>> AWARENESS =
-            Setting.dynamic(ALLOCATION + "awareness.attributes", "", ClusterSettings::list);
+            Setting.dynamic(ALLOCATION + "awareness.attributes", "", ValueType.list());
     public static final Setting<Boolean> DISK_ENABLED =
             Setting.dynamic(ALLOCATION + "disk.threshold_enabled", "true", ValueType.bool());
     public static final Setting<DiskWatermark> DISK_LOW =
@@ -110,6 +110,42 @@ public final class ClusterSettings {
             "5",
             (text, setting) -> ValueType.duration("1s").parse(text.matches("\\d+") ? text + "m" : text, setting));
 
+    /** Whether indices can be deleted and closed only by their names, and not by patterns. */
+    public static final Setting<Boolean> DESTRUCTIVE_REQUIRES_NAME =
+            Setting.dynamic("action.destructive_requires_name", "false", ValueType.bool());
+
+    public static final Setting<Long> MAX_SEARCHED_SHARDS =
+            Setting.dynamic("action.search.shard_count.limit", Long.toString(Long.MAX_VALUE), ValueType.whole(1));
+    public static final Setting<Boolean> CREATE_INDEX_BLOCK =
+            Setting.dynamic("cluster.blocks.create_index", "false", ValueType.bool());
+    public static final Setting<Boolean> READ_ONLY_BLOCK =
+            Setting.dynamic("cluster.blocks.read_only", "false", ValueType.bool());
+    public static final Setting<Boolean> READ_ONLY_ALLOW_DELETE_BLOCK =
+            Setting.dynamic("cluster.blocks.read_only_allow_delete", "false", ValueType.bool());
+    public static final Setting<Integer> DEFAULT_REPLICAS = Setting.dynamic(
+            "cluster.default_number_of_replicas", "1", ValueType.integer(0, IndexSettings.MAX_REPLICAS));
+    public static final Setting<Boolean> CLOSE_ENABLED =
+            Setting.dynamic("cluster.indices.close.enable", "true", ValueType.bool());
+
+    /** Negative: none. */
+    public static final Setting<Duration> SEARCH_TIMEOUT =
+            Setting.dynamic("search.default_search_timeout", "-1", ValueType.duration("-1"));
+
+    /** The version of OpenSearch that clients are told. OpenSearch Dashboards needs its own major version. */
+    public static final Setting<String> REPORTED_VERSION =
+            Setting.dynamic("compatibility.reported_version", "3.8.0", (text, setting) -> {
+                if (!text.matches("\\d{1,2}\\.\\d{1,2}\\.\\d{1,2}")) {
+                    throw new SearchException(
+                            ErrorCode.ILLEGAL_ARGUMENT,
+                            "[" + setting + "] must be a version such as 2.19.0, not [" + text + "]");
+                }
+                return text;
+            });
+
+    /** Whether {@code GET /} reports Elasticsearch 7.10.2, which old Beats and Logstash need. */
+    public static final Setting<Boolean> OVERRIDE_MAIN_VERSION =
+            Setting.dynamic("compatibility.override_main_response_version", "false", ValueType.bool());
+
     private static final SettingCatalogue CATALOGUE = new SettingCatalogue(
             Stream.concat(
                             BackpressureSettings.all().stream(),
@@ -141,8 +177,19 @@ public final class ClusterSettings {
                                     MAX_SHARDS_PER_NODE,
                                     MAX_STATE_SIZE,
                                     MASTERS,
+                                    DESTRUCTIVE_REQUIRES_NAME,
+                                    MAX_SEARCHED_SHARDS,
+                                    CREATE_INDEX_BLOCK,
+                                    READ_ONLY_BLOCK,
+                                    READ_ONLY_ALLOW_DELETE_BLOCK,
+                                    DEFAULT_REPLICAS,
+                                    CLOSE_ENABLED,
+                                    SEARCH_TIMEOUT,
+                                    REPORTED_VERSION,
+                                    OVERRIDE_MAIN_VERSION,
                                     REQUEST_MEMORY))
                     .toList(),
+            "cluster-settings.tsv",
             groups());
 
     private ClusterSettings() {}
@@ -156,24 +203,22 @@ public final class ClusterSettings {
                 new LinkedHashMap<>(SettingCatalogue.nodeFilters(ALLOCATION));
         groups.put(
                 Pattern.compile(Pattern.quote(FORCED_AWARENESS) + ".+\\.values"),
-                name -> Setting.dynamic(name, "", ClusterSettings::list));
+                name -> Setting.dynamic(name, "", ValueType.list()));
+        // Without effect: notes of the operator, and loggers and caches of OpenSearch.
+        groups.put(
+                Pattern.compile(
+                        "(cluster\\.metadata|logger|script\\.context|cluster_manager\\.throttling\\.thresholds)\\..+"),
+                name -> Setting.dynamic(name, "", ValueType.text()));
         return groups;
     }
 
     /** Values of an awareness attribute that count even if no node has them. */
     public static Setting<List<String>> forcedAwareness(String attribute) {
-        return Setting.dynamic(FORCED_AWARENESS + attribute + ".values", "", ClusterSettings::list);
-    }
-
-    private static List<String> list(String text, String setting) {
-        return Stream.of(text.split(","))
-                .map(String::trim)
-                .filter(one -> !one.isEmpty())
-                .toList();
+        return Setting.dynamic(FORCED_AWARENESS + attribute + ".values", "", ValueType.list());
     }
 
     private static List<String> masters(String text, String setting) {
-        List<String> masters = list(text, setting);
+        List<String> masters = ValueType.list().parse(text, setting);
         if (!masters.stream().allMatch(ClusterSettings::isMaster)
                 || masters.stream()
                                 .map(master -> master.substring(0, master.indexOf('@')))

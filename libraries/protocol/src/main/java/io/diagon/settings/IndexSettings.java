@@ -1,24 +1,25 @@
 package io.diagon.settings;
 
-import io.diagon.error.ErrorCode;
-import io.diagon.error.SearchException;
-import io.diagon.protocol.cluster.IndexMetadata;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Function;
+import java.util.regex.Pattern;
 
 /**
- * All index settings. Unknown settings are rejected, so that no accepted setting is without effect.
+ * The index settings that Diagon acts on. The rest of those of OpenSearch are {@link OtherSettings}. Unknown settings are rejected.
  *
  * <p>{@code index.analysis.*} is not included: it has its own protobuf messages.
  */
 public final class IndexSettings {
+    static final int MAX_SHARDS = 1024;
     static final int MAX_REPLICAS = 100;
 
     public static final Setting<Integer> SHARDS =
-            Setting.fixed("index.number_of_shards", "1", ValueType.integer(1, 1024));
+            Setting.fixed("index.number_of_shards", "1", ValueType.integer(1, MAX_SHARDS));
     /** The number of routing shards. Each shard has an equal number of them. The hash of its routing value assigns a document to one. */
     public static final Setting<Integer> ROUTING_SHARDS =
             Setting.fixed("index.number_of_routing_shards", "1", ValueType.integer(1));
@@ -71,14 +72,48 @@ public final class IndexSettings {
     public static final Setting<Boolean> ROLLOVER_SKIP =
             Setting.dynamic("index.plugins.index_state_management.rollover_skip", "false", ValueType.bool());
     public static final Setting<Boolean> REORDER = Setting.fixed("index.reorder", "false", ValueType.bool());
-    public static final Setting<String> CODEC =
-            Setting.fixed("index.codec", "default", ValueType.choice("default", "lz4", "best_compression", "zlib"));
-    public static final Setting<String> SIMILARITY =
-            Setting.fixed("index.similarity.default.type", "BM25", ValueType.choice("BM25"));
-    public static final Setting<Float> SIMILARITY_K1 =
-            Setting.fixed("index.similarity.default.k1", "1.2", ValueType.decimal(0, Float.MAX_VALUE));
-    public static final Setting<Float> SIMILARITY_B =
-            Setting.fixed("index.similarity.default.b", "0.75", ValueType.decimal(0, 1));
+    public static final Setting<String> CODEC = Setting.fixed(
+            "index.codec",
+            "default",
+            ValueType.choice("default", "lz4", "best_compression", "zlib", "zstd", "zstd_no_dict"));
+
+    /** Of the codecs zstd and zstd_no_dict. */
+    public static final Setting<Integer> COMPRESSION_LEVEL =
+            Setting.fixed("index.codec.compression_level", "3", ValueType.integer(1, 6));
+
+    /** The fields of queries that name none. */
+    public static final Setting<List<String>> DEFAULT_FIELDS =
+            Setting.dynamic("index.query.default_field", "*", ValueType.list());
+
+    public static final Setting<Boolean> IGNORE_MALFORMED =
+            Setting.fixed("index.mapping.ignore_malformed", "false", ValueType.bool());
+
+    /** OpenSearch reports this default, but coerces numbers unless the setting is there. */
+    public static final Setting<Boolean> COERCE = Setting.fixed("index.mapping.coerce", "false", ValueType.bool());
+
+    /** The number of shards over which the documents of one routing value are spread. */
+    public static final Setting<Integer> ROUTING_PARTITION_SIZE =
+            Setting.fixed("index.routing_partition_size", "1", ValueType.integer(1));
+
+    /** Documents get generated ids, and can not be changed or deleted. */
+    public static final Setting<Boolean> APPEND_ONLY =
+            Setting.fixed("index.append_only.enabled", "false", ValueType.bool());
+
+    /** The bytes of a document in the slow log. */
+    public static final Setting<Integer> SLOW_LOG_SOURCE = Setting.dynamic(
+            "index.indexing.slowlog.source",
+            "1000",
+            (text, setting) -> text.equals("true")
+                    ? Integer.MAX_VALUE
+                    : text.equals("false") ? 0 : ValueType.integer(0).parse(text, setting));
+
+    public static final Setting<Integer> MAX_ADJACENCY_FILTERS =
+            Setting.dynamic("index.max_adjacency_matrix_filters", "100", ValueType.integer(2, 1024));
+
+    /** Of nested queries within each other. */
+    public static final Setting<Integer> MAX_NESTED_DEPTH =
+            Setting.dynamic("index.query.max_nested_depth", "20", ValueType.integer(1));
+
     public static final Setting<String> SORT_FIELD = Setting.fixed("index.sort.field", "", ValueType.text());
     public static final Setting<String> SORT_ORDER = Setting.fixed("index.sort.order", "", ValueType.text());
     public static final Setting<String> SORT_MISSING = Setting.fixed("index.sort.missing", "", ValueType.text());
@@ -176,7 +211,7 @@ public final class IndexSettings {
     public static final Setting<Boolean> READ_ONLY_ALLOW_DELETE_BLOCK = block("read_only_allow_delete");
 
     private static final SettingCatalogue CATALOGUE = new SettingCatalogue(
-            List.of(
+            withSlowLogs(
                     SHARDS,
                     ROUTING_SHARDS,
                     REPLICAS,
@@ -198,9 +233,15 @@ public final class IndexSettings {
                     ROLLOVER_SKIP,
                     REORDER,
                     CODEC,
-                    SIMILARITY,
-                    SIMILARITY_K1,
-                    SIMILARITY_B,
+                    COMPRESSION_LEVEL,
+                    DEFAULT_FIELDS,
+                    IGNORE_MALFORMED,
+                    COERCE,
+                    ROUTING_PARTITION_SIZE,
+                    APPEND_ONLY,
+                    SLOW_LOG_SOURCE,
+                    MAX_ADJACENCY_FILTERS,
+                    MAX_NESTED_DEPTH,
                     SORT_FIELD,
                     SORT_ORDER,
                     SORT_MISSING,
@@ -243,12 +284,34 @@ public final class IndexSettings {
                     WRITE_BLOCK,
                     METADATA_BLOCK,
                     READ_ONLY_ALLOW_DELETE_BLOCK),
-            SettingCatalogue.nodeFilters("index.routing.allocation."));
+            "index-settings.tsv",
+            groups());
 
-    private static final Set<String> PRIVATE =
-            Set.of("index.uuid", "index.version.created", "index.creation_date", "index.provided_name");
+    /** The cluster assigns them. A definition that was read from an index has them, and a new index ignores them. */
+    public static final Set<String> PRIVATE = Set.of(
+            "index.uuid",
+            "index.version.created",
+            "index.version.upgraded",
+            "index.creation_date",
+            "index.provided_name");
 
     private IndexSettings() {}
+
+    private static List<Setting<?>> withSlowLogs(Setting<?>... settings) {
+        List<Setting<?>> all = new ArrayList<>(List.of(settings));
+        List.of(SlowLogThresholds.QUERY, SlowLogThresholds.FETCH, SlowLogThresholds.INDEX)
+                .forEach(all::addAll);
+        return all;
+    }
+
+    private static Map<Pattern, Function<String, Setting<?>>> groups() {
+        Map<Pattern, Function<String, Setting<?>>> groups =
+                new HashMap<>(SettingCatalogue.nodeFilters("index.routing.allocation."));
+        groups.put(
+                Pattern.compile(Pattern.quote(SimilaritySettings.PREFIX) + "[^.]+\\..+"),
+                name -> Setting.fixed(name, "", ValueType.text()));
+        return groups;
+    }
 
     private static Setting<Boolean> block(String name) {
         return Setting.dynamic("index.blocks." + name, "false", ValueType.bool());
@@ -256,93 +319,5 @@ public final class IndexSettings {
 
     public static SettingCatalogue catalogue() {
         return CATALOGUE;
-    }
-
-    /** @throws SearchException SETTINGS if a setting does not exist, ILLEGAL_ARGUMENT if a value is invalid */
-    public static void checkNew(Map<String, String> settings) {
-        settings.forEach((name, value) -> known(name).parse(value));
-    }
-
-    /**
-     * @param index the index name, for error messages
-     * @param removed settings that are reset to their defaults
-     * @param current the settings before the update. An unknown setting that an older version has stored can be removed.
-     */
-    public static void checkUpdate(
-            String index, Map<String, String> settings, List<String> removed, Map<String, String> current) {
-        settings.forEach((name, value) -> {
-            checkDynamic(index, name);
-            known(name).parse(value);
-        });
-        removed.stream()
-                .filter(name -> CATALOGUE.find(name).isPresent() || !current.containsKey(name))
-                .forEach(name -> checkDynamic(index, name));
-    }
-
-    /** @throws SearchException ILLEGAL_ARGUMENT if the number of routing shards is not a multiple of the number of shards */
-    public static void requireRoutingShards(Map<String, String> settings) {
-        int shards = SHARDS.in(settings);
-        int slots = ROUTING_SHARDS.in(settings);
-        if (settings.containsKey(ROUTING_SHARDS.name()) && slots % shards != 0) {
-            throw new SearchException(
-                    ErrorCode.ILLEGAL_ARGUMENT,
-                    slots < shards
-                            ? ROUTING_SHARDS.name() + " [" + slots + "] must be >= " + SHARDS.name() + " [" + shards
-                                    + "]"
-                            : "the number of source shards [" + shards + "] must be a factor of [" + slots + "]");
-        }
-    }
-
-    /** @throws SearchException ILLEGAL_ARGUMENT if writes would wait for more copies than the index has */
-    public static void requireActiveShards(Map<String, String> settings) {
-        int copies = REPLICAS.in(settings) + 1;
-        int wanted = WAIT_FOR_ACTIVE_SHARDS.in(settings);
-        if (wanted > copies) {
-            throw new SearchException(
-                    ErrorCode.ILLEGAL_ARGUMENT,
-                    "invalid " + WAIT_FOR_ACTIVE_SHARDS.name() + "[" + wanted
-                            + "]: cannot be greater than number of shard copies [" + copies + "]");
-        }
-    }
-
-    /** The settings of a copy of the index. Those that describe its segments can not change, except the codec, which applies to new segments. */
-    public static Map<String, String> overridden(
-            IndexMetadata index, Map<String, String> changed, List<String> removed) {
-        Map<String, String> checked = new HashMap<>(changed);
-        checked.entrySet().removeAll(index.getSettingsMap().entrySet());
-        checked.remove(CODEC.name());
-        checkUpdate(index.getName(), checked, removed, index.getSettingsMap());
-        Map<String, String> settings = new HashMap<>(index.getSettingsMap());
-        removed.forEach(settings::remove);
-        settings.putAll(changed);
-        requireActiveShards(settings);
-        return settings;
-    }
-
-    private static void checkDynamic(String index, String name) {
-        if (PRIVATE.contains(name)) {
-            throw new SearchException(
-                    ErrorCode.SETTINGS,
-                    "can not update private setting [" + name + "]; this setting is managed by Diagon");
-        }
-        if (name.startsWith("index.analysis.") || !known(name).dynamic()) {
-            throw new SearchException(
-                    ErrorCode.ILLEGAL_ARGUMENT,
-                    "Can't update non dynamic settings [[" + name + "]] for open indices [[" + index + "]]");
-        }
-    }
-
-    private static Setting<?> known(String name) {
-        if (PRIVATE.contains(name)) {
-            throw new SearchException(
-                    ErrorCode.ILLEGAL_ARGUMENT, "private index setting [" + name + "] can not be set explicitly");
-        }
-        return CATALOGUE
-                .find(name)
-                .orElseThrow(() -> new SearchException(
-                        ErrorCode.SETTINGS,
-                        "unknown setting [" + name
-                                + "] please check that any required plugins are installed, or check the breaking "
-                                + "changes documentation for removed settings"));
     }
 }

@@ -18,8 +18,12 @@ public final class SettingCatalogue {
     private final SortedMap<String, Setting<?>> settings = new TreeMap<>();
     private final Map<Pattern, Function<String, Setting<?>>> groups;
 
-    /** @param groups creates a setting for every name that the pattern matches */
-    SettingCatalogue(List<Setting<?>> settings, Map<Pattern, Function<String, Setting<?>>> groups) {
+    /**
+     * @param others the resource with the {@link OtherSettings}
+     * @param groups creates a setting for every name that the pattern matches
+     */
+    SettingCatalogue(List<Setting<?>> settings, String others, Map<Pattern, Function<String, Setting<?>>> groups) {
+        OtherSettings.read(others).forEach(setting -> this.settings.put(setting.name(), setting));
         settings.forEach(setting -> this.settings.put(setting.name(), setting));
         this.groups = new LinkedHashMap<>(groups);
     }

@@ -3,8 +3,10 @@ package io.diagon.settings;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import java.time.Duration;
+import java.util.List;
 import java.util.Locale;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /** Parses and validates the value of a setting in the same way as OpenSearch. */
 @FunctionalInterface
@@ -45,6 +47,26 @@ public interface ValueType<T> {
             requireBetween(number, Integer.toString(min), Integer.toString(max), text, setting);
             return number;
         };
+    }
+
+    static ValueType<Long> whole(long min) {
+        return (text, setting) -> {
+            try {
+                long number = Long.parseLong(text);
+                requireAtLeast(number >= min, text, setting, Long.toString(min));
+                return number;
+            } catch (NumberFormatException malformed) {
+                throw malformed(text, setting, malformed);
+            }
+        };
+    }
+
+    /** Texts with commas between them. */
+    static ValueType<List<String>> list() {
+        return (text, setting) -> Stream.of(text.split(","))
+                .map(String::trim)
+                .filter(one -> !one.isEmpty())
+                .toList();
     }
 
     static ValueType<Float> decimal(float min, float max) {

@@ -22,7 +22,7 @@ class DocumentRouterTest {
         IndexMetadata index = IndexMetadata.newBuilder().setNumberOfShards(6).build();
         int[] counts = new int[6];
         for (int i = 0; i < 60_000; i++) {
-            counts[DocumentRouter.shard(Integer.toString(i), index)]++;
+            counts[DocumentRouter.shard(Integer.toString(i), "", index)]++;
         }
         for (int count : counts) {
             assertThat(count).isBetween(9_000, 11_000);
@@ -37,7 +37,7 @@ class DocumentRouterTest {
                 .putSettings("index.number_of_routing_shards", "5")
                 .build();
         List<Integer> evenShards = Stream.of("1", "2", "3", "4")
-                .map(id -> DocumentRouter.shard(id, index) % 2)
+                .map(id -> DocumentRouter.shard(id, "", index) % 2)
                 .toList();
         assertThat(evenShards).containsExactly(1, 0, 0, 0);
     }

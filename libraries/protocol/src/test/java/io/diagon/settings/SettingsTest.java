@@ -38,7 +38,7 @@ class SettingsTest {
         "index.codec, zlib",
     })
     void acceptsIndexSetting(String name, String value) {
-        IndexSettings.checkNew(Map.of(name, value));
+        IndexSettingRules.checkNew(Map.of(name, value));
     }
 
     @ParameterizedTest
@@ -63,10 +63,10 @@ class SettingsTest {
         "index.write.wait_for_active_shards, ALL, cannot parse ActiveShardCount[ALL]",
         "index.routing.rebalance.enable, x, Illegal rebalance.enable value [X]",
         "index.routing.allocation.require._ip, a_b, invalid IP address [a_b] for [index.routing.allocation.require._ip]",
-        "index.codec, foo, 'unknown value for [index.codec] must be one of [default, lz4, best_compression, zlib] but was: foo'",
+        "index.codec, foo, 'unknown value for [index.codec] must be one of [default, lz4, best_compression, zlib, zstd, zstd_no_dict] but was: foo'",
     })
     void rejectsIndexSetting(String name, String value, String why) {
-        assertThatThrownBy(() -> IndexSettings.checkNew(Map.of(name, value)))
+        assertThatThrownBy(() -> IndexSettingRules.checkNew(Map.of(name, value)))
                 .isInstanceOfSatisfying(
                         SearchException.class,
                         refused -> assertThat(refused.code()).isEqualTo(ErrorCode.ILLEGAL_ARGUMENT))

@@ -13,6 +13,7 @@ import io.diagon.master.rpc.PublishedStates;
 import io.diagon.master.state.CommandQueue;
 import io.diagon.master.state.RaftNode;
 import io.diagon.master.state.RaftPeers;
+import io.diagon.metrics.HotThreads;
 import io.diagon.metrics.ProcessCounters;
 import io.diagon.protocol.cluster.Node;
 import io.diagon.protocol.cluster.NodeRole;
@@ -202,6 +203,7 @@ public class MasterConfiguration {
             @Override
             public void stats(NodeStatsRequest request, StreamObserver<NodeStats> observer) {
                 observer.onNext(NodeStats.newBuilder()
+                        .setHotThreads(request.hasHotThreads() ? HotThreads.describe(request.getHotThreads()) : "")
                         .setHost(ProcessCounters.read()
                                 .setPublishedStates(published.whole())
                                 .setPublishedDiffs(published.diffs()))

@@ -34,7 +34,9 @@ final class DataStreamChanges {
         IndexCreation.checkFreeName(state, index);
         IndexDefinition.Builder defaults =
                 IndexDefinition.newBuilder().putSettings(IndexSettings.HIDDEN.name(), "true");
-        defaults.getMappingBuilder().addProperties(dateField(template.getTimestampField()));
+        defaults.getMappingBuilder()
+                .setTimestampField(template.getTimestampField())
+                .addProperties(dateField(template.getTimestampField()));
         IndexDefinition definition =
                 IndexTemplates.merge(List.of(defaults.build(), IndexTemplates.compose(state, template)));
         if (definition.getAliasesCount() > 0) {

@@ -18,8 +18,10 @@ import io.diagon.protocol.cluster.UpdateIndexSettingsCommand;
 import io.diagon.protocol.mapping.AnalysisSettings;
 import io.diagon.protocol.mapping.IndexMapping;
 import io.diagon.protocol.record.ClusterRecord;
+import io.diagon.settings.IndexSettingRules;
 import io.diagon.settings.IndexSettings;
 import io.diagon.settings.ReplicaBounds;
+import io.diagon.settings.SimilaritySettings;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -61,11 +63,7 @@ public final class IndexChanges {
         for (String uuid : command.getIndexUuidsList()) {
             IndexMetadata before = InPlaceSplit.listed(state, find(state, uuid));
             IndexMetadata index = command.hasAnalysis() ? withAddedAnalysis(before, command.getAnalysis()) : before;
-            IndexSettings.checkUpdate(
-                    index.getName() + "/" + uuid,
-                    command.getSettingsMap(),
-                    command.getRemovedSettingsList(),
-                    index.getSettingsMap());
+            IndexSettingRules.checkUpdate(index, command.getSettingsMap(), command.getRemovedSettingsList());
             Map<String, String> settings = new HashMap<>(index.getSettingsMap());
             command.getRemovedSettingsList().forEach(settings::remove);
             command.getSettingsMap().forEach((name, value) -> {
@@ -78,8 +76,9 @@ public final class IndexChanges {
                 // changes of other settings.
                 if (command.containsSettings(IndexSettings.REPLICAS.name())
                         || command.containsSettings(IndexSettings.WAIT_FOR_ACTIVE_SHARDS.name())) {
-                    IndexSettings.requireActiveShards(settings);
+                    IndexSettingRules.requireActiveShards(settings);
                 }
+                var _ = SimilaritySettings.parse(settings);
                 records.addAll(withSettings(state, index, settings, nowMillis));
             }
         }

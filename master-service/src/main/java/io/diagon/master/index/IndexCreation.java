@@ -1,5 +1,6 @@
 package io.diagon.master.index;
 
+import io.diagon.cluster.ClusterBlocks;
 import io.diagon.cluster.ClusterState;
 import io.diagon.cluster.DataStreams;
 import io.diagon.cluster.IndexTemplates;
@@ -20,6 +21,8 @@ import io.diagon.protocol.mapping.FieldType;
 import io.diagon.protocol.mapping.IndexMapping;
 import io.diagon.protocol.shard.IndexSortField;
 import io.diagon.protocol.snapshot.Snapshot;
+import io.diagon.settings.ClusterSettings;
+import io.diagon.settings.IndexSettingRules;
 import io.diagon.settings.IndexSettings;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -72,6 +75,7 @@ public final class IndexCreation {
                 && (state.indices().containsKey(name) || !state.members(name).isEmpty())) {
             return Decision.NOTHING;
         }
+        ClusterBlocks.check(state, ClusterBlocks.Level.CREATE);
         Optional<IndexTemplate> forStreams = DataStreams.template(state, name);
         if (command.getDataStream() || (command.getAutoCreate() && forStreams.isPresent())) {
             checkFreeName(state, name);
@@ -112,16 +116,15 @@ public final class IndexCreation {
     /** Checks the definition of a new index. */
     static IndexMetadata.Builder metadata(String name, IndexDefinition definition, String uuid, long nowMillis) {
         Map<String, String> settings = definition.getSettingsMap();
-        IndexSettings.checkNew(settings);
+        IndexSettingRules.checkNew(settings);
         IndexMapping mapping =
                 MappingMerge.merge(IndexMapping.getDefaultInstance(), definition.getMapping(), false, settings)
                         .toBuilder()
                         .setVersion(1)
-                        .setUnmappedPercolatorFieldsAsText(
-                                IndexSettings.UNMAPPED_PERCOLATOR_FIELDS_AS_TEXT.in(settings))
                         .build();
-        IndexSettings.requireRoutingShards(settings);
-        IndexSettings.requireActiveShards(settings);
+        IndexSettingRules.checkTogether(settings, mapping);
+        IndexSettingRules.requireRoutingShards(settings);
+        IndexSettingRules.requireActiveShards(settings);
         checkSort(settings, mapping);
         return IndexMetadata.newBuilder()
                 .setName(name)
@@ -189,7 +192,13 @@ public final class IndexCreation {
         templates
                 .getAliasesMap()
                 .forEach((alias, metadata) -> named.putAliases(alias.replace("{index}", command.getName()), metadata));
-        return IndexTemplates.merge(List.of(named.build(), own));
+        IndexDefinition.Builder defaults = IndexDefinition.newBuilder();
+        if (state.settings().containsKey(ClusterSettings.DEFAULT_REPLICAS.name())) {
+            defaults.putSettings(
+                    IndexSettings.REPLICAS.name(),
+                    ClusterSettings.DEFAULT_REPLICAS.in(state.settings()).toString());
+        }
+        return IndexTemplates.merge(List.of(defaults.build(), named.build(), own));
     }
 
     static ShardRouting unassigned(int shard, boolean primary, String reason, long nowMillis) {

@@ -10,6 +10,7 @@ import io.diagon.protocol.mapping.IndexMapping;
 import io.diagon.protocol.record.ClusterRecord;
 import io.diagon.protocol.shard.CheckDefinitionRequest;
 import io.diagon.settings.IndexSettings;
+import io.diagon.settings.SimilaritySettings;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -75,7 +76,13 @@ public final class IndexDefinitions {
     private static boolean isPlain(IndexMetadata before, IndexMetadata after) {
         boolean sameAnalysis =
                 after.getAnalysis().equals(AnalysisSettings.getDefaultInstance()) || keepsAnalysis(before, after);
-        return sameAnalysis && (after.getMapping().equals(before.getMapping()) || isPlain(after.getMapping()));
+        boolean sameSimilarities = before.getUuid().isEmpty()
+                || SimilaritySettings.parse(before.getSettingsMap())
+                        .keySet()
+                        .equals(SimilaritySettings.parse(after.getSettingsMap()).keySet());
+        return sameAnalysis
+                && sameSimilarities
+                && (after.getMapping().equals(before.getMapping()) || isPlain(after.getMapping()));
     }
 
     private static boolean keepsAnalysis(IndexMetadata before, IndexMetadata after) {

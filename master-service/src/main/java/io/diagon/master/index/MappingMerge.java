@@ -23,6 +23,8 @@ public final class MappingMerge {
             "ignore_above",
             "search_analyzer",
             "clockwise",
+            "boost",
+            "use_similarity",
             "coerce",
             "ignore_malformed",
             "copy_to",
@@ -135,6 +137,8 @@ public final class MappingMerge {
             merged.setField(parameter, update.getField(parameter));
         } else if (name.equals("norms") && !update.getNorms()) {
             merged.setField(parameter, update.getField(parameter));
+        } else if (name.equals("disable_objects") && !update.getDisableObjects()) {
+            return; // an update that only adds fields leaves it out
         } else if (name.equals("vector")) {
             VectorMapping.getDescriptor().getFields().stream()
                     .filter(own -> !own.getName().equals("ef_search"))

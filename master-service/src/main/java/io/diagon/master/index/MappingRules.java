@@ -75,7 +75,7 @@ public final class MappingRules {
                 .anyMatch(template -> template.getMapping().hasSemantic())) {
             throw parsingError("a dynamic template can not create [semantic] fields");
         }
-        rules.addAll(mapping.getPropertiesList(), "", 1);
+        rules.addAll(mapping.getPropertiesList(), "", 1, mapping.getDisableObjects());
         rules.fields.forEach(rules::checkReferences);
         long nested = rules.fields.values().stream()
                 .filter(field -> field.getType() == FieldType.NESTED)
@@ -86,24 +86,29 @@ public final class MappingRules {
         }
     }
 
-    private void addAll(List<FieldMapping> siblings, String prefix, int depth) {
+    private void addAll(List<FieldMapping> siblings, String prefix, int depth, boolean isFlat) {
         for (FieldMapping field : siblings) {
             String path = prefix + field.getName();
-            add(path, field);
+            if (isFlat && FieldTypes.isObject(field.getType())) {
+                throw parsingError("Cannot add object [" + path + "] when disable_objects is enabled");
+            }
+            add(path, field, isFlat);
             if (FieldTypes.isObject(field.getType()) && depth >= maxDepth) {
                 throw illegalArgument("Limit of mapping depth [" + maxDepth
                         + "] has been exceeded due to object field [" + path + "]");
             }
-            addAll(field.getPropertiesList(), path + ".", depth + 1);
+            addAll(field.getPropertiesList(), path + ".", depth + 1, field.getDisableObjects());
             for (FieldMapping multiField : field.getFieldsList()) {
-                add(path + "." + multiField.getName(), multiField);
+                add(path + "." + multiField.getName(), multiField, false);
                 multiFields.add(path + "." + multiField.getName());
             }
         }
     }
 
-    private void add(String path, FieldMapping field) {
-        if (field.getName().isEmpty() || field.getName().indexOf('.') >= 0) {
+    private void add(String path, FieldMapping field, boolean mayHaveDots) {
+        if (field.getName().isEmpty()
+                || field.getName().endsWith(".")
+                || (!mayHaveDots && field.getName().indexOf('.') >= 0)) {
             throw parsingError("Invalid field name [" + field.getName() + "]");
         }
         if (field.getName().length() > maxNameLength) {

@@ -10,6 +10,7 @@ import io.diagon.master.state.Decision;
 import io.diagon.protocol.cluster.IndexMetadata;
 import io.diagon.protocol.cluster.ResizeCommand;
 import io.diagon.protocol.lifecycle.RecoverySource;
+import io.diagon.settings.IndexSettingRules;
 import io.diagon.settings.IndexSettings;
 import java.util.HashMap;
 import java.util.Locale;
@@ -78,6 +79,11 @@ public final class Resize {
                     ErrorCode.ILLEGAL_ARGUMENT, "cannot provide index.number_of_routing_shards on resize");
         }
         checkShards(command.getType(), source.getNumberOfShards(), shards);
+        if (shards > source.getNumberOfShards()
+                && IndexSettings.ROUTING_PARTITION_SIZE.in(source.getSettingsMap()) > 1) {
+            throw new SearchException(
+                    ErrorCode.ILLEGAL_ARGUMENT, "an index with [index.routing_partition_size] can not be split");
+        }
         // A source with one shard allows any number of routing shards.
         int routingShards = routingText != null
                 ? IndexSettings.ROUTING_SHARDS.parse(routingText)
@@ -91,7 +97,7 @@ public final class Resize {
             throw illegalState("the number of routing shards [" + routingShards
                     + "] must be a multiple of the target shards [" + shards + "]");
         }
-        Map<String, String> settings = IndexSettings.overridden(source, asked, command.getRemovedSettingsList());
+        Map<String, String> settings = IndexSettingRules.overridden(source, asked, command.getRemovedSettingsList());
         settings.put(IndexSettings.SHARDS.name(), Integer.toString(shards));
         settings.put(IndexSettings.ROUTING_SHARDS.name(), Integer.toString(routingShards));
         return IndexMetadata.newBuilder()

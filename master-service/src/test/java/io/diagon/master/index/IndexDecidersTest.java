@@ -134,10 +134,7 @@ class IndexDecidersTest {
     @CsvSource({
         "index.reorder,true,yes,Failed to parse value [yes] as only [true] or [false] are allowed.",
         "index.merge.scheduler.auto_throttle,false,often,Failed to parse value [often] as only [true] or [false] are allowed.",
-        "index.similarity.default.type,BM25,boolean,unknown value for [index.similarity.default.type] must be one of [BM25] but was: boolean",
-        "index.similarity.default.k1,0.9,-1,Failed to parse value [-1] for setting [index.similarity.default.k1] must be >= 0.0",
-        "index.similarity.default.b,0,1.5,Failed to parse value [1.5] for setting [index.similarity.default.b] must be <= 1.0",
-        "index.codec,best_compression,best,'unknown value for [index.codec] must be one of [default, lz4, best_compression, zlib] but was: best'",
+        "index.codec,best_compression,best,'unknown value for [index.codec] must be one of [default, lz4, best_compression, zlib, zstd, zstd_no_dict] but was: best'",
     })
     void validatesStaticIndexSettings(String name, String good, String bad, String why) {
         CreateIndexCommand command = CreateIndexCommand.newBuilder()
@@ -193,12 +190,12 @@ class IndexDecidersTest {
     @Test
     void removesAnUnknownStoredSetting() {
         IndexMetadata old = state.indexByUuid("uuid-films").orElseThrow().toBuilder()
-                .putSettings("index.store.type", "niofs")
+                .putSettings("index.store.kind", "niofs")
                 .build();
         ClusterState stored = apply(state, new Decision(List.of(Decision.put(old))));
         UpdateIndexSettingsCommand command = UpdateIndexSettingsCommand.newBuilder()
                 .addIndexUuids("uuid-films")
-                .addRemovedSettings("index.store.type")
+                .addRemovedSettings("index.store.kind")
                 .build();
 
         assertThat(apply(stored, IndexChanges.updateSettings(stored, command, 1))
@@ -207,7 +204,7 @@ class IndexDecidersTest {
                         .getSettingsMap())
                 .isEmpty();
         assertThatThrownBy(() -> IndexChanges.updateSettings(state, command, 1))
-                .hasMessageStartingWith("unknown setting [index.store.type]");
+                .hasMessageStartingWith("unknown setting [index.store.kind]");
     }
 
     @ParameterizedTest

@@ -57,7 +57,8 @@ class ByQueryTest extends SharedClusterTest {
     void aTextQueryOnTheIdSelectsThatDocument() throws Exception {
         fill("ids", 0, 3);
 
-        assertBadRequest("POST", "/ids/_delete_by_query?q=NOT%20_id:1*", "", "does not support wildcard queries");
+        assertBadRequest(
+                "POST", "/ids/_delete_by_query?lenient=false&q=NOT%20_id:1*", "", "does not support prefix queries");
         rest.post("/ids/_delete_by_query?refresh&q=NOT%20_id:1", "");
 
         assertThat(scoredHits("/ids/_search", "{}")).isEqualTo("1=1.0");

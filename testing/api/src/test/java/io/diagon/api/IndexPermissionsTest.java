@@ -60,7 +60,7 @@ class IndexPermissionsTest extends SecureClusterTest {
         assertThat(ADMIN.send("GET", path, "").body()).contains("vault");
         HttpResponse<String> response = owner.send("GET", path, "");
         assertThat(response.statusCode()).isEqualTo(200);
-        assertThat(response.body()).doesNotContain("vault", "safe", "hidden");
+        assertThat(response.body()).doesNotContain("vault", "hidden").doesNotContainPattern("\\bsafe");
     }
 
     /** The name is that of an index, of an alias, or of neither. The three responses are equal. */

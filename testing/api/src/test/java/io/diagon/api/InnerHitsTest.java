@@ -63,10 +63,10 @@ class InnerHitsTest extends SharedClusterTest {
                 {"nested": {"path": "c", "inner_hits": {"_source": false, "size": 1}, "query": {
                   "nested": {"path": "c.r", "query": {"term": {"c.r.w": "v"}}, "inner_hits": {"name": "deep"}}}}}"""))
                 .isEqualTo(
-                        "{\"hits\":{\"hits\":[{\"inner_hits\":{\"c\":{\"hits\":{\"total\":{\"value\":1,\"relation\":\"eq\"},\"max_score\":0.31506687,\"hits\":["
-                                + "{\"_index\":\"h\",\"_id\":\"1\",\"_nested\":{\"field\":\"c\",\"offset\":0},\"_score\":0.31506687,"
-                                + "\"inner_hits\":{\"deep\":{\"hits\":{\"total\":{\"value\":1,\"relation\":\"eq\"},\"max_score\":0.31506687,\"hits\":["
-                                + "{\"_index\":\"h\",\"_id\":\"1\",\"_nested\":{\"field\":\"c\",\"offset\":0,\"_nested\":{\"field\":\"r\",\"offset\":1}},\"_score\":0.31506687,"
+                        "{\"hits\":{\"hits\":[{\"inner_hits\":{\"c\":{\"hits\":{\"total\":{\"value\":1,\"relation\":\"eq\"},\"max_score\":1.0,\"hits\":["
+                                + "{\"_index\":\"h\",\"_id\":\"1\",\"_nested\":{\"field\":\"c\",\"offset\":0},\"_score\":1.0,"
+                                + "\"inner_hits\":{\"deep\":{\"hits\":{\"total\":{\"value\":1,\"relation\":\"eq\"},\"max_score\":1.0,\"hits\":["
+                                + "{\"_index\":\"h\",\"_id\":\"1\",\"_nested\":{\"field\":\"c\",\"offset\":0,\"_nested\":{\"field\":\"r\",\"offset\":1}},\"_score\":1.0,"
                                 + "\"_source\":{\"w\":\"v\"}}]}}}}]}}}}]}}");
     }
 

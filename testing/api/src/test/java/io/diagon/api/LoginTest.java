@@ -236,8 +236,6 @@ class LoginTest extends SecureClusterTest {
         roles/all_access | 403 | reserved           | {}
         roles/r          | 400 | dsl                | {"index_permissions": [{"dsl": "{}"}]}
         roles/r          | 400 | nonsense           | {"index_permissions": [{"dls": "{\\"nonsense\\": {}}"}]}
-        roles/r          | 400 | tenant_permissions | {"tenant_permissions": [{}]}
-        tenants/t        | 400 | tenants            | {}
         rolesmapping/r   | 404 | not found          | {}
         internalusers/u  | 400 | password           | {"password": "short"}
         internalusers/u  | 400 | password           | {}

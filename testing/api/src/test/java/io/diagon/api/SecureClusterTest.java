@@ -71,7 +71,7 @@ abstract class SecureClusterTest {
     @AfterAll
     static void returnCluster() {
         ClusterContents.delete(new RestClient(URL, LOGIN));
-        for (String kind : List.of("internalusers", "rolesmapping", "roles", "actiongroups")) {
+        for (String kind : List.of("internalusers", "rolesmapping", "roles", "actiongroups", "tenants")) {
             ADMIN.ok("GET", API + kind, "").forEachEntry((name, resource) -> {
                 if (!name.equals("admin") && !resource.path("reserved").asBoolean(false)) {
                     ADMIN.ok("DELETE", API + kind + "/" + name, "");

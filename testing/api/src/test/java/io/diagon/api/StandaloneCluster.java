@@ -40,6 +40,7 @@ record StandaloneCluster(List<Integer> ports, Path directory) {
                 // Beside the fault tests, the first script can take more than 10 s to load its compiler.
                 "--diagon.search.node.call-timeout=60s",
                 "--diagon.search.timeout=120s",
+                "--diagon.ingest.attachment-module=" + Repository.ROOT.resolve("libraries/attachments/target/module"),
                 "--diagon.embeddings.module=" + Repository.ROOT.resolve("libraries/embeddings/target/module"));
         return Stream.concat(own, Stream.of(more)).toArray(String[]::new);
     }

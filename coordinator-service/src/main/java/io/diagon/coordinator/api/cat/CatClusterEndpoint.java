@@ -15,15 +15,19 @@ import io.diagon.coordinator.http.RestMethod;
 import io.diagon.coordinator.http.RestRequest;
 import io.diagon.coordinator.http.RestResponse;
 import io.diagon.coordinator.http.RestRoutes;
+import io.diagon.coordinator.http.RestSecurity;
 import io.diagon.coordinator.http.TimeoutParameters;
 import io.diagon.index.Wildcards;
 import io.diagon.protocol.cluster.AliasMetadata;
 import io.diagon.protocol.cluster.IndexTemplate;
 import io.diagon.protocol.cluster.Node;
 import io.diagon.protocol.cluster.PendingTask;
+import io.diagon.settings.ClusterSettings;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import org.springframework.stereotype.Component;
@@ -84,8 +88,10 @@ final class CatClusterEndpoint implements RestEndpoint {
 
     private final ClusterStateWatcher watcher;
     private final MasterClient masters;
+    private final List<String> components = new ArrayList<>(List.of("opensearch-index-management", "opensearch-knn"));
 
-    CatClusterEndpoint(ClusterStateWatcher watcher, MasterClient masters) {
+    CatClusterEndpoint(ClusterStateWatcher watcher, MasterClient masters, Optional<RestSecurity> security) {
+        security.ifPresent(_ -> components.add("opensearch-security"));
         this.masters = masters;
         this.watcher = watcher;
     }
@@ -99,12 +105,7 @@ final class CatClusterEndpoint implements RestEndpoint {
         ParameterSet aliases = ParameterSet.of(CatResponse.PARAMETERS, IndexParameters.OPTIONS);
         routes.on(RestMethod.GET, "/_cat/aliases", Action.GET_ALIASES, this::aliases, aliases);
         routes.on(RestMethod.GET, "/_cat/aliases/{alias}", Action.GET_ALIASES, this::aliases, aliases);
-        routes.on(
-                RestMethod.GET,
-                "/_cat/plugins",
-                Action.STATE,
-                request -> CatResponse.of(request, new CatTable(PLUGINS)),
-                CatResponse.PARAMETERS);
+        routes.on(RestMethod.GET, "/_cat/plugins", Action.STATE, this::plugins, CatResponse.PARAMETERS);
         routes.on(
                 RestMethod.GET,
                 "/_cat/pending_tasks",
@@ -209,6 +210,23 @@ final class CatClusterEndpoint implements RestEndpoint {
                                 Cell.of(master.getHost()),
                                 Cell.of(master.getHost()),
                                 Cell.of(master.getName())));
+        return CatResponse.of(request, table);
+    }
+
+    /** Dashboards and other programs look here for the features that are plugins in OpenSearch. */
+    private RestResponse plugins(RestRequest request) {
+        ClusterState state = watcher.current();
+        CatTable table = new CatTable(PLUGINS);
+        for (Node node : state.nodes().values()) {
+            for (String component : components) {
+                table.add(List.of(
+                        Cell.of(node.getId()),
+                        Cell.of(node.getName()),
+                        Cell.of(component),
+                        Cell.of(ClusterSettings.REPORTED_VERSION.in(state.settings()) + ".0"),
+                        Cell.of("built into Diagon")));
+            }
+        }
         return CatResponse.of(request, table);
     }
 

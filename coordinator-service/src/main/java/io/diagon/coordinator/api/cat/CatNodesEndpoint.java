@@ -18,6 +18,7 @@ import io.diagon.protocol.cluster.Node;
 import io.diagon.protocol.cluster.NodeRole;
 import io.diagon.protocol.shard.JvmAndHost;
 import io.diagon.protocol.shard.NodeStats;
+import io.diagon.settings.ClusterSettings;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
@@ -133,11 +134,7 @@ final class CatNodesEndpoint implements RestEndpoint {
         CatTable table = new CatTable(NODES);
         for (Node node : state.nodes().values()) {
             NodeStats nodeStats = collected.get(node);
-            table.add(node(
-                    node,
-                    node.getId().equals(state.masterNodeId()),
-                    nodeStats == null ? null : nodeStats.getHost(),
-                    request.get(FULL_ID, false)));
+            table.add(node(state, node, nodeStats == null ? null : nodeStats.getHost(), request.get(FULL_ID, false)));
         }
         return CatResponse.of(request, table);
     }
@@ -197,7 +194,7 @@ final class CatNodesEndpoint implements RestEndpoint {
         return CatResponse.of(request, table);
     }
 
-    private static List<Cell> node(Node node, boolean isMaster, @Nullable JvmAndHost nullableHost, boolean fullId) {
+    private static List<Cell> node(ClusterState state, Node node, @Nullable JvmAndHost nullableHost, boolean fullId) {
         boolean hasStats = nullableHost != null;
         JvmAndHost host = nullableHost == null ? JvmAndHost.getDefaultInstance() : nullableHost;
         long diskTotal = host.getDiskTotalBytes();
@@ -218,7 +215,7 @@ final class CatNodesEndpoint implements RestEndpoint {
                 host.getLoadAverage15M() > 0 ? decimal(host.getLoadAverage15M()) : Cell.EMPTY,
                 Cell.of(letters(node)),
                 Cell.of(node.getRolesList().stream().map(CatNodesEndpoint::role).collect(Collectors.joining(","))),
-                Cell.of(isMaster ? "*" : "-"),
+                Cell.of(node.getId().equals(state.masterNodeId()) ? "*" : "-"),
                 Cell.of(node.getName()),
                 Cell.of(
                         fullId
@@ -226,7 +223,7 @@ final class CatNodesEndpoint implements RestEndpoint {
                                 : node.getId()
                                         .substring(0, Math.min(4, node.getId().length()))),
                 Cell.of(node.getGrpcPort()),
-                Cell.of(node.getVersion()),
+                Cell.of(ClusterSettings.REPORTED_VERSION.in(state.settings())),
                 hasDisk ? Cell.bytes(diskTotal) : Cell.EMPTY,
                 hasDisk ? Cell.bytes(diskUsed) : Cell.EMPTY,
                 hasDisk ? Cell.bytes(host.getDiskFreeBytes()) : Cell.EMPTY,
@@ -234,7 +231,9 @@ final class CatNodesEndpoint implements RestEndpoint {
                 hasStats ? Cell.of(host.getOpenFiles()) : Cell.EMPTY,
                 hasStats ? Cell.of(percent(host.getOpenFiles(), host.getMaxFiles())) : Cell.EMPTY,
                 hasStats ? Cell.of(host.getMaxFiles()) : Cell.EMPTY,
-                node.getHttpPort() > 0 ? Cell.of(node.getHost() + ":" + node.getHttpPort()) : Cell.EMPTY);
+                node.getRolesList().contains(NodeRole.COORDINATOR)
+                        ? Cell.of(node.getHost() + ":" + node.getHttpPort())
+                        : Cell.EMPTY);
     }
 
     private static Cell decimal(double value) {

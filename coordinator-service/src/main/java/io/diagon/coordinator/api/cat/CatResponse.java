@@ -12,6 +12,7 @@ import io.diagon.coordinator.http.TimeoutParameters;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import java.util.List;
+import java.util.Locale;
 import tools.jackson.core.JsonGenerator;
 
 /** Renders a table as aligned text, or as JSON and its like, by the URL parameters that all {@code _cat} requests have. */
@@ -53,7 +54,7 @@ final class CatResponse {
         }
         Options options = new Options(request.get(HEADERS, false), request.list(COLUMNS), request.list(SORT));
         CatTable shown = table.inUnits(request.get(BYTES, ""), request.get(TIME, ""));
-        String format = request.get(GlobalParameters.FORMAT, "text");
+        String format = request.get(GlobalParameters.FORMAT, "text").toLowerCase(Locale.ROOT);
         return switch (format) {
             case "text", "txt" -> RestResponse.text(text(shown, options));
             case "json", "yaml", "cbor", "smile" -> RestResponse.json(json -> json(shown, options, json));

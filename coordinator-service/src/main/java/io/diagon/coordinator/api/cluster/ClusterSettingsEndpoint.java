@@ -83,7 +83,7 @@ final class ClusterSettingsEndpoint implements RestEndpoint {
                 new TreeMap<>(ClusterSettings.catalogue().defaults());
         Node node = state.node(registration.id());
         if (node != null) {
-            NodesEndpoint.settings(state, node).forEach((name, values) -> defaults.put(name, values.getFirst()));
+            NodesInfoEndpoint.settings(state, node).forEach((name, values) -> defaults.put(name, values.getFirst()));
         }
         return defaults;
     }

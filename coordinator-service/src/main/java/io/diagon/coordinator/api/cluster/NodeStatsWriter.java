@@ -2,6 +2,7 @@ package io.diagon.coordinator.api.cluster;
 
 import io.diagon.cluster.ClusterState;
 import io.diagon.coordinator.core.admin.ThreadPoolStats;
+import io.diagon.dsl.format.HumanReadable;
 import io.diagon.protocol.cluster.IndexMetadata;
 import io.diagon.protocol.shard.CorruptionMarker;
 import io.diagon.protocol.shard.JvmAndHost;
@@ -54,6 +55,9 @@ final class NodeStatsWriter {
         if (isWanted.test("fs")) {
             writeDisk(host, json);
         }
+        if (host.hasRequestBreaker() && isWanted.test("breaker")) {
+            writeBreakers(host, json);
+        }
         if (host.getPublishedStates() > 0 && isWanted.test("discovery")) {
             writeDiscovery(host, json);
         }
@@ -64,52 +68,121 @@ final class NodeStatsWriter {
 
     private static void writeMachine(JvmAndHost host, JsonGenerator json) {
         json.writeObjectPropertyStart("os");
+        json.writeNumberProperty("timestamp", System.currentTimeMillis());
         json.writeObjectPropertyStart("cpu");
-        json.writeNumberProperty("percent", Math.round(host.getCpuPercent()));
+        json.writeNumberProperty("percent", Math.round(host.getHostCpuPercent()));
         if (host.getLoadAverage() >= 0) {
             json.writeObjectPropertyStart("load_average");
             json.writeNumberProperty("1m", host.getLoadAverage());
+            json.writeNumberProperty("5m", host.getLoadAverage5M());
+            json.writeNumberProperty("15m", host.getLoadAverage15M());
             json.writeEndObject();
         }
         json.writeEndObject();
         json.writeObjectPropertyStart("mem");
-        json.writeNumberProperty("total_in_bytes", host.getMemoryTotalBytes());
-        json.writeNumberProperty("free_in_bytes", host.getMemoryFreeBytes());
-        json.writeNumberProperty("used_in_bytes", host.getMemoryTotalBytes() - host.getMemoryFreeBytes());
+        writeUse(host.getMemoryTotalBytes(), host.getMemoryFreeBytes(), json);
+        long freePercent = percent(host.getMemoryFreeBytes(), host.getMemoryTotalBytes());
+        json.writeNumberProperty("free_percent", freePercent);
+        json.writeNumberProperty("used_percent", 100 - freePercent);
+        json.writeEndObject();
+        json.writeObjectPropertyStart("swap");
+        writeUse(host.getSwapTotalBytes(), host.getSwapFreeBytes(), json);
         json.writeEndObject();
         json.writeEndObject();
     }
 
+    private static void writeUse(long total, long free, JsonGenerator json) {
+        json.writeNumberProperty("total_in_bytes", total);
+        json.writeNumberProperty("free_in_bytes", free);
+        json.writeNumberProperty("used_in_bytes", total - free);
+    }
+
+    private static long percent(long part, long whole) {
+        return whole <= 0 ? 0 : Math.round(100.0 * part / whole);
+    }
+
     private static void writeProcess(JvmAndHost host, JsonGenerator json) {
         json.writeObjectPropertyStart("process");
+        json.writeNumberProperty("timestamp", System.currentTimeMillis());
         json.writeNumberProperty("id", host.getPid());
         json.writeNumberProperty("open_file_descriptors", host.getOpenFiles());
         json.writeNumberProperty("max_file_descriptors", host.getMaxFiles());
+        json.writeObjectPropertyStart("cpu");
+        json.writeNumberProperty("percent", Math.round(host.getCpuPercent()));
+        json.writeNumberProperty("total_in_millis", host.getCpuMillis());
+        json.writeEndObject();
         json.writeObjectPropertyStart("mem");
         json.writeNumberProperty("resident_in_bytes", host.getResidentBytes());
+        json.writeNumberProperty("total_virtual_in_bytes", host.getVirtualBytes());
         json.writeEndObject();
         json.writeEndObject();
     }
 
     private static void writeJvm(JvmAndHost host, JsonGenerator json) {
         json.writeObjectPropertyStart("jvm");
+        json.writeNumberProperty("timestamp", System.currentTimeMillis());
         json.writeNumberProperty("uptime_in_millis", host.getUptimeMillis());
+        writeJvmMemory(host, json);
+        json.writeObjectPropertyStart("threads");
+        json.writeNumberProperty("count", host.getThreads());
+        json.writeNumberProperty("peak_count", host.getPeakThreads());
+        json.writeEndObject();
+        json.writeObjectPropertyStart("gc").writeObjectPropertyStart("collectors");
+        for (JvmAndHost.Collector collector : host.getCollectorsList()) {
+            json.writeObjectPropertyStart(collector.getName());
+            json.writeNumberProperty("collection_count", collector.getCount());
+            json.writeNumberProperty("collection_time_in_millis", collector.getMillis());
+            json.writeEndObject();
+        }
+        json.writeEndObject().writeEndObject();
+        json.writeObjectPropertyStart("buffer_pools");
+        for (JvmAndHost.BufferPool pool : host.getBufferPoolsList()) {
+            json.writeObjectPropertyStart(pool.getName());
+            json.writeNumberProperty("count", pool.getCount());
+            json.writeNumberProperty("used_in_bytes", pool.getUsedBytes());
+            json.writeNumberProperty("total_capacity_in_bytes", pool.getCapacityBytes());
+            json.writeEndObject();
+        }
+        json.writeEndObject();
+        json.writeObjectPropertyStart("classes");
+        json.writeNumberProperty("current_loaded_count", host.getLoadedClasses() - host.getUnloadedClasses());
+        json.writeNumberProperty("total_loaded_count", host.getLoadedClasses());
+        json.writeNumberProperty("total_unloaded_count", host.getUnloadedClasses());
+        json.writeEndObject();
+        json.writeEndObject();
+    }
+
+    private static void writeJvmMemory(JvmAndHost host, JsonGenerator json) {
         json.writeObjectPropertyStart("mem");
         json.writeNumberProperty("heap_used_in_bytes", host.getHeapUsedBytes());
+        json.writeNumberProperty("heap_used_percent", percent(host.getHeapUsedBytes(), host.getHeapMaxBytes()));
         json.writeNumberProperty("heap_committed_in_bytes", host.getHeapCommittedBytes());
         json.writeNumberProperty("heap_max_in_bytes", host.getHeapMaxBytes());
         json.writeNumberProperty("non_heap_used_in_bytes", host.getNonHeapUsedBytes());
+        json.writeNumberProperty("non_heap_committed_in_bytes", host.getNonHeapCommittedBytes());
+        json.writeObjectPropertyStart("pools");
+        for (JvmAndHost.MemoryPool pool : host.getMemoryPoolsList()) {
+            json.writeObjectPropertyStart(pool.getName());
+            json.writeNumberProperty("used_in_bytes", pool.getUsedBytes());
+            json.writeNumberProperty("max_in_bytes", pool.getMaxBytes());
+            json.writeNumberProperty("peak_used_in_bytes", pool.getPeakUsedBytes());
+            json.writeNumberProperty("peak_max_in_bytes", pool.getPeakMaxBytes());
+            json.writeEndObject();
+        }
         json.writeEndObject();
-        json.writeObjectPropertyStart("threads");
-        json.writeNumberProperty("count", host.getThreads());
         json.writeEndObject();
-        json.writeObjectPropertyStart("buffer_pools");
-        json.writeObjectPropertyStart("direct");
-        json.writeNumberProperty("count", host.getDirectBuffers());
-        json.writeNumberProperty("used_in_bytes", host.getDirectBufferBytes());
-        json.writeEndObject();
-        json.writeEndObject();
-        json.writeEndObject();
+    }
+
+    private static void writeBreakers(JvmAndHost host, JsonGenerator json) {
+        JvmAndHost.Breaker breaker = host.getRequestBreaker();
+        json.writeObjectPropertyStart("breakers").writeObjectPropertyStart("request");
+        json.writeNumberProperty("limit_size_in_bytes", breaker.getLimitBytes());
+        json.writeStringProperty("limit_size", HumanReadable.bytes(breaker.getLimitBytes()));
+        json.writeNumberProperty("estimated_size_in_bytes", breaker.getUsedBytes());
+        json.writeStringProperty("estimated_size", HumanReadable.bytes(breaker.getUsedBytes()));
+        json.writeNumberProperty("overhead", 1.0);
+        json.writeNumberProperty("tripped", breaker.getTripped());
+        json.writeEndObject().writeEndObject();
     }
 
     private static void writeThreadPools(JvmAndHost host, JsonGenerator json) {

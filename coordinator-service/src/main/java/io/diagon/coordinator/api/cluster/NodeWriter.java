@@ -1,19 +1,24 @@
 package io.diagon.coordinator.api.cluster;
 
+import io.diagon.cluster.ClusterState;
+import io.diagon.coordinator.core.cluster.NodeResolver;
 import io.diagon.protocol.cluster.Node;
 import io.diagon.protocol.cluster.NodeRole;
+import io.diagon.settings.ClusterSettings;
+import java.util.Comparator;
+import java.util.List;
 import tools.jackson.core.JsonGenerator;
 
 /** Writes the members that describe a node in the nodes API and the tasks API. */
 public final class NodeWriter {
     private NodeWriter() {}
 
-    public static void write(Node node, JsonGenerator json) {
+    public static void write(ClusterState state, Node node, JsonGenerator json) {
         json.writeStringProperty("name", node.getName());
         json.writeStringProperty("transport_address", node.getHost() + ":" + node.getGrpcPort());
         json.writeStringProperty("host", node.getHost());
         json.writeStringProperty("ip", node.getHost());
-        json.writeStringProperty("version", MainEndpoint.API_VERSION);
+        json.writeStringProperty("version", ClusterSettings.REPORTED_VERSION.in(state.settings()));
         json.writeStringProperty("build_type", "diagon");
         json.writeStringProperty("build_hash", node.getVersion());
         json.writeArrayPropertyStart("roles");
@@ -28,5 +33,14 @@ public final class NodeWriter {
         json.writeObjectPropertyStart("attributes");
         node.getAttributesMap().forEach(json::writeStringProperty);
         json.writeEndObject();
+    }
+
+    /** The nodes that the expressions name. The data nodes come first, then the others, each by name. */
+    static List<Node> select(ClusterState state, List<String> expressions, String ownId) {
+        return NodeResolver.resolve(state, expressions, ownId).stream()
+                .sorted(Comparator.<Node, Boolean>comparing(
+                                node -> !node.getRolesList().contains(NodeRole.DATA))
+                        .thenComparing(Node::getName))
+                .toList();
     }
 }

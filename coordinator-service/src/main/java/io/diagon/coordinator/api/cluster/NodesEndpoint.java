@@ -7,9 +7,7 @@ import io.diagon.coordinator.core.admin.ClusterHealth;
 import io.diagon.coordinator.core.admin.NodeSearches;
 import io.diagon.coordinator.core.admin.StatsCollector;
 import io.diagon.coordinator.core.cluster.ClusterStateWatcher;
-import io.diagon.coordinator.core.cluster.NodeResolver;
 import io.diagon.coordinator.core.cluster.Registration;
-import io.diagon.coordinator.core.index.SettingsWriter;
 import io.diagon.coordinator.http.Parameter;
 import io.diagon.coordinator.http.ParameterSet;
 import io.diagon.coordinator.http.RestEndpoint;
@@ -18,7 +16,6 @@ import io.diagon.coordinator.http.RestRequest;
 import io.diagon.coordinator.http.RestResponse;
 import io.diagon.coordinator.http.RestRoutes;
 import io.diagon.coordinator.http.TimeoutParameters;
-import io.diagon.dsl.aggregation.AggregationParser;
 import io.diagon.ingest.IngestPipelines;
 import io.diagon.protocol.cluster.Node;
 import io.diagon.protocol.cluster.NodeRole;
@@ -27,43 +24,27 @@ import io.diagon.protocol.shard.JvmAndHost;
 import io.diagon.protocol.shard.NodeStats;
 import io.diagon.protocol.shard.ShardStats;
 import io.diagon.settings.BackpressureSettings;
-import java.util.Comparator;
-import java.util.HashSet;
+import io.diagon.settings.ClusterSettings;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
+import java.util.stream.LongStream;
 import org.springframework.stereotype.Component;
 import tools.jackson.core.JsonGenerator;
 
-/** {@code _nodes}, {@code _nodes/stats} and {@code _cluster/stats}. */
+/** {@code _nodes/stats} and {@code _cluster/stats}. */
 @Component
 final class NodesEndpoint implements RestEndpoint {
-    private static final Parameter<Boolean> FLAT_SETTINGS = Parameter.flag("flat_settings");
     private static final Parameter<String> LEVEL = Parameter.text("level");
 
-    private static final ParameterSet INFO = ParameterSet.of(FLAT_SETTINGS, TimeoutParameters.UNUSED_TIMEOUT);
     private static final ParameterSet STATS = ParameterSet.of(
             LEVEL,
             ShardStatsWriter.SELECTION,
             TimeoutParameters.UNUSED_TIMEOUT,
             Parameter.withoutEffect("types", "Indices have no mapping types."));
-    private static final Set<String> INFO_METRICS = Set.of(
-            "_all",
-            "settings",
-            "os",
-            "process",
-            "jvm",
-            "thread_pool",
-            "transport",
-            "http",
-            "plugins",
-            "ingest",
-            "aggregations",
-            "indices");
-
     private static final ShardStatsWriter.Selection CLUSTER_METRICS = new ShardStatsWriter.Selection(
             Set.of("docs", "store", "fielddata", "query_cache", "completion", "segments"),
             List.of(),
@@ -93,9 +74,6 @@ final class NodesEndpoint implements RestEndpoint {
 
     @Override
     public void register(RestRoutes routes) {
-        routes.on(RestMethod.GET, "/_nodes", Action.NODES_INFO, this::nodes, INFO);
-        routes.on(RestMethod.GET, "/_nodes/{node}", Action.NODES_INFO, this::nodes, INFO);
-        routes.on(RestMethod.GET, "/_nodes/{node}/{metric}", Action.NODES_INFO, this::nodes, INFO);
         for (String prefix : List.of("/_nodes", "/_nodes/{node}")) {
             routes.on(RestMethod.GET, prefix + "/stats", Action.NODES_STATS, this::nodeStats, STATS);
             routes.on(RestMethod.GET, prefix + "/stats/{metric}", Action.NODES_STATS, this::nodeStats, STATS);
@@ -115,18 +93,6 @@ final class NodesEndpoint implements RestEndpoint {
                 Parameter.withoutEffect("flat_settings", "The response has no settings."));
     }
 
-    /** The data nodes come first, then the others, each by name. */
-    private List<Node> select(ClusterState state, RestRequest request) {
-        List<String> expressions = request.variableList("node").stream()
-                .filter(expression -> !INFO_METRICS.contains(expression))
-                .toList();
-        return NodeResolver.resolve(state, expressions, registration.id()).stream()
-                .sorted(Comparator.<Node, Boolean>comparing(
-                                node -> !node.getRolesList().contains(NodeRole.DATA))
-                        .thenComparing(Node::getName))
-                .toList();
-    }
-
     static void writeHeader(ClusterState state, int total, int failed, JsonGenerator json) {
         json.writeObjectPropertyStart("_nodes");
         json.writeNumberProperty("total", total);
@@ -136,80 +102,12 @@ final class NodesEndpoint implements RestEndpoint {
         json.writeStringProperty("cluster_name", state.clusterName());
     }
 
-    private RestResponse nodes(RestRequest request) {
-        ClusterState state = watcher.current();
-        List<Node> nodes = select(state, request);
-        Set<String> sections = infoMetrics(request);
-        boolean flat = request.get(FLAT_SETTINGS, false);
-        return RestResponse.object(json -> {
-            writeHeader(state, nodes.size(), 0, json);
-            json.writeObjectPropertyStart("nodes");
-            for (Node node : nodes) {
-                json.writeObjectPropertyStart(node.getId());
-                NodeWriter.write(node, json);
-                if (node.getWriteBufferBytes() > 0 && sections.contains("indices")) {
-                    json.writeNumberProperty("total_indexing_buffer_in_bytes", node.getWriteBufferBytes());
-                }
-                if (sections.contains("settings")) {
-                    json.writeName("settings");
-                    SettingsWriter.write(settings(state, node), flat, json);
-                }
-                if (sections.contains("transport")) {
-                    json.writeObjectPropertyStart("transport");
-                    json.writeStringProperty("publish_address", node.getHost() + ":" + node.getGrpcPort());
-                    json.writeObjectPropertyStart("profiles").writeEndObject();
-                    json.writeEndObject();
-                }
-                if (sections.contains("http") && node.getHttpPort() > 0) {
-                    json.writeObjectPropertyStart("http");
-                    json.writeStringProperty("publish_address", node.getHost() + ":" + node.getHttpPort());
-                    json.writeEndObject();
-                }
-                if (sections.contains("ingest") && node.getRolesList().contains(NodeRole.COORDINATOR)) {
-                    IngestStatsWriter.writeTypes(pipelines, json);
-                }
-                if (sections.contains("aggregations")) {
-                    writeAggregations(json);
-                }
-                json.writeEndObject();
-            }
-            json.writeEndObject();
-        });
-    }
-
-    /** The sections of the response. They are named by the metric, or by the only element of the path. */
-    private static Set<String> infoMetrics(RestRequest request) {
-        Set<String> metrics = new HashSet<>(request.variableList(request.hasVariable("metric") ? "metric" : "node"));
-        metrics.retainAll(INFO_METRICS);
-        return metrics.isEmpty() || metrics.contains("_all") ? INFO_METRICS : metrics;
-    }
-
-    /** Each aggregation accepts every type of field that it supports, so they have no types of their own. */
-    private static void writeAggregations(JsonGenerator json) {
-        json.writeObjectPropertyStart("aggregations");
-        for (String aggregation : AggregationParser.names()) {
-            json.writeObjectPropertyStart(aggregation);
-            json.writeArrayPropertyStart("types").writeString("other").writeEndArray();
-            json.writeEndObject();
-        }
-        json.writeEndObject();
-    }
-
-    static SortedMap<String, List<String>> settings(ClusterState state, Node node) {
-        SortedMap<String, List<String>> settings = new TreeMap<>();
-        settings.put("client.type", List.of("node"));
-        settings.put("cluster.name", List.of(state.clusterName()));
-        settings.put("node.name", List.of(node.getName()));
-        node.getAttributesMap().forEach((name, value) -> settings.put("node.attr." + name, List.of(value)));
-        return settings;
-    }
-
     private RestResponse nodeStats(RestRequest request) {
         Set<String> metrics = ShardStatsWriter.Selection.metrics(request, "metric", NodeStatsWriter.METRICS);
         ShardStatsWriter.Selection selection = ShardStatsWriter.Selection.parse(request, "index_metric");
         String level = request.get(LEVEL, "node");
         ClusterState state = watcher.current();
-        List<Node> nodes = select(state, request);
+        List<Node> nodes = NodeWriter.select(state, request.variableList("node"), registration.id());
         StatsCollector.Collected collected = stats.ofNodes(state);
         Map<Node, SearchStats> searchStats =
                 metrics.isEmpty() || metrics.contains("search_backpressure") ? searches.collect(nodes) : Map.of();
@@ -223,7 +121,7 @@ final class NodesEndpoint implements RestEndpoint {
             for (Node node : nodes) {
                 json.writeObjectPropertyStart(node.getId());
                 json.writeNumberProperty("timestamp", System.currentTimeMillis());
-                NodeWriter.write(node, json);
+                NodeWriter.write(state, node, json);
                 NodeStats nodeStats = collected.nodes().get(node);
                 if (node.getId().equals(registration.id()) && (metrics.isEmpty() || metrics.contains("ingest"))) {
                     IngestStatsWriter.writeStats(pipelines, json);
@@ -300,6 +198,7 @@ final class NodesEndpoint implements RestEndpoint {
             json.writeNumberProperty("master", count(state, NodeRole.MASTER));
             json.writeNumberProperty("coordinating_only", count(state, NodeRole.COORDINATOR));
             json.writeNumberProperty("ingest", count(state, NodeRole.COORDINATOR));
+            json.writeNumberProperty("remote_cluster_client", 0);
             json.writeEndObject();
             json.writeObjectPropertyStart("discovery_types");
             json.writeNumberProperty("raft", count(state, NodeRole.MASTER));
@@ -311,12 +210,21 @@ final class NodesEndpoint implements RestEndpoint {
             json.writeEndObject();
             json.writeEndArray();
             json.writeArrayPropertyStart("versions");
-            json.writeString(MainEndpoint.API_VERSION);
+            json.writeString(ClusterSettings.REPORTED_VERSION.in(state.settings()));
             json.writeEndArray();
             json.writeObjectPropertyStart("jvm");
+            json.writeNumberProperty(
+                    "max_uptime_in_millis",
+                    hosts(collected, JvmAndHost::getUptimeMillis).max().orElse(0));
+            json.writeNumberProperty(
+                    "threads", hosts(collected, JvmAndHost::getThreads).sum());
             json.writeObjectPropertyStart("mem");
-            json.writeNumberProperty("heap_used_in_bytes", sum(collected, true));
-            json.writeNumberProperty("heap_max_in_bytes", sum(collected, false));
+            json.writeNumberProperty(
+                    "heap_used_in_bytes",
+                    hosts(collected, JvmAndHost::getHeapUsedBytes).sum());
+            json.writeNumberProperty(
+                    "heap_max_in_bytes",
+                    hosts(collected, JvmAndHost::getHeapMaxBytes).sum());
             json.writeEndObject();
             json.writeEndObject();
             json.writeEndObject();
@@ -329,10 +237,7 @@ final class NodesEndpoint implements RestEndpoint {
                 .count();
     }
 
-    private static long sum(StatsCollector.Collected collected, boolean used) {
-        return collected.nodes().values().stream()
-                .map(NodeStats::getHost)
-                .mapToLong(used ? JvmAndHost::getHeapUsedBytes : JvmAndHost::getHeapMaxBytes)
-                .sum();
+    private static LongStream hosts(StatsCollector.Collected collected, ToLongFunction<JvmAndHost> value) {
+        return collected.nodes().values().stream().map(NodeStats::getHost).mapToLong(value);
     }
 }

@@ -143,10 +143,14 @@ final class ShardStatsWriter {
             case "indexing" -> {
                 sum("index_total", ShardStats::getIndexTotal);
                 millis("index_time_in_millis", ShardStats::getIndexNanos);
+                sum("index_current", ShardStats::getIndexCurrent);
                 sum("index_failed", ShardStats::getIndexFailed);
                 sum("delete_total", ShardStats::getDeleteTotal);
                 millis("delete_time_in_millis", ShardStats::getDeleteNanos);
+                sum("delete_current", ShardStats::getDeleteCurrent);
                 sum("noop_update_total", ShardStats::getNoopUpdates);
+                json.writeBooleanProperty("is_throttled", false); // writes never wait for merges
+                zeros("throttle_time_in_millis");
                 writeStatuses();
             }
             case "get" -> {
@@ -156,19 +160,32 @@ final class ShardStatsWriter {
                     json.writeStringProperty("getTime", HumanReadable.duration(toMillis(ShardStats::getGetNanos)));
                 }
                 sum("exists_total", shard -> shard.getGetTotal() - shard.getGetMissing());
+                millis("exists_time_in_millis", shard -> shard.getGetNanos() - shard.getGetMissingNanos());
                 sum("missing_total", ShardStats::getGetMissing);
+                millis("missing_time_in_millis", ShardStats::getGetMissingNanos);
+                sum("current", ShardStats::getGetCurrent);
             }
             case "search" -> writeSearch();
             case "merge" -> {
                 sum("current", shard -> shard.getEngine().getPendingMerges());
                 sum("total", ShardStats::getMergeTotal);
                 millis("total_time_in_millis", ShardStats::getMergeNanos);
-                sum("total_docs", ShardStats::getMergeDocs);
-                sum("total_size_in_bytes", ShardStats::getMergeBytes);
+                sum("total_docs", shard -> shard.getEngine().getMergedDocs());
+                sum("total_size_in_bytes", shard -> shard.getEngine().getMergedBytes());
+                // The engine reports a merge when it has ended.
+                zeros(
+                        "current_docs",
+                        "current_size_in_bytes",
+                        "total_stopped_time_in_millis",
+                        "total_throttled_time_in_millis",
+                        "total_auto_throttle_in_bytes");
             }
             case "refresh" -> {
                 sum("total", ShardStats::getRefreshTotal);
                 millis("total_time_in_millis", ShardStats::getRefreshNanos);
+                sum("external_total", ShardStats::getRefreshTotal); // searches see every refresh
+                millis("external_total_time_in_millis", ShardStats::getRefreshNanos);
+                sum("listeners", ShardStats::getRefreshListeners);
             }
             case "flush" -> {
                 sum("total", ShardStats::getFlushTotal);
@@ -207,8 +224,11 @@ final class ShardStatsWriter {
                 sum("hit_count", ShardStats::getRequestCacheHits);
                 sum("miss_count", ShardStats::getRequestCacheMisses);
             }
-            case "recovery" ->
+            case "recovery" -> {
+                sum("current_as_source", ShardStats::getRecoveriesAsSource);
                 sum("current_as_target", shard -> shard.getState().equals("RECOVERING") ? 1 : 0);
+                millis("throttle_time_in_millis", ShardStats::getRecoveryThrottleNanos);
+            }
             default -> throw new IllegalStateException("unknown metric " + metric);
         }
     }
@@ -234,13 +254,21 @@ final class ShardStatsWriter {
     }
 
     private void writeSearch() {
-        sum("open_contexts", ShardStats::getOpenReaders);
+        sum("open_contexts", shard -> shard.getScrollCurrent() + shard.getPointInTimeCurrent());
         sum("query_total", ShardStats::getQueryTotal);
         millis("query_time_in_millis", ShardStats::getQueryNanos);
         sum("query_current", ShardStats::getQueryCurrent);
+        sum("query_failed", ShardStats::getQueryFailed);
         sum("fetch_total", ShardStats::getFetchTotal);
         millis("fetch_time_in_millis", ShardStats::getFetchNanos);
+        sum("fetch_current", ShardStats::getFetchCurrent);
         sum("scroll_total", ShardStats::getScrollTotal);
+        millis("scroll_time_in_millis", ShardStats::getScrollNanos);
+        sum("scroll_current", ShardStats::getScrollCurrent);
+        sum("point_in_time_total", ShardStats::getPointInTimeTotal);
+        millis("point_in_time_time_in_millis", ShardStats::getPointInTimeNanos);
+        sum("point_in_time_current", ShardStats::getPointInTimeCurrent);
+        zeros("suggest_total", "suggest_time_in_millis", "suggest_current"); // suggesters run within queries
         if (selection.groups().isEmpty()) {
             return;
         }
@@ -291,14 +319,27 @@ final class ShardStatsWriter {
         sum("count", shard -> shard.getEngine().getSegments());
         sum("memory_in_bytes", shard -> shard.getEngine().getMemoryBytes());
         sum("index_writer_memory_in_bytes", shard -> shard.getEngine().getBufferBytes());
+        // These parts are mapped files, or are counted in memory_in_bytes.
+        for (String part : List.of(
+                "terms",
+                "stored_fields",
+                "term_vectors",
+                "norms",
+                "points",
+                "doc_values",
+                "version_map",
+                "fixed_bit_set")) {
+            zeros(part + "_memory_in_bytes");
+        }
+        json.writeNumberProperty("max_unsafe_auto_id_timestamp", -1);
+        json.writeObjectPropertyStart("file_sizes");
         if (selection.withFiles()) {
-            json.writeObjectPropertyStart("file_sizes");
             json.writeObjectPropertyStart("seg");
             sum("size_in_bytes", shard -> shard.getEngine().getStoreBytes());
             json.writeStringProperty("description", "Segments");
             json.writeEndObject();
-            json.writeEndObject();
         }
+        json.writeEndObject();
     }
 
     private void zeros(String... names) {

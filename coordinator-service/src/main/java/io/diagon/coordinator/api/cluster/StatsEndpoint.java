@@ -24,6 +24,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import org.apache.lucene.util.Version;
 import org.springframework.stereotype.Component;
 import tools.jackson.core.JsonGenerator;
 
@@ -171,6 +172,9 @@ final class StatsEndpoint implements RestEndpoint {
         json.writeObjectPropertyStart("commit");
         json.writeStringProperty("id", copy.getAllocationId() + "/" + generation);
         json.writeNumberProperty("generation", generation);
+        json.writeObjectPropertyStart("user_data");
+        json.writeStringProperty("max_seq_no", Long.toString(copy.getEngine().getCommittedSeqNo()));
+        json.writeEndObject();
         json.writeNumberProperty(
                 "num_docs",
                 copy.getEngine().getSearchableSegmentsList().stream()
@@ -217,7 +221,9 @@ final class StatsEndpoint implements RestEndpoint {
             json.writeNumberProperty("memory_in_bytes", 0); // segments are mapped files
             json.writeBooleanProperty("committed", segment.getCommitted());
             json.writeBooleanProperty("search", true);
+            json.writeStringProperty("version", Version.LATEST.toString());
             json.writeBooleanProperty("compound", true);
+            json.writeObjectPropertyStart("attributes").writeEndObject();
             json.writeEndObject();
         }
         json.writeEndObject();

@@ -14,7 +14,7 @@ import org.springframework.stereotype.Component;
 /** Rejects the parts of the OpenSearch API that are not implemented. Without it, their paths would be read as index names. */
 @Component
 final class UnsupportedEndpoint implements RestEndpoint {
-    private static final List<String> APIS = List.of("_rank_eval", "_plugins", "_security", "_wlm", "_list");
+    private static final List<String> APIS = List.of("_plugins", "_security", "_wlm", "_list");
     private static final List<RestMethod> METHODS = List.of(
             RestMethod.GET, RestMethod.HEAD, RestMethod.POST, RestMethod.PUT, RestMethod.DELETE, RestMethod.PATCH);
 
@@ -23,9 +23,7 @@ final class UnsupportedEndpoint implements RestEndpoint {
         for (String api : APIS) {
             refuse(routes, "/" + api, api);
         }
-        refuse(routes, "/_plugins/_security/api/tenants", "tenants");
-        refuse(routes, "/{index}/_rank_eval", "_rank_eval");
-        for (String name : List.of("reload_secure_settings", "hot_threads", "usage")) {
+        for (String name : List.of("reload_secure_settings", "usage")) {
             refuse(routes, "/_nodes/" + name, name);
             refuse(routes, "/_nodes/{node}/" + name, name);
         }

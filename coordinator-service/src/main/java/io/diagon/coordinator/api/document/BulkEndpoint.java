@@ -35,8 +35,8 @@ final class BulkEndpoint implements RestEndpoint {
     @Override
     public void register(RestRoutes routes) {
         for (RestMethod method : List.of(RestMethod.POST, RestMethod.PUT)) {
-            routes.onLines(method, "/_bulk", Action.BULK, this::bulk, PARAMETERS);
-            routes.onLines(method, "/{index}/_bulk", Action.BULK, this::bulk, PARAMETERS);
+            routes.on(method, "/_bulk", Action.BULK, this::bulk, PARAMETERS);
+            routes.on(method, "/{index}/_bulk", Action.BULK, this::bulk, PARAMETERS);
         }
     }
 

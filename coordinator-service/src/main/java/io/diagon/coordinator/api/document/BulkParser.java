@@ -19,10 +19,12 @@ import tools.jackson.core.JsonParser;
 import tools.jackson.core.JsonToken;
 import tools.jackson.core.ObjectReadContext;
 import tools.jackson.core.json.JsonFactory;
+import tools.jackson.core.json.JsonReadFeature;
 
 /** Splits a bulk body into operations. Parses only the action lines; documents stay slices of the body. */
 public final class BulkParser {
-    private static final JsonFactory FACTORY = new JsonFactory();
+    private static final JsonFactory FACTORY =
+            JsonFactory.builder().enable(JsonReadFeature.ALLOW_JAVA_COMMENTS).build();
     private static final byte NEWLINE = '\n';
     /** The heap of an item until its response is written, without its source: the operation, its route, its result or failure. */
     private static final int ITEM_BYTES = 1024;
@@ -209,8 +211,8 @@ public final class BulkParser {
                     throw malformed("expected a simple value for field [" + name + "] but found [" + value + "]");
                 }
             }
+            // OpenSearch does not read the rest of the line, and winston-elasticsearch writes more members there.
             expect(parser.currentToken(), JsonToken.END_OBJECT);
-            expect(parser.nextToken(), JsonToken.END_OBJECT);
         }
 
         private void readMember(String name, JsonParser parser) {

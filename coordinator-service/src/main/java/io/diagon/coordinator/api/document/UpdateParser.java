@@ -19,11 +19,13 @@ import tools.jackson.core.JsonParser;
 import tools.jackson.core.JsonToken;
 import tools.jackson.core.ObjectReadContext;
 import tools.jackson.core.json.JsonFactory;
+import tools.jackson.core.json.JsonReadFeature;
 
 /** Parses the body of an update. Documents stay slices of the body. */
 public final class UpdateParser {
 
-    private static final JsonFactory FACTORY = new JsonFactory();
+    private static final JsonFactory FACTORY =
+            JsonFactory.builder().enable(JsonReadFeature.ALLOW_JAVA_COMMENTS).build();
 
     private static final Set<String> NAMES =
             Set.of("doc", "upsert", "doc_as_upsert", "detect_noop", "_source", "script", "scripted_upsert");
@@ -63,10 +65,10 @@ public final class UpdateParser {
         switch (name) {
             case "doc" -> update.setPartialDocument(slice(parser, body));
             case "upsert" -> update.setUpsert(slice(parser, body));
-            case "doc_as_upsert" -> update.setDocAsUpsert(parser.getBooleanValue());
-            case "detect_noop" -> update.setDetectNoop(parser.getBooleanValue());
+            case "doc_as_upsert" -> update.setDocAsUpsert(flag(parser));
+            case "detect_noop" -> update.setDetectNoop(flag(parser));
             case "_source" -> setReturned(SourceFilters.parse(parser, memory), update);
-            case "scripted_upsert" -> update.setScriptedUpsert(parser.getBooleanValue());
+            case "scripted_upsert" -> update.setScriptedUpsert(flag(parser));
             case "script" ->
                 update.setScript(ScriptParser.script(
                         parser.currentToken() == JsonToken.VALUE_STRING
@@ -92,5 +94,9 @@ public final class UpdateParser {
         int start = (int) parser.currentTokenLocation().getByteOffset();
         parser.skipChildren();
         return body.substring(start, (int) parser.currentLocation().getByteOffset());
+    }
+
+    private static boolean flag(JsonParser parser) {
+        return Json.scalar(Json.Kind.STRING, parser.getString()).asBoolean();
     }
 }

@@ -35,7 +35,7 @@ final class WriteResponseWriter {
         json.writeObjectPropertyStart("_shards");
         json.writeNumberProperty("total", isNoop ? 0 : response.totalCopies());
         json.writeNumberProperty("successful", isNoop ? 0 : response.successfulCopies());
-        json.writeNumberProperty("failed", 0);
+        json.writeNumberProperty("failed", response.failedCopies());
         json.writeEndObject();
         if (result.getSeqNo() >= 0) {
             json.writeNumberProperty("_seq_no", result.getSeqNo());

@@ -32,6 +32,7 @@ import io.diagon.protocol.cluster.CreateIndexCommand;
 import io.diagon.protocol.cluster.IndexMetadata;
 import io.diagon.protocol.mapping.AnalysisSettings;
 import io.diagon.protocol.shard.ShardAdminServiceGrpc;
+import io.diagon.settings.ClusterSettings;
 import io.diagon.settings.IndexSettings;
 import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
@@ -138,6 +139,7 @@ final class IndexEndpoint implements RestEndpoint {
     }
 
     private RestResponse delete(RestRequest request) {
+        checkNamed(request);
         ClusterState state = request.view(commands.state());
         List<IndexMetadata> indices = ConcreteIndices.resolve(
                 state, request.variable("index"), IndexParameters.read(request, IndexParameters.OPEN_AND_CLOSED));
@@ -339,7 +341,22 @@ final class IndexEndpoint implements RestEndpoint {
         });
     }
 
+    private void checkNamed(RestRequest request) {
+        String names = request.variable("index");
+        if (ClusterSettings.DESTRUCTIVE_REQUIRES_NAME.in(commands.state().settings())
+                && (names.contains("*") || names.equals("_all"))) {
+            throw new SearchException(
+                    ErrorCode.ILLEGAL_ARGUMENT, "Wildcard expressions or all indices are not allowed");
+        }
+    }
+
     private RestResponse close(RestRequest request) {
+        checkNamed(request);
+        if (!ClusterSettings.CLOSE_ENABLED.in(commands.state().settings())) {
+            throw new SearchException(
+                    ErrorCode.ILLEGAL_ARGUMENT,
+                    "closing indices is disabled by [" + ClusterSettings.CLOSE_ENABLED.name() + "]");
+        }
         int copies = request.get(TimeoutParameters.ACTIVE_SHARDS, 0);
         List<IndexMetadata> closed = changeState(request, IndexMetadata.State.CLOSED);
         // A closed index is committed, so that it opens without a replay. If this fails, the data nodes do it when the

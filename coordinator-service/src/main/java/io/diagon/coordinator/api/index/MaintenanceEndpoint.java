@@ -90,6 +90,7 @@ final class MaintenanceEndpoint implements RestEndpoint {
             for (RestMethod method : List.of(RestMethod.POST, RestMethod.GET)) {
                 routes.on(method, prefix + "/_refresh", Action.REFRESH, this::refresh, indices);
                 routes.on(method, prefix + "/_flush", Action.FLUSH, this::flush, indices, FORCE, WAIT_IF_ONGOING);
+                routes.on(method, prefix + "/_flush/synced", Action.FLUSH, this::flush, indices);
             }
             routes.on(
                     RestMethod.POST,

@@ -100,7 +100,7 @@ final class DataStreamEndpoint implements RestEndpoint {
         for (String name : names) {
             for (IndexMetadata index : DataStreams.backingIndices(commands.state(), name)) {
                 request.access().checkName(commands.state(), index.getName());
-                IndexBlocks.check(index, IndexBlocks.Level.DELETE);
+                IndexBlocks.check(commands.state(), index, IndexBlocks.Level.DELETE);
             }
         }
         commands.execute(

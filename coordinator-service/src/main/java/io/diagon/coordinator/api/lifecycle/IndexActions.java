@@ -20,6 +20,7 @@ import io.diagon.protocol.mapping.AnalysisSettings;
 import io.diagon.protocol.shard.ForceMergeRequest;
 import io.diagon.protocol.shard.ShardAdminServiceGrpc;
 import io.diagon.protocol.snapshot.Snapshot;
+import io.diagon.settings.IndexSettingRules;
 import io.diagon.settings.IndexSettings;
 import io.diagon.settings.ValueType;
 import java.time.Duration;
@@ -152,7 +153,7 @@ final class IndexActions {
     }
 
     private static IndexAction settings(Map<String, String> settings) {
-        IndexSettings.checkNew(settings);
+        IndexSettingRules.checkNew(settings);
         return (index, cluster) -> {
             cluster.commands()
                     .putSettings(

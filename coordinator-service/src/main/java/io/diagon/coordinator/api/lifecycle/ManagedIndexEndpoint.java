@@ -18,6 +18,7 @@ import io.diagon.error.SearchException;
 import io.diagon.protocol.cluster.IndexMetadata;
 import io.diagon.protocol.lifecycle.ManagedIndex;
 import io.diagon.protocol.lifecycle.Policy;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -61,6 +62,7 @@ final class ManagedIndexEndpoint implements RestEndpoint {
                     Action.EXPLAIN_MANAGED_INDEX,
                     this::explain,
                     SHOW_POLICY,
+                    ListParameters.ALL,
                     TimeoutParameters.LOCAL,
                     TimeoutParameters.UNUSED);
         }
@@ -178,13 +180,22 @@ final class ManagedIndexEndpoint implements RestEndpoint {
     }
 
     private RestResponse explain(RestRequest request) {
-        List<IndexMetadata> selected = resolve(request).stream()
-                .filter(index ->
-                        request.hasVariable("index") || index.getManaged().hasPolicy())
-                .toList();
+        List<IndexMetadata> selected = ListParameters.select(
+                request,
+                resolve(request).stream()
+                        .filter(index -> request.hasVariable("index")
+                                || index.getManaged().hasPolicy())
+                        .toList(),
+                IndexMetadata::getName,
+                Map.of(
+                        "index",
+                        Comparator.comparing(IndexMetadata::getName),
+                        "policy_id",
+                        Comparator.comparing(
+                                index -> index.getManaged().getPolicy().getName())));
         boolean showsPolicy = request.get(SHOW_POLICY, false);
         return RestResponse.object(json -> {
-            selected.forEach(index -> explain(index, showsPolicy, json));
+            ListParameters.page(request, selected, Long.MAX_VALUE).forEach(index -> explain(index, showsPolicy, json));
             json.writeNumberProperty(
                     "total_managed_indices",
                     selected.stream()

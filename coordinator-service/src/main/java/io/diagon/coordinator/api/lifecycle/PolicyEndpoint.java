@@ -13,8 +13,10 @@ import io.diagon.dsl.json.RawJson;
 import io.diagon.memory.MemoryAccount;
 import io.diagon.protocol.lifecycle.Policy;
 import io.diagon.protocol.lifecycle.PolicyRun;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import org.springframework.stereotype.Component;
 import tools.jackson.core.JsonGenerator;
 
@@ -22,8 +24,6 @@ import tools.jackson.core.JsonGenerator;
 @Component
 final class PolicyEndpoint implements RestEndpoint {
     private static final Parameter<Long> IF_SEQ_NO = Parameter.number("if_seq_no");
-    private static final Parameter<Long> FROM = Parameter.number("from");
-    private static final Parameter<Long> SIZE = Parameter.number("size");
 
     private static final String ISM = "/_plugins/_ism/policies";
     private static final String SM = "/_plugins/_sm/policies";
@@ -53,7 +53,7 @@ final class PolicyEndpoint implements RestEndpoint {
     }
 
     private void register(RestRoutes routes, String path, Policy.Kind kind, Action get, Action delete) {
-        routes.on(RestMethod.GET, path, get, request -> list(kind, request), FROM, SIZE);
+        routes.on(RestMethod.GET, path, get, request -> list(kind, request), ListParameters.ALL);
         routes.on(RestMethod.GET, path + "/{name}", get, request -> {
             Policy policy = policies.get(kind, request.variable("name"));
             return RestResponse.object(json -> write(policy, false, json));
@@ -101,11 +101,20 @@ final class PolicyEndpoint implements RestEndpoint {
     }
 
     private RestResponse list(Policy.Kind kind, RestRequest request) {
-        List<Policy> all = policies.matching(kind, List.of());
-        List<Policy> page = all.stream()
-                .skip(Math.max(0, request.get(FROM, 0L)))
-                .limit(Math.max(0, request.get(SIZE, 20L)))
-                .toList();
+        List<Policy> all = ListParameters.select(
+                request,
+                policies.matching(kind, List.of()),
+                Policy::getName,
+                Map.of(
+                        "policy_id", Comparator.comparing(Policy::getName),
+                        "last_updated_time", Comparator.comparingLong(Policy::getUpdatedMillis),
+                        "description",
+                                Comparator.comparing(
+                                        policy -> Json.parse(policy.getDefinition(), MemoryAccount.ofDefinition())
+                                                .find("description")
+                                                .map(Json::asText)
+                                                .orElse(""))));
+        List<Policy> page = ListParameters.page(request, all, 20);
         return RestResponse.object(json -> {
             json.writeArrayPropertyStart("policies");
             for (Policy policy : page) {

@@ -185,7 +185,7 @@ final class ResizeEndpoint implements RestEndpoint {
 
     private RestResponse splitInPlace(RestRequest request) {
         IndexMetadata source = source(request);
-        IndexBlocks.check(source, IndexBlocks.Level.METADATA);
+        IndexBlocks.check(commands.state(), source, IndexBlocks.Level.METADATA);
         request.json().allowOnly("split", "settings");
         Map<String, String> settings =
                 SettingsParser.parse(request.json().required("settings")).values();

@@ -73,7 +73,7 @@ public final class Rollovers {
         }
         IndexMetadata old = state.writeIndex(target)
                 .orElseThrow(() -> invalid("rollover target [" + target + "] does not point to a write index"));
-        IndexBlocks.check(old, IndexBlocks.Level.METADATA);
+        IndexBlocks.check(state, old, IndexBlocks.Level.METADATA);
         RolloverCommand.Builder command =
                 RolloverCommand.newBuilder().setName(target).setOldIndexUuid(old.getUuid());
         long now = System.currentTimeMillis();

@@ -5,6 +5,7 @@ import io.diagon.coordinator.core.cluster.ClusterStateWatcher;
 import io.diagon.coordinator.core.search.Caller;
 import io.diagon.coordinator.core.search.PipelineChoice;
 import io.diagon.coordinator.core.search.SearchOptions;
+import io.diagon.coordinator.core.search.SearchPhaseException;
 import io.diagon.coordinator.core.search.SearchResponse;
 import io.diagon.coordinator.core.search.Searches;
 import io.diagon.coordinator.http.IndexParameters;
@@ -35,6 +36,7 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.springframework.stereotype.Component;
 import tools.jackson.core.JsonGenerator;
 
@@ -47,6 +49,13 @@ final class FieldCapsEndpoint implements RestEndpoint {
     private static final ParameterSet PARAMETERS = ParameterSet.of(IndexParameters.OPTIONS, FIELDS, INCLUDE_UNMAPPED);
     private static final String UNMAPPED = "unmapped";
 
+    /** The metadata fields of OpenSearch that can be aggregated, that can only be searched, and the others. */
+    private static final List<String> AGGREGATED = List.of("_id", "_index", "_seq_no");
+
+    private static final List<String> SEARCHED = List.of("_routing", "_ignored", "_nested_path", "_field_names");
+    private static final List<String> STORED =
+            List.of("_source", "_version", "_doc_count", "_feature", "_data_stream_timestamp");
+
     private final ClusterStateWatcher watcher;
     private final Searches searches;
 
@@ -58,6 +67,15 @@ final class FieldCapsEndpoint implements RestEndpoint {
     /** A field in one index. */
     private record Field(
             String index, String type, boolean isSearchable, boolean isAggregatable, Map<String, Json> meta) {
+        static Field ofMetadata(String index, String name) {
+            return new Field(
+                    index,
+                    name.equals("_doc_count") ? "long" : name,
+                    !STORED.contains(name),
+                    AGGREGATED.contains(name),
+                    Map.of());
+        }
+
         static Field of(String index, FieldMapping mapping) {
             FieldType type = mapping.getType();
             boolean isObject = FieldTypes.isObject(type);
@@ -127,17 +145,21 @@ final class FieldCapsEndpoint implements RestEndpoint {
         });
     }
 
-    /** Whether the index has a document that the filter matches. */
+    /** Whether the index has a document that the filter matches. An index whose shards can not run the filter stays, as in OpenSearch. */
     private boolean hasMatch(IndexMetadata index, Json filter, RestRequest request) {
-        SearchResponse response = searches.search(
-                Caller.ofTask(request.access(), request.memory()),
-                index.getName(),
-                (body, context) -> {
-                    SearchBodyParser.parseQuery(filter, body, context);
-                    body.getShardBuilder().setSize(0).setTrackTotalHitsUpTo(1);
-                },
-                SearchOptions.DEFAULT.withPipeline(PipelineChoice.NONE));
-        return response.hits().total() > 0;
+        try {
+            SearchResponse response = searches.search(
+                    Caller.ofTask(request.access(), request.memory()),
+                    index.getName(),
+                    (body, context) -> {
+                        SearchBodyParser.parseQuery(filter, body, context);
+                        body.getShardBuilder().setSize(0).setTrackTotalHitsUpTo(1);
+                    },
+                    SearchOptions.DEFAULT.withPipeline(PipelineChoice.NONE));
+            return response.hits().total() > 0;
+        } catch (SearchPhaseException failed) {
+            return true;
+        }
     }
 
     private static SortedMap<String, SortedMap<String, List<Field>>> select(
@@ -146,10 +168,21 @@ final class FieldCapsEndpoint implements RestEndpoint {
         for (IndexMetadata index : indices) {
             Map<String, FieldMapping> all = new TreeMap<>();
             FieldCatalog.forEachField(index.getMapping(), all::put);
+            Map<String, Field> fields = new TreeMap<>();
+            Stream.of(AGGREGATED, SEARCHED, STORED)
+                    .flatMap(List::stream)
+                    .forEach(name -> fields.put(name, Field.ofMetadata(index.getName(), name)));
             all.forEach((name, mapping) -> {
                 FieldMapping target = mapping.getType() == FieldType.ALIAS ? all.get(mapping.getAliasPath()) : mapping;
-                if (target != null && patterns.stream().anyMatch(pattern -> Wildcards.matches(pattern, name))) {
-                    Field field = Field.of(index.getName(), target);
+                if (target != null) {
+                    fields.put(name, Field.of(index.getName(), target));
+                }
+                if (mapping.getType() == FieldType.JOIN) {
+                    fields.put("_parent_join", new Field(index.getName(), "parent_join", false, false, Map.of()));
+                }
+            });
+            fields.forEach((name, field) -> {
+                if (patterns.stream().anyMatch(pattern -> Wildcards.matches(pattern, name))) {
                     selected.computeIfAbsent(name, key -> new TreeMap<>())
                             .computeIfAbsent(field.type(), key -> new ArrayList<>())
                             .add(field);

@@ -9,6 +9,7 @@ import io.diagon.coordinator.core.search.SearchResponse;
 import io.diagon.coordinator.core.search.Searches;
 import io.diagon.coordinator.core.tasks.Task;
 import io.diagon.coordinator.core.tasks.TaskRegistry;
+import io.diagon.coordinator.http.IndexParameters;
 import io.diagon.coordinator.http.Parameter;
 import io.diagon.coordinator.http.ParameterSet;
 import io.diagon.coordinator.http.RestEndpoint;
@@ -62,11 +63,12 @@ class MultiSearchEndpoint implements RestEndpoint {
 
     @Override
     public void register(RestRoutes routes) {
-        ParameterSet parameters = ParameterSet.of(SearchParameters.SHARED, MAX_CONCURRENT_SEARCHES);
+        ParameterSet parameters =
+                ParameterSet.of(SearchParameters.SHARED, IndexParameters.OPTIONS, MAX_CONCURRENT_SEARCHES);
         for (RestMethod method : new RestMethod[] {RestMethod.GET, RestMethod.POST}) {
             for (String path : List.of("/_msearch", "/{index}/_msearch")) {
-                routes.onLines(method, path, Action.MULTI_SEARCH, request -> search(request, false), parameters);
-                routes.onLines(
+                routes.on(method, path, Action.MULTI_SEARCH, request -> search(request, false), parameters);
+                routes.on(
                         method, path + "/template", Action.MULTI_SEARCH, request -> search(request, true), parameters);
             }
         }
@@ -150,7 +152,9 @@ class MultiSearchEndpoint implements RestEndpoint {
         try {
             search = build(line, access, task, memory);
         } catch (SearchException failure) {
-            return new Item.Rejected(failure);
+            return ShardFailureWriter.ofAllShards(failure)
+                    .<Item>map(Item.ShardsFailed::new)
+                    .orElse(new Item.Rejected(failure));
         }
         line.parameters().requireExactTotal(search.body());
         try {

@@ -112,7 +112,7 @@ class ScrollEndpoint implements RestEndpoint {
             request.access().require(Action.MANAGE_SEARCH_CONTEXTS);
         }
         int freed = closesAll ? pointsInTime.closeScrolls() : pointsInTime.close(named);
-        return RestResponse.object(freed == 0 ? 404 : 200, json -> {
+        return RestResponse.object(freed == 0 && !closesAll ? 404 : 200, json -> {
             json.writeBooleanProperty("succeeded", true);
             json.writeNumberProperty("num_freed", freed);
         });

@@ -56,27 +56,34 @@ class SearchEndpoint implements RestEndpoint {
     }
 
     private RestResponse search(RestRequest request) {
-        return search(request, request.hasBody() ? request.json() : null);
+        return search(request, request.hasBody() ? request.json() : null, false);
     }
 
     private RestResponse searchTemplate(RestRequest request) {
-        return search(request, templates.render(request.json(), request.memory()));
+        return search(request, templates.render(request.json(), request.memory()), true);
     }
 
-    private RestResponse search(RestRequest request, @Nullable Json body) {
+    private RestResponse search(RestRequest request, @Nullable Json body, boolean isTemplate) {
         Caller caller = Caller.of(request.access(), request.memory(), request.body());
         SearchParameters parameters = new SearchParameters(request.variable("index", ""), request.parameters());
-        SearchRequest search = searches.prepare(
-                caller, parameters.indices(), new JsonSearch(body, parameters), parameters.options(body));
+        SearchRequest search;
+        try {
+            search = searches.prepare(
+                    caller, parameters.indices(), new JsonSearch(body, parameters), parameters.options(body));
+        } catch (SearchException failure) {
+            return ShardFailureWriter.response(
+                    ShardFailureWriter.ofAllShards(failure).orElseThrow(() -> failure));
+        }
         parameters.requireExactTotal(search.body());
         String scroll = parameters.scroll();
         if (scroll == null) {
-            return pendingResponse(searches.start(search).then(response -> render(response, parameters, "")));
+            return pendingResponse(
+                    searches.start(search).then(response -> render(response, parameters, "", isTemplate)));
         }
         long keepAlive = TimeValues.millis(scroll, "scroll");
         requireScrollable(search);
         return pendingResponse(PendingResult.blocking(() -> searches.scroll(search, keepAlive))
-                .then(page -> render(page.response(), parameters, page.scrollId())));
+                .then(page -> render(page.response(), parameters, page.scrollId(), isTemplate)));
     }
 
     private static RestResponse pendingResponse(PendingResult<RestResponse> pending) {
@@ -84,10 +91,16 @@ class SearchEndpoint implements RestEndpoint {
                 SearchPhaseException.class, failure -> PendingResult.done(ShardFailureWriter.response(failure))));
     }
 
-    private static RestResponse render(SearchResponse response, SearchParameters parameters, String scrollId) {
+    private static RestResponse render(
+            SearchResponse response, SearchParameters parameters, String scrollId, boolean withStatus) {
         SearchResponseWriter.Style style =
                 new SearchResponseWriter.Style(parameters.totalAsInteger(), parameters.typedKeys(), scrollId);
-        return RestResponse.json(json -> SearchResponseWriter.write(response, style, json));
+        return RestResponse.object(json -> {
+            SearchResponseWriter.writeMembers(response, style, json);
+            if (withStatus) {
+                json.writeNumberProperty("status", 200);
+            }
+        });
     }
 
     private static void requireScrollable(SearchRequest search) {

@@ -25,7 +25,7 @@ final class SearchParameters {
     static final Parameter<String> SCROLL = Parameter.text("scroll");
     static final Parameter<Boolean> TOTAL_AS_INTEGER = Parameter.flag("rest_total_hits_as_int");
     static final Parameter<Boolean> TYPED_KEYS = Parameter.flag("typed_keys");
-    private static final Parameter<String> SEARCH_TYPE = Parameter.text("search_type");
+    static final Parameter<String> SEARCH_TYPE = Parameter.text("search_type");
     private static final Parameter<String> PIPELINE = Parameter.text("search_pipeline");
     private static final Parameter<Boolean> PARTIAL_RESULTS = Parameter.flag("allow_partial_search_results");
     private static final Parameter<Boolean> REQUEST_CACHE = Parameter.flag("request_cache");

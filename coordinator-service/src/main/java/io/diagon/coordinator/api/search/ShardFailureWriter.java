@@ -4,10 +4,13 @@ import io.diagon.coordinator.core.search.SearchPhaseException;
 import io.diagon.coordinator.core.search.ShardFailure;
 import io.diagon.coordinator.http.RestErrors;
 import io.diagon.coordinator.http.RestResponse;
+import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
+import io.diagon.protocol.common.ShardId;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import tools.jackson.core.JsonGenerator;
 
@@ -51,6 +54,14 @@ final class ShardFailureWriter {
                         .clearShard()
                         .build(),
                 json);
+    }
+
+    /** The coordinator finds some errors, such as a malformed query string, that clients of OpenSearch expect from the shards. Empty: another error. */
+    static Optional<SearchPhaseException> ofAllShards(SearchException error) {
+        ShardFailure failure = new ShardFailure(ShardId.getDefaultInstance(), "", error.toFailure());
+        return error.code() == ErrorCode.QUERY_SHARD
+                ? Optional.of(new SearchPhaseException("query", "all shards failed", List.of(failure)))
+                : Optional.empty();
     }
 
     /** The response to a search that failed. */

@@ -4,6 +4,7 @@ import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import io.diagon.coordinator.core.access.Action;
 import io.diagon.coordinator.core.access.Identity;
+import io.diagon.coordinator.core.access.Tenants;
 import io.diagon.coordinator.core.access.resources.Resource;
 import io.diagon.coordinator.core.access.resources.ResourceKind;
 import io.diagon.coordinator.core.access.resources.ResourceRules;
@@ -19,6 +20,7 @@ import io.diagon.tls.NetworkSettings;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBooleanProperty;
 import org.springframework.stereotype.Component;
 
@@ -52,6 +54,11 @@ final class AccountEndpoint implements RestEndpoint {
 
     private static RestResponse describe(RestRequest request) {
         Identity user = request.access().user();
+        Tenants tenants = user.privileges().tenants();
+        Map<String, Boolean> mayWrite = new TreeMap<>(tenants.mayWrite());
+        if (tenants.mayHavePrivate()) {
+            mayWrite.putIfAbsent(user.name(), true);
+        }
         return SecurityApi.json(
                 200,
                 ResourceKind.JSON
@@ -61,11 +68,15 @@ final class AccountEndpoint implements RestEndpoint {
                         .put("is_reserved", false)
                         .put("is_hidden", false)
                         .put("is_internal_user", user.realm().equals(Identity.INTERNAL))
-                        .putNull("user_requested_tenant")
+                        .put(
+                                "user_requested_tenant",
+                                request.access().tenant().isEmpty()
+                                        ? null
+                                        : request.access().tenant())
                         .putPOJO("backend_roles", user.backendRoles())
                         .putPOJO("custom_attribute_names", user.attributes().keySet())
                         .putPOJO("roles", user.roles())
-                        .putPOJO("tenants", Map.of()));
+                        .putPOJO("tenants", mayWrite));
     }
 
     private RestResponse changePassword(RestRequest request) {

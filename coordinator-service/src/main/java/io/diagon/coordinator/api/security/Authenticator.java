@@ -7,6 +7,7 @@ import com.github.benmanes.caffeine.cache.Caffeine;
 import io.diagon.coordinator.core.access.Action;
 import io.diagon.coordinator.core.access.Identity;
 import io.diagon.coordinator.core.access.Privileges;
+import io.diagon.coordinator.core.access.Tenants;
 import io.diagon.coordinator.core.access.resources.AuthenticationConfig;
 import io.diagon.coordinator.core.access.resources.Resource;
 import io.diagon.coordinator.core.access.resources.ResourceKind;
@@ -172,6 +173,7 @@ public final class Authenticator implements AutoCloseable {
                         Privileges.of(
                                 token.clusterPermissions(),
                                 token.indexPermissions(),
+                                Tenants.none(current.resources.tenancy()),
                                 new UserVariables(_ -> null, _ -> false),
                                 current.resources)));
     }

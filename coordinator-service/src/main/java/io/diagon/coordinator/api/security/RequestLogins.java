@@ -5,6 +5,9 @@ import io.diagon.coordinator.core.access.Access;
 import io.diagon.coordinator.core.access.Action;
 import io.diagon.coordinator.core.access.AuditLog;
 import io.diagon.coordinator.core.access.Identity;
+import io.diagon.coordinator.core.access.Tenants;
+import io.diagon.coordinator.core.access.resources.SecurityStore;
+import io.diagon.coordinator.core.access.resources.Tenancy;
 import io.diagon.coordinator.core.index.IndexOptions;
 import io.diagon.coordinator.core.index.IndexResolver;
 import io.diagon.coordinator.http.RestSecurity;
@@ -38,14 +41,20 @@ public final class RequestLogins implements RestSecurity {
     private static final int MAX_LOGGED_DENIALS = 10;
 
     private final Authenticator authenticator;
+    private final SecurityStore store;
     private final Supplier<ClusterState> state;
     private final AuditLog audit;
     private final List<IpSubnetFilterRule> proxies;
 
     /** @param trustedProxies the networks, in CIDR notation, whose {@code X-Forwarded-For} is believed */
     public RequestLogins(
-            Authenticator authenticator, Supplier<ClusterState> state, AuditLog audit, List<String> trustedProxies) {
+            Authenticator authenticator,
+            SecurityStore store,
+            Supplier<ClusterState> state,
+            AuditLog audit,
+            List<String> trustedProxies) {
         this.authenticator = authenticator;
+        this.store = store;
         this.state = state;
         this.audit = audit;
         this.proxies = trustedProxies.stream()
@@ -63,11 +72,21 @@ public final class RequestLogins implements RestSecurity {
                 clientAddress(request, channel), request.method().name(), request.uri());
         CompletableFuture<Login> login = new CompletableFuture<>();
         long refuseAt = System.nanoTime() + FAILURE_DELAY_NANOS;
-        var _ = authenticator
-                .authenticate(header, logged.address(), request.uri())
+        String tenant =
+                request.headers().get("securitytenant", request.headers().get("security_tenant", ""));
+        Supplier<CompletableFuture<Identity>> authenticate =
+                () -> authenticator.authenticate(header, logged.address(), request.uri());
+        var _ = authenticate
+                .get()
+                .thenCompose(user -> needsPrivateTenant(user, tenant)
+                        ? CompletableFuture.runAsync(
+                                        () -> store.claimPrivateTenant(user.name(), user.principal()),
+                                        Thread::startVirtualThread)
+                                .thenCompose(_ -> authenticate.get())
+                        : CompletableFuture.completedFuture(user))
                 .whenComplete((user, failure) -> {
                     if (failure == null) {
-                        login.complete(new Accepted(user, logged));
+                        login.complete(new Accepted(user, tenant, logged));
                         return;
                     }
                     Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
@@ -84,6 +103,16 @@ public final class RequestLogins implements RestSecurity {
                                     TimeUnit.NANOSECONDS);
                 });
         return login;
+    }
+
+    private boolean needsPrivateTenant(Identity user, String tenant) {
+        Tenants tenants = user.privileges().tenants();
+        return (tenant.equals(Tenancy.PRIVATE) || tenant.equals(user.name()))
+                && tenants.mayHavePrivate()
+                && tenants.privateAlias().isEmpty()
+                && !store.current()
+                        .tenantsByAlias()
+                        .containsKey(tenants.tenancy().aliasOf(user.name()));
     }
 
     /** Each proxy appends the address of its client. The entries before the last untrusted one may be forged. */
@@ -127,6 +156,7 @@ public final class RequestLogins implements RestSecurity {
 
     private final class Accepted implements Login {
         private final Identity user;
+        private final String tenant;
         private final AuditLog.Request request;
         private final Set<String> denials = new CopyOnWriteArraySet<>();
 
@@ -135,16 +165,18 @@ public final class RequestLogins implements RestSecurity {
 
         private final Set<String> matched = new ConcurrentSkipListSet<>();
 
-        Accepted(Identity user, AuditLog.Request request) {
+        Accepted(Identity user, String tenant, AuditLog.Request request) {
+            this.tenant = tenant;
             this.user = user;
             this.request = request;
         }
 
         @Override
-        public Access authorize(Action ofRoute, String indices) {
+        public Access authorize(Action ofRoute, String expression) {
             action = ofRoute;
             Access access = Access.toRoute(
                     user,
+                    tenant,
                     ofRoute,
                     denial -> {
                         if (denials.size() < MAX_LOGGED_DENIALS) {
@@ -152,6 +184,7 @@ public final class RequestLogins implements RestSecurity {
                         }
                     },
                     matched::add);
+            String indices = access.inTenant(expression);
             access.checkExpression(state.get(), indices);
             if (!indices.isEmpty() && audit.isLogged(ofRoute, request.method())) {
                 matched.addAll(matching(access.view(state.get()), indices));

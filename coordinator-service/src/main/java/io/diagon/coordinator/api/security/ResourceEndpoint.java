@@ -27,7 +27,7 @@ import org.springframework.stereotype.Component;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
-/** {@code internalusers}, {@code roles}, {@code rolesmapping}, {@code actiongroups} and {@code securityconfig}: gets, puts, patches and deletes them. */
+/** {@code internalusers}, {@code roles}, {@code rolesmapping}, {@code actiongroups}, {@code tenants} and {@code securityconfig}: gets, puts, patches and deletes them. */
 @Component
 @ConditionalOnBooleanProperty(NetworkSettings.SECURITY)
 final class ResourceEndpoint implements RestEndpoint {
@@ -46,6 +46,7 @@ final class ResourceEndpoint implements RestEndpoint {
         register(routes, ResourceKind.ROLES, Action.MANAGE_ROLES);
         register(routes, ResourceKind.MAPPINGS, Action.MANAGE_ROLE_MAPPINGS);
         register(routes, ResourceKind.ACTION_GROUPS, Action.MANAGE_ACTION_GROUPS);
+        register(routes, ResourceKind.TENANTS, Action.MANAGE_TENANTS);
         register(routes, ResourceKind.CONFIG, Action.MANAGE_AUTHENTICATION);
     }
 

@@ -26,6 +26,7 @@ import io.diagon.protocol.repository.SnapshotMetadata;
 import io.diagon.protocol.security.SecurityResource;
 import io.diagon.protocol.snapshot.Snapshot;
 import io.diagon.script.sandbox.UserPatterns;
+import io.diagon.settings.IndexSettingRules;
 import io.diagon.settings.IndexSettings;
 import io.diagon.settings.Setting;
 import io.diagon.settings.ValueType;
@@ -192,7 +193,7 @@ public final class Restores {
             asked.values().put(IndexSettings.REPLICAS.name(), "0");
             removed.add(IndexSettings.WAIT_FOR_ACTIVE_SHARDS.name());
         }
-        return IndexSettings.overridden(source, asked.values(), removed);
+        return IndexSettingRules.overridden(source, asked.values(), removed);
     }
 
     private static boolean isRemote(Json body) {

@@ -1,6 +1,7 @@
 package io.diagon.coordinator.api.tasks;
 
 import com.google.protobuf.ByteString;
+import io.diagon.cluster.ClusterState;
 import io.diagon.coordinator.api.cluster.NodeWriter;
 import io.diagon.coordinator.core.access.Action;
 import io.diagon.coordinator.core.cluster.ClusterStateWatcher;
@@ -89,16 +90,17 @@ final class TaskEndpoint implements RestEndpoint {
                         await(id, request, start);
                     }
                 }));
-        return RestResponse.object(json -> write(byNode, request.get(GROUP_BY, "nodes"), json));
+        return RestResponse.object(json -> write(watcher.current(), byNode, request.get(GROUP_BY, "nodes"), json));
     }
 
-    private static void write(Map<Node, Map<String, Json>> byNode, String grouping, JsonGenerator json) {
+    private static void write(
+            ClusterState state, Map<Node, Map<String, Json>> byNode, String grouping, JsonGenerator json) {
         switch (grouping) {
             case "nodes" -> {
                 json.writeObjectPropertyStart("nodes");
                 byNode.forEach((node, own) -> {
                     json.writeObjectPropertyStart(node.getId());
-                    NodeWriter.write(node, json);
+                    NodeWriter.write(state, node, json);
                     json.writeObjectPropertyStart("tasks");
                     own.forEach((id, task) -> write(id, task, json));
                     json.writeEndObject();
@@ -205,7 +207,7 @@ final class TaskEndpoint implements RestEndpoint {
             throw missing(id);
         }
         await(id, request, System.nanoTime());
-        return RestResponse.object(json -> write(Map.of(node, Map.of(id, task)), "nodes", json));
+        return RestResponse.object(json -> write(watcher.current(), Map.of(node, Map.of(id, task)), "nodes", json));
     }
 
     private static String nodeId(String taskId) {

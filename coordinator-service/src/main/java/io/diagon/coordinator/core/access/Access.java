@@ -15,27 +15,43 @@ import java.util.function.Consumer;
 /**
  * Authorizes the parts of one request. It travels with the request, which changes threads. A method that is given a cluster state needs the whole one.
  *
+ * @param tenant the header {@code securitytenant}; empty: the global tenant
  * @param action what the request does to its indices
  * @param denials gets each refusal for the audit log, also those of single items
  * @param targets gets the indices that the body of a request names, for the audit log
  */
-public record Access(Identity user, Action action, Consumer<String> denials, Consumer<String> targets) {
+public record Access(Identity user, String tenant, Action action, Consumer<String> denials, Consumer<String> targets) {
     /** For what the coordinator does on its own. */
-    public static final Access UNRESTRICTED = new Access(Identity.UNRESTRICTED, Action.SEARCH, _ -> {}, _ -> {});
+    public static final Access UNRESTRICTED = new Access(Identity.UNRESTRICTED, "", Action.SEARCH, _ -> {}, _ -> {});
 
     /** Fails unless the user may use a route with this action. */
-    public static Access toRoute(Identity user, Action action, Consumer<String> denials, Consumer<String> targets) {
-        Access access = new Access(user, action.onIndices(), denials, targets);
+    public static Access toRoute(
+            Identity user, String tenant, Action action, Consumer<String> denials, Consumer<String> targets) {
+        Access access = new Access(user, tenant, action.onIndices(), denials, targets);
         access.require(action);
         return access;
     }
 
     public Access to(Action other) {
-        return new Access(user, other, denials, targets);
+        return new Access(user, tenant, other, denials, targets);
     }
 
     public boolean isUnrestricted() {
-        return user.privileges().permitsEverywhere(action);
+        return user.privileges().isUnrestricted(action);
+    }
+
+    /** The expression itself, unless it is just the index of OpenSearch Dashboards: then the alias of the requested tenant. */
+    public String inTenant(String expression) {
+        if (tenant.isEmpty()
+                || !expression.equals(user.privileges().tenants().tenancy().index())) {
+            return expression;
+        }
+        return tenantAlias().isEmpty() ? expression : tenantAlias();
+    }
+
+    /** Empty for the global tenant. */
+    public String tenantAlias() {
+        return user.privileges().tenants().aliasFor(tenant, user.name());
     }
 
     public void require(Action other) {

@@ -9,6 +9,7 @@ public enum Action {
     GET(Scope.INDEX, "indices:data/read/get"),
     TERM_VECTORS(Scope.INDEX, "indices:data/read/tv"),
     EXPLAIN(Scope.INDEX, "indices:data/read/explain"),
+    RANK_EVAL(Scope.INDEX, "indices:data/read/rank_eval"),
     FIELD_CAPS(Scope.INDEX, "indices:data/read/field_caps"),
     CREATE_PIT(Scope.INDEX, "indices:data/read/point_in_time/create"),
     DELETE_PIT(Scope.INDEX, "indices:data/read/point_in_time/delete"),
@@ -96,6 +97,7 @@ public enum Action {
     CLUSTER_STATS(Scope.CLUSTER, "cluster:monitor/stats"),
     NODES_INFO(Scope.CLUSTER, "cluster:monitor/nodes/info"),
     NODES_STATS(Scope.CLUSTER, "cluster:monitor/nodes/stats"),
+    HOT_THREADS(Scope.CLUSTER, "cluster:monitor/nodes/hot_threads"),
     KNN_STATS(Scope.CLUSTER, "cluster:admin/knn_stats_action"),
     EMBEDDING_STATS(Scope.CLUSTER, "cluster:admin/opensearch/ml/stats/nodes"),
     PROMETHEUS(Scope.CLUSTER, "cluster:monitor/prometheus/metrics"),
@@ -148,6 +150,7 @@ public enum Action {
     MANAGE_ROLES(Scope.SECURITY, "restapi:admin/roles"),
     MANAGE_ROLE_MAPPINGS(Scope.SECURITY, "restapi:admin/rolesmapping"),
     MANAGE_ACTION_GROUPS(Scope.SECURITY, "restapi:admin/actiongroups"),
+    MANAGE_TENANTS(Scope.SECURITY, "restapi:admin/tenants"),
     MANAGE_API_TOKENS(Scope.SECURITY, "restapi:admin/apitokens"),
     MANAGE_AUTHENTICATION(Scope.SECURITY, "restapi:admin/config/update"),
     GET_CERTIFICATES(Scope.SECURITY, "restapi:admin/ssl/certs/info"),
@@ -182,12 +185,17 @@ public enum Action {
         return permission;
     }
 
+    /** Whether the action shows no documents of an index and changes none. */
+    boolean onlyMonitors() {
+        return scope != Scope.INDEX || permission.startsWith("indices:monitor/");
+    }
+
     /** The action that the request needs on the indices that it reads. */
     Action onIndices() {
         return switch (this) {
             case MULTI_GET -> GET;
             case MULTI_TERM_VECTORS -> TERM_VECTORS;
-            case MULTI_SEARCH, SCROLL, REINDEX, EXECUTE_SCRIPT -> SEARCH;
+            case MULTI_SEARCH, RANK_EVAL, SCROLL, REINDEX, EXECUTE_SCRIPT -> SEARCH;
             default -> this;
         };
     }

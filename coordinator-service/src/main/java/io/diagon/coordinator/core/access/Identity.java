@@ -53,6 +53,7 @@ public record Identity(
                 .filter(known::containsKey)
                 .collect(Collectors.toCollection(TreeSet::new));
         List<Resource.Role> definitions = roles.stream().map(known::get).toList();
+        UserVariables variables = UserVariables.of(name, backendRoles, roles, attributes, lists);
         Privileges privileges = Privileges.of(
                 definitions.stream()
                         .flatMap(role -> role.clusterPermissions().stream())
@@ -60,13 +61,18 @@ public record Identity(
                 definitions.stream()
                         .flatMap(role -> role.indexPermissions().stream())
                         .toList(),
-                UserVariables.of(name, backendRoles, roles, attributes, lists),
+                Tenants.of(principal(realm, name), name, roles, variables, resources),
+                variables,
                 resources);
         return new Identity(realm, name, backendRoles, roles, attributes, privileges);
     }
 
     /** Owns scrolls and points in time. Equal names in two realms are two users. */
     public String principal() {
+        return principal(realm, name);
+    }
+
+    private static String principal(String realm, String name) {
         return realm.isEmpty() ? "" : realm + '\n' + name;
     }
 

@@ -5,9 +5,11 @@ import io.diagon.cluster.ClusterState;
 import io.diagon.coordinator.core.access.resources.NamePatterns;
 import io.diagon.coordinator.core.access.resources.Resource;
 import io.diagon.coordinator.core.access.resources.SecuritySnapshot;
+import io.diagon.coordinator.core.access.resources.Tenancy;
 import io.diagon.coordinator.core.access.resources.UserVariables;
 import io.diagon.protocol.cluster.IndexMetadata;
 import java.lang.ref.SoftReference;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.EnumSet;
 import java.util.List;
@@ -24,15 +26,34 @@ import org.jspecify.annotations.Nullable;
 public final class Privileges {
     static final Privileges ALL = new Privileges(
             EnumSet.allOf(Action.class),
-            List.of(new Grant(_ -> true, true, EnumSet.allOf(Action.class), IndexRules.NONE)),
+            List.of(new Grant(_ -> true, true, EnumSet.allOf(Action.class), IndexRules.NONE, _ -> false)),
+            Tenants.NONE,
             ByteString.EMPTY);
 
-    /** One entry of {@code index_permissions}. It applies to an index if a pattern matches its name, one of its aliases or its data stream. */
-    private record Grant(Predicate<String> names, boolean hasAllNames, Set<Action> actions, IndexRules rules) {
+    private static final List<String> TENANT_READ =
+            List.of("indices:data/read/*", "indices:admin/get", "indices:admin/*/get", "indices:admin/resolve/index");
+    private static final List<String> TENANT_WRITE =
+            List.of("indices:data/write/*", "indices:admin/auto_create", "indices:admin/refresh");
+
+    /**
+     * One entry of {@code index_permissions}, or one tenant. It applies to an index if a pattern matches its name, one of its aliases or its data stream.
+     *
+     * @param guarded the names of tenants' indices, which it only lets the user monitor
+     */
+    private record Grant(
+            Predicate<String> names,
+            boolean hasAllNames,
+            Set<Action> actions,
+            IndexRules rules,
+            Predicate<String> guarded) {
         boolean covers(IndexMetadata index) {
             return names.test(index.getName())
                     || index.getAliasesMap().keySet().stream().anyMatch(names)
                     || (index.hasBacking() && names.test(index.getBacking().getDataStream()));
+        }
+
+        boolean permits(Action action, String name) {
+            return permits(action) && (action.onlyMonitors() || !guarded.test(name));
         }
 
         /** An action of the cluster shows the indices on which the user has any permission. */
@@ -47,22 +68,29 @@ public final class Privileges {
 
     private final Set<Action> cluster;
     private final List<Grant> grants;
+    private final Tenants tenants;
     private final ByteString maskingKey;
     private final Set<Action> somewhere = EnumSet.noneOf(Action.class);
     private final Set<Action> everywhere = EnumSet.noneOf(Action.class);
+    private final Set<Action> unrestricted = EnumSet.noneOf(Action.class);
 
     /** Soft, because many idle users would otherwise hold as many old cluster states. */
     private volatile SoftReference<@Nullable Derived> derived = new SoftReference<>(null);
 
-    private Privileges(Set<Action> cluster, List<Grant> grants, ByteString maskingKey) {
+    private Privileges(Set<Action> cluster, List<Grant> grants, Tenants tenants, ByteString maskingKey) {
+        this.tenants = tenants;
         this.cluster = cluster;
         this.grants = grants;
         this.maskingKey = maskingKey;
         boolean hasRules = hasRules();
+        String anyTenant = tenants.tenancy().aliasOf("any");
         for (Grant grant : grants) {
             somewhere.addAll(grant.actions);
             if (grant.hasAllNames && !hasRules) {
                 Stream.of(Action.values()).filter(grant::permits).forEach(everywhere::add);
+                Stream.of(Action.values())
+                        .filter(action -> grant.permits(action, anyTenant))
+                        .forEach(unrestricted::add);
             }
         }
     }
@@ -70,6 +98,7 @@ public final class Privileges {
     public static Privileges of(
             List<String> clusterPermissions,
             List<Resource.IndexPermission> indexPermissions,
+            Tenants tenants,
             UserVariables user,
             SecuritySnapshot resources) {
         Set<String> patterns = resources.expand(clusterPermissions);
@@ -79,21 +108,42 @@ public final class Privileges {
                         .filter(pattern -> pattern.startsWith("restapi:"))
                         .toList(),
                 Action.Scope.SECURITY));
-        List<Grant> grants = indexPermissions.stream()
-                .map(permission -> new Grant(
-                        NamePatterns.anyOf(permission.indexPatterns().stream()
-                                .map(user::inPattern)
-                                .flatMap(Optional::stream)
-                                .toList()),
-                        permission.indexPatterns().contains("*"),
-                        matching(resources.expand(permission.allowedActions()), Action.Scope.INDEX),
-                        IndexRules.of(permission, user)))
-                .toList();
-        return new Privileges(cluster, grants, resources.sign("field masking"));
+        List<Grant> grants = new ArrayList<>();
+        for (Resource.IndexPermission permission : indexPermissions) {
+            Set<Action> actions = matching(resources.expand(permission.allowedActions()), Action.Scope.INDEX);
+            boolean hasAllNames = permission.indexPatterns().contains("*");
+            boolean administers = hasAllNames && actions.equals(matching(List.of("*"), Action.Scope.INDEX));
+            grants.add(new Grant(
+                    NamePatterns.anyOf(permission.indexPatterns().stream()
+                            .map(user::inPattern)
+                            .flatMap(Optional::stream)
+                            .toList()),
+                    hasAllNames,
+                    actions,
+                    IndexRules.of(permission, user),
+                    administers || tenants.isServer() ? _ -> false : tenants.tenancy()::guards));
+        }
+        tenants.mayWrite()
+                .forEach((tenant, mayWrite) ->
+                        grants.add(onTenant(tenants.tenancy().aliasOf(tenant), mayWrite)));
+        if (!tenants.privateAlias().isEmpty()) {
+            grants.add(onTenant(tenants.privateAlias(), true));
+        }
+        return new Privileges(cluster, grants, tenants, resources.sign("field masking"));
+    }
+
+    private static Grant onTenant(String alias, boolean mayWrite) {
+        Set<Action> actions = matching(TENANT_READ, Action.Scope.INDEX);
+        actions.addAll(matching(mayWrite ? TENANT_WRITE : List.of(), Action.Scope.INDEX));
+        return new Grant(name -> Tenancy.isVersionOf(alias, name), false, actions, IndexRules.NONE, _ -> false);
     }
 
     public static Privileges of(Set<Action> cluster) {
-        return new Privileges(cluster, List.of(), ByteString.EMPTY);
+        return new Privileges(cluster, List.of(), Tenants.NONE, ByteString.EMPTY);
+    }
+
+    public Tenants tenants() {
+        return tenants;
     }
 
     private static Set<Action> matching(Collection<String> patterns, Action.Scope scope) {
@@ -113,17 +163,22 @@ public final class Privileges {
     }
 
     /** Whether the action is permitted on all documents and fields of all indices. */
+    boolean isUnrestricted(Action action) {
+        return unrestricted.contains(action);
+    }
+
+    /** The same, apart from the indices of tenants. */
     boolean permitsEverywhere(Action action) {
         return everywhere.contains(action);
     }
 
     /** Looks only at the name, which need not exist. */
     boolean permits(Action action, String name) {
-        return grants.stream().anyMatch(grant -> grant.permits(action) && grant.names.test(name));
+        return grants.stream().anyMatch(grant -> grant.permits(action, name) && grant.names.test(name));
     }
 
     boolean permits(Action action, IndexMetadata index) {
-        return grants.stream().anyMatch(grant -> grant.permits(action) && grant.covers(index))
+        return grants.stream().anyMatch(grant -> grant.permits(action, index.getName()) && grant.covers(index))
                 && (!action.needsWholeIndex() || rules(index).equals(IndexRules.NONE));
     }
 
@@ -141,7 +196,7 @@ public final class Privileges {
 
     /** The state with only the indices on which the action is permitted, and with only their visible fields. */
     ClusterState view(ClusterState state, Action action) {
-        return permitsEverywhere(action)
+        return isUnrestricted(action)
                 ? state
                 : derivedFrom(state)
                         .views

@@ -4,12 +4,15 @@ import io.diagon.cluster.ClusterState;
 import io.diagon.coordinator.core.cluster.NodeClient;
 import io.diagon.dsl.FieldCatalog;
 import io.diagon.error.SearchException;
+import io.diagon.memory.RequestBreaker;
+import io.diagon.metrics.HotThreads;
 import io.diagon.metrics.ProcessCounters;
 import io.diagon.protocol.cluster.IndexMetadata;
 import io.diagon.protocol.cluster.Node;
 import io.diagon.protocol.cluster.NodeRole;
 import io.diagon.protocol.shard.EngineStats;
 import io.diagon.protocol.shard.FieldBytes;
+import io.diagon.protocol.shard.HotThreadsRequest;
 import io.diagon.protocol.shard.NodeSamples;
 import io.diagon.protocol.shard.NodeSamplesRequest;
 import io.diagon.protocol.shard.NodeStats;
@@ -19,6 +22,7 @@ import io.diagon.protocol.shard.ShardRecovery;
 import io.diagon.protocol.shard.ShardStats;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -26,6 +30,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -36,9 +41,11 @@ public final class StatsCollector {
 
     private final NodeClient client;
     private final String ownId;
+    private final RequestBreaker breaker;
 
     /** @param ownId the id of this node, whose own statistics need no request */
-    public StatsCollector(NodeClient client, String ownId) {
+    public StatsCollector(NodeClient client, String ownId, RequestBreaker breaker) {
+        this.breaker = breaker;
         this.client = client;
         this.ownId = ownId;
     }
@@ -119,17 +126,44 @@ public final class StatsCollector {
 
     /** Collects the statistics of all shards, all data nodes and masters, and this node. */
     public Collected ofNodes(ClusterState state) {
-        NodeStatsRequest request =
-                NodeStatsRequest.newBuilder().setWithNode(true).build();
-        Map<Node, NodeStatsRequest> requests = toNodes(state, NodeRole.DATA, request);
-        requests.putAll(toNodes(state, NodeRole.MASTER, request));
+        return ofNodes(
+                state.nodes().values(),
+                NodeStatsRequest.newBuilder().setWithNode(true).build(),
+                this::own);
+    }
+
+    /** Does not wait for writes. Other coordinators are left out. */
+    public Collected ofProcesses(Collection<Node> nodes) {
+        return ofNodes(
+                nodes,
+                NodeStatsRequest.newBuilder().setWithNode(true).setRecent(true).build(),
+                this::own);
+    }
+
+    private NodeStats own() {
+        return NodeStats.newBuilder().setHost(ProcessCounters.read(breaker)).build();
+    }
+
+    /** Other coordinators are left out. */
+    public Collected hotThreads(Collection<Node> nodes, HotThreadsRequest request) {
+        return ofNodes(
+                nodes,
+                NodeStatsRequest.newBuilder().setHotThreads(request).build(),
+                () -> NodeStats.newBuilder()
+                        .setHotThreads(HotThreads.describe(request))
+                        .build());
+    }
+
+    private Collected ofNodes(Collection<Node> nodes, NodeStatsRequest request, Supplier<NodeStats> own) {
+        Map<Node, NodeStatsRequest> requests = new LinkedHashMap<>();
+        nodes.stream()
+                .filter(node -> node.getRolesList().contains(NodeRole.DATA)
+                        || node.getRolesList().contains(NodeRole.MASTER))
+                .forEach(node -> requests.put(node, request));
         Collected collected = collect(requests, TIMEOUT);
-        Node ownNode = state.node(ownId);
-        if (ownNode != null) {
-            NodeStats stats =
-                    NodeStats.newBuilder().setHost(ProcessCounters.read()).build();
-            collected.nodes().put(ownNode, stats);
-        }
+        nodes.stream()
+                .filter(node -> node.getId().equals(ownId))
+                .forEach(node -> collected.nodes().put(node, own.get()));
         return collected;
     }
 

@@ -5,6 +5,7 @@ import io.diagon.dsl.mapping.MappingParser;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.protocol.cluster.IndexDefinition;
+import io.diagon.settings.IndexSettings;
 
 /** Parses settings, mappings and aliases, which new indices and all kinds of templates have in common. */
 public final class DefinitionParser {
@@ -16,6 +17,7 @@ public final class DefinitionParser {
             case "settings" -> {
                 SettingsParser.Parsed settings = SettingsParser.parse(value);
                 definition.putAllSettings(settings.values());
+                IndexSettings.PRIVATE.forEach(definition::removeSettings);
                 if (settings.analysis().getSerializedSize() > 0) {
                     definition.setAnalysis(settings.analysis());
                 }

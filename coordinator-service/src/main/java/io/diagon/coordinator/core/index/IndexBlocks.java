@@ -1,5 +1,7 @@
 package io.diagon.coordinator.core.index;
 
+import io.diagon.cluster.ClusterBlocks;
+import io.diagon.cluster.ClusterState;
 import io.diagon.cluster.Snapshots;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
@@ -64,7 +66,10 @@ public final class IndexBlocks {
     private IndexBlocks() {}
 
     /** @throws SearchException DISK_FULL if only the flood-stage block forbids the operation, otherwise CLUSTER_BLOCK */
-    public static void check(IndexMetadata index, Level level) {
+    public static void check(ClusterState state, IndexMetadata index, Level level) {
+        if (level != Level.READ) {
+            ClusterBlocks.check(state, level == Level.DELETE ? ClusterBlocks.Level.DELETE : ClusterBlocks.Level.CHANGE);
+        }
         if (level == Level.WRITE && Snapshots.isRemote(index)) {
             throw new SearchException(
                     ErrorCode.CLUSTER_BLOCK,

@@ -105,7 +105,7 @@ public final class IndexCommands {
     }
 
     public void delete(List<IndexMetadata> indices, Duration timeout) {
-        indices.forEach(index -> IndexBlocks.check(index, IndexBlocks.Level.DELETE));
+        indices.forEach(index -> IndexBlocks.check(state(), index, IndexBlocks.Level.DELETE));
         if (!indices.isEmpty()) {
             DeleteIndexCommand command = DeleteIndexCommand.newBuilder()
                     .addAllIndexUuids(uuids(indices))
@@ -116,7 +116,7 @@ public final class IndexCommands {
 
     /** Opens or closes indices. */
     public void changeState(List<IndexMetadata> indices, IndexMetadata.State to, Duration timeout) {
-        indices.forEach(index -> IndexBlocks.check(index, IndexBlocks.Level.METADATA));
+        indices.forEach(index -> IndexBlocks.check(state(), index, IndexBlocks.Level.METADATA));
         if (!indices.isEmpty()) {
             ChangeIndexStateCommand command = ChangeIndexStateCommand.newBuilder()
                     .addAllIndexUuids(uuids(indices))
@@ -128,7 +128,7 @@ public final class IndexCommands {
     }
 
     public void putMapping(List<IndexMetadata> indices, IndexMapping mapping, Duration timeout) {
-        indices.forEach(index -> IndexBlocks.check(index, IndexBlocks.Level.METADATA));
+        indices.forEach(index -> IndexBlocks.check(state(), index, IndexBlocks.Level.METADATA));
         PutMappingCommand command = PutMappingCommand.newBuilder()
                 .addAllIndexUuids(uuids(indices))
                 .setMapping(mapping)
@@ -141,7 +141,7 @@ public final class IndexCommands {
         // A blocked index must still accept changes of its blocks.
         if (Stream.concat(settings.values().keySet().stream(), settings.removed().stream())
                 .anyMatch(name -> !name.startsWith("index.blocks."))) {
-            indices.forEach(index -> IndexBlocks.check(index, IndexBlocks.Level.METADATA));
+            indices.forEach(index -> IndexBlocks.check(state(), index, IndexBlocks.Level.METADATA));
         }
         UpdateIndexSettingsCommand.Builder command = UpdateIndexSettingsCommand.newBuilder()
                 .addAllIndexUuids(uuids(indices))

@@ -4,6 +4,7 @@ import io.diagon.dsl.json.Json;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.protocol.mapping.AnalysisSettings;
+import io.diagon.settings.IndexSettingRules;
 import io.diagon.settings.IndexSettings;
 import java.util.Map;
 import java.util.SortedMap;
@@ -44,7 +45,9 @@ public final class SettingsParser {
                 values.put(name, text(value));
             }
         });
-        IndexSettings.checkNew(values);
+        Map<String, String> checked = new TreeMap<>(values);
+        checked.keySet().removeAll(IndexSettings.PRIVATE); // the master refuses to change them
+        IndexSettingRules.checkNew(checked);
         return new Parsed(values, removed, AnalysisParser.parse(analysis));
     }
 

@@ -7,11 +7,15 @@ import io.diagon.protocol.cluster.IndexMetadata;
 import io.diagon.protocol.mapping.AnalysisComponent;
 import io.diagon.protocol.mapping.AnalysisSettings;
 import io.diagon.settings.IndexSettings;
+import io.diagon.settings.Setting;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import tools.jackson.core.JsonGenerator;
 
 /** Writes settings in nested or flat form. A value is a text or a list of texts. */
@@ -23,10 +27,20 @@ public final class SettingsWriter {
         }
     }
 
-    /** The version of OpenSearch that clients are told. */
-    public static final String API_VERSION = "2.19.0";
-    /** The value of {@code index.version.created} in this version. */
-    public static final String CREATED_VERSION = "136407827";
+    /** The version that the descriptions of indices and snapshots name, and its number. */
+    public static final String API_VERSION = "3.8.0";
+
+    public static final String CREATED_VERSION = "137297827";
+
+    /** Settings whose values are stored with commas between them. */
+    private static final Set<String> LISTS = Stream.of(
+                    IndexSettings.DEFAULT_FIELDS,
+                    IndexSettings.SORT_FIELD,
+                    IndexSettings.SORT_ORDER,
+                    IndexSettings.SORT_MISSING,
+                    IndexSettings.SORT_MODE)
+            .map(Setting::name)
+            .collect(Collectors.toUnmodifiableSet());
 
     private SettingsWriter() {}
 
@@ -56,7 +70,8 @@ public final class SettingsWriter {
 
     private static SortedMap<String, List<String>> of(Map<String, String> values, AnalysisSettings analysis) {
         SortedMap<String, List<String>> settings = new TreeMap<>();
-        values.forEach((name, value) -> settings.put(name, List.of(value)));
+        values.forEach((name, value) ->
+                settings.put(name, LISTS.contains(name) ? List.of(value.split(",", -1)) : List.of(value)));
         put(settings, "analyzer", analysis.getAnalyzersList());
         put(settings, "normalizer", analysis.getNormalizersList());
         put(settings, "tokenizer", analysis.getTokenizersList());

@@ -79,7 +79,7 @@ public record WriteTarget(IndexMetadata index, String routing) {
             throw new SearchException(
                     ErrorCode.ROUTING_MISSING, "routing is required for [" + index.getName() + "]/[" + id + "]");
         }
-        return DocumentRouter.shard(routing.isEmpty() ? id : routing, index);
+        return DocumentRouter.shard(id, routing, index);
     }
 
     private static IndexMetadata open(IndexMetadata index) {

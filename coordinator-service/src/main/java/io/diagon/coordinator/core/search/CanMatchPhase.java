@@ -73,6 +73,7 @@ final class CanMatchPhase {
     private static Stream<Query> requiredRanges(Query query) {
         return switch (query.getKindCase()) {
             case RANGE, MATCH_NONE -> Stream.of(query);
+            case EACH_FIELD -> query.getEachField().getQuery().hasRange() ? Stream.of(query) : Stream.empty();
             case CONSTANT_SCORE -> requiredRanges(query.getConstantScore().getFilter());
             case BOOL ->
                 Stream.of(query.getBool().getMustList(), query.getBool().getFilterList())

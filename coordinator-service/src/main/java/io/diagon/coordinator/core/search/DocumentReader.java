@@ -280,9 +280,10 @@ public final class DocumentReader {
     }
 
     private static RoutedItem route(ClusterState state, Access access, int position, GetItem item) {
-        access.checkName(state, item.index());
-        WriteTarget target = WriteTarget.ofSingleIndex(access.view(state), item.index());
-        IndexBlocks.check(target.index(), IndexBlocks.Level.READ);
+        String name = access.inTenant(item.index());
+        access.checkName(state, name);
+        WriteTarget target = WriteTarget.ofSingleIndex(access.view(state), name);
+        IndexBlocks.check(state, target.index(), IndexBlocks.Level.READ);
         String routing = item.routing().isEmpty() ? target.routing() : item.routing();
         ShardId shard = ShardKey.id(target.index(), target.shard(item.document().getId(), routing));
         return new RoutedItem(position, item, target.index(), shard, access.restriction(state, shard));

@@ -8,6 +8,7 @@ import io.diagon.error.SearchException;
 import io.diagon.index.Wildcards;
 import io.diagon.protocol.mapping.FieldType;
 import io.diagon.protocol.mapping.IndexMapping;
+import io.diagon.protocol.query.EachFieldQuery;
 import io.diagon.protocol.query.ExprQuery;
 import io.diagon.protocol.query.FieldAndBoost;
 import io.diagon.protocol.query.FunctionScoreQuery;
@@ -28,6 +29,7 @@ import io.diagon.settings.ClusterSettings;
 import java.util.Collection;
 import java.util.EnumSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
@@ -63,8 +65,16 @@ public final class ExpensiveQueries {
                 MatchQuery options = match.getMatch().toBuilder()
                         .setLastTokenIsPrefix(prefix)
                         .build();
-                for (FieldAndBoost field : match.getFieldsList()) {
-                    reject(options, field.getField());
+                names(match.getFieldsList()).forEach(field -> reject(options, field));
+            }
+            case EachFieldQuery each -> {
+                String kind = each.getQuery().getKindCase().name().toLowerCase(Locale.ROOT);
+                for (String field : names(each.getFieldsList())) {
+                    switch (each.getQuery().getKindCase()) {
+                        case EXISTS -> {}
+                        case PREFIX -> rejectPrefix(field);
+                        default -> reject("[" + kind + "] queries", field);
+                    }
                 }
             }
             case NestedQuery nested -> throw forbidden("[joining] queries");
@@ -77,6 +87,12 @@ public final class ExpensiveQueries {
             case ExprQuery expression -> throw forbidden("[expr] queries");
             default -> rejectMembers(message);
         }
+    }
+
+    private static List<String> names(List<FieldAndBoost> fields) {
+        return fields.isEmpty()
+                ? List.of("*")
+                : fields.stream().map(FieldAndBoost::getField).toList();
     }
 
     private void rejectMembers(Message message) {

@@ -8,6 +8,8 @@ import io.diagon.error.SearchException;
 import io.diagon.protocol.aggregation.Aggregation;
 import io.diagon.protocol.aggregation.TermsAggregation;
 import io.diagon.protocol.cluster.IndexMetadata;
+import io.diagon.protocol.query.BoolQuery;
+import io.diagon.protocol.query.Query;
 import io.diagon.protocol.query.RegexpQuery;
 import io.diagon.protocol.query.TermsQuery;
 import io.diagon.protocol.search.InnerHits;
@@ -21,12 +23,34 @@ import java.util.Map;
 /** Checks whether an index allows a search: by limits in its settings, such as {@code index.max_result_window}, and by its mapping. */
 public final class SearchLimits {
     private final SearchBody body;
+    private final int nestedDepth;
     private boolean measured;
     private int maxTermCount;
     private int maxRegexLength;
 
     public SearchLimits(SearchBody body) {
         this.body = body;
+        this.nestedDepth = nestedDepth(body.getShard().getQuery());
+    }
+
+    private static int nestedDepth(Query query) {
+        return switch (query.getKindCase()) {
+            case NESTED -> 1 + nestedDepth(query.getNested().getQuery());
+            case CONSTANT_SCORE -> nestedDepth(query.getConstantScore().getFilter());
+            case FUNCTION_SCORE -> nestedDepth(query.getFunctionScore().getQuery());
+            case BOOL -> {
+                BoolQuery bool = query.getBool();
+                int depth = 0;
+                for (List<Query> clauses : List.of(
+                        bool.getMustList(), bool.getShouldList(), bool.getFilterList(), bool.getMustNotList())) {
+                    for (Query clause : clauses) {
+                        depth = Math.max(depth, nestedDepth(clause));
+                    }
+                }
+                yield depth;
+            }
+            default -> 0;
+        };
     }
 
     /** @throws SearchException ILLEGAL_ARGUMENT if it does not */
@@ -54,7 +78,12 @@ public final class SearchLimits {
         body.getFetch()
                 .getInnerHitsList()
                 .forEach(hits -> checkInner(hits, "Inner", "the inner hit definition's", settings));
-        body.getShard().getAggregationsList().forEach(aggregation -> checkTopHits(aggregation, settings));
+        body.getShard().getAggregationsList().forEach(aggregation -> checkAggregation(aggregation, settings));
+        check(
+                nestedDepth,
+                IndexSettings.MAX_NESTED_DEPTH,
+                settings,
+                "The depth of Nested Query is [%1$d] has exceeded the allowed maximum of [%2$d]. This maximum");
         check(
                 SearchSlice.of(body.getShard().getQuery()).map(SearchSlice::max).orElse(0),
                 IndexSettings.MAX_SLICES,
@@ -110,11 +139,16 @@ public final class SearchLimits {
         }
     }
 
-    private static void checkTopHits(Aggregation aggregation, Map<String, String> settings) {
+    private static void checkAggregation(Aggregation aggregation, Map<String, String> settings) {
+        check(
+                aggregation.getTerms().getAdjacencyMatrix().getFiltersCount(),
+                IndexSettings.MAX_ADJACENCY_FILTERS,
+                settings,
+                "Number of filters is too large, must be less than or equal to: [%2$d] but was [%1$d]. This limit");
         if (aggregation.hasTopHits()) {
             checkInner(TopHitsMerger.request(aggregation), "Top hits", "the top hits aggregator", settings);
         }
-        aggregation.getSubAggregationsList().forEach(inner -> checkTopHits(inner, settings));
+        aggregation.getSubAggregationsList().forEach(inner -> checkAggregation(inner, settings));
     }
 
     private static void checkInner(InnerHits hits, String type, String owner, Map<String, String> settings) {

@@ -16,6 +16,7 @@ import io.diagon.protocol.query.Query;
 import io.diagon.protocol.search.FetchSpec;
 import io.diagon.protocol.search.SearchBody;
 import io.diagon.protocol.search.ShardSearchRequest;
+import io.diagon.settings.ClusterSettings;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -66,7 +67,7 @@ public final class SearchPlanner {
                 .sorted(Comparator.comparing(target -> target.index().getName()))
                 .toList();
         for (SearchRequest.Target target : targets) {
-            IndexBlocks.check(target.index(), IndexBlocks.Level.READ);
+            IndexBlocks.check(state, target.index(), IndexBlocks.Level.READ);
             limits.check(target.index());
             int variant = variants.computeIfAbsent(
                     Variant.of(request, state, ShardKey.id(target.index(), 0), target.filters(), null),
@@ -82,6 +83,13 @@ public final class SearchPlanner {
                 }
                 shards.add(new PlannedShard(shards.size(), ShardKey.id(target.index(), number), copies, "", variant));
             }
+        }
+        long limit = ClusterSettings.MAX_SEARCHED_SHARDS.in(state.settings());
+        if (shards.size() > limit) {
+            throw new SearchException(
+                    ErrorCode.ILLEGAL_ARGUMENT,
+                    "Trying to query " + shards.size() + " shards, which is over the limit of " + limit + " in ["
+                            + ClusterSettings.MAX_SEARCHED_SHARDS.name() + "]");
         }
         return plan(request, shards, variants.keySet());
     }

@@ -26,6 +26,7 @@ import io.diagon.protocol.write.GetRequest;
 import io.diagon.protocol.write.GetResponse;
 import io.diagon.settings.ClusterSettings;
 import io.diagon.settings.IndexSettings;
+import java.lang.ref.Reference;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashSet;
@@ -50,8 +51,9 @@ final class SearchRequestBuilder {
         this.reader = reader;
     }
 
-    SearchRequest build(Caller caller, String expression, SearchSource source, SearchOptions options) {
+    SearchRequest build(Caller caller, String named, SearchSource source, SearchOptions options) {
         Access access = caller.access();
+        String expression = access.inTenant(named);
         ClusterState whole = state.get();
         access.checkExpression(whole, expression);
         ClusterState now = access.view(whole);
@@ -86,6 +88,8 @@ final class SearchRequestBuilder {
         QueryContext context = new QueryContext(
                 fields, nowMillis, lenientQueryStrings, now, vectors(indices), documents, caller.memory());
         SearchBody.Builder search = SearchBodyParser.defaults(nowMillis);
+        search.setTimeoutMillis(
+                Math.max(0, ClusterSettings.SEARCH_TIMEOUT.in(now.settings()).toMillis()));
         source.writeTo(search, context);
         SearchSteps steps =
                 pipelines.start(options.pipeline(), expression.isEmpty() ? List.of() : indices, search, context);

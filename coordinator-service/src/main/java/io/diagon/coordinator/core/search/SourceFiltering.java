@@ -127,7 +127,9 @@ public final class SourceFiltering {
                         star < 0 || star == pattern.length() - 1
                                 ? Math.min(pattern.length(), path.length())
                                 : (long) pattern.length() * path.length());
-                if (Wildcards.matches(pattern, path)) {
+                // A pattern also matches the names with dots that begin with a match.
+                if (Wildcards.matches(pattern, path)
+                        || (path.indexOf('.') >= 0 && Wildcards.matches(pattern + ".*", path))) {
                     return true;
                 }
             }

@@ -209,7 +209,8 @@ final class BulkAttempt {
                         result.getResults(i),
                         result.getForcedRefresh(),
                         copies,
-                        Math.min(copies, result.getSuccessfulCopies()));
+                        Math.min(copies, result.getSuccessfulCopies()),
+                        result.getFailedCopies());
             }
         }
     }

@@ -9,20 +9,15 @@ import io.diagon.coordinator.core.cluster.MasterClient;
 import io.diagon.coordinator.core.cluster.NodeClient;
 import io.diagon.coordinator.core.embedding.Embeddings;
 import io.diagon.coordinator.core.index.IndexBlocks;
-import io.diagon.coordinator.core.index.IndexCommands;
-import io.diagon.coordinator.core.index.IndexNames;
 import io.diagon.coordinator.core.index.WriteTarget;
 import io.diagon.coordinator.core.write.BulkExecutor.BulkItem;
 import io.diagon.coordinator.core.write.RoutedItem.IdGenerator;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
-import io.diagon.index.Wildcards;
 import io.diagon.ingest.IngestPipelines;
 import io.diagon.memory.MemoryAccount;
 import io.diagon.memory.RequestBreaker;
 import io.diagon.memory.RequestMemory;
-import io.diagon.protocol.cluster.ClusterCommand;
-import io.diagon.protocol.cluster.CreateIndexCommand;
 import io.diagon.protocol.cluster.IndexMetadata;
 import io.diagon.protocol.node.RefreshPolicy;
 import io.diagon.protocol.script.Script;
@@ -30,8 +25,6 @@ import io.diagon.protocol.write.WriteOperation;
 import io.diagon.protocol.write.WriteResult;
 import io.diagon.script.Scripts;
 import io.diagon.settings.ActiveShardCount;
-import io.diagon.settings.AutoCreateIndex;
-import io.diagon.settings.ClusterSettings;
 import io.diagon.settings.IndexSettings;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -63,7 +56,7 @@ public final class BulkExecutor {
     private static final Duration MISSED_STATE_PAUSE = Duration.ofSeconds(30);
 
     private final ClusterStateWatcher watcher;
-    private final MasterClient master;
+    private final AutoCreation creation;
     private final NodeClient client;
     private final WriteMetrics metrics;
     private final CrashingRequests crashes;
@@ -88,7 +81,7 @@ public final class BulkExecutor {
         TranslatedUpdates updates = new TranslatedUpdates(watcher::current, this::executeAll);
         this.ingest = new IngestPhase(watcher::current, pipelines, breaker, updates::execute);
         this.watcher = watcher;
-        this.master = master;
+        this.creation = new AutoCreation(watcher, master);
         this.client = client;
         this.metrics = metrics;
         this.crashes = crashes;
@@ -108,7 +101,8 @@ public final class BulkExecutor {
     private List<BulkItem> authorized(List<BulkItem> items, BulkOptions options) {
         ClusterState state = watcher.current();
         List<BulkItem> checked = new ArrayList<>(items.size());
-        for (BulkItem item : items) {
+        for (BulkItem given : items) {
+            BulkItem item = given.to(options.access().inTenant(given.index()));
             try {
                 if (item.rejection() == null) {
                     options.accessOf(item).checkName(state, item.index());
@@ -231,52 +225,23 @@ public final class BulkExecutor {
         try {
             Access access = options.accessOf(item);
             access.checkName(watcher.current(), item.index()); // a pipeline may have changed the name
-            if (WriteTarget.find(watcher.current(), item.index(), item.requireAlias())
+            boolean isTenant = item.index().equals(access.tenantAlias());
+            if (WriteTarget.find(watcher.current(), item.index(), item.requireAlias() && !isTenant)
                     .isEmpty()) {
                 if (!RoutedItem.mayCreateIndex(item)) {
                     return SearchException.noSuchIndex(item.index());
                 }
                 access.checkAutoCreate(item.index());
-                autoCreate(item.index(), options.timeout());
+                creation.create(item.index(), isTenant, options.timeout());
             }
             ClusterState state = watcher.current();
             WriteTarget target = WriteTarget.get(state, item.index(), item.requireAlias());
             access.checkName(state, target.index().getName());
-            IndexBlocks.check(target.index(), IndexBlocks.Level.WRITE);
+            IndexBlocks.check(state, target.index(), IndexBlocks.Level.WRITE);
             return target;
         } catch (SearchException failure) {
             return failure;
         }
-    }
-
-    /** Creates the index if {@code action.auto_create_index} allows it. */
-    private void autoCreate(String index, Duration limit) {
-        IndexNames.check(index);
-        AutoCreateIndex setting =
-                ClusterSettings.AUTO_CREATE_INDEX.in(watcher.current().settings());
-        boolean allowed = setting.rules().stream()
-                .filter(rule -> Wildcards.matches(rule.pattern(), index))
-                .findFirst()
-                .map(AutoCreateIndex.Rule::allows)
-                .orElse(setting.otherwise());
-        if (!allowed) {
-            throw new SearchException(
-                    ErrorCode.INDEX_NOT_FOUND,
-                    "no such index [" + index + "] and [" + ClusterSettings.AUTO_CREATE_INDEX.name() + "] is ["
-                            + setting.text() + "]");
-        }
-        CreateIndexCommand command = CreateIndexCommand.newBuilder()
-                .setName(index)
-                .setAutoCreate(true)
-                .build();
-        master.execute(ClusterCommand.newBuilder().setCreateIndex(command).build(), limit);
-        // A search that follows the write asks all shards, also those that the write does not need.
-        var _ = watcher.await(
-                state -> IndexCommands.hasActiveCopies(
-                        state,
-                        state.writeIndex(index).map(IndexMetadata::getName).orElse(index),
-                        1),
-                limit);
     }
 
     private static BulkItemResponse unavailable(RoutedItem item, ClusterState state, BulkOptions options) {
@@ -314,6 +279,10 @@ public final class BulkExecutor {
             boolean requireAlias,
             @Nullable SearchException rejection,
             @Nullable String pipeline) {
+        private BulkItem to(String other) {
+            return other.equals(index) ? this : new BulkItem(other, operation, requireAlias, rejection, pipeline);
+        }
+
         BulkItem with(WriteOperation other) {
             return new BulkItem(index, other, requireAlias, rejection, pipeline);
         }
@@ -380,10 +349,12 @@ public final class BulkExecutor {
             WriteResult result,
             boolean forcedRefresh,
             int totalCopies,
-            int successfulCopies) {
+            int successfulCopies,
+            int failedCopies) {
         /** The same response to another item. */
         BulkItemResponse to(BulkItem other, WriteResult itsResult) {
-            return new BulkItemResponse(other, index, id, itsResult, forcedRefresh, totalCopies, successfulCopies);
+            return new BulkItemResponse(
+                    other, index, id, itsResult, forcedRefresh, totalCopies, successfulCopies, failedCopies);
         }
 
         public boolean hasFailed() {
@@ -393,7 +364,7 @@ public final class BulkExecutor {
         static BulkItemResponse failed(BulkItem item, String index, String id, SearchException failure) {
             WriteResult result =
                     WriteResult.newBuilder().setFailure(failure.toFailure()).build();
-            return new BulkItemResponse(item, index, id, result, false, 0, 0);
+            return new BulkItemResponse(item, index, id, result, false, 0, 0, 0);
         }
     }
 }

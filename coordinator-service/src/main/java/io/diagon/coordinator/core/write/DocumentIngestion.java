@@ -231,6 +231,6 @@ final class DocumentIngestion {
                 .setVersion(version(item.operation()))
                 .setSeqNo(NO_SEQ_NO)
                 .build();
-        return new BulkItemResponse(item, item.index(), id.isEmpty() ? "auto-generated" : id, result, false, 0, 0);
+        return new BulkItemResponse(item, item.index(), id.isEmpty() ? "auto-generated" : id, result, false, 0, 0, 0);
     }
 }

@@ -12,9 +12,11 @@ import io.diagon.protocol.cluster.IndexMetadata;
 import io.diagon.protocol.lifecycle.Split;
 import io.diagon.protocol.write.VersionType;
 import io.diagon.protocol.write.WriteOperation;
+import io.diagon.settings.IndexSettings;
 import java.nio.ByteBuffer;
 import java.security.SecureRandom;
 import java.util.Base64;
+import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
@@ -27,6 +29,13 @@ record RoutedItem(int position, BulkItem item, WriteOperation operation, IndexMe
         WriteOperation asked = item.operation();
         if (target.index().hasBacking()) {
             DataStreamWrites.check(item.index(), asked, target.index());
+        }
+        if (!asked.getId().isEmpty()
+                && IndexSettings.APPEND_ONLY.in(target.index().getSettingsMap())) {
+            throw SearchException.validation(
+                    List.of("Operation [" + asked.getType() + "] is not allowed with a custom document id "
+                            + asked.getId() + " as setting `" + IndexSettings.APPEND_ONLY.name()
+                            + "` is enabled for this index: " + target.index().getName()));
         }
         WriteOperation.Builder operation = asked.toBuilder();
         if (asked.getId().isEmpty()) {

@@ -15,6 +15,7 @@ import io.diagon.coordinator.http.RestMethod;
 import io.diagon.dsl.json.Json;
 import io.diagon.error.SearchException;
 import io.diagon.membership.MasterAddresses;
+import io.diagon.memory.RequestBreaker;
 import io.diagon.protocol.cluster.AllocationDecision;
 import io.diagon.protocol.cluster.ClusterCommand;
 import io.diagon.protocol.cluster.ClusterStateMessage;
@@ -119,7 +120,8 @@ class RerouteEndpointTest {
                             new NodeConnections(node ->
                                     InProcessChannelBuilder.forName("nobody").build()),
                             new NodeLoad()),
-                    "own")));
+                    "own",
+                    new RequestBreaker(() -> 0))));
     private Server server;
 
     @BeforeEach

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.diagon.cluster.ClusterState;
 import io.diagon.coordinator.core.index.IndexBlocks.Level;
 import io.diagon.error.SearchException;
 import io.diagon.protocol.cluster.IndexMetadata;
@@ -33,14 +34,15 @@ class IndexBlocksTest {
                 .build();
         for (Level level : EnumSet.allOf(Level.class)) {
             if (levels.contains(level)) {
-                assertThatThrownBy(() -> IndexBlocks.check(index, level))
+                assertThatThrownBy(() -> IndexBlocks.check(ClusterState.UNKNOWN, index, level))
                         .isInstanceOf(SearchException.class)
                         .hasMessageStartingWith("index [films] blocked by: [")
                         .satisfies(failure -> assertThat(
                                         ((SearchException) failure).code().status())
                                 .isEqualTo(status));
             } else {
-                assertThatCode(() -> IndexBlocks.check(index, level)).doesNotThrowAnyException();
+                assertThatCode(() -> IndexBlocks.check(ClusterState.UNKNOWN, index, level))
+                        .doesNotThrowAnyException();
             }
         }
     }
@@ -52,7 +54,7 @@ class IndexBlocksTest {
                 .putSettings("index.blocks.read_only_allow_delete", "true")
                 .putSettings("index.blocks.write", "true")
                 .build();
-        assertThatThrownBy(() -> IndexBlocks.check(index, Level.WRITE))
+        assertThatThrownBy(() -> IndexBlocks.check(ClusterState.UNKNOWN, index, Level.WRITE))
                 .hasMessageContaining("FORBIDDEN/8")
                 .hasMessageContaining("TOO_MANY_REQUESTS/12");
     }

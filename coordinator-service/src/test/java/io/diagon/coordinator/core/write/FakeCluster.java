@@ -13,6 +13,7 @@ import io.diagon.coordinator.core.embedding.EmbeddingSettings;
 import io.diagon.coordinator.core.embedding.Embeddings;
 import io.diagon.coordinator.core.search.DocumentReader;
 import io.diagon.ingest.IngestPipelines;
+import io.diagon.ingest.processors.ProcessorFiles;
 import io.diagon.membership.MasterAddresses;
 import io.diagon.memory.RequestBreaker;
 import io.diagon.protocol.cluster.ClusterStateMessage;
@@ -100,7 +101,8 @@ public final class FakeCluster implements AutoCloseable, ClusterStateWatcher.Sou
                 new WriteMetrics(new SimpleMeterRegistry()),
                 crashes,
                 new RequestBreaker(() -> Long.MAX_VALUE),
-                new IngestPipelines(watcher::current, new Scripts(_ -> ClusterState.UNKNOWN), embeddings, 1),
+                new IngestPipelines(
+                        watcher::current, new Scripts(_ -> ClusterState.UNKNOWN), embeddings, ProcessorFiles.NONE, 1),
                 embeddings);
     }
 

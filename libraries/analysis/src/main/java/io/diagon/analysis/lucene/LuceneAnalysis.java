@@ -18,16 +18,11 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
 import org.apache.lucene.analysis.Analyzer;
-import org.apache.lucene.analysis.AnalyzerWrapper;
 import org.apache.lucene.analysis.TokenStream;
-import org.apache.lucene.analysis.shingle.FixedShingleFilter;
 import org.apache.lucene.util.BytesRef;
 import org.jspecify.annotations.Nullable;
 import org.opensearch.index.analysis.AnalysisMode;
-import org.opensearch.index.analysis.AnalyzerComponents;
-import org.opensearch.index.analysis.AnalyzerComponentsProvider;
 import org.opensearch.index.analysis.AnalyzerScope;
-import org.opensearch.index.analysis.CustomAnalyzer;
 import org.opensearch.index.analysis.IndexAnalyzers;
 import org.opensearch.index.analysis.LowercaseNormalizer;
 import org.opensearch.index.analysis.NamedAnalyzer;
@@ -79,9 +74,10 @@ public final class LuceneAnalysis implements IndexAnalysis {
         if (analyzer != null) {
             return analyzer;
         }
-        if (name.getShingleSize() > 1) {
-            NamedAnalyzer words = find(name.toBuilder().clearShingleSize().build());
-            analyzer = words == null ? null : shingled(words, name.getShingleSize());
+        if (isDerived(name)) {
+            NamedAnalyzer words =
+                    find(AnalyzerName.newBuilder().setName(name.getName()).build());
+            analyzer = words == null ? null : DerivedAnalyzer.of(words, name);
         } else if (!name.getCollation().isEmpty()) {
             analyzer =
                     new NamedAnalyzer("collation", AnalyzerScope.INDEX, IcuComponents.collation(name.getCollation()));
@@ -115,28 +111,8 @@ public final class LuceneAnalysis implements IndexAnalysis {
                 : null;
     }
 
-    /** For the multi-fields of {@code search_as_you_type}. */
-    private static NamedAnalyzer shingled(NamedAnalyzer words, int size) {
-        Analyzer wrapped;
-        if (words.analyzer() instanceof AnalyzerComponentsProvider custom) { // an updateable one can not be wrapped
-            AnalyzerComponents parts = custom.getComponents();
-            wrapped = new CustomAnalyzer(parts.getTokenizerFactory(), parts.getCharFilters(), parts.getTokenFilters());
-        } else {
-            wrapped = words.analyzer();
-        }
-        Analyzer shingles = new AnalyzerWrapper(Analyzer.GLOBAL_REUSE_STRATEGY) {
-            @Override
-            protected Analyzer getWrappedAnalyzer(String field) {
-                return wrapped;
-            }
-
-            @Override
-            protected TokenStreamComponents wrapComponents(String field, TokenStreamComponents components) {
-                return new TokenStreamComponents(
-                        components.getSource(), new FixedShingleFilter(components.getTokenStream(), size, " ", ""));
-            }
-        };
-        return new NamedAnalyzer(words.name(), AnalyzerScope.INDEX, shingles, words.getPositionIncrementGap(""));
+    private static boolean isDerived(AnalyzerName name) {
+        return name.getShingleSize() > 1 || name.getMaxPrefix() > 0;
     }
 
     @Override
@@ -231,7 +207,7 @@ public final class LuceneAnalysis implements IndexAnalysis {
                     names.add(name);
                 }
             });
-            analyzers.keySet().removeIf(name -> name.getShingleSize() > 1 && names.contains(name.getName()));
+            analyzers.keySet().removeIf(name -> isDerived(name) && names.contains(name.getName()));
         }
         return names;
     }

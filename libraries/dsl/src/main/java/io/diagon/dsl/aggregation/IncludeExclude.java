@@ -12,6 +12,7 @@ final class IncludeExclude {
     static void include(Json value, TermsAggregation.Builder terms) {
         if (value.isArray()) {
             value.elements().forEach(element -> terms.addIncludeValues(element.asValue()));
+            terms.setIncludesNothing(value.elements().isEmpty());
         } else if (value.isObject() && !value.members().containsKey("pattern")) {
             partition(value, terms);
         } else {

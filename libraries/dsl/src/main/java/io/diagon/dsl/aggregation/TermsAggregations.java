@@ -19,7 +19,6 @@ final class TermsAggregations {
     private static final int DEFAULT_SIZE = 10;
     private static final int MAX_RARE_DOC_COUNT = 100;
     private static final double MIN_PRECISION = 0.00001;
-    private static final int MAX_ADJACENCY_FILTERS = 100;
     private static final List<String> SIGNIFICANT_TERMS =
             List.of("field", "size", "shard_size", "min_doc_count", "shard_min_doc_count", "background_filter", "jlh");
 
@@ -167,23 +166,16 @@ final class TermsAggregations {
                                 "[filters] doesn't support arrays. Use a single object with multiple fields.");
                     }
                     new TreeMap<>(value.members())
-                            .forEach((filter, query) ->
-                                    matrix.addKeys(filter).addFilters(QueryParser.parseNested(query, context)));
+                            .forEach((filter, query) -> matrix.addKeys(filter)
+                                    .addFilters(QueryParser.parseMember("adjacency_matrix", key, query, context)));
                 }
                 case "separator" -> matrix.setSeparator(value.asText());
                 case "show_only_intersecting" -> matrix.setOnlyIntersections(value.asBoolean());
                 default -> throw AggregationParameters.unknownField("adjacency_matrix", key, value);
             }
         });
-        int filters = matrix.getFiltersCount();
-        if (filters == 0) {
+        if (matrix.getFiltersCount() == 0) {
             throw body.error(ErrorCode.ILLEGAL_ARGUMENT, "[" + name + "] is missing : filters parameter");
-        }
-        if (filters > MAX_ADJACENCY_FILTERS) {
-            throw body.error(
-                    ErrorCode.ILLEGAL_ARGUMENT,
-                    "Number of filters is too large, must be less than or equal to: [" + MAX_ADJACENCY_FILTERS
-                            + "] but was [" + filters + "]");
         }
         aggregation.setTerms(allBuckets("_key").setAdjacencyMatrix(matrix));
     }

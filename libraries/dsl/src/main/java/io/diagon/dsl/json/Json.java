@@ -192,11 +192,10 @@ public record Json(Kind kind, Map<String, Json> members, List<Json> elements, St
     private long asLong(String range) {
         try {
             if (kind == Kind.DECIMAL) {
-                double value = Double.parseDouble(text);
-                if (value != Math.rint(value)) {
-                    throw error(ErrorCode.ILLEGAL_ARGUMENT, text + " cannot be converted to Long without data loss");
-                }
-                return (long) value;
+                return (long) Double.parseDouble(text);
+            }
+            if (isString() && text.matches("-?\\d{1,18}\\.\\d*")) {
+                return Long.parseLong(text, 0, text.indexOf('.'), 10);
             }
             return Long.parseLong(numericText());
         } catch (NumberFormatException malformed) {

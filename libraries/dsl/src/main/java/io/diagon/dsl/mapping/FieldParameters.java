@@ -12,16 +12,13 @@ import java.util.stream.Stream;
 
 /** The field types, and the parameters that each accepts. */
 public final class FieldParameters {
-    /** Parameters that are stored and returned, but have no effect. */
-    static final Set<String> WITHOUT_EFFECT = Set.of(
+    /** Parameters that the mapping keeps as JSON. The engine reads some of them. */
+    static final Set<String> AS_JSON = Set.of(
             "meta",
-            "boost",
             "similarity",
             "term_vector",
             "fielddata",
             "fielddata_frequency_filter",
-            "index_phrases",
-            "index_prefixes",
             "locale",
             "search_quote_analyzer",
             "skip_list",
@@ -61,6 +58,11 @@ public final class FieldParameters {
             "index_phrases",
             "index_prefixes");
     private static final Set<String> MATCH_ONLY_TEXT = Set.of(
+            "norms",
+            "index_options",
+            "similarity",
+            "term_vector",
+            "fielddata_frequency_filter",
             "analyzer",
             "search_analyzer",
             "search_quote_analyzer",
@@ -82,13 +84,14 @@ public final class FieldParameters {
             "index_options",
             "eager_global_ordinals",
             "similarity",
+            "use_similarity",
             "split_queries_on_whitespace");
     private static final Set<String> NUMBER =
             Set.of("index", "store", "doc_values", "coerce", "ignore_malformed", "null_value", "skip_list");
     private static final Set<String> SCALED = plus(NUMBER, "scaling_factor");
     private static final Set<String> BOOLEAN = Set.of("index", "store", "doc_values", "null_value");
     private static final Set<String> IP = plus(BOOLEAN, "ignore_malformed");
-    private static final Set<String> RANGE = Set.of("index", "doc_values", "coerce");
+    private static final Set<String> RANGE = Set.of("index", "doc_values", "store", "coerce");
     private static final Set<String> GEO_POINT = Set.of(
             "type",
             "fields",
@@ -122,7 +125,7 @@ public final class FieldParameters {
             "preserve_position_increments",
             "max_input_length",
             "contexts");
-    private static final Set<String> OBJECT = Set.of("type", "properties", "dynamic", "enabled");
+    private static final Set<String> OBJECT = Set.of("type", "properties", "dynamic", "enabled", "disable_objects");
     private static final Set<String> NESTED = Set.of("include_in_parent", "include_in_root");
     private static final Set<String> DATE = plus(IP, "format", "locale", "print_format", "skip_list");
 
@@ -208,7 +211,12 @@ public final class FieldParameters {
                                         "null_value")
                                 .contains(parameter);
             case SEARCH_AS_YOU_TYPE ->
-                ANY.contains(parameter) || TEXT.contains(parameter) || parameter.equals("max_shingle_size");
+                ANY.contains(parameter)
+                        || TEXT.contains(parameter)
+                        || Set.of("max_shingle_size", "doc_values").contains(parameter);
+            case VERSION ->
+                Set.of("type", "fields", "copy_to", "meta", "index", "doc_values", "store")
+                        .contains(parameter);
             case CONSTANT_KEYWORD -> Set.of("type", "value", "meta").contains(parameter);
             case JOIN -> Set.of("type", "relations", "eager_global_ordinals").contains(parameter);
             case COMPLETION -> ANY.contains(parameter) || COMPLETION.contains(parameter);

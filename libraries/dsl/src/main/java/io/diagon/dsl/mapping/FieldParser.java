@@ -14,6 +14,7 @@ import io.diagon.protocol.mapping.Dynamic;
 import io.diagon.protocol.mapping.FieldMapping;
 import io.diagon.protocol.mapping.FieldType;
 import io.diagon.protocol.mapping.JoinRelation;
+import io.diagon.protocol.mapping.PrefixLengths;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -22,15 +23,19 @@ import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** Parses the fields of a mapping. Unknown parameters are rejected. */
+/** Parses the fields of a mapping. Unknown parameters are rejected. The file has over 400 lines because one switch lists all parameters. */
 final class FieldParser {
     private static final int MAX_DEPTH = 50;
 
     private FieldParser() {}
 
-    /** @param depth the depth of these fields in the mapping, from 1 */
-    static List<FieldMapping> parseProperties(Json properties, int depth) {
-        if (!properties.isObject()) {
+    /**
+     * @param depth the depth of these fields in the mapping, from 1
+     * @param isFlat whether their object has {@code disable_objects}, so that their names keep their dots
+     */
+    static List<FieldMapping> parseProperties(Json properties, int depth, boolean isFlat) {
+        if (!properties.isObject()
+                && !(properties.isArray() && properties.elements().isEmpty())) { // PHP writes {} as []
             throw failure("Expected map for property [properties] but got a value");
         }
         checkDepth(depth);
@@ -42,7 +47,7 @@ final class FieldParser {
                 fields.add(SemanticParameters.embeddingsOf(field));
             }
         }
-        return DottedNames.expand(fields, depth);
+        return isFlat ? fields : DottedNames.expand(fields, depth);
     }
 
     static void checkDepth(int depth) {
@@ -60,6 +65,7 @@ final class FieldParser {
         }
         FieldType type = type(name, definition);
         FieldMapping.Builder field = FieldMapping.newBuilder().setName(name).setType(type);
+        field.setDisableObjects(definition.flag("disable_objects", false));
         for (Map.Entry<String, Json> parameter : definition.members().entrySet()) {
             if (!FieldParameters.accepts(type, parameter.getKey())) {
                 throw unknown(name, type, parameter.getKey(), parameter.getValue());
@@ -102,6 +108,9 @@ final class FieldParser {
                     .setType(FieldType.TEXT)
                     .setAnalyzer(field.getAnalyzer())
                     .setSearchAnalyzer(field.getSearchAnalyzer())
+                    .setIndexOptions(field.getIndexOptions())
+                    .setNorms(!field.hasNorms() || field.getNorms())
+                    .putAllOtherParameters(field.getOtherParametersMap())
                     .setShingleSize(size));
         }
     }
@@ -141,6 +150,7 @@ final class FieldParser {
             if (definition.members().containsKey("properties")
                     || definition.members().containsKey("dynamic")
                     || definition.members().containsKey("enabled")
+                    || definition.members().containsKey("disable_objects")
                     || definition.members().isEmpty()) {
                 return FieldType.OBJECT;
             }
@@ -155,10 +165,7 @@ final class FieldParser {
         if (field.getType() == FieldType.GEO_SHAPE && GeoShapeParameters.read(field, parameter, value)) {
             return;
         }
-        if (FieldParameters.WITHOUT_EFFECT.contains(parameter) || FieldParameters.COLLATOR.contains(parameter)) {
-            if (parameter.equals("similarity") && !Set.of("BM25", "boolean").contains(value.asText())) {
-                throw failure("Unknown Similarity type [" + value.asText() + "] for field [" + field.getName() + "]");
-            }
+        if (FieldParameters.AS_JSON.contains(parameter) || FieldParameters.COLLATOR.contains(parameter)) {
             if (parameter.equals("locale")) {
                 checkLocale(field.getName(), value.asText());
             }
@@ -172,8 +179,16 @@ final class FieldParser {
             return; // OpenSearch ignores them
         }
         switch (parameter) {
-            case "type" -> {}
-            case "properties" -> field.addAllProperties(parseProperties(value, depth + 1));
+            case "type", "disable_objects" -> {}
+            case "properties" -> field.addAllProperties(parseProperties(value, depth + 1, field.getDisableObjects()));
+            case "boost" -> field.setBoost(value.asFloat());
+            case "use_similarity" -> field.setUseSimilarity(value.asBoolean());
+            case "index_phrases" -> field.setIndexPhrases(value.asBoolean());
+            case "index_prefixes" -> {
+                if (!value.isNull()) {
+                    field.setIndexPrefixes(prefixLengths(value));
+                }
+            }
             case "fields" ->
                 value.members()
                         .forEach((name, sub) -> field.addFields(parseMultiField(field.getName(), name, sub, depth)));
@@ -214,12 +229,22 @@ final class FieldParser {
             case "value" -> field.setNullValue(Value.newBuilder().setStringValue(value.asText()));
             case "analyzer" -> field.setAnalyzer(value.asText());
             case "search_analyzer" -> field.setSearchAnalyzer(value.asText());
-            case "normalizer" -> field.setNormalizer(value.asText());
+            case "normalizer" -> field.setNormalizer(value.isNull() ? "" : value.asText());
             case "format" -> field.setFormat(value.asText());
             case "scaling_factor" -> field.setScalingFactor(value.asDouble());
             case "index_options" -> field.setIndexOptions(indexOptions(field, value.asText()));
             default -> throw new IllegalStateException("parameter is accepted but not read: " + parameter);
         }
+    }
+
+    private static PrefixLengths prefixLengths(Json value) {
+        value.allowOnly("index_prefixes", "min_chars", "max_chars");
+        int min = value.find("min_chars").map(Json::asInt).orElse(2);
+        int max = value.find("max_chars").map(Json::asInt).orElse(5);
+        if (min < 1 || min > max || max >= 20) {
+            throw failure("min_chars [" + min + "] and max_chars [" + max + "] must be in this order, from 1 to 19");
+        }
+        return PrefixLengths.newBuilder().setMinChars(min).setMaxChars(max).build();
     }
 
     private static void addRelations(FieldMapping.Builder field, Json relations) {
@@ -313,8 +338,11 @@ final class FieldParser {
         if (field.getType() == FieldType.ALIAS && field.getAliasPath().isEmpty()) {
             throw failure("The [path] property must be specified for field [" + field.getName() + "].");
         }
-        if (!field.getSearchAnalyzer().isEmpty() && field.getAnalyzer().isEmpty()) {
-            throw failure("analyzer on field [" + field.getName() + "] must be set when search_analyzer is set");
+        boolean lacksPositions = Set.of("docs", "freqs").contains(field.getIndexOptions());
+        boolean isIndexed = !field.hasIndex() || field.getIndex();
+        if ((field.getIndexPhrases() && (lacksPositions || !isIndexed)) || (field.hasIndexPrefixes() && !isIndexed)) {
+            throw failure("Cannot set index_phrases or index_prefixes on field [" + field.getName()
+                    + "] without its positions or terms");
         }
     }
 
@@ -352,7 +380,7 @@ final class FieldParser {
             return merged.values().stream()
                     .map(field -> {
                         List<FieldMapping> children = List.copyOf(field.getPropertiesList());
-                        return children.isEmpty()
+                        return children.isEmpty() || field.getDisableObjects()
                                 ? field.build()
                                 : field.clearProperties()
                                         .addAllProperties(merge(children, depth + 1))

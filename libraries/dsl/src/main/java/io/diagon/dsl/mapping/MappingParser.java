@@ -21,13 +21,22 @@ public final class MappingParser {
         IndexMapping.Builder mapping = IndexMapping.newBuilder();
         Map<String, Json> members = mappings.members();
         Json typed = members.size() == 1 ? members.get("_doc") : null;
-        (typed == null ? members : typed.members()).forEach((name, value) -> readMember(mapping, name, value));
+        Json root = typed == null ? mappings : typed;
+        mapping.setDisableObjects(root.flag("disable_objects", false));
+        root.members().forEach((name, value) -> readMember(mapping, name, value));
         return mapping.build();
     }
 
     private static void readMember(IndexMapping.Builder mapping, String name, Json value) {
         switch (name) {
-            case "properties" -> mapping.addAllProperties(FieldParser.parseProperties(value, 1));
+            case "properties" ->
+                mapping.addAllProperties(FieldParser.parseProperties(value, 1, mapping.getDisableObjects()));
+            case "disable_objects" -> {}
+            case "_data_stream_timestamp" -> mapping.setTimestampField(timestampField(value));
+            // A star-tree index only makes aggregations faster, and field names are always indexed.
+            case "composite", "_field_names" -> mapping.putOtherParameters(name, value.toBytes());
+            case "derived" ->
+                throw FieldParser.failure("derived fields are not supported; use script_fields or a script");
             case "dynamic" -> mapping.setDynamic(FieldParser.parseDynamic(value));
             case "date_detection" -> mapping.setDateDetection(value.asBoolean());
             case "numeric_detection" -> mapping.setNumericDetection(value.asBoolean());
@@ -62,6 +71,16 @@ public final class MappingParser {
         if (filter.getIncludesCount() + filter.getExcludesCount() > 0) {
             mapping.setSourceFilter(filter);
         }
+    }
+
+    private static String timestampField(Json value) {
+        value.allowOnly("_data_stream_timestamp", "enabled", "timestamp_field");
+        return value.flag("enabled", false)
+                ? value.valuesAt("timestamp_field.name").stream()
+                        .map(Json::asText)
+                        .findFirst()
+                        .orElse("@timestamp")
+                : "";
     }
 
     private static boolean routingRequired(Json value) {
@@ -137,7 +156,7 @@ public final class MappingParser {
     private static FieldMapping parseUnnamedField(Json mapping) {
         Json properties = new Json(
                 Json.Kind.OBJECT, Map.of("template", mapping), List.of(), "", mapping.line(), mapping.column());
-        return FieldParser.parseProperties(properties, 1).getFirst().toBuilder()
+        return FieldParser.parseProperties(properties, 1, false).getFirst().toBuilder()
                 .clearName()
                 .build();
     }

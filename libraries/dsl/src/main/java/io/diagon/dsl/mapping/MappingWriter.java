@@ -50,6 +50,17 @@ public final class MappingWriter {
             json.writeBooleanProperty("required", true);
             json.writeEndObject();
         }
+        if (!mapping.getTimestampField().isEmpty()) {
+            json.writeObjectPropertyStart("_data_stream_timestamp").writeBooleanProperty("enabled", true);
+            if (!mapping.getTimestampField().equals("@timestamp")) {
+                json.writeObjectPropertyStart("timestamp_field")
+                        .writeStringProperty("name", mapping.getTimestampField())
+                        .writeEndObject();
+            }
+            json.writeEndObject();
+        }
+        mapping.getOtherParametersMap().forEach(this::raw);
+        flag("disable_objects", mapping.getDisableObjects(), true);
         flag("enabled", mapping.hasEnabled() && !mapping.getEnabled(), false);
         boolean withoutSource = mapping.hasSourceEnabled() && !mapping.getSourceEnabled();
         if (withoutSource || mapping.hasSourceFilter()) {
@@ -97,6 +108,7 @@ public final class MappingWriter {
             flag("include_in_parent", field.getIncludeInParent(), true);
             flag("include_in_root", field.getIncludeInRoot(), true);
             dynamic(field.getDynamic());
+            flag("disable_objects", field.getDisableObjects(), true);
             flag("enabled", field.hasEnabled() && !field.getEnabled(), false);
             children("properties", field.getPropertiesList());
         } else {
@@ -111,11 +123,16 @@ public final class MappingWriter {
     private void parameters(FieldMapping field, FieldType type) {
         text("path", field.getAliasPath());
         flag("index", field.hasIndex() && !field.getIndex(), false);
-        if (field.hasDocValues() && field.getDocValues() != FieldParameters.hasDocValuesByDefault(type)) {
+        if (type == FieldType.SEARCH_AS_YOU_TYPE
+                || (field.hasDocValues() && field.getDocValues() != FieldParameters.hasDocValuesByDefault(type))) {
             json.writeBooleanProperty("doc_values", field.getDocValues());
         }
         flag("store", field.getStore(), true);
-        if (field.hasNorms() && field.getNorms() != (type == FieldType.TEXT || type == FieldType.SEMANTIC)) {
+        if (field.hasNorms()
+                && field.getNorms()
+                        != (type == FieldType.TEXT
+                                || type == FieldType.SEMANTIC
+                                || type == FieldType.SEARCH_AS_YOU_TYPE)) {
             json.writeBooleanProperty("norms", field.getNorms());
         }
         if (type == FieldType.JOIN && field.hasEagerGlobalOrdinals()) {
@@ -164,6 +181,17 @@ public final class MappingWriter {
         CompletionContexts.write(field.getContextsList(), json);
         if (field.hasPositionIncrementGap()) {
             json.writeNumberProperty("position_increment_gap", field.getPositionIncrementGap());
+        }
+        if (field.hasBoost() && field.getBoost() != 1) {
+            json.writeNumberProperty("boost", field.getBoost());
+        }
+        flag("use_similarity", field.getUseSimilarity(), true);
+        flag("index_phrases", field.getIndexPhrases(), true);
+        if (field.hasIndexPrefixes()) {
+            json.writeObjectPropertyStart("index_prefixes")
+                    .writeNumberProperty("min_chars", field.getIndexPrefixes().getMinChars())
+                    .writeNumberProperty("max_chars", field.getIndexPrefixes().getMaxChars())
+                    .writeEndObject();
         }
         flag("split_queries_on_whitespace", field.getSplitQueriesOnWhitespace(), true);
         if (field.hasSemantic()) {

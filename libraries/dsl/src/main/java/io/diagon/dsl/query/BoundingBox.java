@@ -24,17 +24,17 @@ public record BoundingBox(double top, double left, double bottom, double right) 
                 case "bottom" -> bottom = value.asDouble();
                 case "right" -> right = value.asDouble();
                 case "top_left", "topLeft" -> {
-                    GeoPoint corner = GeoPoints.parse(value);
+                    GeoPoint corner = GeoPoints.parseCorner(value, true, false);
                     top = corner.getLatitude();
                     left = corner.getLongitude();
                 }
                 case "bottom_right", "bottomRight" -> {
-                    GeoPoint corner = GeoPoints.parse(value);
+                    GeoPoint corner = GeoPoints.parseCorner(value, false, true);
                     bottom = corner.getLatitude();
                     right = corner.getLongitude();
                 }
                 case "top_right", "topRight" -> {
-                    GeoPoint corner = GeoPoints.parse(value);
+                    GeoPoint corner = GeoPoints.parseCorner(value, true, true);
                     top = corner.getLatitude();
                     right = corner.getLongitude();
                 }

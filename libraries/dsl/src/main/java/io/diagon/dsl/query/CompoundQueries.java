@@ -11,6 +11,7 @@ import io.diagon.protocol.query.ConstantScoreQuery;
 import io.diagon.protocol.query.DisMaxQuery;
 import io.diagon.protocol.query.NestedQuery;
 import io.diagon.protocol.query.Query;
+import java.util.List;
 import java.util.function.Consumer;
 
 /** Parses the compound queries: {@code bool}, {@code constant_score}, {@code dis_max}, {@code boosting} and {@code nested}. */
@@ -117,12 +118,13 @@ final class CompoundQueries {
         BoolQuery.Builder bool = BoolQuery.newBuilder();
         body.members().forEach((key, value) -> {
             switch (key) {
-                case "must" -> parseClauses(value, context, bool::addMust);
-                case "should" -> parseClauses(value, context, bool::addShould);
-                case "filter" -> parseClauses(value, context, bool::addFilter);
-                case "must_not", "mustNot" -> parseClauses(value, context, bool::addMustNot);
-                case "minimum_should_match" -> bool.setMinimumShouldMatch(QueryParameters.minimumShouldMatch(value));
-                case "adjust_pure_negative" -> value.asBoolean();
+                case "must" -> parseClauses(key, value, context, bool::addMust);
+                case "should" -> parseClauses(key, value, context, bool::addShould);
+                case "filter" -> parseClauses(key, value, context, bool::addFilter);
+                case "must_not", "mustNot" -> parseClauses(key, value, context, bool::addMustNot);
+                case "minimum_should_match" ->
+                    bool.setMinimumShouldMatch(value.isNull() ? "" : QueryParameters.minimumShouldMatch(value));
+                case "adjust_pure_negative" -> {}
                 default -> QueryParameters.requireBoostOrName("bool", key, value, query);
             }
         });
@@ -130,15 +132,18 @@ final class CompoundQueries {
         if (count > Queries.MAX_CLAUSES) {
             throw body.error(ErrorCode.TOO_MANY_CLAUSES, "maxClauseCount is set to " + Queries.MAX_CLAUSES);
         }
+        if (!body.flag("adjust_pure_negative", true) && count > 0 && count == bool.getMustNotCount()) {
+            bool.addFilter(Queries.matchNone());
+        }
         return query.setBool(bool).build();
     }
 
-    private static void parseClauses(Json value, QueryContext context, Consumer<Query> target) {
-        for (Json clause : value.asList()) {
+    private static void parseClauses(String occur, Json value, QueryContext context, Consumer<Query> target) {
+        for (Json clause : value.isNull() ? List.<Json>of() : value.asList()) {
             if (clause.isScalar()) {
                 throw clause.error(ErrorCode.PARSING, "[bool] query malformed, no start_object after query name");
             }
-            target.accept(QueryParser.parseNested(clause, context));
+            target.accept(QueryParser.parseMember("bool", occur, clause, context));
         }
     }
 }

@@ -9,6 +9,7 @@ import io.diagon.protocol.query.MatchPhraseQuery;
 import io.diagon.protocol.query.MatchQuery;
 import io.diagon.protocol.query.MultiMatchQuery;
 import io.diagon.protocol.query.Query;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 
@@ -125,6 +126,7 @@ final class FullTextQueries {
         Query.Builder query = Query.newBuilder();
         MultiMatchQuery.Builder multi = MultiMatchQuery.newBuilder();
         MatchQuery.Builder match = MatchQuery.newBuilder();
+        List<FieldAndBoost> fields = new ArrayList<>();
         Json type = body.members().get("type");
         if (type != null && QueryParameters.multiMatchType(type) == MultiMatchQuery.Type.BOOL_PREFIX) {
             for (String parameter : List.of("slop", "cutoff_frequency")) {
@@ -136,7 +138,7 @@ final class FullTextQueries {
         body.members().forEach((key, value) -> {
             switch (key) {
                 case "query" -> match.setQuery(value.asValue());
-                case "fields" -> value.asList().forEach(field -> multi.addFields(QueryParameters.fieldAndBoost(field)));
+                case "fields" -> value.asList().forEach(field -> QueryParameters.addField(field, fields));
                 case "type" -> multi.setType(QueryParameters.multiMatchType(value));
                 case "tie_breaker" -> multi.setTieBreaker(value.asFloat());
                 case "cutoff_frequency" -> match.setCutoffFrequency(cutoffFrequency(value));
@@ -158,11 +160,12 @@ final class FullTextQueries {
                     ErrorCode.PARSING,
                     "Fuzziness not allowed for type [" + multi.getType().name().toLowerCase(Locale.ROOT) + "]");
         }
-        if (multi.getFieldsCount() == 0) {
-            // all searchable fields, the default of index.query.default_field
-            multi.addFields(FieldAndBoost.newBuilder().setField("*"));
-            match.setLenient(true);
+        if (body.find("lenient").isEmpty()) {
+            match.setLenient(fields.stream().anyMatch(field -> field.getField().equals("*")));
+            if (fields.isEmpty()) {
+                multi.getSelectionBuilder().setIsLenientWithAllFields(true);
+            }
         }
-        return query.setMultiMatch(multi.setMatch(match)).build();
+        return query.setMultiMatch(multi.addAllFields(fields).setMatch(match)).build();
     }
 }

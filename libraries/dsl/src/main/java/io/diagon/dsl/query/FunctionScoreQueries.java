@@ -80,6 +80,8 @@ final class FunctionScoreQueries {
             element.members().forEach((key, value) -> {
                 if (key.equals("filter")) {
                     function.setFilter(QueryParser.parseNested(value, context));
+                } else if (key.equals("_name")) {
+                    var _ = value.asText(); // OpenSearch shows it only in the text of an explanation
                 } else if (!readFunction(key, value, function, context)) {
                     throw value.error(ErrorCode.PARSING, "no [query] registered for [" + key + "]");
                 }

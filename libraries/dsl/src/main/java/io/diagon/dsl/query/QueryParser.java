@@ -7,6 +7,7 @@ import io.diagon.dsl.json.ClosestName;
 import io.diagon.dsl.json.Json;
 import io.diagon.dsl.querystring.QueryStringQueries;
 import io.diagon.error.ErrorCode;
+import io.diagon.error.SearchException;
 import io.diagon.protocol.query.MatchAllQuery;
 import io.diagon.protocol.query.MatchNoneQuery;
 import io.diagon.protocol.query.Query;
@@ -168,5 +169,14 @@ public final class QueryParser {
             }
         });
         return query;
+    }
+
+    /** The same as {@link #parseNested}, for the objects of which OpenSearch names the member in which a query is malformed. */
+    public static Query parseMember(String object, String member, Json query, QueryContext context) {
+        try {
+            return parseNested(query, context);
+        } catch (SearchException failure) {
+            throw failure.code() == ErrorCode.PARSING ? query.failedToParse(object, member, failure) : failure;
+        }
     }
 }

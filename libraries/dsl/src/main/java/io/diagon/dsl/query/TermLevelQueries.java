@@ -86,7 +86,10 @@ final class TermLevelQueries {
             if (element.isNull()) {
                 throw element.error(ErrorCode.ILLEGAL_ARGUMENT, "No value specified for terms query");
             }
-            terms.addValues(element.asValue());
+            terms.addValues((element.isScalar()
+                            ? element
+                            : Json.scalar(Json.Kind.STRING, element.toBytes().toStringUtf8()))
+                    .asValue());
         }
     }
 

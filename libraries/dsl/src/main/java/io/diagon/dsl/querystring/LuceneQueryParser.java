@@ -1,314 +1,222 @@
 package io.diagon.dsl.querystring;
 
 import io.diagon.dsl.Queries;
+import io.diagon.dsl.QueryParameters;
+import io.diagon.dsl.json.Json;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
-import io.diagon.protocol.common.Value;
-import io.diagon.protocol.query.BoolQuery;
 import io.diagon.protocol.query.Fuzziness;
-import io.diagon.protocol.query.Operator;
-import io.diagon.protocol.query.Query;
-import io.diagon.protocol.query.RangeQuery;
-import java.util.ArrayList;
+import io.diagon.protocol.query.QueryStringQuery;
+import io.diagon.protocol.query.QueryStringQuery.Clause;
+import java.io.StringReader;
 import java.util.List;
+import org.apache.lucene.queryparser.charstream.FastCharStream;
+import org.apache.lucene.queryparser.classic.ParseException;
+import org.apache.lucene.queryparser.classic.QueryParser;
+import org.apache.lucene.queryparser.classic.QueryParserTokenManager;
+import org.apache.lucene.queryparser.classic.Token;
+import org.apache.lucene.search.BooleanClause;
+import org.apache.lucene.search.BoostQuery;
+import org.apache.lucene.search.Query;
+import org.apache.lucene.search.QueryVisitor;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Parses the query syntax of Lucene: {@code title:(quick OR brown) AND -"lazy dog"~2 +date:[2020 TO now} name:jo?n* fuzy~1^2 /rege?x/}.
- * Adjacent words without an operator are analyzed as one text.
+ * Parses the syntax of {@code query_string} with Lucene's own grammar: {@code title:(quick OR brown) AND -"lazy dog"~2 +date:[2020 TO now} jo?n*}.
+ * It only records the clauses and their operators. The shards analyze and join them, see {@link QueryStringQuery}. Parses one text.
  */
-final class LuceneQueryParser {
-    private static final int MAX_DEPTH = 20;
+final class LuceneQueryParser extends QueryParser {
+    // The values that the grammar passes to addClause. Lucene does not export them.
+    private static final int AND_CONJUNCTION = 1;
+    private static final int OR_CONJUNCTION = 2;
+    private static final int NOT_MODIFIER = 10;
+    private static final int REQUIRED_MODIFIER = 11;
 
-    private final QueryStringLexer lexer;
     private final QueryStringOptions options;
     private final FieldQueries fields;
-    private int depth;
 
-    LuceneQueryParser(String text, QueryStringOptions options, FieldQueries fields) {
-        this.lexer = new QueryStringLexer(text);
+    LuceneQueryParser(QueryStringOptions options, FieldQueries fields) {
+        super(new Tokens());
         this.options = options;
         this.fields = fields;
+        setSplitOnWhitespace(false);
+        setPhraseSlop(options.phraseSlop());
     }
 
-    Query parse() {
-        Query query = clauses(null);
-        if (!lexer.atEnd()) {
-            throw lexer.error();
-        }
-        return query;
-    }
-
-    private Query clauses(@Nullable String field) {
-        BooleanClauses clauses = new BooleanClauses(options.operator());
-        boolean first = true;
-        while (true) {
-            lexer.skipSpace();
-            if (lexer.atEnd() || lexer.peek() == ')') {
-                break;
-            }
-            Conjunction conjunction = first ? Conjunction.NONE : conjunction();
-            Modifier modifier = modifier();
-            lexer.skipSpace();
-            if (lexer.atEnd() || lexer.peek() == ')') {
-                throw lexer.error();
-            }
-            boolean hasOperator = conjunction != Conjunction.NONE || modifier != Modifier.NONE;
-            clauses.add(conjunction, modifier, clause(field, hasOperator));
-            first = false;
-        }
-        if (first) {
-            throw lexer.error();
-        }
-        return clauses.build();
-    }
-
-    private Conjunction conjunction() {
-        if (lexer.consumeOperator("AND") || lexer.consume("&&")) {
-            return Conjunction.AND;
-        }
-        return lexer.consumeOperator("OR") || lexer.consume("||") ? Conjunction.OR : Conjunction.NONE;
-    }
-
-    private Modifier modifier() {
-        lexer.skipSpace();
-        if (lexer.consume("+")) {
-            return Modifier.REQUIRED;
-        }
-        return lexer.consume("-") || lexer.consume("!") || lexer.consumeOperator("NOT")
-                ? Modifier.PROHIBITED
-                : Modifier.NONE;
-    }
-
-    /** @param hasOperator whether an operator precedes the clause. It applies to the first word only, so more words are not joined to it. */
-    private Query clause(@Nullable String outer, boolean hasOperator) {
-        String named = lexer.consumeFieldName();
-        String field = named == null ? outer : named;
-        lexer.skipSpace();
-        if (lexer.atEnd()) {
-            throw lexer.error();
-        }
-        if (field != null && field.equals("_exists_")) {
-            return fields.exists(lexer.term().text());
-        }
-        Query query =
-                switch (lexer.peek()) {
-                    case '(' -> group(field);
-                    case '"' -> phrase(field);
-                    case '/' -> fields.regexp(field, lexer.regexp());
-                    case '[', '{' -> range(field);
-                    case '<', '>' -> comparison(field);
-                    default -> words(field, hasOperator || named != null || !fields.joinsAdjacentWords(field));
-                };
-        return withBoost(query);
-    }
-
-    private Query group(@Nullable String field) {
-        if (++depth > MAX_DEPTH) {
-            throw new SearchException(
-                    ErrorCode.ILLEGAL_ARGUMENT, "query string is nested deeper than [" + MAX_DEPTH + "]");
-        }
-        lexer.consume("(");
-        Query query = clauses(field);
-        if (!lexer.consume(")")) {
-            throw lexer.error();
-        }
-        depth--;
-        return query;
-    }
-
-    private Query phrase(@Nullable String field) {
-        String text = lexer.quoted();
-        int slop = options.phraseSlop();
-        if (lexer.consume("~")) {
-            String digits = lexer.number();
-            slop = digits.isEmpty() ? 0 : (int) Float.parseFloat(digits);
-        }
-        return fields.phrase(field, text, slop);
-    }
-
-    private Query range(@Nullable String field) {
-        RangeQuery.Builder range = RangeQuery.newBuilder().setIncludeFrom(lexer.next() == '[');
-        lexer.skipSpace();
-        String from = lexer.bound();
-        lexer.skipSpace();
-        if (!lexer.consumeOperator("TO")) {
-            throw lexer.error();
-        }
-        lexer.skipSpace();
-        String to = lexer.bound();
-        lexer.skipSpace();
-        if (lexer.atEnd() || (lexer.peek() != ']' && lexer.peek() != '}')) {
-            throw lexer.error();
-        }
-        range.setIncludeTo(lexer.next() == ']');
-        if (!from.equals("*")) {
-            range.setFrom(text(from));
-        }
-        if (!to.equals("*")) {
-            range.setTo(text(to));
-        }
-        return fields.range(field, range);
-    }
-
-    private Query comparison(@Nullable String field) {
-        boolean above = lexer.next() == '>';
-        boolean inclusive = lexer.consume("=");
-        lexer.skipSpace();
-        Value value = text(lexer.peekIs('"') ? lexer.quoted() : lexer.term().text());
-        RangeQuery.Builder range = RangeQuery.newBuilder();
-        if (above) {
-            range.setFrom(value).setIncludeFrom(inclusive).setIncludeTo(true);
-        } else {
-            range.setTo(value).setIncludeTo(inclusive).setIncludeFrom(true);
-        }
-        return fields.range(field, range);
-    }
-
-    /** Parses a word, together with the adjacent words unless {@code single}. */
-    private Query words(@Nullable String field, boolean single) {
-        QueryStringLexer.Term term = lexer.term();
-        boolean operator = term.pattern().equals("AND") || term.pattern().equals("OR");
-        if (operator || (term.text().isEmpty() && !term.wildcard())) {
-            throw lexer.error();
-        }
-        if (term.wildcard()) {
-            return wildcard(field, term);
-        }
-        if (lexer.consume("~")) {
-            return fields.fuzzy(field, term.text(), fuzziness(lexer.number()));
-        }
-        if (single) {
-            return fields.match(field, term.text());
-        }
-        StringBuilder text = new StringBuilder(term.text());
-        String next = lexer.consumePlainWord();
-        while (next != null) {
-            text.append(' ').append(next);
-            next = lexer.consumePlainWord();
-        }
-        return fields.match(field, text.toString());
-    }
-
-    private Query wildcard(@Nullable String field, QueryStringLexer.Term term) {
-        if (field != null && field.equals("*") && term.pattern().equals("*")) {
-            return Queries.matchAll();
-        }
-        if (term.isPrefix()) {
-            return fields.prefix(field, term.text().substring(0, term.firstWildcard()));
-        }
-        boolean leading = term.pattern().startsWith("*") || term.pattern().startsWith("?");
-        if (leading && !options.allowLeadingWildcard() && term.pattern().length() > 1) {
-            throw new SearchException(
+    /** @throws SearchException QUERY_SHARD if the text is malformed */
+    io.diagon.protocol.query.Query parseText(String text) {
+        try {
+            return unwrap(parse(text));
+        } catch (ParseException | IllegalArgumentException malformed) {
+            throw SearchException.causedBy(
+                    new SearchException(ErrorCode.PARSING, String.valueOf(malformed.getMessage())),
                     ErrorCode.QUERY_SHARD,
-                    "Failed to parse query [" + lexer.text()
-                            + "]: '*' or '?' not allowed as first character in WildcardQuery");
+                    "Failed to parse query [" + text + "]");
         }
-        return fields.wildcard(field, term.pattern());
     }
 
-    /** Returns the fuzziness of the options if there is no number. A fraction below 1 is the similarity of old Lucene versions: two edits. */
-    private Fuzziness fuzziness(String number) {
-        if (number.isEmpty()) {
-            return options.fuzziness();
+    private static Fuzziness fuzziness(String text) {
+        try {
+            return QueryParameters.fuzziness(Json.scalar(Json.Kind.STRING, text));
+        } catch (SearchException malformed) {
+            throw SearchException.causedBy(
+                    malformed, ErrorCode.QUERY_SHARD, "failed to create query: For input string: \"" + text + "\"");
         }
-        float edits = Float.parseFloat(number);
-        int maxEdits = edits > 0 && edits < 1 ? 2 : (int) Math.min(2, edits);
-        return Fuzziness.newBuilder().setEdits(maxEdits).build();
     }
 
-    private Query withBoost(Query query) {
-        if (!lexer.consume("^")) {
-            return query;
+    /** Limits the depth of groups, for each of which the grammar calls itself. */
+    private static final class Tokens extends QueryParserTokenManager {
+        private int depth;
+
+        Tokens() {
+            super(new FastCharStream(new StringReader("")));
         }
-        String number = lexer.number();
-        if (number.isEmpty()) {
-            throw lexer.error();
+
+        @Override
+        public Token getNextToken() {
+            Token next = super.getNextToken();
+            depth += next.kind == LPAREN ? 1 : next.kind == RPAREN ? -1 : 0;
+            QueryStringQueries.checkDepth(depth);
+            return next;
         }
-        return Queries.multiplyBoost(query.toBuilder(), Float.parseFloat(number))
-                .build();
     }
 
-    private static Value text(String text) {
-        return Value.newBuilder().setStringValue(text).build();
+    /** Carries a clause through the grammar, which only knows Lucene's queries. */
+    private static final class Parsed extends Query {
+        private final Clause clause;
+
+        Parsed(Clause.Builder clause) {
+            this.clause = clause.build();
+        }
+
+        @Override
+        public String toString(String field) {
+            return clause.toString();
+        }
+
+        @Override
+        public void visit(QueryVisitor visitor) {
+            visitor.visitLeaf(this);
+        }
+
+        @Override
+        public boolean equals(@Nullable Object other) {
+            return other instanceof Parsed parsed && parsed.clause.equals(clause);
+        }
+
+        @Override
+        public int hashCode() {
+            return clause.hashCode();
+        }
     }
 
-    /** The operator between two clauses. */
-    private enum Conjunction {
-        NONE,
-        AND,
-        OR
+    private static Query wrap(io.diagon.protocol.query.Query query) {
+        return new Parsed(Clause.newBuilder().setQuery(query));
     }
 
-    /** The operator before a clause: {@code +}, or one of {@code -}, {@code !} and {@code NOT}. */
-    private enum Modifier {
-        NONE,
-        REQUIRED,
-        PROHIBITED
+    private static io.diagon.protocol.query.Query unwrap(Query query) {
+        return query instanceof BoostQuery boosted
+                ? Queries.multiplyBoost(unwrap(boosted.getQuery()).toBuilder(), boosted.getBoost())
+                        .build()
+                : ((Parsed) query).clause.getQuery();
     }
 
-    /** Builds a bool query from clauses and the operators between them. AND and OR also change the clause before them, as in Lucene. */
-    private static final class BooleanClauses {
-        private enum Occurrence {
-            MUST,
-            SHOULD,
-            MUST_NOT
+    @Override
+    protected void addClause(List<BooleanClause> clauses, int conjunction, int modifier, Query query) {
+        Clause.Builder clause = Clause.newBuilder().setQuery(unwrap(query));
+        if (conjunction == AND_CONJUNCTION || conjunction == OR_CONJUNCTION) {
+            clause.setConjunction(
+                    conjunction == AND_CONJUNCTION
+                            ? io.diagon.protocol.query.Operator.AND
+                            : io.diagon.protocol.query.Operator.OR);
         }
-
-        private final Operator operator;
-        private final List<Query> clauses = new ArrayList<>();
-        private final List<Occurrence> occurrences = new ArrayList<>();
-        private boolean hasModifier;
-
-        BooleanClauses(Operator operator) {
-            this.operator = operator;
+        if (modifier == NOT_MODIFIER || modifier == REQUIRED_MODIFIER) {
+            clause.setModifier(modifier == NOT_MODIFIER ? Clause.Modifier.PROHIBITED : Clause.Modifier.REQUIRED);
         }
+        clauses.add(new BooleanClause(new Parsed(clause), BooleanClause.Occur.SHOULD));
+    }
 
-        void add(Conjunction conjunction, Modifier modifier, Query clause) {
-            int last = clauses.size() - 1;
-            if (last >= 0 && occurrences.get(last) != Occurrence.MUST_NOT) {
-                if (conjunction == Conjunction.AND) {
-                    occurrences.set(last, Occurrence.MUST);
-                } else if (conjunction == Conjunction.OR && operator == Operator.AND) {
-                    occurrences.set(last, Occurrence.SHOULD);
-                }
-            }
-            hasModifier |= modifier != Modifier.NONE;
-            clauses.add(clause);
-            occurrences.add(occurrence(conjunction, modifier));
-            if (clauses.size() > Queries.MAX_CLAUSES) {
-                throw new SearchException(
-                        ErrorCode.TOO_MANY_CLAUSES, "maxClauseCount is set to " + Queries.MAX_CLAUSES);
-            }
-        }
+    @Override
+    protected void addMultiTermClauses(List<BooleanClause> clauses, Query words) {
+        Clause.Builder clause = Clause.newBuilder().setQuery(unwrap(words)).setIsWords(true);
+        clauses.add(new BooleanClause(new Parsed(clause), BooleanClause.Occur.SHOULD));
+    }
 
-        private Occurrence occurrence(Conjunction conjunction, Modifier modifier) {
-            if (modifier == Modifier.PROHIBITED) {
-                return Occurrence.MUST_NOT;
-            }
-            boolean required = operator == Operator.OR
-                    ? modifier == Modifier.REQUIRED || conjunction == Conjunction.AND
-                    : conjunction != Conjunction.OR;
-            return required ? Occurrence.MUST : Occurrence.SHOULD;
-        }
+    @Override
+    protected Query getBooleanQuery(List<BooleanClause> clauses) {
+        QueryStringQuery.Builder group = QueryStringQuery.newBuilder().setDefaultOperator(options.operator());
+        clauses.forEach(each -> group.addClauses(((Parsed) each.query()).clause));
+        return wrap(io.diagon.protocol.query.Query.newBuilder()
+                .setQueryString(group)
+                .build());
+    }
 
-        /** Shards ignore clauses whose text has no tokens after analysis ({@code ignore_empty_clauses}). */
-        Query build() {
-            if (clauses.isEmpty()) {
-                return Queries.matchNone();
-            }
-            if (clauses.size() == 1 && !hasModifier) {
-                return clauses.get(0);
-            }
-            BoolQuery.Builder bool = BoolQuery.newBuilder().setIgnoreEmptyClauses(true);
-            for (int i = 0; i < clauses.size(); i++) {
-                switch (occurrences.get(i)) {
-                    case MUST -> bool.addMust(clauses.get(i));
-                    case SHOULD -> bool.addShould(clauses.get(i));
-                    case MUST_NOT -> bool.addMustNot(clauses.get(i));
-                }
-            }
-            return Query.newBuilder().setBool(bool).build();
+    /** Also reads comparisons such as {@code >=5}, which are words to the grammar. */
+    @Override
+    protected Query getFieldQuery(@Nullable String field, String text, boolean isQuoted) {
+        if (isQuoted || "_exists_".equals(field)) {
+            return getFieldQuery(field, text, getPhraseSlop());
         }
+        if (text.length() < 2 || (field == null && options.hasFieldList())) {
+            return wrap(fields.match(field, text));
+        }
+        boolean isInclusive = text.length() > 2 && text.charAt(1) == '=';
+        String bound = text.substring(isInclusive ? 2 : 1);
+        return switch (text.charAt(0)) {
+            case '>' -> getRangeQuery(field, bound, null, isInclusive, true);
+            case '<' -> getRangeQuery(field, null, bound, true, isInclusive);
+            default ->
+                fields.isDateInZone(field)
+                        ? getRangeQuery(field, text, text, true, true)
+                        : wrap(fields.match(field, text));
+        };
+    }
+
+    @Override
+    protected Query getFieldQuery(@Nullable String field, String text, int slop) {
+        return wrap("_exists_".equals(field) ? FieldQueries.exists(text) : fields.phrase(field, text, slop));
+    }
+
+    @Override
+    protected Query getRangeQuery(
+            @Nullable String field,
+            @Nullable String from,
+            @Nullable String to,
+            boolean includesFrom,
+            boolean includesTo) {
+        return wrap(fields.range(field, from, to, includesFrom, includesTo));
+    }
+
+    /** Returns the edits, which {@link #getFuzzyQuery} gets. */
+    @Override
+    protected float getFuzzyDistance(Token suffix, String text) {
+        return QueryParameters.edits(
+                suffix.image.length() == 1 ? options.fuzziness() : fuzziness(suffix.image.substring(1)), text);
+    }
+
+    @Override
+    protected Query getFuzzyQuery(@Nullable String field, String text, float edits) {
+        return wrap(fields.fuzzy(field, text, (int) edits));
+    }
+
+    @Override
+    protected Query getPrefixQuery(@Nullable String field, String prefix) {
+        return wrap(fields.prefix(field, prefix));
+    }
+
+    @Override
+    protected Query getWildcardQuery(@Nullable String field, String pattern) throws ParseException {
+        if (pattern.equals("*")) {
+            return wrap(fields.any(field));
+        }
+        if (!options.allowLeadingWildcard() && (pattern.startsWith("*") || pattern.startsWith("?"))) {
+            throw new ParseException("'*' or '?' not allowed as first character in WildcardQuery");
+        }
+        return wrap(fields.wildcard(field, pattern));
+    }
+
+    @Override
+    protected Query getRegexpQuery(@Nullable String field, String pattern) {
+        return wrap(fields.regexp(field, pattern));
     }
 }

@@ -18,6 +18,7 @@ import org.jspecify.annotations.Nullable;
 
 /** The parameters of a {@code query_string} or {@code simple_query_string}. */
 final class QueryStringOptions {
+    private final boolean isSimple;
     private final boolean lenientByDefault;
     private final List<FieldAndBoost> fields = new ArrayList<>();
     private Operator operator = Operator.OR;
@@ -26,8 +27,8 @@ final class QueryStringOptions {
     private String quoteAnalyzer = "";
     private @Nullable Boolean lenient;
     private @Nullable Float tieBreaker;
-    private boolean sumsFieldScores;
-    private boolean splitOnWhitespace;
+    private @Nullable String defaultField;
+    private boolean ignoresGaps;
     private TimeZone timeZone = TimeZone.getDefaultInstance();
     private Fuzziness fuzziness = QueryParameters.FUZZINESS_AUTO;
     private final FuzzyQuery.Builder fuzzy = FuzzyQuery.newBuilder();
@@ -40,8 +41,12 @@ final class QueryStringOptions {
     private int phraseSlop;
     private boolean allowLeadingWildcard = true;
 
-    /** @param lenientByDefault the setting {@code index.query_string.lenient} */
-    QueryStringOptions(boolean lenientByDefault) {
+    /**
+     * @param isSimple whether the query is a {@code simple_query_string}
+     * @param lenientByDefault the setting {@code index.query_string.lenient}
+     */
+    QueryStringOptions(boolean isSimple, boolean lenientByDefault) {
+        this.isSimple = isSimple;
         this.lenientByDefault = lenientByDefault;
     }
 
@@ -53,7 +58,7 @@ final class QueryStringOptions {
                     if (field.isNull()) {
                         throw field.error(ErrorCode.PARSING, "[query_string] field name in [fields] cannot be null");
                     }
-                    fields.add(QueryParameters.fieldAndBoost(field));
+                    QueryParameters.addField(field, fields);
                 });
             case "default_operator" -> operator = QueryParameters.operator(value);
             case "analyzer" -> analyzer = value.asText();
@@ -74,7 +79,7 @@ final class QueryStringOptions {
     /** Reads a parameter that only {@code query_string} has. Returns false for any other parameter. */
     boolean readQueryStringParameter(String key, Json value) {
         switch (key) {
-            case "default_field" -> fields.add(QueryParameters.fieldAndBoost(value));
+            case "default_field" -> defaultField = value.asText();
             case "type" -> type = QueryParameters.multiMatchType(value);
             case "quote_analyzer" -> quoteAnalyzer = value.asText();
             case "tie_breaker" -> tieBreaker = value.asFloat();
@@ -83,7 +88,7 @@ final class QueryStringOptions {
             case "phrase_slop" -> phraseSlop = QueryParameters.nonNegative(value, key);
             case "allow_leading_wildcard" -> allowLeadingWildcard = value.asBoolean();
             case "escape" -> escapes = value.asBoolean();
-            case "enable_position_increments" -> value.asBoolean();
+            case "enable_position_increments" -> ignoresGaps = !value.asBoolean();
             case "rewrite" ->
                 regexp.setRewrite(
                         wildcard.setRewrite(QueryParameters.rewrite(value)).getRewrite());
@@ -96,11 +101,22 @@ final class QueryStringOptions {
         return true;
     }
 
-    /** Returns the fields to search: all fields unless the request names some. */
+    boolean isSimple() {
+        return isSimple;
+    }
+
+    /** The parameter {@code fields}. If it is empty and there is no default field, the shards search {@code index.query.default_field}. */
     List<FieldAndBoost> fields() {
-        return fields.isEmpty()
-                ? List.of(FieldAndBoost.newBuilder().setField("*").build())
-                : fields;
+        return fields;
+    }
+
+    boolean hasFieldList() {
+        return !fields.isEmpty();
+    }
+
+    @Nullable
+    String defaultField() {
+        return defaultField;
     }
 
     Operator operator() {
@@ -123,33 +139,23 @@ final class QueryStringOptions {
     boolean lenient() {
         return lenient == null
                 ? lenientByDefault
-                        || fields().stream().anyMatch(field -> field.getField().equals("*"))
+                        || "*".equals(defaultField)
+                        || fields.stream().anyMatch(field -> field.getField().equals("*"))
                 : lenient;
     }
 
-    @Nullable
-    Float tieBreaker() {
-        return tieBreaker;
+    /** Whether the setting {@code index.query.default_field} decides if the query is lenient. */
+    boolean isLenientWithAllFields() {
+        return lenient == null && defaultField == null && fields.isEmpty();
     }
 
-    /** Scores a word by the sum over its fields. A phrase keeps the score of its best field. */
-    void sumFieldScores() {
-        sumsFieldScores = true;
-        tieBreaker = 1f;
+    float tieBreaker() {
+        boolean sums = isSimple || type == MultiMatchQuery.Type.MOST_FIELDS || type == MultiMatchQuery.Type.BOOL_PREFIX;
+        return tieBreaker != null ? tieBreaker : sums ? 1 : 0;
     }
 
-    @Nullable
-    Float phraseTieBreaker() {
-        return sumsFieldScores ? null : tieBreaker;
-    }
-
-    /** Makes each word of a text field a clause of its own, so that {@code minimum_should_match} counts words. */
-    void enableSplitOnWhitespace() {
-        splitOnWhitespace = true;
-    }
-
-    boolean splitOnWhitespace() {
-        return splitOnWhitespace;
+    boolean ignoresGaps() {
+        return ignoresGaps;
     }
 
     TimeZone timeZone() {

@@ -5,23 +5,28 @@ import io.diagon.dsl.QueryContext;
 import io.diagon.dsl.QueryParameters;
 import io.diagon.dsl.json.Json;
 import io.diagon.error.ErrorCode;
-import io.diagon.protocol.query.BoolQuery;
+import io.diagon.error.SearchException;
 import io.diagon.protocol.query.Query;
+import io.diagon.protocol.query.QueryStringQuery;
 import java.util.Arrays;
 import java.util.EnumSet;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 
 /** Parses {@code query_string}, {@code simple_query_string}, and the query in the URL parameter {@code q}. */
 public final class QueryStringQueries {
     private static final int MAX_LENGTH = 32_000;
 
+    /** A group takes three nested messages, and a protobuf reader accepts a hundred. */
+    private static final int MAX_DEPTH = 25;
+
     private QueryStringQueries() {}
 
     public static Query queryString(Json body, QueryContext context) {
         Query.Builder boostAndName = Query.newBuilder();
-        QueryStringOptions options = new QueryStringOptions(context.lenientQueryStrings());
+        QueryStringOptions options = new QueryStringOptions(false, context.lenientQueryStrings());
         body.members().forEach((key, value) -> {
             boolean known = key.equals("query")
                     || key.equals("minimum_should_match")
@@ -36,31 +41,38 @@ public final class QueryStringQueries {
         if (text == null) {
             throw body.error(ErrorCode.PARSING, "[query_string] must be provided with a [query]");
         }
-        Json minimum = body.members().get("minimum_should_match");
-        if (minimum != null) {
-            options.enableSplitOnWhitespace();
+        if (options.hasFieldList() && options.defaultField() != null) {
+            throw new SearchException(
+                    ErrorCode.QUERY_SHARD,
+                    "failed to create query: cannot use [fields] parameter in conjunction with [default_field]");
         }
-        Query parsed = parse(text, options, context);
-        Query.Builder query = parsed.toBuilder();
-        if (minimum != null && query.hasBool()) {
-            BoolQuery.Builder bool = query.getBoolBuilder();
-            bool.setMinimumShouldMatch(QueryParameters.minimumShouldMatch(minimum));
-            if (bool.getMustCount() + bool.getShouldCount() == 0) {
-                // With this filter the minimum applies, and no document reaches it. A query of only must_not clauses
-                // would ignore it.
-                bool.addFilter(Queries.matchAll());
-            }
-        } else if (minimum != null && query.hasMatch()) {
-            query.getMatchBuilder().setMinimumShouldMatch(QueryParameters.minimumShouldMatch(minimum));
-        } else if (minimum != null && query.hasMultiMatch()) {
-            query.getMultiMatchBuilder().setSingleFieldMinimumShouldMatch(QueryParameters.minimumShouldMatch(minimum));
+        return Queries.withBoostAndName(withMinimum(parse(text, options, context), body), boostAndName)
+                .build();
+    }
+
+    private static Query.Builder withMinimum(Query query, Json body) {
+        Optional<String> minimum = body.find("minimum_should_match").map(QueryParameters::minimumShouldMatch);
+        if (minimum.isEmpty()) {
+            return query.toBuilder();
         }
-        return Queries.withBoostAndName(query, boostAndName).build();
+        QueryStringQuery.Builder group = query.hasQueryString()
+                ? query.getQueryString().toBuilder()
+                : QueryStringQuery.newBuilder()
+                        .addClauses(QueryStringQuery.Clause.newBuilder().setQuery(query));
+        return (query.hasQueryString() ? query.toBuilder() : Query.newBuilder())
+                .setQueryString(group.setMinimumShouldMatch(minimum.get()));
+    }
+
+    static void checkDepth(int groups) {
+        if (groups > MAX_DEPTH) {
+            throw new SearchException(
+                    ErrorCode.ILLEGAL_ARGUMENT, "query string is nested deeper than [" + MAX_DEPTH + "]");
+        }
     }
 
     /** Parses the URL parameter {@code q} with its options {@code df}, {@code default_operator}, {@code analyzer} and {@code lenient}. */
     public static Query parseUrl(String query, Map<String, String> parameters, QueryContext context) {
-        QueryStringOptions options = new QueryStringOptions(context.lenientQueryStrings());
+        QueryStringOptions options = new QueryStringOptions(false, context.lenientQueryStrings());
         parameters.forEach((name, value) -> {
             switch (name) {
                 case "df" -> options.readQueryStringParameter("default_field", Json.scalar(Json.Kind.STRING, value));
@@ -78,20 +90,16 @@ public final class QueryStringQueries {
             throw text.error(
                     ErrorCode.ILLEGAL_ARGUMENT, "Query string length exceeds max allowed length " + MAX_LENGTH);
         }
-        if (query.isBlank()) {
+        if (query.trim().isEmpty()) {
             return Queries.matchNone();
         }
-        if (options.escapes()) {
-            query = query.replaceAll("[-+!():^\\[\\]\"{}~*?|&/\\\\]", "\\\\$0");
-        }
-        return new LuceneQueryParser(query, options, new FieldQueries(options, context.fields(), context.memory()))
-                .parse();
+        return new LuceneQueryParser(options, new FieldQueries(options, context.fields(), context.memory()))
+                .parseText(options.escapes() ? LuceneQueryParser.escape(query) : query);
     }
 
     public static Query simpleQueryString(Json body, QueryContext context) {
         Query.Builder boostAndName = Query.newBuilder();
-        QueryStringOptions options = new QueryStringOptions(context.lenientQueryStrings());
-        options.sumFieldScores();
+        QueryStringOptions options = new QueryStringOptions(true, false);
         EnumSet<SimpleQueryParser.Feature> features = EnumSet.allOf(SimpleQueryParser.Feature.class);
         body.members().forEach((key, value) -> {
             switch (key) {
@@ -109,20 +117,17 @@ public final class QueryStringQueries {
         if (text == null) {
             throw body.error(ErrorCode.PARSING, "[simple_query_string] query text missing");
         }
-        Query.Builder query = new SimpleQueryParser(
-                        text.asText(), options, new FieldQueries(options, context.fields(), context.memory()), features)
-                .parse().toBuilder();
-        Json minimum = body.members().get("minimum_should_match");
-        if (minimum != null && query.hasBool()) {
-            query.getBoolBuilder().setMinimumShouldMatch(QueryParameters.minimumShouldMatch(minimum));
-        }
-        return Queries.withBoostAndName(query, boostAndName).build();
+        Query query = SimpleQueryParser.parse(
+                text.asText(), options, new FieldQueries(options, context.fields(), context.memory()), features);
+        return Queries.withBoostAndName(withMinimum(query, body), boostAndName).build();
     }
 
     private static Set<SimpleQueryParser.Feature> features(Json value) {
         EnumSet<SimpleQueryParser.Feature> features = EnumSet.noneOf(SimpleQueryParser.Feature.class);
         if (value.isNumber()) {
-            return EnumSet.allOf(SimpleQueryParser.Feature.class);
+            features = EnumSet.complementOf(features);
+            features.removeIf(feature -> value.asInt() >= 0 && (value.asInt() >> feature.ordinal() & 1) == 0);
+            return features;
         }
         for (String name : value.asText().toUpperCase(Locale.ROOT).split("\\|", -1)) {
             switch (name) {

@@ -1,25 +1,24 @@
 package io.diagon.dsl.querystring;
 
 import io.diagon.dsl.Queries;
-import io.diagon.error.ErrorCode;
-import io.diagon.error.SearchException;
-import io.diagon.protocol.query.BoolQuery;
-import io.diagon.protocol.query.Fuzziness;
 import io.diagon.protocol.query.Operator;
 import io.diagon.protocol.query.Query;
+import io.diagon.protocol.query.QueryStringQuery;
+import io.diagon.protocol.query.QueryStringQuery.Clause;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Parses the syntax of {@code simple_query_string}: {@code +} for AND, {@code |} for OR, {@code -} for NOT, quotes for phrases, {@code *} after
- * a prefix, parentheses, and {@code ~} for edits or slop. Invalid parts are ignored, so only a text with too many clauses is an error.
+ * a prefix, parentheses, and {@code ~} for edits or slop. Invalid parts are ignored. Lucene's parser can not be used: it joins clauses while it
+ * parses, and only a shard knows which of them have tokens.
  */
 final class SimpleQueryParser {
-    /** The operators that the parameter {@code flags} enables. Disabled operators are ordinary text. */
+    /** The operators that the parameter {@code flags} enables, in the order of their bits. Disabled operators are ordinary text. */
     enum Feature {
         AND,
-        OR,
         NOT,
+        OR,
         PREFIX,
         PHRASE,
         PRECEDENCE,
@@ -29,200 +28,176 @@ final class SimpleQueryParser {
         SLOP
     }
 
-    private static final int MAX_DEPTH = 20;
+    private static final int MAX_EDITS = 2;
 
     private final String text;
     private final QueryStringOptions options;
     private final FieldQueries fields;
     private final Set<Feature> features;
+    private final int depth;
+    private final QueryStringQuery.Builder group = QueryStringQuery.newBuilder().setIsSimple(true);
     private int position;
-    /** Of the whole text. Each clause copies the bool query that it joins, so their number needs a limit. */
-    private int leaves;
 
-    SimpleQueryParser(String text, QueryStringOptions options, FieldQueries fields, Set<Feature> features) {
+    /** The first operator since the last clause. */
+    private @Nullable Operator conjunction;
+
+    private boolean isNegated;
+
+    /** Whether a search for a closing quote has reached the end of the text. Later ones would too. */
+    private boolean lacksQuote;
+
+    private SimpleQueryParser(
+            String text, QueryStringOptions options, FieldQueries fields, Set<Feature> features, int depth) {
+        QueryStringQueries.checkDepth(depth);
         this.text = text;
         this.options = options;
         this.fields = fields;
         this.features = features;
+        this.depth = depth;
     }
 
-    Query parse() {
-        Query query = clauses(0);
-        return query == null ? Queries.matchNone() : query;
+    static Query parse(String text, QueryStringOptions options, FieldQueries fields, Set<Feature> features) {
+        return text.trim().equals("*")
+                ? Queries.matchAll()
+                : new SimpleQueryParser(text, options, fields, features, 0).group();
     }
 
-    private @Nullable Query clauses(int depth) {
-        PartialQuery partial = new PartialQuery(options.operator());
+    private Query group() {
         while (position < text.length()) {
-            char c = text.charAt(position);
-            if (c == ')' && features.contains(Feature.PRECEDENCE)) {
+            if (isAt('-', Feature.NOT)) {
                 position++;
-                if (depth > 0) {
-                    return partial.query;
+                isNegated = !isNegated;
+                continue;
+            }
+            if (isAt('(', Feature.PRECEDENCE)) {
+                parentheses();
+            } else if (isAt('"', Feature.PHRASE)) {
+                phrase();
+            } else if (isAtEndOfWord()) {
+                if (conjunction == null && (isAt('+', Feature.AND) || isAt('|', Feature.OR))) {
+                    conjunction = isAt('+', Feature.AND) ? Operator.AND : Operator.OR;
                 }
-            } else if (c == '(' && features.contains(Feature.PRECEDENCE)) {
                 position++;
-                partial.add(depth < MAX_DEPTH ? clauses(depth + 1) : null);
-            } else if (c == '+' && features.contains(Feature.AND)) {
-                position++;
-                partial.operator(Operator.AND);
-            } else if (c == '|' && features.contains(Feature.OR)) {
-                position++;
-                partial.operator(Operator.OR);
-            } else if (c == '-' && features.contains(Feature.NOT)) {
-                position++;
-                partial.negate();
-            } else if (Character.isWhitespace(c) && features.contains(Feature.WHITESPACE)) {
-                position++;
-            } else if (c == '"' && features.contains(Feature.PHRASE)) {
-                partial.add(counted(phrase()));
             } else {
-                partial.add(counted(word()));
+                word();
+            }
+            isNegated = false;
+        }
+        return Query.newBuilder()
+                .setQueryString(group.setDefaultOperator(options.operator()))
+                .build();
+    }
+
+    /** @param query null for {@code ()} and {@code ""} */
+    private void add(@Nullable Query query) {
+        Clause.Builder clause = Clause.newBuilder();
+        if (query != null) {
+            clause.setQuery(query).setModifier(isNegated ? Clause.Modifier.PROHIBITED : Clause.Modifier.NONE);
+        }
+        if (conjunction != null) {
+            clause.setConjunction(conjunction);
+        }
+        conjunction = null;
+        fields.charge(0);
+        group.addClauses(clause);
+    }
+
+    private boolean isAt(char operator, Feature feature) {
+        return position < text.length() && text.charAt(position) == operator && features.contains(feature);
+    }
+
+    private boolean isAtEndOfWord() {
+        return position >= text.length()
+                || switch (text.charAt(position)) {
+                    case '"' -> features.contains(Feature.PHRASE);
+                    case '|' -> features.contains(Feature.OR);
+                    case '+' -> features.contains(Feature.AND);
+                    case '(', ')' -> features.contains(Feature.PRECEDENCE);
+                    case ' ', '\t', '\n', '\r' -> features.contains(Feature.WHITESPACE);
+                    default -> false;
+                };
+    }
+
+    /** Ignores an opening parenthesis without a closing one. */
+    private void parentheses() {
+        int start = ++position;
+        for (int open = 1; position < text.length(); position += isAt('\\', Feature.ESCAPE) ? 2 : 1) {
+            open += text.charAt(position) == '(' ? 1 : text.charAt(position) == ')' ? -1 : 0;
+            if (open == 0) {
+                String inner = text.substring(start, position++);
+                add(
+                        inner.isEmpty()
+                                ? null
+                                : new SimpleQueryParser(inner, options, fields, features, depth + 1).group());
+                return;
             }
         }
-        return partial.query;
-    }
-
-    private @Nullable Query counted(@Nullable Query leaf) {
-        if (leaf != null && ++leaves > Queries.MAX_CLAUSES) {
-            throw new SearchException(ErrorCode.TOO_MANY_CLAUSES, "maxClauseCount is set to " + Queries.MAX_CLAUSES);
-        }
-        return leaf;
+        fields.charge(text.length() - start); // it bounds the time of many such searches
+        position = start;
     }
 
     /** Ignores an opening quote without a closing one. */
-    private @Nullable Query phrase() {
+    private void phrase() {
         int start = ++position;
         StringBuilder phrase = new StringBuilder();
-        while (position < text.length() && text.charAt(position) != '"') {
+        while (!lacksQuote && position < text.length() && text.charAt(position) != '"') {
             unescape(phrase);
         }
-        if (position >= text.length()) {
+        if (lacksQuote || position >= text.length()) {
+            lacksQuote = true;
             position = start;
-            return null;
+            return;
         }
-        position++;
-        int slop = features.contains(Feature.SLOP) ? Math.max(0, numberAfterTilde()) : 0;
-        return phrase.isEmpty() ? null : fields.phrase(null, phrase.toString(), slop);
+        boolean isEmpty = position++ == start;
+        int slop = 0;
+        if (isAt('~', Feature.SLOP)) {
+            isEmpty = false;
+            slop = position + 1 < text.length() ? numberAfterTilde() : 0;
+            position++; // Lucene skips the character after the number too
+        }
+        add(isEmpty ? null : fields.phrase(null, phrase.toString(), slop));
     }
 
-    private @Nullable Query word() {
+    private void word() {
         StringBuilder word = new StringBuilder();
-        boolean star = false;
-        int edits = -1;
-        while (position < text.length() && !ends(text.charAt(position))) {
-            if (text.charAt(position) == '~' && features.contains(Feature.FUZZY) && !word.isEmpty()) {
-                edits = numberAfterTilde();
-                continue;
-            }
-            star = text.charAt(position) == '*';
+        boolean isPrefix = false;
+        while (!isAtEndOfWord() && (word.isEmpty() || !isAt('~', Feature.FUZZY))) {
+            isPrefix = !word.isEmpty() && isAt('*', Feature.PREFIX);
             unescape(word);
         }
-        if (star && features.contains(Feature.PREFIX) && word.length() > 1) {
-            return fields.prefix(null, word.substring(0, word.length() - 1));
+        if (word.isEmpty()) {
+            return;
         }
-        if (edits >= 0) {
-            return fields.fuzzy(
-                    null,
-                    word.toString(),
-                    Fuzziness.newBuilder().setEdits(Math.min(2, edits)).build());
+        if (isAt('~', Feature.FUZZY)) {
+            int edits = Math.min(numberAfterTilde(), MAX_EDITS);
+            add(edits == 0 ? fields.match(null, word.toString()) : fields.fuzzy(null, word.toString(), edits));
+        } else {
+            add(
+                    isPrefix
+                            ? fields.prefix(null, word.substring(0, word.length() - 1))
+                            : fields.match(null, word.toString()));
         }
-        return word.isEmpty() ? null : fields.match(null, word.toString());
-    }
-
-    private boolean ends(char c) {
-        return switch (c) {
-            case '"' -> features.contains(Feature.PHRASE);
-            case '|' -> features.contains(Feature.OR);
-            case '+' -> features.contains(Feature.AND);
-            case '(', ')' -> features.contains(Feature.PRECEDENCE);
-            default -> Character.isWhitespace(c) && features.contains(Feature.WHITESPACE);
-        };
     }
 
     private void unescape(StringBuilder target) {
-        char c = text.charAt(position++);
-        if (c == '\\' && features.contains(Feature.ESCAPE) && position < text.length()) {
-            c = text.charAt(position++);
-        }
-        target.append(c);
-    }
-
-    /** Returns the number after a {@code ~}, 2 if the {@code ~} has no number, or -1 if there is no {@code ~}. */
-    private int numberAfterTilde() {
-        if (position >= text.length() || text.charAt(position) != '~') {
-            return -1;
-        }
-        int start = ++position;
-        while (position < text.length() && Character.isDigit(text.charAt(position)) && position - start < 4) {
+        if (isAt('\\', Feature.ESCAPE)) {
             position++;
         }
-        return start == position ? 2 : Integer.parseInt(text.substring(start, position));
+        if (position < text.length()) {
+            target.append(text.charAt(position++));
+        }
     }
 
-    /** The query so far. When the operator changes, the query so far becomes the first clause of a new bool query. */
-    private static final class PartialQuery {
-        private final Operator defaultOperator;
-        private @Nullable Query query;
-        private @Nullable Operator current;
-        private @Nullable Operator previous;
-        private boolean negated;
-
-        PartialQuery(Operator defaultOperator) {
-            this.defaultOperator = defaultOperator;
+    /** Reads the rest of the word. Returns 2 if there is none, and 0 if it is no positive number. */
+    private int numberAfterTilde() {
+        int start = ++position;
+        while (!isAtEndOfWord()) {
+            position++;
         }
-
-        /** Sets the operator before the next clause. Ignored before the first clause and after another operator. */
-        void operator(Operator operator) {
-            if (query != null && current == null) {
-                current = operator;
-            }
-        }
-
-        void negate() {
-            negated = !negated;
-        }
-
-        void add(@Nullable Query clause) {
-            if (clause == null) {
-                return;
-            }
-            Query added = negated ? negation(clause) : clause;
-            negated = false;
-            if (query == null) {
-                query = added;
-                current = null;
-                return;
-            }
-            Operator operator = current == null ? defaultOperator : current;
-            BoolQuery.Builder bool;
-            if (operator == previous && query.hasBool()) {
-                bool = query.getBool().toBuilder();
-            } else {
-                bool = BoolQuery.newBuilder().setIgnoreEmptyClauses(true);
-                addClause(bool, operator, query);
-            }
-            addClause(bool, operator, added);
-            query = Query.newBuilder().setBool(bool).build();
-            previous = operator;
-            current = null;
-        }
-
-        private static void addClause(BoolQuery.Builder bool, Operator operator, Query clause) {
-            if (operator == Operator.AND) {
-                bool.addMust(clause);
-            } else {
-                bool.addShould(clause);
-            }
-        }
-
-        private static Query negation(Query clause) {
-            return Query.newBuilder()
-                    .setBool(BoolQuery.newBuilder()
-                            .setIgnoreEmptyClauses(true)
-                            .addMustNot(clause)
-                            .addShould(Queries.matchAll()))
-                    .build();
+        try {
+            return start == position ? MAX_EDITS : Math.max(0, Integer.parseInt(text, start, position, 10));
+        } catch (NumberFormatException ignored) {
+            return 0;
         }
     }
 }

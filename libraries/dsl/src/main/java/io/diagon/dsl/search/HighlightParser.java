@@ -38,11 +38,7 @@ final class HighlightParser {
                 default -> option(key, value, defaults, context);
             }
         });
-        Json fields = body.members().get("fields");
-        if (fields == null) {
-            throw body.error(ErrorCode.PARSING, "[highlight] requires [fields]");
-        }
-        for (Json group : fields.asList()) {
+        for (Json group : body.find("fields").map(Json::asList).orElse(List.of())) {
             for (Map.Entry<String, Json> member : group.members().entrySet()) {
                 Highlight.Field.Builder field = defaults.clone().setField(member.getKey());
                 member.getValue().members().forEach((key, value) -> option(key, value, field, context));

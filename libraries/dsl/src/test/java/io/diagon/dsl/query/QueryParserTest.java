@@ -76,78 +76,6 @@ class QueryParserTest {
     }
 
     @Test
-    void queryStringSyntaxIsParsed() {
-        Query query = queryString("title:fox AND -tag:dog");
-        assertThat(query.getBool().getMustCount()).isEqualTo(1);
-        assertThat(query.getBool().getMustNotCount()).isEqualTo(1);
-
-        assertThat(queryString("title:\"quick fox\"~2").getMatchPhrase().getSlop())
-                .isEqualTo(2);
-        assertThat(queryString("n:[1 TO 5}").getRange().getIncludeFrom()).isTrue();
-        assertThat(queryString("n:[1 TO 5}").getRange().getIncludeTo()).isFalse();
-        assertThat(queryString("n:>=3").getRange().getIncludeFrom()).isTrue();
-        assertThat(queryString("title:qu?ck*").getWildcard().getValue()).isEqualTo("qu?ck*");
-        assertThat(queryString("title:/ab+/").getRegexp().getValue()).isEqualTo("ab+");
-        assertThat(queryString("title:fox~1^3").getBoost()).isEqualTo(3f);
-        assertThat(queryString("*:*").hasMatchAll()).isTrue();
-        assertThat(queryString("_exists_:tag").getExists().getField()).isEqualTo("tag");
-        assertThat(queryString("title:a\\:b").getMatch().getQuery().getStringValue())
-                .isEqualTo("a:b");
-    }
-
-    @Test
-    void operatorsApplyToTheNextWordOnly() {
-        Query query = titleQueryString("+quick brown -fox", "or");
-        assertThat(words(query.getBool().getMustList())).containsExactly("quick");
-        assertThat(words(query.getBool().getShouldList())).containsExactly("brown");
-        assertThat(words(query.getBool().getMustNotList())).containsExactly("fox");
-
-        query = titleQueryString("quick brown AND fox lazy dog", "or");
-        assertThat(words(query.getBool().getMustList())).containsExactly("brown", "fox");
-        assertThat(words(query.getBool().getShouldList())).containsExactly("quick", "lazy dog");
-
-        query = titleQueryString("+quick OR +brown fox", "and");
-        assertThat(words(query.getBool().getShouldList())).containsExactly("quick", "brown");
-        assertThat(words(query.getBool().getMustList())).containsExactly("fox");
-    }
-
-    @Test
-    void adjacentWordsAreOneTextForKeywordsAndForSeveralFields() {
-        assertThat(words(List.of(parse("{'query_string':{'fields':['tag'],'query':'light blue'}}"))))
-                .containsExactly("light blue");
-        Query query = parse("{'query_string':{'fields':['title','tag'],'query':'light blue green AND sky'}}");
-        assertThat(query.getBool()
-                        .getShould(0)
-                        .getMultiMatch()
-                        .getMatch()
-                        .getQuery()
-                        .getStringValue())
-                .isEqualTo("light blue");
-        assertThat(query.getBool().getMustList())
-                .extracting(
-                        clause -> clause.getMultiMatch().getMatch().getQuery().getStringValue())
-                .containsExactly("green", "sky");
-    }
-
-    @Test
-    void minimumShouldMatchCountsWordsAndAppliesToProhibitedWordsAlone() {
-        Query counted =
-                parse("{'query_string':{'default_field':'title','query':'quick brown -fox','minimum_should_match':2}}");
-        assertThat(words(counted.getBool().getShouldList())).containsExactly("quick", "brown");
-
-        Query query = parse("{'query_string':{'default_field':'title','query':'-fox','minimum_should_match':1}}");
-        assertThat(query.getBool().getMinimumShouldMatch()).isEqualTo("1");
-        assertThat(query.getBool().getFilter(0).hasMatchAll()).isTrue();
-    }
-
-    @Test
-    void simpleQueryStringSumsFieldScoresForWordsButNotForPhrases() {
-        Query query = parse("{'simple_query_string':{'fields':['title','tag'],'query':'fox \\\"lazy dog\\\"'}}");
-        assertThat(query.getBool().getShould(0).getMultiMatch().getTieBreaker()).isEqualTo(1f);
-        assertThat(query.getBool().getShould(1).getMultiMatch().hasTieBreaker()).isFalse();
-    }
-
-    @Test
     void scoreModeAvgKeepsTheWeightOfASingleFunction() {
         Query query = parse("{'function_score':{'functions':[{'weight':2}],'score_mode':'avg'}}");
         assertThat(query.getFunctionScore().getScoreMode()).isEqualTo(ScoreMode.SCORE_MULTIPLY);
@@ -168,17 +96,6 @@ class QueryParserTest {
 
     private static Query queryString(String text) {
         return parse("{'query_string':{'query':'" + text.replace("\\", "\\\\").replace("\"", "\\\"") + "'}}");
-    }
-
-    private static Query titleQueryString(String text, String operator) {
-        return parse("{'query_string':{'default_field':'title','default_operator':'" + operator + "','query':'" + text
-                + "'}}");
-    }
-
-    private static List<String> words(List<Query> matches) {
-        return matches.stream()
-                .map(match -> match.getMatch().getQuery().getStringValue())
-                .toList();
     }
 
     private static FieldMapping field(String name, FieldType type) {

@@ -29,11 +29,15 @@ public final class Processors {
      * @param pipelines finds a pipeline by its id, for processors that call it
      */
     public static PipelineParser parser(
-            Function<String, @Nullable Pipeline> pipelines, Scripts scripts, TextEmbedder embeddings) {
+            Function<String, @Nullable Pipeline> pipelines,
+            Scripts scripts,
+            TextEmbedder embeddings,
+            ProcessorFiles files) {
         Map<String, Operation.Factory> factories = new TreeMap<>();
         PipelineParser parser = new PipelineParser(factories, scripts);
         factories.put("acl_routing", RoutingOperations::byAccess);
         factories.put("append", FieldOperations::append);
+        factories.put("attachment", new Attachments(files.attachmentModule())::parse);
         factories.put("bytes", TextOperations::bytes);
         factories.put("community_id", CommunityId::new);
         factories.put("convert", ValueOperations::convert);
@@ -47,6 +51,7 @@ public final class Processors {
         factories.put("fail", Processors::fail);
         factories.put("fingerprint", Fingerprint::new);
         factories.put("foreach", options -> ListOperations.forEach(options, parser));
+        factories.put("geoip", new GeoIp(files.geoipDirectory())::parse);
         factories.put("grok", Patterns::grok);
         factories.put("gsub", TextOperations::replace);
         factories.put("hierarchical_routing", RoutingOperations::byHierarchy);

@@ -39,7 +39,8 @@ final class PainlessApi {
                 "org.opensearch.ingest.txt",
                 "org.opensearch.score.txt",
                 "org.opensearch.aggs.movfn.txt"));
-        lists.add(AllowlistLoader.loadFromResourceFiles(PainlessApi.class, "random-score.txt", "analysis.txt"));
+        lists.add(AllowlistLoader.loadFromResourceFiles(
+                PainlessApi.class, "random-score.txt", "analysis.txt", "vectors.txt"));
         return lists.stream().map(PainlessApi::restricted).toList();
     }
 

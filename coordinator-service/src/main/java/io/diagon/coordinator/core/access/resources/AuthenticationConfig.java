@@ -15,11 +15,8 @@ public record AuthenticationConfig(JsonNode dynamic) implements Resource {
     {"dynamic": {"authc": {"basic_internal_auth_domain": {"http_enabled": true, "order": 0,
       "http_authenticator": {"type": "basic", "challenge": true}, "authentication_backend": {"type": "intern"}}}}}""";
 
-    private static final List<String> UNSUPPORTED_FLAGS = List.of(
-            "/http/anonymous_auth_enabled",
-            "/http/xff/enabled",
-            "/kibana/multitenancy_enabled",
-            "/on_behalf_of/enabled");
+    private static final List<String> UNSUPPORTED_FLAGS =
+            List.of("/http/anonymous_auth_enabled", "/http/xff/enabled", "/on_behalf_of/enabled");
 
     /**
      * The {@code config} of a {@code jwt} or {@code openid} authenticator. It has one of the first three members.

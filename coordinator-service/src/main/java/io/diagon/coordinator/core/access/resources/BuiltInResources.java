@@ -3,6 +3,7 @@ package io.diagon.coordinator.core.access.resources;
 import io.diagon.coordinator.core.access.resources.Resource.ActionGroup;
 import io.diagon.coordinator.core.access.resources.Resource.IndexPermission;
 import io.diagon.coordinator.core.access.resources.Resource.Role;
+import io.diagon.coordinator.core.access.resources.Resource.TenantPermission;
 import java.util.List;
 import java.util.Map;
 
@@ -18,7 +19,7 @@ final class BuiltInResources {
 
     static Map<String, Role> roles() {
         return Map.ofEntries(
-                role(ALL_ACCESS, "Does everything", List.of("*", "restapi:admin/*"), on(ALL, "*")),
+                writing("*", role(ALL_ACCESS, "Does everything", List.of("*", "restapi:admin/*"), on(ALL, "*"))),
                 role("security_rest_api_access", "Manages users and roles", List.of("restapi:admin/*")),
                 role("readall", "Reads all indices", List.of("cluster_composite_ops_ro"), on(ALL, "read")),
                 role(
@@ -42,11 +43,14 @@ final class BuiltInResources {
                                 "cluster:admin/ingest/pipeline/get",
                                 "cluster:admin/ingest/pipeline/put"),
                         on(List.of("logstash-*", "*beat*"), "crud", "create_index")),
-                role(
-                        "kibana_user",
-                        "Uses OpenSearch Dashboards",
-                        List.of("cluster_composite_ops"),
-                        on(DASHBOARDS, "read", "index", "delete", "manage")),
+                role("kibana_read_only", "Makes OpenSearch Dashboards hide its editors", List.of()),
+                writing(
+                        Tenancy.GLOBAL,
+                        role(
+                                "kibana_user",
+                                "Uses OpenSearch Dashboards",
+                                List.of("cluster_composite_ops"),
+                                on(DASHBOARDS, "read", "index", "delete", "manage"))),
                 role(
                         "kibana_server",
                         "Runs OpenSearch Dashboards",
@@ -58,6 +62,8 @@ final class BuiltInResources {
 
     static Map<String, ActionGroup> actionGroups() {
         return Map.ofEntries(
+                group(TenantPermission.READ, "kibana", "kibana:saved_objects/*/read"),
+                group(TenantPermission.WRITE, "kibana", "kibana:saved_objects/*/write"),
                 group("unlimited", "all", "*"),
                 group("cluster_all", "cluster", "cluster:*"),
                 group("cluster_monitor", "cluster", "cluster:monitor/*"),
@@ -111,6 +117,14 @@ final class BuiltInResources {
     private static Map.Entry<String, Role> role(
             String name, String description, List<String> cluster, IndexPermission... indices) {
         return Map.entry(name, new Role(cluster, List.of(indices), List.of(), description));
+    }
+
+    private static Map.Entry<String, Role> writing(String tenants, Map.Entry<String, Role> named) {
+        Role role = named.getValue();
+        TenantPermission permission = new TenantPermission(List.of(tenants), List.of(TenantPermission.WRITE));
+        return Map.entry(
+                named.getKey(),
+                new Role(role.clusterPermissions(), role.indexPermissions(), List.of(permission), role.description()));
     }
 
     private static IndexPermission on(List<String> indices, String... actions) {

@@ -11,6 +11,8 @@ public sealed interface Resource
                 Resource.RoleMapping,
                 Resource.ActionGroup,
                 Resource.ApiToken,
+                Resource.Tenant,
+                Resource.PrivateTenant,
                 AuthenticationConfig {
     /** @param hash of the password, by bcrypt */
     record User(
@@ -29,7 +31,7 @@ public sealed interface Resource
     record Role(
             List<String> clusterPermissions,
             List<IndexPermission> indexPermissions,
-            List<Object> tenantPermissions,
+            List<TenantPermission> tenantPermissions,
             String description)
             implements Resource {}
 
@@ -63,4 +65,16 @@ public sealed interface Resource
             long iat,
             long expiresAt)
             implements Resource {}
+
+    /** @param allowedActions {@link #READ} or {@link #WRITE} */
+    record TenantPermission(List<String> tenantPatterns, List<String> allowedActions) {
+        public static final String READ = "kibana_all_read";
+        public static final String WRITE = "kibana_all_write";
+    }
+
+    /** A space for the saved objects of OpenSearch Dashboards. */
+    record Tenant(String description) implements Resource {}
+
+    /** Stored under the alias of the tenant. It belongs to the first user who asks for it, because several names lead to the same alias. */
+    record PrivateTenant(String principal) implements Resource {}
 }

@@ -34,7 +34,13 @@ public record ResourceKind<T extends Resource>(String path, Class<T> type, Map<S
     public static final ResourceKind<AuthenticationConfig> CONFIG =
             new ResourceKind<>("securityconfig", AuthenticationConfig.class, Map.of());
 
-    static final List<ResourceKind<?>> ALL = List.of(USERS, ROLES, MAPPINGS, ACTION_GROUPS, API_TOKENS, CONFIG);
+    public static final ResourceKind<Resource.Tenant> TENANTS = new ResourceKind<>(
+            "tenants", Resource.Tenant.class, Map.of(Tenancy.GLOBAL, new Resource.Tenant("Global tenant")));
+    public static final ResourceKind<Resource.PrivateTenant> PRIVATE_TENANTS =
+            new ResourceKind<>("privatetenants", Resource.PrivateTenant.class, Map.of());
+
+    static final List<ResourceKind<?>> ALL =
+            List.of(USERS, ROLES, MAPPINGS, ACTION_GROUPS, API_TOKENS, CONFIG, TENANTS, PRIVATE_TENANTS);
 
     public static final JsonMapper JSON = JsonMapper.builder()
             .propertyNamingStrategy(PropertyNamingStrategies.SNAKE_CASE)

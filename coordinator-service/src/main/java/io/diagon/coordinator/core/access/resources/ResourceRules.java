@@ -41,7 +41,7 @@ public final class ResourceRules {
                 user.opendistroSecurityRoles().forEach(role -> known.require(ResourceKind.ROLES, role));
             }
             case Resource.Role role -> {
-                refuseIf(!role.tenantPermissions().isEmpty(), "tenant_permissions");
+                role.tenantPermissions().forEach(permission -> checkPatternsWithVariables(permission.tenantPatterns()));
                 check(role.clusterPermissions(), role.indexPermissions());
             }
             case Resource.ApiToken token -> check(token.clusterPermissions(), token.indexPermissions());
@@ -52,6 +52,15 @@ public final class ResourceRules {
                 checkPatterns(mapping.backendRoles());
             }
             case Resource.ActionGroup group -> checkPatterns(group.allowedActions());
+            case Resource.Tenant _ -> {
+                if (name.equals(Tenancy.PRIVATE)
+                        || !known.tenantsByAlias()
+                                .getOrDefault(known.tenancy().aliasOf(name), name)
+                                .equals(name)) {
+                    throw invalid("another tenant has the index of [" + name + "]");
+                }
+            }
+            case Resource.PrivateTenant _ -> {}
             case AuthenticationConfig _ ->
                 refuseIf(!name.equals(SecuritySnapshot.CONFIG), "a configuration with another name than config");
         }
@@ -61,10 +70,7 @@ public final class ResourceRules {
         checkPatterns(cluster);
         for (Resource.IndexPermission permission : indices) {
             checkPatterns(permission.allowedActions());
-            checkPatterns(permission.indexPatterns().stream()
-                    .map(EXAMPLE::inPattern)
-                    .flatMap(Optional::stream)
-                    .toList());
+            checkPatternsWithVariables(permission.indexPatterns());
             refuseIf(
                     permission.indexPatterns().stream().anyMatch(pattern -> pattern.startsWith("-")),
                     "an exclusion in index_patterns");
@@ -106,6 +112,13 @@ public final class ResourceRules {
             case Collection<?> values -> values.stream().anyMatch(ResourceRules::hasScript);
             default -> false;
         };
+    }
+
+    private static void checkPatternsWithVariables(List<String> patterns) {
+        checkPatterns(patterns.stream()
+                .map(EXAMPLE::inPattern)
+                .flatMap(Optional::stream)
+                .toList());
     }
 
     private static void checkPatterns(List<String> patterns) {

@@ -71,6 +71,20 @@ public final class SecuritySnapshot {
         return stored;
     }
 
+    public Tenancy tenancy() {
+        AuthenticationConfig config = all(ResourceKind.CONFIG).get(CONFIG);
+        return config == null ? Tenancy.DEFAULT : Tenancy.of(config.dynamic().path("kibana"));
+    }
+
+    /** The names of all tenants by their alias. Private tenants have the name {@link Tenancy#PRIVATE}. */
+    public Map<String, String> tenantsByAlias() {
+        Tenancy tenancy = tenancy();
+        Map<String, String> names = new TreeMap<>();
+        all(ResourceKind.TENANTS).keySet().forEach(name -> names.put(tenancy.aliasOf(name), name));
+        all(ResourceKind.PRIVATE_TENANTS).keySet().forEach(alias -> names.put(alias, Tenancy.PRIVATE));
+        return names;
+    }
+
     /** The roles that mappings give to a user. */
     public Stream<String> mappedRoles(String user, Collection<String> backendRoles) {
         return all(ResourceKind.MAPPINGS).entrySet().stream()

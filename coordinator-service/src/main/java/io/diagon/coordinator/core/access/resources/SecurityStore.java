@@ -97,6 +97,16 @@ public final class SecurityStore {
         });
     }
 
+    /** Gives the user the private tenant of that name, unless its alias is taken. */
+    public void claimPrivateTenant(String user, String principal) {
+        change(known -> {
+            String alias = known.tenancy().aliasOf(user);
+            return known.tenantsByAlias().containsKey(alias)
+                    ? List.of()
+                    : List.of(ResourceKind.PRIVATE_TENANTS.change(alias, new Resource.PrivateTenant(principal)));
+        });
+    }
+
     /** Stores resources of a snapshot. */
     public void restore(List<SecurityResource> resources) {
         change(known -> {

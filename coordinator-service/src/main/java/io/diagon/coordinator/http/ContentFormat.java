@@ -2,7 +2,10 @@ package io.diagon.coordinator.http;
 
 import io.diagon.dsl.json.DocumentJson;
 import java.io.OutputStream;
+import java.util.Locale;
 import java.util.Map;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JsonGenerator;
 import tools.jackson.core.JsonParser;
@@ -16,26 +19,28 @@ import tools.jackson.dataformat.cbor.CBORFactory;
 import tools.jackson.dataformat.smile.SmileFactory;
 import tools.jackson.dataformat.yaml.YAMLFactory;
 
-/** The formats of responses. The URL parameter {@code format} selects one, or else the header {@code Accept}. */
-enum ResponseFormat {
+/** The formats of bodies. For a response, the URL parameter {@code format} selects one, or else the header {@code Accept}. */
+enum ContentFormat {
     JSON("json", "; charset=UTF-8", DocumentJson.FACTORY),
     YAML("yaml", "", new YAMLFactory()),
     CBOR("cbor", "", new CBORFactory()),
     SMILE("smile", "", new SmileFactory());
 
+    private static final Pattern MEDIA_TYPE = Pattern.compile(
+            "\\s*application/(?:vnd\\.(?:opensearch|elasticsearch)\\+)?(?:(json|yaml|cbor|smile)|x-ndjson)\\s*([;,]|$)",
+            Pattern.CASE_INSENSITIVE);
+
     /** The value of the URL parameter that selects the format. */
     private final String parameter;
 
-    private final String mediaType;
     private final String contentType;
 
     @SuppressWarnings("ImmutableEnumChecker") // factories are thread-safe, and never change
     private final TokenStreamFactory factory;
 
-    ResponseFormat(String parameter, String charset, TokenStreamFactory factory) {
+    ContentFormat(String parameter, String charset, TokenStreamFactory factory) {
         this.parameter = parameter;
-        this.mediaType = "application/" + parameter;
-        this.contentType = mediaType + charset;
+        this.contentType = "application/" + parameter + charset;
         // Does not flush, so that a short response is sent in one piece, with its length.
         this.factory = factory.rebuild()
                 .disable(StreamWriteFeature.AUTO_CLOSE_TARGET)
@@ -44,9 +49,9 @@ enum ResponseFormat {
     }
 
     /** An unknown format is ignored, as in OpenSearch. */
-    static ResponseFormat of(Map<String, String> parameters) {
+    static ContentFormat of(Map<String, String> parameters) {
         String name = parameters.get(GlobalParameters.FORMAT.name());
-        for (ResponseFormat format : values()) {
+        for (ContentFormat format : values()) {
             if (name != null && format.parameter.equalsIgnoreCase(name)) {
                 return format;
             }
@@ -54,16 +59,30 @@ enum ResponseFormat {
         return JSON;
     }
 
-    /** Converts the header {@code Accept} to a value of the URL parameter. Returns null if the header names none of the formats. */
-    static @Nullable String accepted(@Nullable String header) {
-        if (header != null) {
-            for (ResponseFormat format : values()) {
-                if (header.regionMatches(true, 0, format.mediaType, 0, format.mediaType.length())) {
-                    return format.parameter;
-                }
-            }
+    /** The value of the URL parameter for the header {@code Accept}, or else for a body that is not JSON. Null if neither names a format. */
+    static @Nullable String accepted(@Nullable String accept, @Nullable String bodyType) {
+        ContentFormat format = accept == null ? null : ofMediaType(accept);
+        if (format != null) {
+            return format.parameter;
         }
-        return null;
+        ContentFormat ofBody = bodyType == null ? null : ofMediaType(bodyType);
+        return ofBody == null || ofBody == JSON ? null : ofBody.parameter;
+    }
+
+    /** Also takes the types of vendors, such as {@code application/vnd.elasticsearch+json; compatible-with=7}. Null: another type. */
+    static @Nullable ContentFormat ofMediaType(String header) {
+        if (header.equals("application/json")) {
+            return JSON;
+        }
+        Matcher type = MEDIA_TYPE.matcher(header);
+        if (!type.lookingAt()) {
+            return null;
+        }
+        return type.group(1) == null ? JSON : valueOf(type.group(1).toUpperCase(Locale.ROOT));
+    }
+
+    TokenStreamFactory factory() {
+        return factory;
     }
 
     String contentType() {

@@ -1,0 +1,162 @@
+package io.diagon.coordinator.api.security;
+
+import com.fasterxml.jackson.annotation.JsonSetter;
+import com.fasterxml.jackson.annotation.Nulls;
+import io.diagon.coordinator.core.access.Action;
+import io.diagon.coordinator.core.access.Identity;
+import io.diagon.coordinator.core.access.resources.AuthenticationConfig;
+import io.diagon.coordinator.core.access.resources.ResourceKind;
+import io.diagon.coordinator.core.access.resources.SecuritySnapshot;
+import io.diagon.coordinator.core.access.resources.SecurityStore;
+import io.diagon.coordinator.core.access.resources.Tenancy;
+import io.diagon.coordinator.core.cluster.ClusterStateWatcher;
+import io.diagon.coordinator.http.RestEndpoint;
+import io.diagon.coordinator.http.RestMethod;
+import io.diagon.coordinator.http.RestRequest;
+import io.diagon.coordinator.http.RestResponse;
+import io.diagon.coordinator.http.RestRoutes;
+import io.diagon.tls.NetworkSettings;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnBooleanProperty;
+import org.springframework.stereotype.Component;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
+
+/** What the security plugin of OpenSearch Dashboards asks at its start, at each login and on its pages about tenants. */
+@Component
+@ConditionalOnBooleanProperty(NetworkSettings.SECURITY)
+final class DashboardsEndpoint implements RestEndpoint {
+
+    /** The endpoints of the security API by the names that Dashboards has for them. */
+    private static final Map<String, Action> ENDPOINTS = Map.of(
+            "INTERNALUSERS", Action.MANAGE_USERS,
+            "ROLES", Action.MANAGE_ROLES,
+            "ROLESMAPPING", Action.MANAGE_ROLE_MAPPINGS,
+            "ACTIONGROUPS", Action.MANAGE_ACTION_GROUPS,
+            "TENANTS", Action.MANAGE_TENANTS,
+            "CONFIG", Action.MANAGE_AUTHENTICATION);
+
+    /** The members that are null stay as they are. */
+    record TenancyChange(
+            @JsonSetter(nulls = Nulls.SET) @Nullable Boolean multitenancyEnabled,
+            @JsonSetter(nulls = Nulls.SET) @Nullable Boolean privateTenantEnabled,
+            @JsonSetter(nulls = Nulls.SET) @Nullable String defaultTenant,
+            @JsonSetter(nulls = Nulls.SET) @Nullable List<String> signInOptions) {}
+
+    private final SecurityStore store;
+    private final ClusterStateWatcher watcher;
+
+    DashboardsEndpoint(SecurityStore store, ClusterStateWatcher watcher) {
+        this.store = store;
+        this.watcher = watcher;
+    }
+
+    @Override
+    public void register(RestRoutes routes) {
+        for (RestMethod method : List.of(RestMethod.GET, RestMethod.POST)) {
+            SecurityApi.on(routes, method, SecurityApi.ROOT + "/dashboardsinfo", Action.ACCOUNT, this::dashboardsInfo);
+            SecurityApi.on(routes, method, SecurityApi.ROOT + "/tenantinfo", Action.ACCOUNT, this::tenantInfo);
+        }
+        SecurityApi.on(
+                routes,
+                RestMethod.GET,
+                SecurityApi.PATH + "permissionsinfo",
+                Action.ACCOUNT,
+                DashboardsEndpoint::permissionsInfo);
+        String config = SecurityApi.PATH + "tenancy/config";
+        SecurityApi.on(routes, RestMethod.GET, config, Action.MANAGE_TENANTS, _ -> SecurityApi.json(200, tenancy()));
+        SecurityApi.on(routes, RestMethod.PUT, config, Action.MANAGE_TENANTS, this::changeTenancy);
+        // Each change of users and roles empties the caches already.
+        SecurityApi.on(
+                routes,
+                RestMethod.DELETE,
+                SecurityApi.PATH + "cache",
+                Action.MANAGE_USERS,
+                _ -> SecurityApi.status(200, "Cache flushed successfully."));
+    }
+
+    private ObjectNode tenancy() {
+        SecuritySnapshot known = store.current();
+        Tenancy tenancy = known.tenancy();
+        JsonNode options = known.require(ResourceKind.CONFIG, SecuritySnapshot.CONFIG)
+                .dynamic()
+                .at("/kibana/sign_in_options");
+        return ResourceKind.JSON
+                .createObjectNode()
+                .put("multitenancy_enabled", tenancy.isEnabled())
+                .put("private_tenant_enabled", tenancy.hasPrivateTenants())
+                .put("default_tenant", tenancy.defaultTenant())
+                .putPOJO("sign_in_options", options.isArray() ? options : List.of("BASIC"));
+    }
+
+    private RestResponse dashboardsInfo(RestRequest request) {
+        Tenancy tenancy = store.current().tenancy();
+        return SecurityApi.json(
+                200,
+                tenancy()
+                        .put("user_name", request.access().user().name())
+                        .put("opensearch_dashboards_mt_enabled", tenancy.isEnabled())
+                        .put("opensearch_dashboards_index", tenancy.index())
+                        .put("opensearch_dashboards_server_user", tenancy.serverUser())
+                        .put("not_fail_on_forbidden_enabled", true) // patterns find only permitted indices
+                        .put("password_validation_regex", ".{8,}")
+                        .put("password_validation_error_message", "A password has at least 8 characters.")
+                        .put("resource_sharing_enabled", false)
+                        .put("api_tokens_enabled", true));
+    }
+
+    /** The server migrates these indices when it starts. */
+    private RestResponse tenantInfo(RestRequest request) {
+        if (!request.access().user().privileges().tenants().isServer()) {
+            request.access().require(Action.MANAGE_TENANTS);
+        }
+        Tenancy tenancy = store.current().tenancy();
+        Map<String, String> names = store.current().tenantsByAlias();
+        Map<String, String> existing = new TreeMap<>();
+        watcher.current().indices().values().stream()
+                .flatMap(index -> index.getAliasesMap().keySet().stream())
+                .filter(alias -> tenancy.guards(alias) && !alias.equals(tenancy.index()))
+                .forEach(alias -> existing.put(
+                        alias, names.getOrDefault(alias, Tenancy.PRIVATE).replace(Tenancy.PRIVATE, "__private__")));
+        return SecurityApi.json(200, existing);
+    }
+
+    private static RestResponse permissionsInfo(RestRequest request) {
+        Identity user = request.access().user();
+        Map<String, List<String>> disabled = new TreeMap<>();
+        ENDPOINTS.forEach((name, action) -> {
+            if (!user.privileges().permits(action)) {
+                disabled.put(name, List.of("GET", "PUT", "POST", "DELETE", "PATCH"));
+            }
+        });
+        boolean hasAccess = disabled.size() < ENDPOINTS.size();
+        return SecurityApi.json(
+                200,
+                Map.of(
+                        "user",
+                        user.toString(),
+                        "user_name",
+                        user.name(),
+                        "has_api_access",
+                        hasAccess,
+                        "disabled_endpoints",
+                        hasAccess ? disabled : Map.of()));
+    }
+
+    private RestResponse changeTenancy(RestRequest request) {
+        ObjectNode change =
+                ResourceKind.JSON.valueToTree(ResourceKind.read(SecurityApi.body(request), TenancyChange.class));
+        change.removeNulls();
+        store.change(known -> {
+            JsonNode dynamic = known.require(ResourceKind.CONFIG, SecuritySnapshot.CONFIG)
+                    .dynamic()
+                    .deepCopy();
+            dynamic.withObjectProperty("kibana").setAll(change);
+            return List.of(ResourceKind.CONFIG.change(SecuritySnapshot.CONFIG, new AuthenticationConfig(dynamic)));
+        });
+        return SecurityApi.json(200, tenancy());
+    }
+}

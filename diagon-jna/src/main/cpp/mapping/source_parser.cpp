@@ -1,0 +1,124 @@
+#include "mapping/source_parser.h"
+
+#include <bit>
+#include <charconv>
+
+#include "base/depth_guard.h"
+#include "values/number.h"
+
+namespace diagon {
+namespace {
+
+bool begins_number(char c) { return c == '-' || (c >= '0' && c <= '9'); }
+
+// Returns the string, comment, number or other character at a position, and moves behind it.
+std::string_view next_lexeme(std::string_view json, size_t& at) {
+  size_t end = at + 1;
+  if (json[at] == '"') {
+    while (end < json.size() && json[end] != '"') end += json[end] == '\\' ? 2 : 1;
+    ++end;
+  } else if (json.substr(at, 2) == "//") {
+    end = json.find('\n', at);
+  } else if (json.substr(at, 2) == "/*") {
+    const size_t close = json.find("*/", at + 2);
+    end = close == std::string_view::npos ? close : close + 2;
+  } else if (begins_number(json[at])) {
+    end = json.find_first_not_of("0123456789+-.eE", at);
+  }
+  std::string_view lexeme = json.substr(at, end - at);
+  at += lexeme.size();
+  return lexeme;
+}
+
+// The UTF-16 code unit that the text begins with as \uXXXX; 0 if it does not.
+uint32_t escaped_unit(std::string_view text) {
+  uint32_t unit = 0;
+  if (text.size() < 6 || !text.starts_with("\\u")) return 0;
+  return std::from_chars(text.data() + 2, text.data() + 6, unit, 16).ptr == text.data() + 6 ? unit : 0;
+}
+
+void append_paired(std::string_view string, std::string& out) {
+  while (!string.empty()) {
+    const uint32_t half = escaped_unit(string) & 0xFC00;
+    size_t length = string[0] == '\\' ? 2 : 1;
+    if (half == 0xD800 && (escaped_unit(string.substr(6)) & 0xFC00) == 0xDC00) {
+      out += string.substr(0, length = 12);
+    } else if (half == 0xD800 || half == 0xDC00) {
+      out += "\\ufffd";
+      length = 6;
+    } else {
+      out += string.substr(0, length);
+    }
+    string.remove_prefix(std::min(length, string.size()));
+  }
+}
+
+void append_in_range(std::string_view number, std::string& out) {
+  double real;
+  const auto [end, error] = std::from_chars(number.data(), number.data() + number.size(), real);
+  const bool is_tiny = number.find("e-") != std::string_view::npos || number.find("E-") != std::string_view::npos;
+  if (error == std::errc::result_out_of_range && end == number.data() + number.size()) {
+    out += is_tiny ? "0.0" : "1e308";
+    return;
+  }
+  out += number;
+  auto parsed = parse_number(number);
+  if (parsed && parsed->kind == Number::Kind::kDouble && number.find_first_of(".eE") == std::string_view::npos)
+    out += "e0";
+}
+
+// The result has as many numbers as the original, in the same order.
+std::string to_strict_json(std::string_view json) {
+  std::string strict;
+  for (size_t at = 0; at < json.size();) {
+    std::string_view lexeme = next_lexeme(json, at);
+    if (lexeme[0] == '"')
+      append_paired(lexeme, strict);
+    else if (begins_number(lexeme[0]))
+      append_in_range(lexeme, strict);
+    else if (lexeme.starts_with("//") || (lexeme.size() >= 4 && lexeme.ends_with("*/")))
+      strict += ' ';
+    else
+      strict += lexeme;
+  }
+  return strict;
+}
+
+}  // namespace
+
+simdjson::simdjson_result<SourceParser::Json> SourceParser::parse(std::string_view source) {
+  spellings_.clear();
+  padded_.reserve(source.size() + simdjson::SIMDJSON_PADDING);
+  padded_.assign(source);
+  auto parsed = parser_.parse(padded_.data(), padded_.size(), false);
+  if (parsed.error()) {
+    const std::string strict = to_strict_json(source);
+    parsed = parser_.parse(strict.data(), strict.size());
+  }
+  if (!parsed.error()) root_ = parsed.value_unsafe();
+  return parsed;
+}
+
+void SourceParser::add_spellings(const Json& value, size_t& at) const {
+  const DepthGuard guard("the document");
+  if (value.is_array()) {
+    for (Json item : simdjson::dom::array(value)) add_spellings(item, at);
+  } else if (value.is_object()) {
+    for (auto member : simdjson::dom::object(value)) add_spellings(member.value, at);
+  } else if (value.is_number()) {
+    std::string_view lexeme;
+    while (at < padded_.size() && !begins_number((lexeme = next_lexeme(padded_, at))[0])) {
+    }
+    spellings_[std::bit_cast<Identity>(value)] = lexeme;
+  }
+}
+
+std::string SourceParser::text(const Json& value) const {
+  if (value.is_string()) return std::string(value.get_string().value_unsafe());
+  if (value.type() != simdjson::dom::element_type::DOUBLE) return simdjson::minify(value);
+  if (size_t at = 0; spellings_.empty()) add_spellings(root_, at);
+  auto found = spellings_.find(std::bit_cast<Identity>(value));
+  return found == spellings_.end() ? simdjson::minify(value) : std::string(found->second);
+}
+
+}  // namespace diagon

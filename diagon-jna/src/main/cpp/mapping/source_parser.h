@@ -1,0 +1,37 @@
+#pragma once
+
+#include <simdjson.h>
+
+#include <array>
+#include <map>
+#include <string>
+#include <string_view>
+
+namespace diagon {
+
+// Parses the JSON of documents as leniently as OpenSearch. It also takes what simdjson refuses: comments, numbers of
+// any size, and unpaired surrogates, which become U+FFFD. Reuses its memory. Not thread-safe.
+class SourceParser {
+ public:
+  using Json = simdjson::dom::element;
+
+  // The result is valid until the next call.
+  simdjson::simdjson_result<Json> parse(std::string_view source);
+
+  // A string without its quotes, a number as the document spells it, or else the JSON of a value of the last document.
+  std::string text(const Json& value) const;
+
+ private:
+  using Identity = std::array<char, sizeof(Json)>;  // an element is a position in a document
+  void add_spellings(const Json& value, size_t& at) const;
+
+  simdjson::dom::parser parser_;
+  std::string padded_;
+  Json root_;
+  mutable std::map<Identity, std::string_view> spellings_;  // of all numbers; filled at the first need
+};
+
+// Stands in the parsed document for a number beyond the range of a double.
+inline constexpr double kNumberOutOfRange = 1e308;
+
+}  // namespace diagon

@@ -1,0 +1,63 @@
+package io.diagon.script.painless;
+
+import io.diagon.script.sandbox.Sandbox;
+import java.util.List;
+import java.util.function.DoubleBinaryOperator;
+import org.opensearch.index.fielddata.ScriptDocValues;
+
+/**
+ * The functions of OpenSearch's k-NN plugin that compare a list of numbers with the vector of a document. They throw IllegalArgumentException if the
+ * dimensions differ, or if the document has no vector.
+ */
+public final class VectorFunctions {
+
+    private VectorFunctions() {}
+
+    public static float l1Norm(List<Number> query, ScriptDocValues.Doubles vector) {
+        return (float) reduce(query, vector, (a, b) -> Math.abs(a - b), Double::sum);
+    }
+
+    public static float l2Squared(List<Number> query, ScriptDocValues.Doubles vector) {
+        return (float) reduce(query, vector, (a, b) -> (a - b) * (a - b), Double::sum);
+    }
+
+    public static float lInfNorm(List<Number> query, ScriptDocValues.Doubles vector) {
+        return (float) reduce(query, vector, (a, b) -> Math.abs(a - b), Math::max);
+    }
+
+    public static float innerProduct(List<Number> query, ScriptDocValues.Doubles vector) {
+        return (float) reduce(query, vector, (a, b) -> a * b, Double::sum);
+    }
+
+    /** 0 if a vector has only zeros. */
+    public static float cosineSimilarity(List<Number> query, ScriptDocValues.Doubles vector) {
+        return cosineSimilarity(query, vector, reduce(query, vector, (a, _) -> a * a, Double::sum));
+    }
+
+    /** @param querySquares the sum of the squares of the query's numbers */
+    public static float cosineSimilarity(List<Number> query, ScriptDocValues.Doubles vector, Number querySquares) {
+        double lengths = Math.sqrt(querySquares.doubleValue() * reduce(query, vector, (_, b) -> b * b, Double::sum));
+        return lengths == 0 ? 0 : (float) (reduce(query, vector, (a, b) -> a * b, Double::sum) / lengths);
+    }
+
+    private static double reduce(
+            List<Number> query,
+            ScriptDocValues.Doubles vector,
+            DoubleBinaryOperator term,
+            DoubleBinaryOperator combine) {
+        if (vector.isEmpty()) {
+            throw new IllegalArgumentException("A document doesn't have a value for a vector field!");
+        }
+        if (query.size() != vector.size()) {
+            throw new IllegalArgumentException(
+                    "query vector dimension mismatch. Expected: " + vector.size() + ", Given: " + query.size());
+        }
+        Sandbox.count(query.size());
+        double result = 0;
+        int i = 0;
+        for (Number number : query) {
+            result = combine.applyAsDouble(result, term.applyAsDouble(number.floatValue(), vector.get(i++)));
+        }
+        return result;
+    }
+}
