@@ -1,56 +1,6 @@
 title: Other results
 text: Both answer, and the hits, scores, counts or documents differ. No error tells you, so read this table before you migrate.
 differences:
-  keyword-scores:
-    case: Scores of `term` and `match` queries on a keyword field
-    opensearch: constant since 3.2, unless the field has `use_similarity`
-    diagon: BM25, as before 3.2
-    request: POST /small/_search
-    body: {"_source": false, "query": {"term": {"tag": "red"}}}
-    shows: {at: /hits/max_score, opensearch: 1.0, diagon: 0.34314215}
-
-  boolean-scores:
-    case: Scores of `term` and `match` queries on a boolean field
-    opensearch: BM25
-    diagon: constant
-    request: POST /small/_search
-    body: {"_source": false, "query": {"term": {"flag": true}}}
-    shows: {at: /hits/max_score, opensearch: 0.21363801, diagon: 1.0}
-
-  alias-in-index-field:
-    case: A query for an alias in the field `_index`
-    opensearch: matches the indices of the alias
-    diagon: matches nothing
-    before:
-      - request: PUT /small/_alias/little
-    request: POST /small/_search
-    body: {"_source": false, "query": {"term": {"_index": "little"}}}
-    shows: {at: /hits/total/value, opensearch: 4, diagon: 0}
-
-  ids-in-nested:
-    case: An `ids` query inside a `nested` query
-    opensearch: matches the nested documents of these documents
-    diagon: matches nothing
-    request: POST /small/_search
-    body: {"_source": false, "query": {"nested": {"path": "review", "query": {"ids": {"values": ["0"]}}}}}
-    shows: {at: /hits/total/value, opensearch: 1, diagon: 0}
-
-  exists-without-tokens:
-    case: '`exists` on a text field whose value produces no tokens, such as `""`'
-    opensearch: matches, though the total may not count it
-    diagon: does not match
-    request: POST /small/_search
-    body: {"_source": false, "query": {"bool": {"filter": [{"exists": {"field": "body"}}, {"term": {"number": 1}}]}}}
-    shows: {at: /hits/total/value, opensearch: 1, diagon: 0}
-
-  query-string-position-increments:
-    case: '`enable_position_increments` of `query_string`'
-    opensearch: applies
-    diagon: has no effect
-    request: POST /small/_search
-    body: {"_source": false, "query": {"query_string": {"query": "title.english:\"quick and brown\"", "enable_position_increments": false}}}
-    shows: {at: /hits/total/value, opensearch: 1, diagon: 0}
-
   fuzzy-words-with-one-term:
     case: A fuzzy `match` in which two words expand to the same term
     opensearch: the term has the frequency of one of the two words
@@ -58,14 +8,6 @@ differences:
     request: POST /small/_search
     body: {"_source": false, "query": {"match": {"title": {"query": "foxs foxes", "fuzziness": 1}}}}
     shows: {at: /hits/max_score, diagon: 0.7402965}
-
-  scores-of-indexed-phrases:
-    case: Scores of phrases on `search_as_you_type` fields, and on text with `index_phrases` or `index_prefixes`
-    opensearch: those of the field with shingles or prefixes
-    diagon: those of the text
-    request: POST /small/_search
-    body: {"_source": false, "query": {"match_phrase": {"title.phrases": "quick brown"}}}
-    shows: {at: /hits/max_score, opensearch: 0.59602606, diagon: 0.66924554}
 
   max-expansions-in-segments:
     case: '`max_expansions` of `match_phrase_prefix`'
@@ -249,14 +191,6 @@ differences:
     body: {"size": 0, "aggs": {"a": {"cardinality": {"field": "price", "precision_threshold": 1}}}}
     shows: {at: /aggregations/a/value, opensearch: 9, diagon: 13}
 
-  copy-to-in-fields:
-    case: '`fields` with a target of `copy_to`'
-    opensearch: no values, unless the document has the target itself
-    diagon: the copied values
-    request: POST /small/_search
-    body: {"_source": false, "size": 1, "fields": ["all"]}
-    shows: {at: /hits/hits/0/fields, opensearch: null, diagon: {"all": ["a"]}}
-
   object-as-text:
     case: An object as a text, such as `{{user}}` for a whole object
     opensearch: its members in any order
@@ -310,18 +244,6 @@ differences:
     body: {"_source": false, "query": {"percolate": {"field": "query", "document": {"tag": "red"}}}}
     shows: {at: /hits/max_score, opensearch: 0.691285, diagon: 0.8964776}
 
-  percolator-with-repeated-keywords:
-    case: Scores of `percolate` for a single document that has a keyword twice, with `use_similarity` in OpenSearch
-    opensearch: count the keyword twice
-    diagon: count it once
-    index:
-      mapping: {"query": {"type": "percolator"}, "tag": {"type": "keyword"}}
-      documents: [{"query": {"term": {"tag": "red"}}}]
-      keyword_scores: true
-    request: POST /percolator-with-repeated-keywords/_search
-    body: {"_source": false, "query": {"percolate": {"field": "query", "document": {"tag": ["red", "red", "blue"]}}}}
-    shows: {at: /hits/max_score, opensearch: 0.22129391, diagon: 0.16438977}
-
   order-of-equal-suggestions:
     case: The order of completions with equal scores, and the `contexts` that a completion reports if several match
     opensearch: any order; one context with `skip_duplicates`
@@ -333,3 +255,38 @@ differences:
     body: {
       "_source": false, "suggest": {"s": {"prefix": "f", "completion": {"field": "name", "skip_duplicates": true, "contexts": {"kind": ["book", "song"]}}}}}
     shows: {at: /suggest/s/0/options/0/contexts/kind/1, opensearch: null, diagon: "song"}
+
+  completion-without-words:
+    case: A completion whose input has no words, or a control character
+    opensearch: '`exists` matches it, and `_ignored` may list it'
+    diagon: '`exists` does not match; a control character is always rejected'
+    index:
+      mapping: {"name": {"type": "completion"}}
+      documents: [{"name": "1,5"}]
+    request: POST /completion-without-words/_search
+    body: {"query": {"exists": {"field": "name"}}}
+    shows: {at: /hits/total/value, opensearch: 1, diagon: 0}
+
+  negative-zero-as-text:
+    case: The number `-0` in a field for texts
+    opensearch: is the term `-0`
+    diagon: is the term `0`
+    index:
+      mapping: {"tag": {"type": "keyword"}}
+    before:
+      - request: PUT /negative-zero-as-text/_doc/0?refresh=true
+        body: '{"tag": -0}'
+    request: POST /negative-zero-as-text/_search
+    body: {"_source": false, "query": {"term": {"tag": "0"}}}
+    shows: {at: /hits/total/value, opensearch: 0, diagon: 1}
+
+  cross-fields-with-nested-objects:
+    case: Scores of `cross_fields` over all fields, in an index with nested objects
+    opensearch: blend in the frequencies of nested documents, which the query cannot match
+    diagon: do not
+    index:
+      mapping: {"title": {"type": "text"}, "review": {"type": "nested", "properties": {"by": {"type": "text"}}}}
+      documents: [{"title": "fox", "review": [{"by": "fox"}, {"by": "fox"}]}, {"title": "dog"}]
+    request: POST /cross-fields-with-nested-objects/_search
+    body: {"_source": false, "query": {"multi_match": {"query": "fox", "type": "cross_fields"}}}
+    shows: {at: /hits/max_score, diagon: 0.31506687}

@@ -138,3 +138,37 @@ differences:
     request: POST /highlights-of-overlapping-tokens/_search
     body: {"_source": false, "query": {"match_phrase_prefix": {"text": "a b"}}, "highlight": {"fields": {"text": {}}}}
     shows: {at: /hits/hits/0/highlight/text/0, opensearch: "<em>a b</em> c", diagon: "<em>a b c</em>"}
+
+  text-that-ends-in-half-a-character:
+    case: A text that ends with the first half of a surrogate pair, as a cut emoji does
+    opensearch: the `standard` tokenizer loses the words before it
+    diagon: finds them
+    index:
+      mapping: {"title": {"type": "text"}}
+    before:
+      - request: PUT /text-that-ends-in-half-a-character/_doc/0?refresh=true
+        body: "{\"title\": \"cut \\ud83d\"}"
+    request: POST /text-that-ends-in-half-a-character/_search
+    body: {"_source": false, "query": {"match": {"title": "cut"}}}
+    shows: {at: /hits/total/value, opensearch: 0, diagon: 1}
+
+  unlisted-malformed-values:
+    case: A malformed value in a `scaled_float`, `unsigned_long` or `geo_point` field with `ignore_malformed`; an object in an array of `binary` values
+    opensearch: may leave the field out of `_ignored`, reject an object, or drop the other values of the array
+    diagon: treats it as in other fields
+    index:
+      mapping: {"price": {"type": "scaled_float", "scaling_factor": 10, "ignore_malformed": true}}
+      documents: [{"price": "x"}]
+    request: POST /unlisted-malformed-values/_search
+    body: {"_source": false}
+    shows: {at: /hits/hits/0/_ignored, opensearch: null, diagon: ["price"]}
+
+  numbers-beyond-the-type:
+    case: '`"NaN"` in an integer field, and a number beyond 2^63 in a `scaled_float`'
+    opensearch: indexes 0 and 2^63
+    diagon: rejects the first, and keeps the second
+    index:
+      mapping: {"number": {"type": "short"}}
+    request: PUT /numbers-beyond-the-type/_doc/0
+    body: {"number": "NaN"}
+    shows: {at: status, opensearch: 201, diagon: 400}

@@ -1,15 +1,6 @@
 title: Requests that Diagon refuses
 text: They work in OpenSearch, and get an error from Diagon.
 differences:
-  empty-text-as-number:
-    case: A document with `""` in a numeric field
-    opensearch: is stored without the value
-    diagon: is rejected
-    index: {mapping: {"number": {"type": "long"}}}
-    request: PUT /empty-text-as-number/_doc/1
-    body: {"number": ""}
-    shows: {at: status, opensearch: 201, diagon: 400}
-
   script-in-filter-aggregation:
     case: A script in the query of a `filter` or `filters` aggregation, or in a `post_filter` beside aggregations
     opensearch: runs for the hits
@@ -50,14 +41,6 @@ differences:
     diagon: rejected
     request: POST /small/_search
     body: {"_source": false, "query": {"terms": {"tag": {"index": "small", "path": "tag", "query": {"term": {"number": 7}}}}}}
-    shows: {at: status, opensearch: 200, diagon: 400}
-
-  aggregations-on-id:
-    case: Aggregations on `_id` and `_seq_no`
-    opensearch: work
-    diagon: rejected
-    request: POST /small/_search
-    body: {"size": 0, "aggs": {"a": {"terms": {"field": "_id"}}}}
     shows: {at: status, opensearch: 200, diagon: 400}
 
   terms-ordered-by-sampler:
@@ -230,11 +213,3 @@ differences:
     opensearch: accepted, if Lucene can divide it into triangles anyway
     diagon: rejected
     no_request: no small polygon that shows it is known
-
-  unpaired-surrogate:
-    case: An unpaired surrogate (`"\ud800"`) in a string
-    opensearch: stored
-    diagon: rejected
-    request: POST /stored/_doc
-    body: "{\"title\": \"\\ud800\"}"
-    shows: {at: status, opensearch: 201, diagon: 400}

@@ -78,22 +78,6 @@ differences:
     body: {"query": {"rank_feature": {"field": "topics.a"}}}
     shows: {at: status, opensearch: 400, diagon: 201}
 
-  percolator-with-quote-field-suffix:
-    case: '`quote_field_suffix` of a field that lacks it, inside a percolator field'
-    opensearch: rejected
-    diagon: searches the field itself
-    request: POST /stored/_doc
-    body: {"query": {"query_string": {"query": "\"quick fox\"", "fields": ["title"], "quote_field_suffix": ".raw"}}}
-    shows: {at: status, opensearch: 400, diagon: 201}
-
-  percolator-without-fields:
-    case: A `query_string` without fields inside a percolator field
-    opensearch: rejected
-    diagon: searches all fields
-    request: POST /stored/_doc
-    body: {"query": {"query_string": {"query": "fox"}}}
-    shows: {at: status, opensearch: 400, diagon: 201}
-
   type-of-mixed-array:
     case: An array for a new field whose values suggest two types, such as `["x", "2020-01-01"]`
     opensearch: rejected
@@ -118,4 +102,12 @@ differences:
     diagon: the document fails
     request: POST /_ingest/pipeline/_simulate
     body: {"pipeline": {"processors": [{"foreach": {"field": "missing", "processor": {"drop": {}}}}]}, "docs": [{"_source": {"a": 1}}]}
+    shows: {at: status, opensearch: 400, diagon: 200}
+
+  unsearchable-metadata-fields:
+    case: Queries and aggregations on `_source`, `_version` and `_field_names`, and phrase prefixes and `missing` on other metadata fields
+    opensearch: rejected
+    diagon: the first three are like fields that are not mapped
+    request: POST /small/_search
+    body: {"query": {"term": {"_version": 1}}}
     shows: {at: status, opensearch: 400, diagon: 200}

@@ -25,13 +25,6 @@ differences:
     body: {"_source": false, "size": 1, "sort": ["_doc"]}
     shows: {at: /hits/hits/0/sort/0, opensearch: 1, diagon: 0}
 
-  docs-count:
-    case: '`docs.count` in `_cat/indices` and `_stats`'
-    opensearch: counts nested documents too
-    diagon: counts documents only
-    request: GET /small/_stats/docs
-    shows: {at: /_all/primaries/docs/count, opensearch: 5, diagon: 4}
-
   date-range-in-empty-histogram:
     case: '`date_range` inside a histogram in which no bucket has a document'
     opensearch: the ranges have bounds
@@ -215,3 +208,11 @@ differences:
     after:
       - request: PUT /_cluster/settings
         body: {"transient": {"search.allow_expensive_queries": null}}
+
+  first-error-of-a-query-string:
+    case: A query string with several errors
+    opensearch: reports the first, or that of any field
+    diagon: reports an error of syntax first, then the fields by name
+    request: POST /small/_search
+    body: {"query": {"query_string": {"query": "at:x body:y [", "lenient": false}}}
+    shows: {at: /error/root_cause/0/type, opensearch: "parse_exception", diagon: "query_shard_exception"}

@@ -1,7 +1,6 @@
 package io.diagon.comparison;
 
 import io.diagon.benchmarks.rest.OpenSearchServer;
-import io.diagon.comparison.differences.KnownDifferences;
 import io.diagon.testing.LocalCluster;
 import io.diagon.testing.RestClient;
 import io.diagon.testing.RestClient.Response;
@@ -63,13 +62,6 @@ record BothServers(RestClient openSearch, RestClient diagon) {
     /** Fails if a status is not 2xx. */
     void ok(String method, String path, String body) {
         onBoth(server -> server.ok(method, path, body));
-    }
-
-    /** Creates an index whose keyword fields get BM25 scores in OpenSearch too. */
-    void createWithKeywordScores(String index, String definition) {
-        String parameter = KnownDifferences.isAvoided("keyword-scores") ? ", \"use_similarity\": true" : "";
-        openSearch.put(index, definition.replace("\"keyword\"", "\"keyword\"" + parameter));
-        diagon.put(index, definition);
     }
 
     /** Indexes documents and refreshes. */

@@ -90,11 +90,7 @@ class KnownDifferencesTest {
         settings.put("number_of_shards", 1).put("number_of_replicas", 0).put("refresh_interval", -1);
         index.path("settings").forEachEntry(settings::set);
         definition.putObject("mappings").set("properties", index.required("mapping"));
-        if (index.path("keyword_scores").asBoolean(false)) {
-            servers.createWithKeywordScores("/" + name, definition.toString());
-        } else {
-            servers.ok("PUT", "/" + name, definition.toString());
-        }
+        servers.ok("PUT", "/" + name, definition.toString());
         StringBuilder bulk = new StringBuilder();
         JsonNode documents = index.path("documents");
         for (int id = 0; id < documents.size(); id++) {

@@ -252,7 +252,7 @@ class OpenSearchComparisonTest {
     private static void create(String index, int shards, String mapping, String... bulks) {
         String definition = """
             {"settings": {"number_of_shards": %d, "number_of_replicas": 0, "refresh_interval": -1}, "mappings": %s}""".formatted(shards, mapping);
-        servers.createWithKeywordScores(index, definition);
+        servers.ok("PUT", index, definition);
         for (String bulk : bulks) {
             servers.bulk(index, bulk);
         }

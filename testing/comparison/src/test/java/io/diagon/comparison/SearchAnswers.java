@@ -37,9 +37,21 @@ final class SearchAnswers {
             return "status " + theirs.status() + " and " + ours.status();
         }
         if (theirs.status() != 200) {
-            return isAvoided("texts-of-errors") || answer.equals(ours.json()) ? null : "error";
+            boolean areEqual = isAvoided("texts-of-errors")
+                    ? typeOfError(answer).equals(typeOfError(ours.json()))
+                    : answer.equals(ours.json());
+            areEqual |= (ours.text().contains("Failed to parse query")
+                            || theirs.text().contains("Can't parse boolean"))
+                    && isAvoided("first-error-of-a-query-string");
+            return areEqual ? null : "error " + typeOfError(answer) + " and " + typeOfError(ours.json());
         }
         return results.difference(answer, ours.json());
+    }
+
+    /** The type of an error, and that of its root cause. */
+    static String typeOfError(JsonNode answer) {
+        return answer.at("/error/type").asString("") + "/"
+                + answer.at("/error/root_cause/0/type").asString("");
     }
 
     private static boolean hasInternalError(Response response) {

@@ -71,8 +71,7 @@ public final class RandomDocuments extends RandomParts {
     Map<String, Object> document() {
         Map<String, Object> document = new LinkedHashMap<>();
         document.put("title", text(1 + random.nextInt(6)));
-        String token = random.avoids("exists-without-tokens") ? "fox " : "";
-        maybe(document, "body", () -> token + text(random.nextInt(30)));
+        maybe(document, "body", () -> text(random.nextInt(30)));
         maybe(document, "name", () -> text(2));
         maybe(document, "tag", () -> severalOf(() -> one(TAGS)));
         maybe(document, "number", () -> severalOf(() -> random.nextInt(-20, 100)));

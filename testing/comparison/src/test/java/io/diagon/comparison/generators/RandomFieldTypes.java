@@ -145,7 +145,7 @@ public final class RandomFieldTypes extends RandomParts {
                 yield Map.of(
                         "bool",
                         Map.of(
-                                random.avoids("keyword-scores") ? "filter" : "must",
+                                "must",
                                 one(List.of(
                                         Map.of("term", Map.of(field, word)),
                                         Map.of("prefix", Map.of(field, word.substring(0, 2))),
@@ -156,9 +156,7 @@ public final class RandomFieldTypes extends RandomParts {
                 String field = one(TEXTS);
                 yield one(List.of(
                         Map.of("match", Map.of(field, text(3))),
-                        Map.of(
-                                "match_phrase",
-                                Map.of(random.avoids("scores-of-indexed-phrases") ? "only" : field, text(2))),
+                        Map.of("match_phrase", Map.of(field, text(2))),
                         Map.of("match_bool_prefix", Map.of(field, text(2) + " f"))));
             }
             default ->

@@ -13,7 +13,6 @@ public final class RandomPercolations extends RandomParts {
     private static final Map<List<String>, String> DIFFERENCES = Map.of(
             List.of("simple_query_string", "minimum_should_match"), "percolator-misses-matches",
             List.of("phrase_prefix"), "percolator-misses-matches",
-            List.of("quote_field_suffix"), "percolator-with-quote-field-suffix",
             List.of("rank_feature"), "percolator-with-rank-features",
             List.of("_index", "\"missing\""), "error-beside-clause-without-matches",
             List.of("random_score"), "percolator-with-random-score",
@@ -45,20 +44,12 @@ public final class RandomPercolations extends RandomParts {
                         "field",
                         "query",
                         "documents",
-                        Stream.generate(this::document)
+                        Stream.generate(documents::document)
                                 .limit(random.nextInt(3) + 1)
                                 .toList()));
         Map<String, Object> query = random.nextBoolean()
                 ? percolate
                 : Map.of("bool", Map.of("filter", Map.of("term", Map.of("tag", "red")), "must", percolate));
         return json(Map.of("size", 2000, "query", query));
-    }
-
-    private Map<String, Object> document() {
-        Map<String, Object> document = documents.document();
-        if (document.get("tag") instanceof List<?> tags && random.avoids("percolator-with-repeated-keywords")) {
-            document.put("tag", tags.stream().distinct().toList());
-        }
-        return document;
     }
 }

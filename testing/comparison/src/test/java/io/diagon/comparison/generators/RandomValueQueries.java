@@ -82,10 +82,7 @@ final class RandomValueQueries extends RandomParts {
                                 p("boost", () -> 3)));
             case 1 -> field("term", one(List.of("title", "body", "name")), Map.of("value", one(RandomDocuments.WORDS)));
             case 2 -> Map.of("term", Map.of("number", random.nextInt(100)));
-            case 3 -> {
-                Map<String, Object> flag = Map.of("term", Map.of("flag", one(List.of(true, false, "true"))));
-                yield random.avoids("boolean-scores") ? Map.of("constant_score", Map.of("filter", flag)) : flag;
-            }
+            case 3 -> Map.of("term", Map.of("flag", one(List.of(true, false, "true"))));
             case 4 -> Map.of("term", Map.of("address", one(List.of("10.0.1.7", "10.0.0.0/25", "10.0.2.0/24"))));
             case 5 -> Map.of("term", Map.of("at", "2020-03-0" + random.nextInt(1, 9)));
             default -> Map.of("terms", Map.of("number", List.of(random.nextInt(100), random.nextInt(100), 7)));

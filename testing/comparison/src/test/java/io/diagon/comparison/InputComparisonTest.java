@@ -1,0 +1,168 @@
+package io.diagon.comparison;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.diagon.benchmarks.rest.AnswerComparison;
+import io.diagon.comparison.differences.KnownDifferences;
+import io.diagon.comparison.generators.RandomDocuments;
+import io.diagon.comparison.generators.RandomMetadataSearches;
+import io.diagon.comparison.generators.RandomScoring;
+import io.diagon.comparison.generators.RandomSource;
+import io.diagon.comparison.generators.RandomTypedQueries;
+import io.diagon.comparison.generators.RandomValues;
+import io.diagon.testing.LocalCluster;
+import io.diagon.testing.Suite;
+import io.diagon.testing.UsesCluster;
+import java.util.List;
+import java.util.function.Supplier;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
+
+/** Diagon and OpenSearch agree on what applications and people send, also if it is odd or wrong. {@code -Ddiagon.searches=n} sets the volume. */
+@UsesCluster(dataNodes = 1)
+class InputComparisonTest {
+
+    private static final int REQUESTS = Integer.getInteger("diagon.searches", Suite.volume(200, 20_000));
+    private static final int BATCH = 100;
+    private static final SearchAnswers ANSWERS = new SearchAnswers(AnswerComparison.EXACT);
+
+    private static BothServers servers;
+    private final DifferenceReport report = new DifferenceReport();
+
+    @BeforeAll
+    static void connect(LocalCluster cluster) {
+        servers = BothServers.of(cluster);
+    }
+
+    private static RandomSource random(String name) {
+        return RandomSource.avoidingDifferences(Suite.seed() + name.hashCode());
+    }
+
+    private static void fill(String index) {
+        servers.ok("PUT", index, """
+            {"settings": {"number_of_replicas": 0, "refresh_interval": -1}, "aliases": {"keyboard": {}}, "mappings": %s}""".formatted(RandomDocuments.MAPPING));
+        servers.bulk(index, new RandomDocuments(random("")).bulk(0, 60));
+    }
+
+    private void compare(String index, int count, Supplier<String> searches) {
+        for (int i = 0; i < count; i++) {
+            BothServers.Answers answers = servers.send("POST", index + "/_search", searches.get());
+            report.add(ANSWERS.difference(answers.theirs(), answers.ours()), answers);
+        }
+        report.verify(index.substring(1));
+    }
+
+    @Test
+    void ofQueryStringsAsTyped() {
+        fill("/strings");
+        compare("/strings", REQUESTS, new RandomTypedQueries(random("typed"))::next);
+    }
+
+    @Test
+    void ofMetadataFields() {
+        fill("/typed");
+        compare("/typed", REQUESTS / 4, new RandomMetadataSearches(random("metadata"))::next);
+    }
+
+    @Test
+    void ofScoresThatMappingsChange() {
+        RandomScoring scoring = new RandomScoring(random("scoring"));
+        servers.ok("PUT", "/scoring", RandomScoring.INDEX);
+        servers.bulk("/scoring", scoring.bulk(100));
+        compare("/scoring", REQUESTS / 4, scoring::next);
+    }
+
+    /** Both accept the same documents, and make the same values of them. */
+    @Test
+    void ofAnyValueInAnyField() {
+        RandomValues values = new RandomValues(random("values"));
+        servers.ok("PUT", "/values", values.index());
+        for (int batch = 0; batch < REQUESTS / BATCH; batch++) {
+            List<RandomValues.Document> documents =
+                    Stream.generate(values::next).limit(BATCH).toList();
+            StringBuilder bulk = new StringBuilder();
+            StringBuilder searches = new StringBuilder();
+            for (int i = 0; i < BATCH; i++) {
+                RandomValues.Document document = documents.get(i);
+                bulk.append("{\"index\":{\"_id\":\"%d-%d\"}}\n%s\n".formatted(batch, i, document.source()));
+                searches.append("""
+                    {}
+                    {"_source":false,"query":{"bool":{"filter":{"ids":{"values":["%d-%d"]}},"should":{"exists":{"field":"%s","_name":"exists"}}}},"docvalue_fields":[%s]}
+                    """.formatted(
+                        batch, i, document.field(), document.hasDocValues() ? '"' + document.field() + '"' : ""));
+            }
+            BothServers.Answers written = servers.send("POST", "/values/_bulk?refresh=true", bulk.toString());
+            BothServers.Answers found = servers.send("POST", "/values/_msearch", searches.toString());
+            List<String> theirs =
+                    outcomes(written.theirs().json(), found.theirs().json());
+            List<String> ours = outcomes(written.ours().json(), found.ours().json());
+            for (int i = 0; i < BATCH; i++) {
+                if (!theirs.get(i).equals(ours.get(i))
+                        && !(KnownDifferences.isAvoided("internal-errors")
+                                && theirs.get(i).startsWith("500"))) {
+                    report.add("%s: OpenSearch %s, Diagon %s"
+                            .formatted(documents.get(i).source(), theirs.get(i), ours.get(i)));
+                }
+            }
+        }
+        report.verify("values");
+    }
+
+    private static List<String> outcomes(JsonNode written, JsonNode found) {
+        return IntStream.range(0, BATCH)
+                .mapToObj(i -> {
+                    JsonNode item = written.path("items").path(i).path("index");
+                    JsonNode hit = found.path("responses").path(i).at("/hits/hits/0");
+                    return item.path("status") + " " + item.at("/error/type").asString("") + hit.path("fields")
+                            + hit.path("_ignored") + hit.path("matched_queries");
+                })
+                .toList();
+    }
+
+    /** Tools that copy an index send back all that the server has returned. */
+    @Test
+    void acceptsEverySettingThatOpenSearchReturns() {
+        servers.openSearch().put("/original", RandomScoring.INDEX);
+        JsonNode returned = servers.openSearch()
+                .send("GET", "/original?include_defaults=true&flat_settings=true", "")
+                .json()
+                .path("original");
+        ObjectNode definition = (ObjectNode) returned.deepCopy();
+        definition.withObjectProperty("settings").setAll((ObjectNode) definition.remove("defaults"));
+        assertThat(servers.diagon()
+                        .send("PUT", "/original", definition.toString())
+                        .text())
+                .contains("\"acknowledged\":true");
+    }
+
+    /** The requests of OpenSearch Dashboards: the migration of its index, an index pattern, Discover and a chart. */
+    @Test
+    void ofAVisitToDashboards() {
+        fill("/visited");
+        for (String line : """
+                PUT /.kibana_1?filter_path=acknowledged {"mappings": {"dynamic": "strict", "properties": {"type": {"type": "keyword"}}}, "aliases": {".kibana": {}}}
+                PUT /.kibana/_create/config:1?refresh=wait_for&filter_path=result {"type": "config"}
+                PUT /.kibana_2?filter_path=acknowledged {}
+                POST /_reindex?refresh=true&filter_path=created {"source": {"index": ".kibana_1"}, "dest": {"index": ".kibana_2"}}
+                POST /_aliases {"actions": [{"remove_index": {"index": ".kibana_1"}}, {"add": {"index": ".kibana_2", "alias": ".kibana"}}]}
+                POST /.kibana/_search?rest_total_hits_as_int=true&filter_path=hits {"query": {"simple_query_string": {"query": "\\"config:1\\"", "fields": ["_id"]}}}
+                GET /visited/_field_caps?fields=_*,t*e,at,place&ignore_unavailable=true&allow_no_indices=false
+                POST /visited/_search?ignore_unavailable=true&track_total_hits=true&timeout=30000ms&preference=1&ignore_throttled=true&filter_path=hits,aggregations \
+                {"version": true, "size": 5, "sort": [{"at": {"order": "desc", "unmapped_type": "boolean"}}], "stored_fields": ["*"], "script_fields": {}, \
+                "docvalue_fields": [{"field": "at", "format": "date_time"}, {"field": "precise", "format": "strict_date_time"}], "_source": {"excludes": []}, \
+                "query": {"bool": {"must": [{"query_string": {"query": "title:fox AND number:>1", "analyze_wildcard": true, "time_zone": "Asia/Tokyo"}}]}}, \
+                "aggs": {"2": {"date_histogram": {"field": "at", "calendar_interval": "1w", "time_zone": "Asia/Tokyo", "min_doc_count": 1}}}, \
+                "highlight": {"pre_tags": ["@"], "post_tags": ["@"], "fields": {"*": {}}, "fragment_size": 2147483647}}
+                POST /visited/_search?filter_path=aggregations {"size": 0, "aggs": {"2": {"terms": {"field": "tag", "order": {"1": "desc"}}, "aggs": {"1": {"cardinality": {"field": "_id"}}}}}}
+                """.lines().toList()) {
+            String[] request = (line + " ").split(" ", 3);
+            BothServers.Answers answers = servers.send(request[0], request[1], request[2].strip());
+            report.add(answers.theirs().json().equals(answers.ours().json()) ? null : "response", answers);
+        }
+        report.verify("dashboards");
+    }
+}
