@@ -30,6 +30,17 @@ record BodyDecoder(String encoding, ContentFormat format) {
     private static final String IDENTITY = "identity";
     private static final BodyDecoder NONE = new BodyDecoder(IDENTITY, ContentFormat.JSON);
 
+    /** Jackson hands the values that JSON lacks to this context. */
+    private static final ObjectWriteContext BINARY_AS_BASE64 = new ObjectWriteContext.Base() {
+        @Override
+        public void writeValue(JsonGenerator json, Object value) {
+            if (!(value instanceof byte[] bytes)) {
+                throw new SearchException(ErrorCode.PARSING, "the request body has a value that JSON can not hold");
+            }
+            json.writeBinary(bytes);
+        }
+    };
+
     /** The content type of a request body is not supported. The response is a 406 with a plain text reason, as in OpenSearch. */
     static final class NotAcceptableException extends RuntimeException {
         private static final long serialVersionUID = 1L;
@@ -101,7 +112,7 @@ record BodyDecoder(String encoding, ContentFormat format) {
         try (JsonParser parser = format.factory().createParser(ObjectReadContext.empty(), in)) {
             // Smile ends each document of a stream with a marker, for which the parser returns no token.
             while (parser.nextToken() != null || (format == ContentFormat.SMILE && parser.nextToken() != null)) {
-                try (JsonGenerator json = DocumentJson.FACTORY.createGenerator(ObjectWriteContext.empty(), out)) {
+                try (JsonGenerator json = DocumentJson.FACTORY.createGenerator(BINARY_AS_BASE64, out)) {
                     json.configure(StreamWriteFeature.AUTO_CLOSE_TARGET, false).copyCurrentStructure(parser);
                 }
                 out.write('\n');

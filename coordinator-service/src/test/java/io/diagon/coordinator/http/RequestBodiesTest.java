@@ -74,6 +74,15 @@ class RequestBodiesTest {
     }
 
     @Test
+    void binaryValuesOfCborBecomeBase64() {
+        try (RequestBodies.Body body = bodies.open("")) {
+            send(new byte[] {(byte) 0xA1, 0x61, 'a', 0x41, 0}, body, new Random(1));
+            new BodyDecoder("identity", ContentFormat.CBOR).decode(body);
+            assertThat(body.content().toStringUtf8()).isEqualTo("{\"a\":\"AA==\"}\n");
+        }
+    }
+
+    @Test
     void rejectsTooLongBodies() throws IOException {
         byte[] content = new byte[MAX_BYTES + 1];
         Random random = new Random(1);

@@ -167,8 +167,13 @@ final class RankEvalEndpoint implements RestEndpoint {
             json.writeEndObject();
         }
         json.writeEndArray().writeObjectPropertyStart("metric_details").writeObjectPropertyStart(metric.name());
-        new TreeMap<>(evaluation.score.details())
-                .forEach((name, value) -> json.writeName(name).writeNumber(value.toString()));
+        new TreeMap<>(evaluation.score.details()).forEach((name, value) -> {
+            if (value instanceof Double fraction) {
+                json.writeNumberProperty(name, fraction);
+            } else {
+                json.writeNumberProperty(name, value.longValue());
+            }
+        });
         json.writeEndObject().writeEndObject().writeEndObject();
     }
 }

@@ -72,7 +72,7 @@ public record Identity(
         return principal(realm, name);
     }
 
-    private static String principal(String realm, String name) {
+    static String principal(String realm, String name) {
         return realm.isEmpty() ? "" : realm + '\n' + name;
     }
 

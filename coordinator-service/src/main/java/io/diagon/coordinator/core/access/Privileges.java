@@ -38,7 +38,7 @@ public final class Privileges {
     /**
      * One entry of {@code index_permissions}, or one tenant. It applies to an index if a pattern matches its name, one of its aliases or its data stream.
      *
-     * @param guarded the names of tenants' indices, which it only lets the user monitor
+     * @param guarded the names of the indices that it only lets the user monitor
      */
     private record Grant(
             Predicate<String> names,
@@ -135,7 +135,8 @@ public final class Privileges {
     private static Grant onTenant(String alias, boolean mayWrite) {
         Set<Action> actions = matching(TENANT_READ, Action.Scope.INDEX);
         actions.addAll(matching(mayWrite ? TENANT_WRITE : List.of(), Action.Scope.INDEX));
-        return new Grant(name -> Tenancy.isVersionOf(alias, name), false, actions, IndexRules.NONE, _ -> false);
+        Predicate<String> own = name -> Tenancy.isVersionOf(alias, name);
+        return new Grant(own, false, actions, IndexRules.NONE, own.negate()); // an alias opens no other index
     }
 
     public static Privileges of(Set<Action> cluster) {

@@ -48,7 +48,11 @@ public record Tenants(Tenancy tenancy, boolean isServer, SortedMap<String, Boole
             }
         }
         Tenants shared = new Tenants(
-                tenancy, roles.contains("kibana_server") || user.equals(tenancy.serverUser()), mayWrite, "");
+                tenancy,
+                roles.contains("kibana_server")
+                        || principal.equals(Identity.principal(Identity.INTERNAL, tenancy.serverUser())),
+                mayWrite,
+                "");
         String alias = tenancy.aliasOf(user);
         Resource.PrivateTenant owned =
                 resources.all(ResourceKind.PRIVATE_TENANTS).get(alias);

@@ -124,6 +124,7 @@ final class SimpleQueryParser {
         for (int open = 1; position < text.length(); position += isAt('\\', Feature.ESCAPE) ? 2 : 1) {
             open += text.charAt(position) == '(' ? 1 : text.charAt(position) == ')' ? -1 : 0;
             if (open == 0) {
+                fields.charge(2L * (position - start));
                 String inner = text.substring(start, position++);
                 add(
                         inner.isEmpty()
