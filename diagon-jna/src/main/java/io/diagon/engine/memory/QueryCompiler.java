@@ -29,6 +29,7 @@ import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -226,15 +227,16 @@ final class QueryCompiler {
         return disMax(scorers, query.hasTieBreaker() ? query.getTieBreaker() : sum);
     }
 
-    /** Expands patterns. No field stands for all. */
+    /** Expands patterns. No field stands for all. A field that is selected several times has the product of its boosts. */
     private List<Map.Entry<Field, Float>> fields(List<FieldAndBoost> given, float boost) {
-        return (given.isEmpty()
-                        ? List.of(FieldAndBoost.newBuilder().setField("*").build())
-                        : given)
-                .stream()
-                        .flatMap(each -> schema.expand(each.getField()).stream()
-                                .map(field -> Map.entry(field, boost * (each.hasBoost() ? each.getBoost() : 1))))
-                        .toList();
+        Map<Field, Float> boosts = new LinkedHashMap<>();
+        FieldAndBoost all = FieldAndBoost.newBuilder().setField("*").build();
+        for (FieldAndBoost each : given.isEmpty() ? List.of(all) : given) {
+            for (Field field : schema.expand(each.getField())) {
+                boosts.put(field, boosts.getOrDefault(field, boost) * (each.hasBoost() ? each.getBoost() : 1));
+            }
+        }
+        return List.copyOf(boosts.entrySet());
     }
 
     private Scorer eachField(EachFieldQuery query, float boost) {
@@ -298,6 +300,13 @@ final class QueryCompiler {
         };
         if (field.isText()) {
             return anyTerm("range", field, term -> within.test(new BytesRef(term)), boost);
+        }
+        if (field.type() == FieldType.BOOLEAN) {
+            Comparable<?> no = FieldValues.docValue(field, false);
+            Comparable<?> yes = FieldValues.docValue(field, true);
+            if (within.test(no) != within.test(yes)) {
+                return texts.flag(field, within.test(no) ? no : yes, boost);
+            }
         }
         return Scorer.constant(document -> document.values(field).stream().anyMatch(within), boost);
     }
