@@ -61,7 +61,7 @@ public final class ShardCounters {
     public final Operation scroll = new Operation();
     public final Operation pointInTime = new Operation();
 
-    /** Files that are sent to recovering copies. Its time is what the limit of their rate has cost. */
+    /** Counts the transfers of files to recovering copies. The time is that of their throttling. */
     public final Operation recoverySource = new Operation();
 
     public final LongAdder indexFailed = new LongAdder();

@@ -46,7 +46,8 @@ public record Access(Identity user, String tenant, Action action, Consumer<Strin
                 || !expression.equals(user.privileges().tenants().tenancy().index())) {
             return expression;
         }
-        return tenantAlias().isEmpty() ? expression : tenantAlias();
+        String alias = tenantAlias();
+        return alias.isEmpty() ? expression : alias;
     }
 
     /** Empty for the global tenant. */

@@ -14,7 +14,6 @@ import java.util.Collection;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
@@ -114,10 +113,7 @@ public final class Privileges {
             boolean hasAllNames = permission.indexPatterns().contains("*");
             boolean administers = hasAllNames && actions.equals(matching(List.of("*"), Action.Scope.INDEX));
             grants.add(new Grant(
-                    NamePatterns.anyOf(permission.indexPatterns().stream()
-                            .map(user::inPattern)
-                            .flatMap(Optional::stream)
-                            .toList()),
+                    NamePatterns.anyOf(user.inPatterns(permission.indexPatterns())),
                     hasAllNames,
                     actions,
                     IndexRules.of(permission, user),

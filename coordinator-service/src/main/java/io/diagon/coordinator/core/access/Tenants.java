@@ -7,7 +7,6 @@ import io.diagon.coordinator.core.access.resources.SecuritySnapshot;
 import io.diagon.coordinator.core.access.resources.Tenancy;
 import io.diagon.coordinator.core.access.resources.UserVariables;
 import java.util.Collections;
-import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -35,10 +34,7 @@ public record Tenants(Tenancy tenancy, boolean isServer, SortedMap<String, Boole
         for (String role : tenancy.isEnabled() ? roles : Set.<String>of()) {
             for (Resource.TenantPermission permission :
                     resources.require(ResourceKind.ROLES, role).tenantPermissions()) {
-                Predicate<String> names = NamePatterns.anyOf(permission.tenantPatterns().stream()
-                        .map(variables::inPattern)
-                        .flatMap(Optional::stream)
-                        .toList());
+                Predicate<String> names = NamePatterns.anyOf(variables.inPatterns(permission.tenantPatterns()));
                 boolean writes = permission.allowedActions().contains(Resource.TenantPermission.WRITE);
                 if (writes || permission.allowedActions().contains(Resource.TenantPermission.READ)) {
                     resources.all(ResourceKind.TENANTS).keySet().stream()

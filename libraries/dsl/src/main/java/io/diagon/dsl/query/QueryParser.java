@@ -171,7 +171,7 @@ public final class QueryParser {
         return query;
     }
 
-    /** The same as {@link #parseNested}, for the objects of which OpenSearch names the member in which a query is malformed. */
+    /** Calls {@link #parseNested}. A parsing error also names the object and the member, as in OpenSearch. */
     public static Query parseMember(String object, String member, Json query, QueryContext context) {
         try {
             return parseNested(query, context);

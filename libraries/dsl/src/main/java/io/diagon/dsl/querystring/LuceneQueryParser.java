@@ -64,7 +64,7 @@ final class LuceneQueryParser extends QueryParser {
         }
     }
 
-    /** Limits the depth of groups, for each of which the grammar calls itself. */
+    /** Limits the depth of groups, because the parser recurses once for each level. */
     private static final class Tokens extends QueryParserTokenManager {
         private int depth;
 

@@ -89,7 +89,7 @@ public final class RandomValues extends RandomParts {
                 Map.of("properties", FIELDS)));
     }
 
-    /** @param hasDocValues whether {@code docvalue_fields} shows what the field has made of the value */
+    /** @param hasDocValues whether {@code docvalue_fields} can return the indexed value */
     public record Document(String field, String source, boolean hasDocValues) {}
 
     public Document next() {

@@ -14,7 +14,6 @@ import io.diagon.protocol.query.Query;
 import io.diagon.protocol.script.Script;
 import java.util.Collection;
 import java.util.List;
-import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
@@ -41,7 +40,8 @@ public final class ResourceRules {
                 user.opendistroSecurityRoles().forEach(role -> known.require(ResourceKind.ROLES, role));
             }
             case Resource.Role role -> {
-                role.tenantPermissions().forEach(permission -> checkPatternsWithVariables(permission.tenantPatterns()));
+                role.tenantPermissions()
+                        .forEach(permission -> checkPatterns(EXAMPLE.inPatterns(permission.tenantPatterns())));
                 check(role.clusterPermissions(), role.indexPermissions());
             }
             case Resource.ApiToken token -> check(token.clusterPermissions(), token.indexPermissions());
@@ -70,7 +70,7 @@ public final class ResourceRules {
         checkPatterns(cluster);
         for (Resource.IndexPermission permission : indices) {
             checkPatterns(permission.allowedActions());
-            checkPatternsWithVariables(permission.indexPatterns());
+            checkPatterns(EXAMPLE.inPatterns(permission.indexPatterns()));
             refuseIf(
                     permission.indexPatterns().stream().anyMatch(pattern -> pattern.startsWith("-")),
                     "an exclusion in index_patterns");
@@ -112,13 +112,6 @@ public final class ResourceRules {
             case Collection<?> values -> values.stream().anyMatch(ResourceRules::hasScript);
             default -> false;
         };
-    }
-
-    private static void checkPatternsWithVariables(List<String> patterns) {
-        checkPatterns(patterns.stream()
-                .map(EXAMPLE::inPattern)
-                .flatMap(Optional::stream)
-                .toList());
     }
 
     private static void checkPatterns(List<String> patterns) {

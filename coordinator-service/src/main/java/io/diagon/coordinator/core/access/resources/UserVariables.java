@@ -99,4 +99,9 @@ public record UserVariables(Function<String, @Nullable String> values, Predicate
         String json = ResourceKind.JSON.writeValueAsString(value);
         return json.substring(1, json.length() - 1);
     }
+
+    /** Applies {@link #inPattern} to each pattern. It leaves out those that need a value that the user lacks. */
+    public List<String> inPatterns(List<String> patterns) {
+        return patterns.stream().map(this::inPattern).flatMap(Optional::stream).toList();
+    }
 }
