@@ -24,6 +24,7 @@ class FiltersAggregator final : public Aggregator {
   }
 
   void collect(std::span<const uint32_t> docs, const uint32_t* owners) override {
+    bits_.run_scripts(docs);
     for (size_t i = 0; i < docs.size(); ++i) {
       bool any = false;
       for (uint32_t f = 0; f < bits_.size(); ++f) {
@@ -37,7 +38,7 @@ class FiltersAggregator final : public Aggregator {
   }
 
   bool try_collect_window(const DocWindow& window) override {
-    if (!buckets_.counts_only()) return false;
+    if (!buckets_.counts_only() || bits_.has_scripts()) return false;
     uint64_t* counts = buckets_.root_counts();
     std::array<uint64_t, kBatch / 64> left;
     std::copy_n(window.words, window.word_count(), left.begin());

@@ -52,8 +52,9 @@ class JoinAggregator final : public Aggregator {
     if (!joined_) join();
     buckets_.result(owner, *out.mutable_filters());
   }
-  double metric(uint32_t, std::string_view) const override {
-    throw Error(ErrorCode::kIllegalArgument, "buckets cannot be ordered by a children or parent aggregation");
+  double metric(uint32_t owner, std::string_view path) const override {
+    if (!joined_) const_cast<JoinAggregator*>(this)->join();  // all documents are collected by now
+    return buckets_.metric(owner, path);
   }
 
  private:

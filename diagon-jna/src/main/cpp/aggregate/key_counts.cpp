@@ -218,15 +218,13 @@ KeyCounts::Top KeyCounts::top(size_t wanted, uint32_t min_count) const {
   for (size_t from = 0; from < counts_.size(); from += kBlock) {
     const uint32_t* block = counts_.data() + from;
     size_t size = std::min(kBlock, counts_.size() - from);
-    uint32_t best = 0, enough = 0;
+    uint32_t best = 0;
     uint64_t sum = 0;
     for (size_t i = 0; i < size; ++i) {
       bool counted = block[i] >= min_count;
       best = std::max(best, block[i]);
-      enough += counted ? 1 : 0;
       sum += counted ? block[i] : 0;
     }
-    top.buckets += enough;
     top.documents += sum;
     if (best <= worst || wanted == 0) continue;
     for (size_t i = 0; i < size; ++i) {

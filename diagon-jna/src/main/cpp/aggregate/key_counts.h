@@ -75,8 +75,7 @@ class KeyCounts {
 
   struct Top {
     std::vector<int64_t> keys;
-    uint64_t buckets = 0;    // with at least min_count documents
-    uint64_t documents = 0;  // in all of those buckets
+    uint64_t documents = 0;  // in all buckets with at least min_count documents
   };
   // The `wanted` keys with the highest counts, of those with at least min_count (> 0) documents. Ordered by descending
   // count, then ascending key.

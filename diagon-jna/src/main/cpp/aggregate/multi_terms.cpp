@@ -51,14 +51,12 @@ class MultiTermsAggregator final : public Aggregator {
       documents += count;
     }
     if (spec_.min_doc_count() == 0 && spec_.shard_min_doc_count() == 0) add_empty_buckets(all);
-    size_t found = all.size(), wanted = std::min<size_t>(spec_.shard_size(), found);
+    size_t wanted = std::min<size_t>(spec_.shard_size(), all.size());
     order_buckets(all, wanted, spec_, sub_aggregators_, [this](int64_t a, int64_t b) {
       return compare_keys(table_.key(static_cast<uint32_t>(a)), table_.key(static_cast<uint32_t>(b)), keys_.words());
     });
     for (const Candidate& each : all) documents -= each.count;
     partial.set_sum_other_doc_count(documents);
-    if (wanted < found && wanted > 0 && by_descending_count(spec_))
-      partial.set_doc_count_error_upper_bound(all.back().count);
     consume_buckets(context_, wanted);
     reserve_memory(context_, wanted * sizeof(v1::TermsPartial::Bucket));
     for (const Candidate& each : all) {

@@ -10,9 +10,14 @@ namespace {
 class ScriptFieldsAggregator final : public Aggregator {
  public:
   ScriptFieldsAggregator(const v1::Aggregation& aggregation, const AggregationContext& context)
-      : context_(context), fields_(aggregation.script_fields()), plain_(aggregation) {
+      : context_(context), plain_(aggregation) {
     plain_.clear_script_fields();
-    for (const auto& field : fields_) scripts_.emplace_back(field, context);
+    for (const auto& field : aggregation.script_fields()) {
+      if (field.has_script())
+        scripts_.emplace_back(&field, Script(field, context));
+      else if (auto derived = DerivedField::find(context, field.name()))
+        derived_.push_back(std::move(derived));
+    }
   }
 
   void begin_segment(size_t segment) override { passes_.push_back({segment, {}}); }
@@ -52,7 +57,8 @@ class ScriptFieldsAggregator final : public Aggregator {
     if (aggregator_ != nullptr) return *aggregator_;
     snapshot_.emplace(context_);
     auto docs = distinct_docs();
-    for (int i = 0; i < fields_.size(); ++i) snapshot_->add(fields_[i], scripts_[i], docs, context_.scored_hits(true));
+    for (const auto& [field, script] : scripts_) snapshot_->add(*field, script, docs, context_.scored_hits(true));
+    for (const auto& derived : derived_) snapshot_->add(*derived, docs);
     scripted_.emplace(AggregationContext{snapshot_->context(), context_.buckets, context_.hits, context_.make_top_hits,
                                          context_.joined, context_.empty});
     aggregator_ = make_aggregator(plain_, *scripted_);
@@ -65,9 +71,9 @@ class ScriptFieldsAggregator final : public Aggregator {
   }
 
   const AggregationContext& context_;
-  const google::protobuf::RepeatedPtrField<v1::ScriptField>& fields_;
   v1::Aggregation plain_;
-  std::vector<Script> scripts_;
+  std::vector<std::pair<const v1::ScriptField*, Script>> scripts_;
+  std::vector<std::unique_ptr<const DerivedField>> derived_;
   std::vector<Pass> passes_;
   mutable std::optional<ScriptedSnapshot> snapshot_;
   mutable std::optional<AggregationContext> scripted_;

@@ -18,6 +18,7 @@
 #include "base/hash.h"
 #include "mapping/number_encoding.h"
 #include "query/automata/regexp.h"
+#include "query/script/script.h"
 #include "values/ip.h"
 #include "values/number.h"
 
@@ -130,6 +131,7 @@ class TermsAggregator final : public Aggregator {
         sub_aggregators_(aggregation.sub_aggregations(), context) {
     if (spec_.filter_duplicate_text() && source_.field() != nullptr && source_.field()->is_text())
       duplicates_.emplace(*source_.field(), context);
+    if (spec_.significance().has_script()) heuristic_.emplace(spec_.significance().script(), context);
     if (keys_.size() == 0) return;
     buckets_.use_range(keys_.first(), keys_.size());
     if (!filter_.active()) return;
@@ -188,8 +190,8 @@ class TermsAggregator final : public Aggregator {
   void result(uint32_t owner, v1::PartialAggregation& out) override {
     if (source_.format()) *out.mutable_format() = *source_.format();
     v1::TermsPartial& partial = *out.mutable_terms();
-    uint64_t found = 0, documents = 0;
-    std::vector<Candidate> best = candidates(owner, found, documents);
+    uint64_t documents = 0;
+    std::vector<Candidate> best = candidates(owner, documents);
     if (spec_.max_doc_count() != 0) drop_frequent(best, partial);
     size_t wanted = std::min<size_t>(spec_.shard_size(), best.size());
     if (spec_.has_significance()) {
@@ -200,8 +202,6 @@ class TermsAggregator final : public Aggregator {
     }
     for (size_t i = 0; i < wanted; ++i) documents -= best[i].count;
     partial.set_sum_other_doc_count(documents);
-    if (wanted < found && wanted > 0 && by_descending_count(spec_))
-      partial.set_doc_count_error_upper_bound(best[wanted - 1].count);
     consume_buckets(context_, wanted);
     reserve_memory(context_, wanted * sizeof(v1::TermsPartial::Bucket));
     for (size_t i = 0; i < wanted; ++i) {
@@ -262,8 +262,8 @@ class TermsAggregator final : public Aggregator {
     return verdict == 1;
   }
 
-  // The buckets that may be among the first. found and documents: number and documents of all buckets.
-  std::vector<Candidate> candidates(uint32_t owner, uint64_t& found, uint64_t& documents) {
+  // The buckets that may be among the first. documents: those of all buckets.
+  std::vector<Candidate> candidates(uint32_t owner, uint64_t& documents) {
     std::vector<Candidate> all;
     auto min_count = static_cast<uint32_t>(std::clamp<uint64_t>(spec_.shard_min_doc_count(), 1, UINT32_MAX));
     if (owner == 0 && key_counts_) {
@@ -274,7 +274,6 @@ class TermsAggregator final : public Aggregator {
       if (plain && !(source_.is_string() && keys_.missing())) {
         KeyCounts::Top top = key_counts_->top(spec_.shard_size(), min_count);
         for (int64_t key : top.keys) all.push_back({key, key_counts_->of(key), kNoBucket});
-        found = top.buckets;
         documents = top.documents;
         return all;
       }
@@ -287,7 +286,6 @@ class TermsAggregator final : public Aggregator {
       if (count >= spec_.shard_min_doc_count()) all.push_back({buckets_.key(bucket), count, bucket});
     }
     if (wants_empty_buckets()) add_empty_buckets(all);
-    found = all.size();
     for (const Candidate& candidate : all) documents += candidate.count;
     return all;
   }
@@ -355,9 +353,18 @@ class TermsAggregator final : public Aggregator {
     partial.set_doc_count(size);
     partial.set_background_doc_count(background_->size());
     std::vector<std::pair<double, Candidate>> scored;
-    for (const Candidate& each : all)
-      scored.emplace_back(
-          significance(spec_.significance(), each.count, size, background_->of(each.key), background_->size()), each);
+    std::vector<double> arguments;
+    for (const Candidate& each : all) {
+      const uint64_t usual = background_->of(each.key), documents = background_->size();
+      scored.emplace_back(heuristic_ ? 0 : significance(spec_.significance(), each.count, size, usual, documents),
+                          each);
+      if (!heuristic_) continue;
+      for (uint64_t count : {each.count, size, usual, documents}) arguments.push_back(static_cast<double>(count));
+    }
+    if (heuristic_) {
+      const std::vector<double> scores = heuristic_->evaluate(arguments, 4);
+      for (size_t i = 0; i < scores.size(); ++i) scored[i].first = std::isnan(scores[i]) ? 0 : scores[i];
+    }
     std::partial_sort(scored.begin(), scored.begin() + static_cast<std::ptrdiff_t>(wanted), scored.end(),
                       [&](const auto& a, const auto& b) {
                         return a.first != b.first ? a.first > b.first : keys_.compare(a.second.key, b.second.key) < 0;
@@ -379,6 +386,7 @@ class TermsAggregator final : public Aggregator {
   uint32_t max_doc_ = 0;
   std::optional<std::vector<int64_t>> live_keys_;
   std::optional<Background> background_;
+  std::optional<Script> heuristic_;
   std::vector<uint64_t> owner_counts_;  // documents of each owner, for significant_terms
   std::vector<uint8_t> verdicts_;       // by key: 0 not checked yet, 1 accepted, 2 rejected
   std::vector<uint32_t> matched_, matched_buckets_;

@@ -182,6 +182,7 @@ class DocumentWalker {
 
   // Handles a path that is not in the mapping. The `dynamic` setting of the innermost mapped object above it applies.
   void unmapped(std::string& path, const element& value, size_t depth, size_t arrays) {
+    if (schema_.mapping().derived().contains(path)) throw malformed_value(path, "derived", value);
     const std::string_view owner = schema_.owner(path);
     const ObjectDef* object_above = schema_.object(owner);
     if (object_above->is_flat && object_above->enabled && value.is_object()) {
@@ -294,7 +295,7 @@ class DocumentWalker {
       features(field, value);
       return;
     }
-    if (field.vector) {
+    if (field.vector || (field.type == v1::GEO_SHAPE && !field.doc_values)) {  // an array is one value
       single(field, value);
       return;
     }

@@ -30,6 +30,7 @@ class FieldSink {
   virtual void doc_count(int64_t count) = 0;  // how many documents this one stands for in aggregations
   // An input of a completion field with contexts. Each is the number of its definition and its value, see Completion.
   virtual void completion(const FieldDef& field, const std::vector<std::string>& contexts, std::string_view term) = 0;
+  virtual void exists(const FieldDef&) {}           // the field has a value, maybe without a term
   virtual void ignored(const FieldDef& field) = 0;  // the value is malformed
   // The values between these calls belong to a nested document. It may have nested documents itself.
   virtual void begin_nested(const NestedDef& nested) = 0;

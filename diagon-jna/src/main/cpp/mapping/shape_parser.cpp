@@ -134,9 +134,10 @@ Geometry ShapeParser::parse(const Json& value) const {
   return shape;
 }
 
-void ShapeParser::check_height(double height) const {
+void ShapeParser::add_height(double height, Geometry& line) const {
   if (!heights_)
     throw illegal("found Z value [" + format_degrees(height) + "] but [ignore_z_value] parameter is [false]");
+  line.add_heights(height);
 }
 
 void ShapeParser::close_ring(Geometry& ring) const {
@@ -261,7 +262,7 @@ size_t ShapeParser::add_position(const Json& position, Geometry& line) const {
   }
   line.add_coordinates(numbers.at(0).get_double().value_unsafe());
   line.add_coordinates(numbers.at(1).get_double().value_unsafe());
-  if (numbers.size() == 3) check_height(numbers.at(2).get_double().value_unsafe());
+  if (numbers.size() == 3) add_height(numbers.at(2).get_double().value_unsafe(), line);
   return numbers.size();
 }
 
@@ -270,7 +271,7 @@ size_t ShapeParser::add_position(const Json& position, Geometry& line) const {
 void ShapeParser::add_position(Words& words, Geometry& line) const {
   line.add_coordinates(words.number());
   line.add_coordinates(words.number());
-  if (words.is_number_next()) check_height(words.number());
+  if (words.is_number_next()) add_height(words.number(), line);
 }
 
 void ShapeParser::add_line(Words& words, Geometry& line) const {

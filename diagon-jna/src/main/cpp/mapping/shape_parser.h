@@ -11,7 +11,7 @@ namespace diagon {
 // Parses the shapes of documents: GeoJSON, or well-known text such as "POINT (30 10)".
 class ShapeParser {
  public:
-  // coerce: closes rings that are open. heights: points may have a height, which is ignored.
+  // coerce: closes rings that are open. heights: points may have a height.
   ShapeParser(bool coerce, bool heights) : coerce_(coerce), heights_(heights) {}
 
   // Throws kParsing or kIllegalArgument.
@@ -31,7 +31,7 @@ class ShapeParser {
   void add_position(Words& words, v1::Geometry& line) const;
   void add_line(Words& words, v1::Geometry& line) const;
 
-  void check_height(double height) const;
+  void add_height(double height, v1::Geometry& line) const;
   void close_ring(v1::Geometry& ring) const;
 
   bool coerce_, heights_;

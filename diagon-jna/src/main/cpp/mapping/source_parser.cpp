@@ -115,7 +115,8 @@ void SourceParser::add_spellings(const Json& value, size_t& at) const {
 
 std::string SourceParser::text(const Json& value) const {
   if (value.is_string()) return std::string(value.get_string().value_unsafe());
-  if (value.type() != simdjson::dom::element_type::DOUBLE) return simdjson::minify(value);
+  const bool may_be_negative_zero = value.is_int64() && value.get_int64().value_unsafe() == 0;
+  if (value.type() != simdjson::dom::element_type::DOUBLE && !may_be_negative_zero) return simdjson::minify(value);
   if (size_t at = 0; spellings_.empty()) add_spellings(root_, at);
   auto found = spellings_.find(std::bit_cast<Identity>(value));
   return found == spellings_.end() ? simdjson::minify(value) : std::string(found->second);

@@ -265,6 +265,7 @@ void ValueParser::range(const FieldDef& field, const element& value) {
 
 // "input" or {"input": ["input", …], "weight": 1}.
 void ValueParser::completion(const FieldDef& field, const element& value) {
+  sink_.exists(field);
   if (!value.is_object()) {
     completion(field, value, 1, {});
     return;
@@ -299,6 +300,8 @@ void ValueParser::completion(const FieldDef& field, const element& value, uint32
     throw Error(ErrorCode::kIllegalArgument,
                 "completion field [" + field.name + "] must be a string or an array, but was " + preview(value));
   std::string_view input = first_code_points(value.get_string().value_unsafe(), field.max_input_length);
+  if (std::ranges::all_of(input, [](char c) { return static_cast<unsigned char>(c) <= ' '; }))
+    return sink_.ignored(field);
   if (input.find_first_of(std::string_view("\0\x1E\x1F", 3)) != std::string_view::npos)
     throw Error(ErrorCode::kIllegalArgument, "Illegal input [" + std::string(input) + "] with a control character");
   for (const std::string& key : completion_keys(field, *field.analyzer, input)) {
@@ -319,7 +322,17 @@ void ValueParser::geo_point(const FieldDef& field, GeoPoint point) {
 }
 
 void ValueParser::geo_shape(const FieldDef& field, const element& value) {
-  auto parts = parts_of_value(ShapeParser(field.coerce, field.ignore_z_value).parse(value), field.clockwise);
+  const ShapeParser parser(field.coerce, field.ignore_z_value);
+  v1::Geometry shape;
+  if (value.is_array()) {
+    shape.set_type(v1::Geometry::GEOMETRYCOLLECTION);
+    for (element item : simdjson::dom::array(value)) {
+      if (!item.is_null()) *shape.add_geometries() = parser.parse(item);
+    }
+  } else {
+    shape = parser.parse(value);
+  }
+  auto parts = parts_of_value(shape, field.clockwise);
   for (const ShapePart& part : parts) {
     if (field.points_only && part.kind != ShapePart::Kind::kPoint)
       throw Error(ErrorCode::kMapperParsing,

@@ -7,6 +7,7 @@
 #include "query/clauses/text.h"
 #include "query/explain.h"
 #include "query/profiler.h"
+#include "query/script/derived_field.h"
 
 namespace diagon {
 
@@ -57,6 +58,8 @@ WeightPtr Compiler::compile_filter(const v1::Query& query, Boosts boosts) {
 
 WeightPtr Compiler::compile_kind(const v1::Query& query, float boost) {
   const DepthGuard guard("the query");
+  if (const std::string* name = field_of(query); name && DerivedField::definition(context_, *name))
+    return compile_derived(*this, query, boost);
   switch (query.kind_case()) {
     case v1::Query::kMatchAll: return match_all_weight(snapshot(), boost);
     case v1::Query::kMatchNone: return match_none_weight();
@@ -135,15 +138,25 @@ std::shared_ptr<const Bm25> Compiler::similarity(const FieldDef& field) {
   return found = similarity_of(known.doc_count, known.token_count, *field.similarity);
 }
 
+// A field of other documents matches nothing here, but cross_fields blends its statistics with those of the others.
+const Snapshot& Compiler::documents_with(const FieldDef& field) const {
+  const NestedDef* nested = field.nested;
+  if (nested == context_.nested || (nested != nullptr && (nested->include_in_parent || nested->include_in_root)))
+    return snapshot();
+  return *snapshot().nested(nested == nullptr ? "" : nested->path);
+}
+
 Compiler::FieldStatistics Compiler::statistics(const FieldDef& field) const {
   if (context_.statistics != nullptr) {
     for (const auto& known : context_.statistics->fields()) {
-      if (known.name() == field.name) return {known.doc_count(), known.sum_total_term_freq()};
+      if (known.name() == field.name) return {known.doc_count(), known.sum_total_term_freq(), known.sum_doc_freq()};
     }
   }
   FieldStatistics sum;
-  for (size_t i = 0; i < snapshot().segment_count(); ++i) {
-    if (const InvertedField* inverted = snapshot().segment(i).inverted(field.name)) {
+  const Snapshot& documents = documents_with(field);
+  for (size_t i = 0; i < documents.segment_count(); ++i) {
+    if (const InvertedField* inverted = documents.segment(i).inverted(field.name)) {
+      sum.sum_doc_freq += inverted->sum_doc_freq;
       sum.doc_count += inverted->doc_count;
       sum.token_count += inverted->sum_total_term_freq;
     }
@@ -161,8 +174,9 @@ Compiler::TermStatistics Compiler::statistics(const FieldDef& field, const std::
     }
   }
   TermStatistics sum;
-  for (size_t i = 0; i < snapshot().segment_count(); ++i) {
-    const InvertedField* inverted = snapshot().segment(i).inverted(field.name);
+  const Snapshot& documents = documents_with(field);
+  for (size_t i = 0; i < documents.segment_count(); ++i) {
+    const InvertedField* inverted = documents.segment(i).inverted(field.name);
     if (inverted == nullptr) continue;
     if (auto found = inverted->find(term))
       sum = {sum.doc_freq + found->doc_freq, sum.total_term_freq + found->total_term_freq};

@@ -72,7 +72,7 @@ class Compiler {
   TermStatistics statistics(const FieldDef& field, const std::string& term) const;
   uint64_t doc_freq(const FieldDef& field, const std::string& term) const { return statistics(field, term).doc_freq; }
   struct FieldStatistics {
-    uint64_t doc_count = 0, token_count = 0;
+    uint64_t doc_count = 0, token_count = 0, sum_doc_freq = 0;
   };
   FieldStatistics statistics(const FieldDef& field) const;
 
@@ -87,6 +87,7 @@ class Compiler {
 
  private:
   WeightPtr compile_kind(const v1::Query& query, float boost);
+  const Snapshot& documents_with(const FieldDef& field) const;
 
   const QueryContext& context_;
   bool scores_;

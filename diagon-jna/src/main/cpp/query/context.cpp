@@ -83,6 +83,7 @@ QueryContext QueryContext::at(const NestedDef* other) const {
   QueryContext context{documents, now_millis, statistics, max_buckets, memory,
                        deadline,  other,      nullptr,    unmapped,    explains};
   context.knn_results = knn_results;
+  context.derived = derived;
   return context;
 }
 

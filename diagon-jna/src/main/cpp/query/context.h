@@ -82,6 +82,7 @@ struct QueryContext {
   bool checks_scripts = false;   // scripts are compiled even if no document needs them
 
   KnnResults* knn_results = nullptr;  // null: each use of a knn query searches again
+  const v1::DerivedFields* derived = &v1::DerivedFields::default_instance();
 
   // Fields that only this request has: paths of flat_object fields, unmapped fields that are text, and script fields.
   mutable std::map<std::string, std::shared_ptr<const FieldDef>> request_fields{};

@@ -62,13 +62,14 @@ std::optional<float> score_of(Scorer& scorer, uint32_t doc, bool scores) {
   return static_cast<float>(score);
 }
 
+void add_matches(Scorer& scorer, BitSet& bits) {
+  for (uint32_t from = 0; from < bits.size(); from += kBatch)
+    scorer.into_bit_set(from, std::min(from + kBatch, bits.size()), bits.words() + from / 64);
+}
+
 BitSet matching_docs(const Weight& weight, const SegmentReader& reader, size_t segment) {
   BitSet bits(reader.max_doc());
-  auto scorer = weight.scorer(segment);
-  if (scorer == nullptr) return bits;
-  for (uint32_t from = 0; from < bits.size(); from += kBatch) {
-    scorer->into_bit_set(from, std::min(from + kBatch, bits.size()), bits.words() + from / 64);
-  }
+  if (auto scorer = weight.scorer(segment)) add_matches(*scorer, bits);
   return bits;
 }
 

@@ -122,6 +122,9 @@ class Weight {
 // The score of a document; empty if it does not match. Documents ascend over all calls with the same scorer.
 std::optional<float> score_of(Scorer& scorer, uint32_t doc, bool scores = true);
 
+// Sets the bits of all matches. The scorer has not moved yet.
+void add_matches(Scorer& scorer, BitSet& bits);
+
 // The matching documents of the segment, including deleted ones.
 BitSet matching_docs(const Weight& weight, const SegmentReader& reader, size_t segment);
 

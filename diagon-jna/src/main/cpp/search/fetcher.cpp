@@ -17,6 +17,7 @@
 #include "query/profiler.h"
 #include "query/scorer.h"
 #include "query/script/script.h"
+#include "search/derived_hits.h"
 #include "search/field_comparator.h"
 #include "search/highlight/field_highlighter.h"
 #include "search/inner_hits.h"
@@ -215,7 +216,8 @@ struct DocumentFetcher::Parts {
         highlights(context, spec),
         named(context, spec),
         explainer(context, spec),
-        percolated(context, spec) {
+        percolated(context, spec),
+        derived(context, spec) {
     if (context.nested != nullptr) nested.emplace(context);
     for (const auto& field : spec.script_fields()) scripts.emplace_back(field, context);
     for (const v1::InnerHits& hits : spec.inner_hits()) inner_hits.push_back(InnerHitsFetcher::make(context, hits));
@@ -248,6 +250,7 @@ struct DocumentFetcher::Parts {
   NamedQueries named;
   ScoreExplainer explainer;
   PercolatedHits percolated;
+  DerivedHits derived;
   std::vector<Script> scripts;  // one for each script field
   std::optional<NestedObjects> nested;
   std::vector<std::unique_ptr<InnerHitsFetcher>> inner_hits;  // null if the index lacks the path or type
@@ -292,6 +295,7 @@ void DocumentFetcher::Parts::add(uint32_t doc, v1::FetchedDocument& out) {
   step("matched_queries", !named.empty(), [&] { named.add(segment, doc, out); });
   step("explain", spec.explain(), [&] { explainer.add(segment, doc, out); });
   percolated.add(reader, doc, out);
+  derived.add(segment, doc, out);
   if (!spec.source()) return;
   step("source", true, [&] {
     std::string& source = nested ? object : stored.source;

@@ -145,6 +145,7 @@ void search(const Snapshot& snapshot, std::string_view bytes, uint32_t ordinal, 
   if (!request.documents().empty()) given = std::make_unique<PercolatedDocuments>(of_shard, request.documents());
   QueryContext context = given != nullptr ? given->context() : of_shard;
   context.query = &request.query();
+  context.derived = &request.derived();
   context.checks_scripts = true;
   KnnResults knn_results;
   context.knn_results = &knn_results;
@@ -197,6 +198,7 @@ void fetch(const Snapshot& snapshot, std::string_view bytes, const uint32_t* doc
                        0,     &memory,           &deadline};
   KnnResults knn_results;
   context.knn_results = &knn_results;
+  context.derived = &spec.derived();
   auto& response = messages.make<v1::ShardFetchResponse>();
   reporting_query_errors([&] { fetch_documents(context, spec, {docs, count}, response); });
   answer(response);

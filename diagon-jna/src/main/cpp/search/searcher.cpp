@@ -97,12 +97,17 @@ ShardSearcher::ShardSearcher(const QueryContext& context, const v1::ShardSearchR
     aggregator_ = std::make_unique<ShardAggregator>(request.aggregations(), context, make_top_hits);
 
   Compiler compiler(context, scores_needed_);
-  weight_ = request.has_query() ? compiler.compile(request.query(), 1) : match_all_weight(context.snapshot, 1);
+  auto compile_query = [&] {
+    return request.has_query() ? compiler.compile(request.query(), 1) : match_all_weight(context.snapshot, 1);
+  };
+  weight_ = compile_query();
   if (request.has_post_filter()) {
     auto filter = compiler.compile_filter(request.post_filter(), Compiler::Boosts::kKeep);
-    if (aggregator_ != nullptr || request.terminate_after() != 0 || filter->matches_nothing()) {
+    const bool needs_one_pass = aggregator_ != nullptr && (request.has_min_score() || request.profile());
+    if (needs_one_pass || request.terminate_after() != 0 || filter->matches_nothing()) {
       post_filter_ = std::move(filter);
     } else {
+      if (aggregator_ != nullptr) unfiltered_ = compile_query();
       BoolClauses both;
       both.must.push_back(std::move(weight_));
       both.filter.push_back(std::move(filter));
@@ -136,11 +141,15 @@ ShardSearcher::CollectMode ShardSearcher::choose_mode() const {
 bool ShardSearcher::aggregate_separately() {
   if (aggregator_ == nullptr) return true;
   bool in_time = true;
-  if (matches_all_docs()) {
+  const Weight& aggregated = unfiltered_ != nullptr ? *unfiltered_ : *weight_;
+  if (matches_all_docs(aggregated)) {
     for (size_t s = 0; s < context_.snapshot.segment_count() && in_time; ++s) in_time = aggregator_->collect_segment(s);
+  } else if (unfiltered_ != nullptr) {
+    in_time = aggregate_matches(aggregated);
+    total_ = 0;
   } else if (all_matches_are_hits() &&
              (request_.size() == 0 || (by_score() && weight_->can_prune() && weight_->cheap_to_count()))) {
-    in_time = aggregate_matches();
+    in_time = aggregate_matches(aggregated);
     total_is_known_ = true;
   } else {
     aggregating_ = aggregator_.get();

@@ -37,7 +37,7 @@ class ShardSearcher {
   // Whether every match is a hit: there is no post_filter, min_score or terminate_after.
   bool all_matches_are_hits() const;
   // Whether the query matches every document. Aggregations can then read whole segments.
-  bool matches_all_docs() const;
+  bool matches_all_docs(const Weight& weight) const;
   // Counts matches in a separate pass, up to track_total_hits. Returns false after a timeout.
   bool count_matches();
   // Counts the live matches in [from, to) without bit sets, for queries with few matches.
@@ -50,7 +50,7 @@ class ShardSearcher {
   // Runs the aggregations in a pass of their own, if they need all matches but the top hits do not. Returns false after
   // a timeout.
   bool aggregate_separately();
-  bool aggregate_matches();
+  bool aggregate_matches(const Weight& weight);
   // Whether documents that do not sort among the top hits may be skipped, once enough matches are counted.
   bool can_skip_by_sort() const;
   // Collects one batch of matches. Returns false if the search is complete.
@@ -66,6 +66,9 @@ class ShardSearcher {
   uint64_t shard_ordinal_;
   std::unique_ptr<Weight> weight_;
   std::unique_ptr<Weight> post_filter_;  // null if it is part of weight_
+  // The query without the post_filter, if that is part of weight_ and there are aggregations. The query then runs
+  // twice, but only documents that pass the filter are scored.
+  std::unique_ptr<Weight> unfiltered_;
   std::unique_ptr<ShardAggregator> aggregator_;
   ShardAggregator* aggregating_ = nullptr;  // set if aggregations run in the same pass as hits
   std::unique_ptr<TopFieldCollector> top_fields_;
@@ -77,8 +80,8 @@ class ShardSearcher {
 
   bool scores_needed_ = false;
   bool report_scores_ = false;
-  BitSet post_matches_;
-  uint64_t collected_ = 0;  // matches before post_filter, for terminate_after
+  std::unique_ptr<Scorer> post_matches_;  // of the current segment; null: none
+  uint64_t collected_ = 0;                // matches before post_filter, for terminate_after
   uint64_t total_ = 0;
   bool total_is_known_ = false;  // whether total_ is final
   bool total_is_lower_bound_ = false;

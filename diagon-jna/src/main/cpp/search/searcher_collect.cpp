@@ -48,10 +48,10 @@ bool ShardSearcher::all_matches_are_hits() const {
   return post_filter_ == nullptr && !request_.has_min_score() && request_.terminate_after() == 0;
 }
 
-bool ShardSearcher::matches_all_docs() const {
+bool ShardSearcher::matches_all_docs(const Weight& weight) const {
   if (!all_matches_are_hits()) return false;
   for (size_t i = 0; i < context_.snapshot.segment_count(); ++i) {
-    if (weight_->count(i) != context_.snapshot.segment(i).max_doc()) return false;
+    if (weight.count(i) != context_.snapshot.segment(i).max_doc()) return false;
   }
   return true;
 }
@@ -107,11 +107,11 @@ uint64_t ShardSearcher::count_by_batches(Scorer& scorer, const BitSet* live, uin
   return sum;
 }
 
-bool ShardSearcher::aggregate_matches() {
+bool ShardSearcher::aggregate_matches(const Weight& weight) {
   for (size_t s = 0; s < context_.snapshot.segment_count(); ++s) {
     const SegmentReader& reader = context_.snapshot.segment(s);
     const BitSet* live = reader.live_docs();
-    auto scorer = weight_->scorer(s);
+    auto scorer = weight.scorer(s);
     if (scorer == nullptr) continue;
     aggregator_->begin_segment(s);
     bool sparse = scorer->cost() < reader.max_doc() / kSparseRatio;
@@ -194,7 +194,7 @@ bool ShardSearcher::collect_all() {
     const SegmentReader& reader = context_.snapshot.segment(s);
     auto scorer = weight_->scorer(s);
     if (scorer == nullptr) continue;
-    if (post_filter_ != nullptr) post_matches_ = matching_docs(*post_filter_, reader, s);
+    if (post_filter_ != nullptr) post_matches_ = post_filter_->scorer(s);
     if (aggregating_ != nullptr) aggregating_->begin_segment(s);
     if (top_fields_ != nullptr) top_fields_->begin_segment(s, context_.snapshot.base_of(s));
     // With deleted documents, a bit set is faster: it is intersected with the live documents. Without them, listing
@@ -247,8 +247,11 @@ bool ShardSearcher::collect_batch(size_t segment, uint32_t* docs, double* scores
   }
   collected_ += count;
   if (aggregating_ != nullptr && count != 0) aggregating_->collect({docs, count});
-  if (post_filter_ != nullptr)
-    count = keep_if(docs, scores, count, [&](uint32_t i) { return post_matches_.get(docs[i]); });
+  if (post_filter_ != nullptr && count != 0) {
+    std::vector<uint32_t> passed(docs, docs + count);
+    passed.resize(post_matches_ == nullptr ? 0 : post_matches_->apply(Occur::kMust, passed.data(), nullptr, count));
+    count = keep_if(docs, scores, count, [&](uint32_t i) { return std::ranges::binary_search(passed, docs[i]); });
+  }
   if (!total_is_known_) total_ += count;
   if (count != 0 && request_.size() > 0) collect_hits({docs, count}, scores, context_.snapshot.base_of(segment));
   return !terminated_early_;

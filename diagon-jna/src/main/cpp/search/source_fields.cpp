@@ -6,8 +6,10 @@
 
 #include "base/depth_guard.h"
 #include "base/error.h"
+#include "mapping/shape_parser.h"
 #include "mapping/value_parser.h"
 #include "search/field_comparator.h"
+#include "search/shape_text.h"
 
 namespace diagon {
 namespace {
@@ -102,11 +104,11 @@ void SourceFieldFetcher::add_field(const FieldDef& def, const std::string& name,
   if (def.type == v1::HALF_FLOAT || def.type == v1::RANK_FEATURE || def.vector) field.def.type = v1::FLOAT;
   field.def.is_version = false;
   if (def.type == v1::BINARY) field.def.doc_values = true;  // so that the parser returns it
-  field.format = field.def.value_format();
+  field.format = (def.is_range() ? *def.bound : field.def).value_format();
   if (!format.empty()) {
-    if (def.is_date()) {
+    if (def.is_date() || def.type == v1::DATE_RANGE) {
       DateFormat check(format);
-    } else if (def.type == v1::GEO_POINT) {
+    } else if (def.type == v1::GEO_POINT || def.type == v1::GEO_SHAPE) {
       if (format != "geojson" && format != "wkt")
         throw Error(ErrorCode::kIllegalArgument, "Unrecognized geometry format [" + format + "].");
     } else {
@@ -131,7 +133,7 @@ void SourceFieldFetcher::add(std::string_view source, v1::FetchedDocument& out) 
     std::ranges::stable_sort(found[i], {}, &Found::depth);
     v1::FieldValues values;
     for (const Found& each : found[i]) add_value(fields_[i], each.value, values);
-    if (values.values().empty() && values.objects().empty()) continue;
+    if (values.values().empty() && values.objects().empty() && values.ranges().empty()) continue;
     if (std::find(ignored.begin(), ignored.end(), fields_[i].name) != ignored.end()) continue;
     for (int f = doc_values; f-- > 0;) {  // replaced, as in OpenSearch
       if (out.fields(f).field() != fields_[i].name) continue;
@@ -179,17 +181,32 @@ void SourceFieldFetcher::find_values(const Field& field, const Json& value, uint
   }
 }
 
+void SourceFieldFetcher::add_range(const FieldDef& bound, const Json& range, v1::FieldValues& out) {
+  v1::FieldValues bounds;
+  ResponseValues values(bound, bounds);
+  v1::FieldValues::Range written;
+  for (auto [name, value] : simdjson::dom::object(range)) {
+    if (!value.is_null()) ValueParser(parser_, values).add(bound, value);
+    if (bounds.values_size() > written.names_size()) written.add_names(std::string(name));
+  }
+  written.mutable_bounds()->Swap(bounds.mutable_values());
+  *out.add_ranges() = std::move(written);
+}
+
 void SourceFieldFetcher::add_value(const Field& field, const Json& value, v1::FieldValues& out) {
   const FieldDef& def = field.def;
-  bool is_point = def.type == v1::GEO_POINT;
+  const bool is_point = def.type == v1::GEO_POINT, as_wkt = field.format.pattern() == "wkt";
   if (value.is_null() && !def.null_value) return;
   try {
     if (is_point && !value.is_null()) {
-      add_point(ValueParser::point(value, true), field.format.pattern() == "wkt", out);
-    } else if (value.is_object()) {
+      add_point(ValueParser::point(value, true), as_wkt, out);
+    } else if (def.type == v1::GEO_SHAPE && value.is_string() != as_wkt) {
+      const v1::Geometry shape = ShapeParser(def.coerce, true).parse(value);
+      out.add_objects(as_wkt ? '"' + to_wkt(shape) + '"' : to_geojson(shape));
+    } else if (def.is_range() && value.is_object()) {
+      add_range(*def.bound, value, out);
+    } else if (value.is_object() || def.is_range() || def.type == v1::GEO_SHAPE) {
       out.add_objects(simdjson::minify(value));
-    } else if ((def.is_range() || def.type == v1::GEO_SHAPE) && value.is_string()) {
-      out.add_values()->set_string_value(std::string(value.get_string().value_unsafe()));  // such as 10.0.0.0/8
     } else {
       ResponseValues values(def, out);
       ValueParser parser(parser_, values);

@@ -41,6 +41,7 @@ class SourceFieldFetcher {
 
   void find_members(const Json& value, uint32_t depth, std::string& path, std::vector<std::vector<Found>>& out) const;
   static void find_values(const Field& field, const Json& value, uint32_t depth, std::vector<Found>& out);
+  void add_range(const FieldDef& bound, const Json& range, v1::FieldValues& out);
   void add_value(const Field& field, const Json& value, v1::FieldValues& out);
 
   std::vector<Field> fields_;

@@ -84,6 +84,9 @@ struct WriteBuffer::ParsedDocument final : FieldSink {
     });
     return true;
   }
+  void exists(const FieldDef& field) override {
+    for_each_document(field, [&](uint32_t document) { named_fields.push_back({&field, document}); });
+  }
   void doc_count(int64_t count) override { documents_for = count; }
   void completion(const FieldDef& field, const std::vector<std::string>& contexts, std::string_view term) override {
     for_each_document(field, [&](uint32_t document) {

@@ -234,6 +234,13 @@ BitSet WriteBuffer::write_segment(const IndexSort& sort, SectionWriter& out) con
   return live;
 }
 
+std::unique_ptr<const ShardSnapshot> WriteBuffer::snapshot(std::shared_ptr<const Schema> schema) const {
+  SectionWriter out;
+  write_segment({}, out);
+  auto core = std::make_shared<const SegmentCore>("", SectionFile::of_bytes(out.finish(), "documents in memory"));
+  return std::make_unique<const ShardSnapshot>(0, std::vector<Segment>{Segment(core, nullptr)}, std::move(schema));
+}
+
 void WriteBuffer::write_nested(const std::vector<uint32_t>& old_to_new, SectionWriter& out) const {
   std::map<std::string_view, std::vector<uint32_t>> orders{{"", old_to_new}};  // new numbers by path
   size_t written = 0;

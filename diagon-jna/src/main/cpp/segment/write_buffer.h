@@ -10,6 +10,7 @@
 #include "base/bit_set.h"
 #include "mapping/document_parser.h"
 #include "segment/field_buffer.h"
+#include "segment/segment.h"
 #include "segment/segment_reader.h"
 #include "segment/term_table.h"
 
@@ -34,6 +35,8 @@ class WriteBuffer {
 
   // Writes all documents as a segment, and returns which of them are live. Call clear() afterwards.
   BitSet write_segment(const IndexSort& sort, SectionWriter& out) const;
+  // Returns all documents, also the replaced ones, as an index in memory.
+  std::unique_ptr<const ShardSnapshot> snapshot(std::shared_ptr<const Schema> schema) const;
   void clear();
 
  private:

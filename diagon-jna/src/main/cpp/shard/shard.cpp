@@ -225,6 +225,10 @@ v1::EngineStats Shard::stats() const {
   stats.mutable_dropped_segments()->Add(dropped_segments_.begin(), dropped_segments_.end());
   stats.set_merged_docs(merged_docs_);
   stats.set_merged_bytes(merged_bytes_);
+  stats.set_merging_docs(merging_docs_);
+  stats.set_merging_bytes(merging_bytes_);
+  stats.set_merge_throttled_nanos(merge_rate_.waited_nanos());
+  stats.set_merge_bytes_per_second(static_cast<uint64_t>(merge_rate_.bytes_per_second()));
   stats.set_docs(docs);
   stats.set_deleted_docs(deleted);
   stats.set_segments(searchable->segment_count());

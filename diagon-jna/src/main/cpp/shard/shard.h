@@ -96,8 +96,9 @@ class Shard {
   // The live documents of segments that no snapshot and no merge shares, so that they can be changed in place. Cleared
   // whenever segments_ is copied.
   std::unordered_map<const SegmentCore*, std::shared_ptr<BitSet>> mutable_live_docs_;
-  // The size of buffer_. Atomic, so that statistics do not wait for writes.
-  std::atomic<uint64_t> merged_docs_{0}, merged_bytes_{0};
+  // The inputs of all merges, those of the running one, and the size of buffer_. Atomic, so that statistics do not
+  // wait.
+  std::atomic<uint64_t> merged_docs_{0}, merged_bytes_{0}, merging_docs_{0}, merging_bytes_{0};
   std::atomic<uint64_t> buffer_docs_{0};
   std::atomic<uint64_t> buffer_bytes_{0};
   TrackedMemory buffer_memory_{MemoryCategory::kWriteBuffers};

@@ -72,6 +72,14 @@ bool Shard::merge_into_one(const std::vector<Segment>& inputs, bool reorder) {
     check_open();
     name = next_segment_name_locked();
   }
+  struct Running {
+    Shard& shard;
+    ~Running() { shard.merging_docs_ = shard.merging_bytes_ = 0; }
+  } running{*this};
+  for (const Segment& input : inputs) {
+    merging_docs_ += input.max_doc();
+    merging_bytes_ += input.core()->file().bytes().size();
+  }
   std::string path = merging_path(directory_, name);
   MergeOptions options = merge_options_;
   options.reorder = reorder;
@@ -89,10 +97,8 @@ bool Shard::merge_into_one(const std::vector<Segment>& inputs, bool reorder) {
     remove_file(path);
     throw;
   }
-  for (const Segment& input : inputs) {
-    merged_docs_ += input.max_doc();
-    merged_bytes_ += input.core()->file().bytes().size();
-  }
+  merged_docs_ += merging_docs_;
+  merged_bytes_ += merging_bytes_;
   return true;
 }
 

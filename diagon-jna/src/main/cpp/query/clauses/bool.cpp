@@ -11,6 +11,7 @@
 #include "query/scorers/conjunction.h"
 #include "query/scorers/disjunction.h"
 #include "query/scorers/two_phase_scorer.h"
+#include "query/script/derived_field.h"
 
 namespace diagon {
 namespace {
@@ -268,15 +269,9 @@ namespace {
 
 // The field that OpenSearch looks up before it compiles the query; null: none.
 const std::string* looked_up_field(const v1::Query& query) {
-  switch (query.kind_case()) {
-    case v1::Query::kTerm: return &query.term().field();
-    case v1::Query::kTerms: return &query.terms().field();
-    case v1::Query::kRange: return &query.range().field();
-    case v1::Query::kPrefix: return &query.prefix().field();
-    case v1::Query::kWildcard: return &query.wildcard().field();
-    case v1::Query::kExists: return &query.exists().field();
-    default: return nullptr;
-  }
+  const bool is_looked_up = query.has_term() || query.has_terms() || query.has_range() || query.has_prefix() ||
+                            query.has_wildcard() || query.has_exists();
+  return is_looked_up ? field_of(query) : nullptr;
 }
 
 }  // namespace
@@ -292,7 +287,7 @@ bool requires_match_none(Compiler& compiler, const v1::BoolQuery& query) {
         (field->find('*') != std::string::npos || !compiler.context().schema().expand(*field + ".*").empty()))
       return false;
     return !is_metadata(*field) && compiler.context().unmapped == UnmappedFields::kMatchNothing &&
-           compiler.field(*field) == nullptr;
+           compiler.field(*field) == nullptr && DerivedField::definition(compiler.context(), *field) == nullptr;
   };
   return std::any_of(query.must().begin(), query.must().end(), is_none) ||
          std::any_of(query.filter().begin(), query.filter().end(), is_none);

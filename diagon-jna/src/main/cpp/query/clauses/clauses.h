@@ -47,6 +47,9 @@ bool scores_by_model(const Compiler& compiler, const FieldDef& field);
 // Scores the matches of a term, phrase or span by their frequencies. terms: those that they consist of.
 WeightPtr model_weight(Compiler& compiler, const FieldDef& field, WeightPtr matches,
                        const std::vector<Compiler::TermStatistics>& terms, float boost);
+WeightPtr scripted_similarity_weight(Compiler& compiler, const FieldDef& field, WeightPtr matches,
+                                     const std::vector<Compiler::TermStatistics>& terms, float boost);
+
 // Documents that contain one of several terms at the same position, scored as if they were one term.
 WeightPtr synonym_weight(Compiler& compiler, const FieldDef& field, const std::vector<std::string>& terms, float boost);
 // terms[i]: the alternatives at positions[i].
@@ -90,6 +93,10 @@ WeightPtr compile_dis_max(Compiler& compiler, const v1::DisMaxQuery& query, floa
 WeightPtr compile_boosting(Compiler& compiler, const v1::BoostingQuery& query, float boost);
 WeightPtr compile_function_score(Compiler& compiler, const v1::FunctionScoreQuery& query, float boost);
 WeightPtr compile_script(Compiler& compiler, const v1::Script& script);
+// The field of a query that has exactly one; otherwise null.
+const std::string* field_of(const v1::Query& query);
+// For a query whose field_of has a DerivedField::definition.
+WeightPtr compile_derived(Compiler& compiler, const v1::Query& query, float boost);
 WeightPtr compile_expr(Compiler& compiler, const v1::ExprQuery& query);
 WeightPtr compile_geo(Compiler& compiler, const v1::GeoQuery& query, float boost);
 WeightPtr compile_percolate(Compiler& compiler, const v1::PercolateQuery& query);

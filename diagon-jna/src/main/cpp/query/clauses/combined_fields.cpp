@@ -136,9 +136,9 @@ WeightPtr compile_combined_fields(Compiler& compiler, const v1::CombinedFieldsQu
   if (fields.empty()) return match_none_weight();
   Compiler::FieldStatistics sum;
   for (const auto& [field, weight] : fields) {
-    auto [documents, tokens] = compiler.statistics(*field);
-    sum.doc_count = std::max(sum.doc_count, documents);
-    sum.token_count += static_cast<uint64_t>(static_cast<double>(weight) * static_cast<double>(tokens));
+    Compiler::FieldStatistics own = compiler.statistics(*field);
+    sum.doc_count = std::max(sum.doc_count, own.doc_count);
+    sum.token_count += static_cast<uint64_t>(static_cast<double>(weight) * static_cast<double>(own.token_count));
   }
   auto similarity =
       std::make_shared<const Bm25>(sum.doc_count, sum.token_count, compiler.context().schema().similarity());

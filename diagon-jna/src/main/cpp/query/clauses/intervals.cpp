@@ -7,6 +7,7 @@
 #include "query/clauses/text.h"
 #include "query/positions/interval_rules.h"
 #include "query/positions/query.h"
+#include "query/script/script.h"
 
 namespace diagon {
 namespace {
@@ -34,6 +35,11 @@ class RuleCompiler {
     PositionClause result = compile_kind(rule, *source_field, *analyzed, searched);
     if (is_fixed) result.source = query_.sources().add(PositionOperator::kFixedField, {result.source});
     if (!rule.has_filter()) return result;
+    if (rule.filter().has_script()) {
+      auto script = std::make_shared<const Script>(rule.filter().script(), compiler_.context());
+      auto filter = [script](std::span<const double> intervals) { return script->evaluate(intervals, 3); };
+      return {query_.sources().add(filter, result.source), result.documents};
+    }
     Filter::Type type = rule.filter().type();
     bool is_difference =
         type == Filter::NOT_CONTAINED_BY || type == Filter::NOT_CONTAINING || type == Filter::NOT_OVERLAPPING;

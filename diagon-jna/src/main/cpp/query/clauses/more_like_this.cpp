@@ -232,12 +232,17 @@ WeightPtr compile_more_like_this(Compiler& compiler, const LikeQuery& query, flo
   const FieldDef* first = fields.empty() ? nullptr : fields.front();  // texts are analyzed for this field
   TermSelector selector(compiler, query, boost);
   selector.exclude(first, terms_of(compiler, query, first, query.unlike_texts()));
+  auto is_for_shard = [&](const LikeQuery::Document& document) {
+    return document.only_index().empty() || document.only_index() == compiler.snapshot().name().index;
+  };
   for (const auto& document : query.unlike_documents()) {
+    if (!is_for_shard(document)) continue;
     DocumentTerms unliked(schema, query, document);
     for (const auto& [field, terms] : unliked.found()) selector.exclude(field, terms);
   }
   FieldFrequencies liked;
   for (const auto& document : query.like_documents()) {
+    if (!is_for_shard(document)) continue;
     DocumentTerms own(schema, query, document);
     for (const auto& [field, terms] : own.found()) {
       for (const auto& [term, frequency] : terms) liked[field][term] += frequency;

@@ -99,7 +99,9 @@ std::vector<std::vector<BoostedField>> groups_of(const std::vector<BoostedField>
 
 TextClauses field_clauses(Compiler& compiler, const BoostedField& on, const v1::MultiMatchQuery& query, float boost) {
   const v1::MatchQuery& match = query.match();
-  if (on.field == nullptr) return computed_values_weight(compiler, on.name, {{&match.query()}}, boost);
+  if (is_computed(on.name)) return computed_values_weight(compiler, on.name, {{&match.query()}}, boost);
+  if (on.field == nullptr)
+    return derived_field_weight(compiler, query, &v1::Query::mutable_multi_match, on.name, boost);
   if (query.type() == v1::MultiMatchQuery::BOOL_PREFIX) {
     v1::MatchQuery with_prefix = match;
     with_prefix.set_last_token_is_prefix(true);

@@ -140,6 +140,8 @@ v1::Query on_field(v1::Query query, const std::string& field, const Analyzer* an
 
 TextClauses one_field_clauses(Compiler& compiler, const v1::EachFieldQuery& query, const SelectedFields::Field& on,
                               const Analyzer* forced, float boost) {
+  if (on.field == nullptr && !is_computed(on.name))
+    return derived_field_weight(compiler, query, &v1::Query::mutable_each_field, on.name, boost);
   const v1::Query& leaf = query.query();
   const bool is_text = on.field != nullptr && on.field->is_text();
   const bool has_strings = is_text || (on.field != nullptr && on.field->is_keyword());

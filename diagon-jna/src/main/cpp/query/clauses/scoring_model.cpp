@@ -153,6 +153,8 @@ bool scores_by_model(const Compiler& compiler, const FieldDef& field) {
 
 WeightPtr model_weight(Compiler& compiler, const FieldDef& field, WeightPtr matches,
                        const std::vector<Compiler::TermStatistics>& terms, float boost) {
+  if (field.similarity->type() == Definition::SCRIPTED)
+    return scripted_similarity_weight(compiler, field, std::move(matches), terms, boost);
   std::vector<TermModel> models;
   for (const auto& term : terms) {
     if (term.doc_freq > 0) models.emplace_back(*field.similarity, compiler.statistics(field), term);

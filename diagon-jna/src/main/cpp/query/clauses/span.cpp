@@ -45,8 +45,14 @@ class SpanCompiler {
     return static_cast<float>(sum);
   }
   void visit(const std::shared_ptr<const PositionsQuery>& query, const Span& root) const {
-    for (const auto& [field, terms] : scored_terms_)
-      compiler_.visitor()->visit_spans(*field, {terms.begin(), terms.end()}, query, root.clause.source);
+    for (const auto& [field, terms] : scored_terms_) {
+      if (scored_terms_.size() == 1) {
+        compiler_.visitor()->visit_spans(*field, {terms.begin(), terms.end()}, query, root.clause.source);
+        continue;
+      }
+      // A highlighter sees one field at a time, so it can not find spans over several.
+      for (const std::string& term : terms) compiler_.visitor()->visit_term(*field, term);
+    }
   }
 
   Span compile(const v1::SpanQuery& query) {
@@ -116,6 +122,7 @@ class SpanCompiler {
 
   Span near(const v1::SpanQuery& query) {
     std::vector<Span> spans;
+    std::optional<int64_t> leading_gap;
     for (const auto& one : query.clauses()) {
       if (one.span().type() != v1::SpanQuery::GAP) {
         spans.push_back(compile(one.span()));
@@ -125,14 +132,26 @@ class SpanCompiler {
         continue;
       }
       if (!query.in_order()) reject_query("Gaps can only be added to ordered near queries");
-      if (spans.empty()) reject_query("[span_near] cannot begin with a [span_gap]");
       if (one.span().gap() < 0) reject_query("[span_gap] cannot be negative");
+      if (spans.empty()) {
+        leading_gap = std::min<int64_t>(leading_gap.value_or(0) + one.span().gap(), INT32_MAX);
+        continue;
+      }
       if (one.span().field() != spans[0].field) reject_query("[span_near] clauses must have same field");
       uint32_t& before = spans.back().clause.source;
       before = query_.sources().add(PositionOperator::kSpanGap, {before}, one.span().gap());
     }
     if (spans.empty()) throw Error(ErrorCode::kParsing, "span_near must include [clauses]");
     if (query.clauses_size() == 1) return spans[0];
+    if (leading_gap) {
+      // Each span can follow one gap for each position of the slop.
+      if (query.slop() > static_cast<int32_t>(kMaxClauses))
+        reject_query("a [span_near] that begins with a [span_gap] has a slop of at most " +
+                     std::to_string(kMaxClauses));
+      spans.insert(spans.begin(), Span(spans[0]));
+      spans[0].clause.source = query_.sources().add(PositionOperator::kSpanLeadingGap, {spans[0].clause.source},
+                                                    static_cast<int32_t>(*leading_gap), query.slop());
+    }
     return join(query.in_order() ? PositionOperator::kSpanNearInOrder : PositionOperator::kSpanNear, spans,
                 query.slop(), 0);
   }

@@ -1,6 +1,7 @@
 #include "query/clauses/text.h"
 
 #include <cstdlib>
+#include "query/script/derived_field.h"
 
 namespace diagon {
 namespace {
@@ -19,6 +20,9 @@ class FieldSelector {
       : compiler_(compiler), schema_(compiler.context().schema()), selection_(selection), out_(out) {}
 
   void add(const std::string& pattern, float boost) {
+    for (const std::string& name : DerivedField::expand(compiler_.context(), pattern)) {
+      if (places_.try_emplace(name, out_.fields.size()).second) out_.fields.push_back({nullptr, name, boost});
+    }
     if (pattern.find('*') == std::string::npos) {
       add_field(compiler_.context().field(with_suffix(pattern)), with_suffix(pattern), boost);
       return;

@@ -66,7 +66,7 @@ WeightPtr join_by_frequency(Compiler& compiler, std::vector<WeightPtr> clauses, 
 // The fields of a query on several fields.
 struct SelectedFields {
   struct Field {
-    const FieldDef* field;  // null: see is_computed
+    const FieldDef* field;  // null: see is_computed, or else it is derived
     std::string name;
     float boost;
   };
@@ -74,6 +74,17 @@ struct SelectedFields {
   bool is_lenient = false;
   bool are_all = false;  // the query names no field, and index.query.default_field has "*"
 };
+// Compiles a multi_match or each_field query for one of its fields, which is derived.
+template <typename Query>
+WeightPtr derived_field_weight(Compiler& compiler, Query query, Query* (v1::Query::*kind)(), const std::string& field,
+                               float boost) {
+  query.clear_fields();
+  query.add_fields()->set_field(field);
+  v1::Query single;
+  *(single.*kind)() = std::move(query);
+  return compile_derived(compiler, single, boost);
+}
+
 // Expands patterns as OpenSearch does. Fails with kIllegalArgument for more than kMaxClauses fields.
 SelectedFields select_fields(Compiler& compiler, const google::protobuf::RepeatedPtrField<v1::FieldAndBoost>& given,
                              const v1::FieldSelection& selection, bool is_lenient);

@@ -53,9 +53,8 @@ PercolatedDocuments::PercolatedDocuments(const QueryContext& outer,
     if (i % 64 == 0) outer.deadline->expired();  // fails if the request was cancelled
   }
   outer.memory->reserve(2 * buffer.memory_bytes(), "percolated documents");
-  SectionWriter out;
-  buffer.write_segment({}, out);
-  auto core = std::make_shared<const SegmentCore>("", SectionFile::of_bytes(out.finish(), "percolated documents"));
+  snapshot_ = buffer.snapshot(schema);
+  const auto& core = snapshot_->segments()[0].core();
   auto add = [&](const SegmentFields& fields) {
     constexpr uint64_t kBytesPerNumber = 65 * sizeof(uint64_t);  // see NeededTerms
     for (const auto& [name, column] : fields.all_columns())
@@ -64,7 +63,6 @@ PercolatedDocuments::PercolatedDocuments(const QueryContext& outer,
   };
   add(core->fields());
   for (const NestedDocuments& nested : core->nested()) add(nested.fields);
-  snapshot_ = std::make_unique<const ShardSnapshot>(0, std::vector<Segment>{Segment(core, nullptr)}, schema);
   context_ = std::make_unique<const QueryContext>(QueryContext{*snapshot_, outer.now_millis, nullptr, 0, outer.memory,
                                                                outer.deadline, nullptr, nullptr,
                                                                UnmappedFields::kMatchNothing});

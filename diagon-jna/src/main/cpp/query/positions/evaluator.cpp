@@ -46,6 +46,16 @@ void PositionEvaluator::compute(const PositionSource& source, PositionReader& re
     inputs.push_back(&found);
   }
   if (inputs.empty()) return;
+  if (source.op == PositionOperator::kFilter) {
+    std::vector<double> described;
+    for (const Interval& each : *inputs[0])
+      described.insert(described.end(), {1.0 * each.start, 1.0 * each.end, 1.0 * each.gaps});
+    const std::vector<double> stays = sources_.filter(source)(described);
+    for (size_t i = 0; i < stays.size(); ++i) {
+      if (stays[i] != 0) out.push_back((*inputs[0])[i]);
+    }
+    return;
+  }
   is_span ? combine_spans(source, inputs, out) : combine_intervals(source, inputs, out);
 }
 

@@ -2,7 +2,9 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <functional>
 #include <map>
+#include <span>
 #include <tuple>
 #include <vector>
 
@@ -30,9 +32,11 @@ enum class PositionOperator : uint8_t {
   kNotContainedBy,
   kOverlapping,
   kNotOverlapping,
+  kFilter,  // a: see PositionSources::filter
   // Spans: all ranges of positions that match, also those that contain others.
-  kSpanTerms,  // a: the index of the terms
-  kSpanGap,    // the input and the positions after it; a: their number
+  kSpanTerms,       // a: the index of the terms
+  kSpanGap,         // the input and the positions after it; a: their number
+  kSpanLeadingGap,  // a positions that end at most b positions before a span of the input
   kSpanOr,
   kSpanNear,         // a: slop
   kSpanNearInOrder,  // a: slop
@@ -62,12 +66,21 @@ class PositionSources {
   uint32_t add(PositionOperator op, std::vector<uint32_t> inputs, int32_t a = 0, int32_t b = 0) {
     return add(PositionSource{op, a, b, std::move(inputs)});
   }
+  // Returns for each interval, given by its start, end and gaps, whether it stays: 0 or 1.
+  using Filter = std::function<std::vector<double>(std::span<const double> intervals)>;
+  uint32_t add(Filter filter, uint32_t input) {
+    filters_.push_back(std::move(filter));
+    return add(PositionOperator::kFilter, {input}, static_cast<int32_t>(filters_.size() - 1));
+  }
+  const Filter& filter(const PositionSource& source) const { return filters_[static_cast<size_t>(source.a)]; }
+
   const PositionSource& operator[](uint32_t source) const noexcept { return *sources_[source]; }
   uint32_t size() const noexcept { return static_cast<uint32_t>(sources_.size()); }
 
  private:
   std::map<PositionSource, uint32_t> numbers_;
   std::vector<const PositionSource*> sources_;
+  std::vector<Filter> filters_;
   size_t inputs_ = 0;
 };
 

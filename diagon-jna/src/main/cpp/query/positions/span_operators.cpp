@@ -94,6 +94,13 @@ void combine_spans(const PositionSource& source, IntervalInputs inputs, Interval
             std::clamp<int64_t>(int64_t{span.end} + source.a, 0, std::numeric_limits<int32_t>::max()));
       }
       return;
+    case PositionOperator::kSpanLeadingGap:
+      for (const Interval& span : *inputs[0]) {
+        const int64_t last = int64_t{span.start} - source.a, next = out.empty() ? 0 : out.back().start + 1;
+        for (int64_t start = std::max(next, last - source.b); start <= last; ++start)
+          out.push_back({static_cast<int32_t>(start), static_cast<int32_t>(start + source.a), 0, 0});
+      }
+      return;
     case PositionOperator::kSpanOr:
       for (const Intervals* input : inputs) out.insert(out.end(), input->begin(), input->end());
       std::stable_sort(out.begin(), out.end(), starts_before);

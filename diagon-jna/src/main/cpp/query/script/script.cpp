@@ -1,4 +1,5 @@
 #include "query/script/script.h"
+#include <array>
 #include "query/script/script_call.h"
 
 namespace diagon {
@@ -68,6 +69,19 @@ void Script::run_blocks(size_t segment, std::span<const uint32_t> docs, const do
 
 void Script::numbers(size_t segment, std::span<const uint32_t> docs, const double* scores, double* out) const {
   run_blocks(segment, docs, scores, nullptr, out);
+}
+
+std::vector<double> Script::evaluate(std::span<const double> arguments, size_t width) const {
+  static constexpr std::array<uint32_t, DIAGON_SCRIPT_BLOCK> kNoDocuments{};
+  std::vector<double> results(arguments.size() / width);
+  for (size_t from = 0; from < results.size(); from += DIAGON_SCRIPT_BLOCK) {
+    const size_t count = std::min<size_t>(DIAGON_SCRIPT_BLOCK, results.size() - from);
+    ScriptCall call(context_, 0, {kNoDocuments.data(), count});
+    call.arguments = arguments.subspan(from * width, count * width);
+    call.numbers = results.data() + from;
+    invoke(DIAGON_SCRIPT_RUN, call);
+  }
+  return results;
 }
 
 void Script::map(size_t segment, std::span<const uint32_t> docs, const double* scores, const uint32_t* buckets) const {

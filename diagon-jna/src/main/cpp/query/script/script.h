@@ -3,6 +3,7 @@
 #include <optional>
 #include <span>
 #include <string>
+#include <vector>
 #include "diagon/diagon.h"
 #include "query/context.h"
 
@@ -27,6 +28,8 @@ class Script {
   void numbers(size_t segment, std::span<const uint32_t> docs, const double* scores, double* out) const;
   // Takes at most DIAGON_SCRIPT_BLOCK documents.
   v1::ScriptValues values(size_t segment, std::span<const uint32_t> docs, const double* scores) const;
+  // For scripts that read no document. Runs once for each `width` arguments, and returns the results.
+  std::vector<double> evaluate(std::span<const double> arguments, size_t width) const;
   // scripted_metric: adds docs[i] to the state of buckets[i]; null: all to that of bucket 0.
   void map(size_t segment, std::span<const uint32_t> docs, const double* scores, const uint32_t* buckets) const;
   std::string combine(uint32_t bucket) const;

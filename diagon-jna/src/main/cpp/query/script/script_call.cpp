@@ -3,6 +3,7 @@
 #include <numeric>
 #include "columns/column.h"
 #include "query/nested_objects.h"
+#include "query/scorers/term_scorer.h"
 #include "vectors/vector_field.h"
 
 namespace diagon {
@@ -21,6 +22,19 @@ diagon_script_column ScriptCall::read(const std::string& name, uint32_t from, ui
   if (from >= docs_.size() || length > docs_.size() - from)
     throw Error(ErrorCode::kIllegalArgument, "no such document in the block [" + std::to_string(from) + "]");
   auto docs = docs_.subspan(from, length);
+  if (!arguments.empty()) {
+    Values& out = columns_.emplace_back();
+    const auto width = static_cast<uint32_t>(arguments.size() / docs_.size());
+    for (uint32_t i = 0; i <= length; ++i) out.offsets.push_back(i * width);
+    for (double each : arguments.subspan(from * width, length * width))
+      out.values.push_back(std::bit_cast<int64_t>(each));
+    return {v1::ValueFormat::DOUBLE, out.offsets.data(), out.values.data()};
+  }
+  if (name.starts_with("..")) {
+    Values& out = columns_.emplace_back();
+    read_term_statistic(name, docs, out);
+    return {v1::ValueFormat::LONG, nullptr, out.values.data()};
+  }
   if (name == "_source") {
     source_ = {};
     for (uint32_t doc : docs) source_.add_copy(source_of(doc));
@@ -56,6 +70,30 @@ v1::ValueFormat::Kind ScriptCall::read_metadata(const std::string& field, std::s
   for (uint32_t doc : docs)
     out.values.push_back(field == "_doc" ? context_.snapshot.base_of(segment_) + doc : reader.seq_no_of(doc));
   return v1::ValueFormat::LONG;
+}
+
+// The name has three lines: ..termFreq, ..totalTermFreq or ..sumTotalTermFreq, the field, and the term.
+void ScriptCall::read_term_statistic(std::string_view name, std::span<const uint32_t> docs, Values& out) const {
+  const size_t first = name.find('\n'), second = name.find('\n', first + 1);
+  if (second == std::string_view::npos) reject_argument("No field found for [" + std::string(name) + "] in mapping");
+  const std::string_view statistic = name.substr(0, first), field = name.substr(first + 1, second - first - 1);
+  out.values.resize(docs.size());
+  for (size_t segment = 0; segment < context_.snapshot.segment_count(); ++segment) {
+    const InvertedField* inverted = context_.snapshot.segment(segment).inverted(field);
+    if (inverted == nullptr) continue;
+    const auto term = inverted->find(name.substr(second + 1));
+    if (statistic != "..termFreq") {
+      const uint64_t sum = statistic != "..totalTermFreq" ? inverted->sum_total_term_freq
+                           : term                         ? term->total_term_freq
+                                                          : 0;
+      for (int64_t& value : out.values) value += static_cast<int64_t>(sum);
+    } else if (term && segment == segment_) {
+      static const Bm25 unused(1, 1);
+      TermScorer postings(inverted->postings(*term), nullptr, unused, 0.0f);
+      for (size_t i = 0; i < docs.size(); ++i)
+        out.values[i] = postings.seek(docs[i]) == docs[i] ? static_cast<int64_t>(postings.frequency()) : 0;
+    }
+  }
 }
 
 // The values of a document are the elements of its vector, in their order.

@@ -19,6 +19,7 @@ class ScriptCall final : public diagon_script_call {
   // Fails with kIllegalArgument if the field has no doc values that scripts can read.
   diagon_script_column read(const std::string& field, uint32_t from, uint32_t length);
 
+  std::span<const double> arguments;  // of Script::evaluate
   v1::ScriptValues returned;
 
  private:
@@ -32,6 +33,7 @@ class ScriptCall final : public diagon_script_call {
   };
 
   v1::ValueFormat::Kind read_metadata(const std::string& field, std::span<const uint32_t> docs, Values& out) const;
+  void read_term_statistic(std::string_view name, std::span<const uint32_t> docs, Values& out) const;
   void read_vectors(const FieldDef& field, std::span<const uint32_t> docs, Values& out);
   void read_column(const Column* column, std::span<const uint32_t> docs, Values& out);
   std::string source_of(uint32_t doc) const;

@@ -14,7 +14,6 @@ constexpr uint64_t kValueBytes = 32, kTermBytes = 96;  // while a column is buil
 FieldDef definition_of(const v1::ScriptField& script) {
   FieldDef field;
   field.name = script.name();
-  field.indexed = false;
   switch (script.script().value_type()) {
     case v1::ValueFormat::STRING: field.type = v1::KEYWORD; break;
     case v1::ValueFormat::LONG: field.type = v1::LONG; break;
@@ -81,6 +80,21 @@ class ColumnBuilder {
                                              : values.numbers(next));
       }
     }
+  }
+
+  // block: has the values of docs[i] under the number i; null: they have none.
+  void add(std::span<const uint32_t> docs, const Column* block) {
+    if (block == nullptr) return;
+    reserve(block->value_count * kValueBytes);
+    std::vector<uint32_t> all(docs.size());
+    std::iota(all.begin(), all.end(), 0u);
+    auto add_value = [&](size_t i, int64_t value) {
+      if (block->kind == Column::Kind::kOrdinal)
+        add(docs[i], std::string(block->term(static_cast<uint32_t>(value))));
+      else
+        numbers_.emplace_back(docs[i], value);
+    };
+    each_value(block, all, add_value, [](size_t) {});
   }
 
   OwnedColumn finish(uint32_t max_doc) {
@@ -154,29 +168,47 @@ class ScriptedSnapshot::Reader final : public SegmentReader {
 ScriptedSnapshot::ScriptedSnapshot(const QueryContext& context)
     : plain_(context.snapshot), context_{*this,          context.now_millis, context.statistics, context.max_buckets,
                                          context.memory, context.deadline,   context.nested,     context.query} {
+  context_.derived = context.derived;
   for (size_t i = 0; i < plain_.segment_count(); ++i) segments_.push_back(std::make_unique<Reader>(plain_.segment(i)));
 }
 
 ScriptedSnapshot::~ScriptedSnapshot() = default;
 
-const FieldDef& ScriptedSnapshot::add(const v1::ScriptField& spec, const Script& script,
-                                      const std::vector<std::vector<uint32_t>>& docs, const QueryContext* hits) {
-  auto field = std::make_shared<FieldDef>(definition_of(spec));
+template <typename AddBlock>
+const FieldDef& ScriptedSnapshot::compute(FieldDef definition, const std::vector<std::vector<uint32_t>>& docs,
+                                          AddBlock&& add_block) {
+  auto field = std::make_shared<FieldDef>(std::move(definition));
+  field->indexed = false;
   field->nested = context_.nested;
   context_.request_fields[field->name] = field;
-  HitScores scores(context_, script.needs_scores() ? hits : nullptr);
   for (size_t segment = 0; segment < docs.size(); ++segment) {
     if (docs[segment].empty()) continue;
     ColumnBuilder column(*field, *context_.memory);
-    scores.begin_segment(segment);
     for (std::span<const uint32_t> left = docs[segment]; !left.empty();) {
       auto block = left.first(std::min<size_t>(left.size(), DIAGON_SCRIPT_BLOCK));
-      column.add(block, script.values(segment, block, scores.of(block)));
+      add_block(segment, block, column);
       left = left.subspan(block.size());
     }
     segments_[segment]->add(field->name, column.finish(segments_[segment]->max_doc()));
   }
   return *field;
+}
+
+const FieldDef& ScriptedSnapshot::add(const v1::ScriptField& spec, const Script& script,
+                                      const std::vector<std::vector<uint32_t>>& docs, const QueryContext* hits) {
+  HitScores scores(context_, script.needs_scores() ? hits : nullptr);
+  size_t current = SIZE_MAX;
+  return compute(definition_of(spec), docs, [&](size_t segment, auto block, ColumnBuilder& column) {
+    if (std::exchange(current, segment) != segment) scores.begin_segment(segment);
+    column.add(block, script.values(segment, block, scores.of(block)));
+  });
+}
+
+void ScriptedSnapshot::add(const DerivedField& derived, const std::vector<std::vector<uint32_t>>& docs) {
+  compute(derived.field(), docs, [&](size_t segment, auto block, ColumnBuilder& column) {
+    if (derived.field().has_column())
+      column.add(block, derived.index(segment, block)->snapshot->segment(0).column(derived.field().name));
+  });
 }
 
 const SegmentReader& ScriptedSnapshot::segment(size_t i) const { return *segments_[i]; }

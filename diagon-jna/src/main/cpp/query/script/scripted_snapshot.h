@@ -5,7 +5,7 @@
 #include <vector>
 #include "columns/global_ordinals.h"
 #include "query/context.h"
-#include "query/script/script.h"
+#include "query/script/derived_field.h"
 
 namespace diagon {
 
@@ -18,6 +18,8 @@ class ScriptedSnapshot final : public Snapshot {
   // Runs the script for the documents, which are listed by segment, ascending. hits: see HitScores.
   const FieldDef& add(const v1::ScriptField& field, const Script& script,
                       const std::vector<std::vector<uint32_t>>& docs, const QueryContext* hits);
+  // The same for a derived field, which must outlive this snapshot.
+  void add(const DerivedField& derived, const std::vector<std::vector<uint32_t>>& docs);
   // The request on this snapshot.
   const QueryContext& context() const noexcept { return context_; }
 
@@ -32,6 +34,9 @@ class ScriptedSnapshot final : public Snapshot {
 
  private:
   class Reader;
+
+  template <typename AddBlock>
+  const FieldDef& compute(FieldDef definition, const std::vector<std::vector<uint32_t>>& docs, AddBlock&& add_block);
 
   const Snapshot& plain_;
   QueryContext context_;

@@ -203,6 +203,7 @@ void FieldHighlighter::add_field(const QueryContext& context, const v1::Highligh
         options_of(asked, html_encoder, field->is_text()),
         highlighter(asked.type()),
         asked.max_analyzer_offset() == 0 && (asked.type() == "plain" || (!field->offsets && !field->term_vectors))};
+    if (asked.type() != "plain" && (field->offsets || field->term_vectors)) added.options.max_analyzed = UINT32_MAX;
     // fvh uses only the listed fields, and the other highlighters always use the field itself.
     std::vector<const FieldDef*> matched;
     if (asked.type() != "fvh" || asked.matched_fields().empty()) matched.push_back(field);
@@ -258,6 +259,10 @@ void FieldHighlighter::add(const StoredDocument& document, v1::FetchedDocument& 
                  return (c & 0xC0) != 0x80;
                })) > highlight_field.field->ignore_above;
       });
+    }
+    if (const Analyzer* normalizer = highlight_field.field->normalizer;
+        normalizer && !highlight_field.field->is_collated()) {
+      for (std::string& value : values) value = normalizer->normalize(value);
     }
     std::vector<std::string> fragments =
         highlight_field.highlight(values, highlight_field.sources, highlight_field.options);

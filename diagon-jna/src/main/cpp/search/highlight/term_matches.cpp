@@ -79,6 +79,24 @@ std::vector<PositionSpan> spans_of(const HighlightSpans& wanted, const Positions
   return spans;
 }
 
+// Returns a span for each position of the term that the spans need. Of equal choices Lucene takes the earliest, so
+// the last ones are removed first. This takes quadratic time, so a frequent term counts anywhere in the spans.
+std::vector<PositionSpan> needed_positions(const HighlightSpans& wanted, const std::vector<PositionSpan>& spans,
+                                           const std::string& term, Positions& positions) {
+  constexpr size_t kMaxPositions = 64;
+  std::vector<uint32_t>& own = positions[term];
+  if (own.size() > kMaxPositions || spans.empty()) return spans;
+  std::vector<PositionSpan> needed;
+  for (size_t i = own.size(); i-- > 0;) {
+    const uint32_t position = own[i];
+    own.erase(own.begin() + static_cast<ptrdiff_t>(i));
+    if (spans_of(wanted, positions) == spans) continue;
+    own.insert(own.begin() + static_cast<ptrdiff_t>(i), position);
+    needed.push_back({position, position});
+  }
+  return needed;
+}
+
 }  // namespace
 
 bool TermMatches::at(uint32_t position) const noexcept {
@@ -87,7 +105,8 @@ bool TermMatches::at(uint32_t position) const noexcept {
          });
 }
 
-std::unordered_map<std::string, TermMatches> term_matches(const TokenStream& tokens, const HighlightTerms& terms) {
+std::unordered_map<std::string, TermMatches> term_matches(const TokenStream& tokens, const HighlightTerms& terms,
+                                                          SpanMatches in_spans) {
   std::unordered_map<std::string, TermMatches> places;
   for (const std::string& term : terms.terms) places[term].anywhere = true;
   for (size_t i = 0; i < terms.expansions.size(); ++i) {
@@ -124,9 +143,11 @@ std::unordered_map<std::string, TermMatches> term_matches(const TokenStream& tok
   }
   for (const auto& wanted_spans : terms.spans) {
     auto spans = spans_of(wanted_spans, positions);
+    Positions left = positions;
     for (const std::string& term : wanted_spans.terms) {
+      const auto found = in_spans == SpanMatches::kNeeded ? needed_positions(wanted_spans, spans, term, left) : spans;
       auto& own = places[term].spans;
-      own.insert(own.end(), spans.begin(), spans.end());
+      own.insert(own.end(), found.begin(), found.end());
     }
   }
   return places;

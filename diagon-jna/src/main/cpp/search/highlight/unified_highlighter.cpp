@@ -57,7 +57,7 @@ std::vector<TokenMatch> find_matches(const Value& value, const HighlightSource& 
   for (size_t i = 0; i < tokens.size(); ++i) {
     if (value.lengths.at(tokens[i].start) > max_analyzed) tokens.truncate(i);
   }
-  auto places = term_matches(tokens, terms);
+  auto places = term_matches(tokens, terms, SpanMatches::kNeeded);
   std::vector<size_t> first_equal;
   for (const auto& expansion : terms.expansions)
     first_equal.push_back(

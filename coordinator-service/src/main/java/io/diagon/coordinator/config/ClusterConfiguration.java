@@ -2,6 +2,7 @@ package io.diagon.coordinator.config;
 
 import io.diagon.coordinator.core.access.resources.SecuritySource;
 import io.diagon.coordinator.core.cluster.ClusterStateWatcher;
+import io.diagon.coordinator.core.cluster.CoordinatorClient;
 import io.diagon.coordinator.core.cluster.MasterClient;
 import io.diagon.coordinator.core.cluster.MasterHttpSource;
 import io.diagon.coordinator.core.cluster.NodeConnections;
@@ -184,5 +185,11 @@ class ClusterConfiguration {
                 SearchProperties.requirePositive("diagon.discovery.connect-timeout", connectTimeout);
             }
         }
+    }
+
+    @Bean
+    @ConditionalOnBooleanProperty(name = NetworkSettings.SECURITY, havingValue = false, matchIfMissing = true)
+    CoordinatorClient plainCoordinatorClient() {
+        return new CoordinatorClient(null, _ -> "");
     }
 }

@@ -11,11 +11,11 @@ import io.diagon.cluster.ClusterState;
 import io.diagon.coordinator.api.security.Authenticator;
 import io.diagon.coordinator.api.security.Passwords;
 import io.diagon.coordinator.api.security.RequestLogins;
-import io.diagon.coordinator.api.tasks.ClusterTasks;
 import io.diagon.coordinator.core.access.AuditLog;
 import io.diagon.coordinator.core.access.resources.SecuritySource;
 import io.diagon.coordinator.core.access.resources.SecurityStore;
 import io.diagon.coordinator.core.cluster.ClusterStateWatcher;
+import io.diagon.coordinator.core.cluster.CoordinatorClient;
 import io.diagon.coordinator.core.cluster.MasterClient;
 import io.diagon.coordinator.http.RestSecurity;
 import io.diagon.error.SearchException;
@@ -78,7 +78,8 @@ class SecurityConfiguration {
     }
 
     @Bean
-    ClusterTasks.Peers peers(SecurityProperties properties, Certificates httpCertificates, Authenticator authenticator)
+    CoordinatorClient coordinatorClient(
+            SecurityProperties properties, Certificates httpCertificates, Authenticator authenticator)
             throws IOException, GeneralSecurityException {
         SSLContext tls = SSLContext.getInstance("TLS");
         tls.init(
@@ -89,7 +90,7 @@ class SecurityConfiguration {
                             || CertificateRoles.of(peer).contains(NodeRole.COORDINATOR))
                 },
                 null);
-        return new ClusterTasks.Peers(properties.http().tls() ? tls : null, authenticator::sign);
+        return new CoordinatorClient(properties.http().tls() ? tls : null, authenticator::sign);
     }
 
     @Bean
@@ -156,6 +157,7 @@ class SecurityConfiguration {
     @Bean
     AuditLog auditLog(
             SecurityProperties properties,
+            SecuritySource source,
             @Value("${diagon.node.name:coordinator}") String node,
             MeterRegistry meters) {
         ContextBase context = new ContextBase();
@@ -167,7 +169,8 @@ class SecurityConfiguration {
         if (!out.isStarted()) {
             throw new IllegalStateException("the audit log cannot be written [" + file + "]");
         }
-        return new AuditLog(properties.audit().requests(), node, out::doAppend, meters);
+        return new AuditLog(
+                properties.audit().requests(), () -> source.current().auditFilter(), node, out::doAppend, meters);
     }
 
     private static OutputStreamAppender<String> rollingFile(String file, ContextBase context) {

@@ -13,6 +13,7 @@ import io.diagon.coordinator.core.cluster.Registration;
 import io.diagon.coordinator.core.embedding.Embeddings;
 import io.diagon.coordinator.core.index.IndexCommands;
 import io.diagon.coordinator.core.search.DocumentReader;
+import io.diagon.coordinator.core.search.Searches;
 import io.diagon.coordinator.core.tasks.SearchTasks;
 import io.diagon.coordinator.core.tasks.TaskRegistry;
 import io.diagon.coordinator.core.write.BulkExecutor;
@@ -116,7 +117,9 @@ class WriteConfiguration {
             CrashingRequests crashes,
             RequestBreaker breaker,
             IngestPipelines pipelines,
-            Embeddings embeddings) {
-        return new BulkExecutor(watcher, master, client, metrics, crashes, breaker, pipelines, embeddings);
+            Embeddings embeddings,
+            Searches searches) {
+        return new BulkExecutor(
+                watcher, master, client, metrics, crashes, breaker, pipelines, embeddings, searches::lookups);
     }
 }

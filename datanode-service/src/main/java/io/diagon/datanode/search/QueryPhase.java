@@ -8,6 +8,7 @@ import io.diagon.datanode.admission.ScriptPool;
 import io.diagon.datanode.admission.ShortTasks;
 import io.diagon.datanode.admission.WorkerPool;
 import io.diagon.datanode.shard.IndexShard;
+import io.diagon.datanode.shard.ShardCounters;
 import io.diagon.datanode.shard.ShardMaintenance;
 import io.diagon.datanode.shard.ShardObserver;
 import io.diagon.datanode.shard.ShardRegistry;
@@ -288,7 +289,7 @@ public final class QueryPhase {
                 return timedOut();
             }
             IndexShard shard = shards.get(target.getShard());
-            shard.counters().query.begin(1);
+            counter(shard).begin(1);
             try (ReaderLeases.Lease lease =
                     readers.use(shard, target.getReaderId(), shared.request.getKeepAliveMillis())) {
                 // The first search on a reader prepares data for all others, so it may take longer.
@@ -335,12 +336,16 @@ public final class QueryPhase {
                 ShardMaintenance.failIfFatal(shard, e);
                 throw e;
             } finally {
-                shard.counters().query.end(1);
+                counter(shard).end(1);
             }
         }
 
+        private ShardCounters.Operation counter(IndexShard shard) {
+            return shared.request.getOnlySuggests() ? shard.counters().suggest : shard.counters().query;
+        }
+
         private void count(IndexShard shard, long nanos) {
-            shard.counters().query.record(nanos);
+            counter(shard).record(nanos);
             SlowLog.onQuery(shard, nanos, shared.request.getShardSearchRequest());
             for (String group : shared.request.getStatsGroupsList()) {
                 shard.counters().queryOf(group).record(nanos);

@@ -53,6 +53,7 @@ public final class ShardCounters {
     public final Operation delete = new Operation();
     public final Operation get = new Operation();
     public final Operation query = new Operation();
+    public final Operation suggest = new Operation();
     public final Operation fetch = new Operation();
     public final Operation refresh = new Operation();
     public final Operation flush = new Operation();

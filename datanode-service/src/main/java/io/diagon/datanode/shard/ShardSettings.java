@@ -139,6 +139,7 @@ public record ShardSettings(
         if (index.hasBacking()) {
             schema.addAliases(index.getBacking().getDataStream());
         }
-        return index.getMapping().toBuilder().setSettings(schema).build();
+        IndexMapping.Builder mapping = index.getMapping().toBuilder().setSettings(schema);
+        return (IndexSettings.DERIVED_FIELDS.in(settings) ? mapping : mapping.clearDerived()).build();
     }
 }

@@ -33,10 +33,6 @@ record TermsAggregator(Aggregations aggregations, Aggregation aggregation, Sourc
         partial.setSumOtherDocCount(buckets.subList(wanted, buckets.size()).stream()
                 .mapToLong(bucket -> bucket.partial.getDocCount())
                 .sum());
-        BucketOrder first = spec.getOrder(0);
-        if (wanted > 0 && wanted < buckets.size() && first.getPath().equals("_count") && !first.getAscending()) {
-            partial.setDocCountErrorUpperBound(buckets.get(wanted - 1).partial.getDocCount());
-        }
         return partial.build();
     }
 

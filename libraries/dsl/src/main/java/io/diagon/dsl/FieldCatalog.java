@@ -38,6 +38,7 @@ public final class FieldCatalog {
     }
 
     private final Supplier<Collection<IndexMapping>> mappings;
+    private final Set<String> derivedInRequest = new HashSet<>();
     private @Nullable Map<String, FieldType> types;
 
     /** @param mappings called once, when a parser first needs a field */
@@ -48,6 +49,17 @@ public final class FieldCatalog {
     /** Returns the type of the field in the first index that maps it, or null if no index does. */
     public @Nullable FieldType type(String field) {
         return types().get(field);
+    }
+
+    public void addDerived(Set<String> names) {
+        derivedInRequest.addAll(names);
+    }
+
+    /** Whether the request or an index derives the field, or the object around it. Other indices may map it. */
+    public boolean isDerived(String field) {
+        String name = field.split("\\.", 2)[0];
+        return derivedInRequest.contains(name)
+                || mappings.get().stream().anyMatch(mapping -> mapping.containsDerived(name));
     }
 
     /** Returns the fields that match a pattern with {@code *}, without objects. A name without {@code *} is returned as it is. */

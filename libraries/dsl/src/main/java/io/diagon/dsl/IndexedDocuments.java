@@ -1,12 +1,28 @@
 package io.diagon.dsl;
 
 import com.google.protobuf.ByteString;
+import io.diagon.dsl.json.Json;
+import io.diagon.error.ErrorCode;
+import io.diagon.error.SearchException;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** Reads the documents of indices that queries name. */
 @FunctionalInterface
 public interface IndexedDocuments {
+    /** For a query that is only checked. */
+    IndexedDocuments NONE = new IndexedDocuments() {
+        @Override
+        public @Nullable ByteString read(Reference document) {
+            return null;
+        }
+
+        @Override
+        public List<ByteString> search(String indices, Json query) {
+            return List.of();
+        }
+    };
+
     /**
      * A document to read.
      *
@@ -24,6 +40,12 @@ public interface IndexedDocuments {
     /** Returns the {@code _source} of the document, which is empty if it is not stored; null if there is no such document. Blocks. */
     @Nullable
     ByteString read(Reference document);
+
+    /** Returns the {@code _source} of all documents that match. Fails if they are too many. Blocks. */
+    default List<ByteString> search(String indices, Json query) {
+        throw new SearchException(
+                ErrorCode.ILLEGAL_ARGUMENT, "the query can not search for documents here [" + indices + "]");
+    }
 
     /** The names of the indices that the request searches, in which documents are that a query names without an index. */
     default List<String> searchedIndices() {

@@ -35,12 +35,12 @@ public final class Queries {
     }
 
     /** One of {@code max} disjoint parts of the documents. */
-    public static Query slice(int id, int max) {
+    public static Query slice(int id, int max, String field) {
         if (max < 2 || id >= max) {
             throw new SearchException(ErrorCode.ILLEGAL_ARGUMENT, "max must be greater than " + (max < 2 ? "1" : "id"));
         }
         return Query.newBuilder()
-                .setSlice(SliceQuery.newBuilder().setId(id).setMax(max))
+                .setSlice(SliceQuery.newBuilder().setId(id).setMax(max).setField(field))
                 .build();
     }
 

@@ -88,7 +88,7 @@ class GeoIpTest {
 
     @Test
     void findsPlacesInADatabaseThatArrivesLater() throws IOException {
-        PipelineRunner runner = new PipelineRunner(new ProcessorFiles(directory, null));
+        PipelineRunner runner = new PipelineRunner(new ProcessorFiles(directory, null, null));
         String geoip = "{'geoip': {'field': 'ip'}}";
         assertThat(runner.run(geoip, "{'ip': '1.2.3.4'}")).contains("[diagon.ingest.geoip-directory]");
         writeDatabase();

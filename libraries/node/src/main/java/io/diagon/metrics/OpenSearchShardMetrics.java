@@ -87,7 +87,7 @@ public final class OpenSearchShardMetrics {
     }
 
     private void maintenance() {
-        engine("merges_current_number", "pending merges", EngineStats::getPendingMerges);
+        engine("merges_current_number", "running merges", stats -> Long.signum(stats.getMergingDocs()));
         sum("merges_total_number", "merges", ShardStats::getMergeTotal);
         seconds("merges_total_time_seconds", "merging", ShardStats::getMergeNanos);
         sum("refresh_total_count", "refreshes", ShardStats::getRefreshTotal);

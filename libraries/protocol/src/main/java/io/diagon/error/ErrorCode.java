@@ -66,6 +66,8 @@ public enum ErrorCode {
     UNAUTHENTICATED(55, "security_exception", 401, false),
     FORBIDDEN(56, "security_exception", 403, false),
     TOO_MANY_LOGINS(57, "security_exception", 429, false),
+    /** {@code search.allow_expensive_queries} forbids the query. */
+    EXPENSIVE_QUERY(73, "exception", 400, false),
     X_CONTENT_PARSE(50, "x_content_parse_exception", 400, false),
     /** The request has crashed data nodes before. Its status 400 keeps clients from retrying it. */
     REQUEST_BLOCKED(60, "request_blocked_exception", 400, false),

@@ -74,6 +74,9 @@ public final class ClusterSettings {
     public static final Setting<Boolean> ALLOW_EXPENSIVE_QUERIES =
             Setting.dynamic("search.allow_expensive_queries", "true", ValueType.bool());
 
+    public static final Setting<Boolean> DERIVED_FIELDS =
+            Setting.dynamic("search.derived_field.enabled", "true", ValueType.bool());
+
     /** How many processors a new ingest pipeline may have. */
     public static final Setting<Integer> MAX_INGEST_PROCESSORS = Setting.dynamic(
             "cluster.ingest.max_number_processors", Integer.toString(Integer.MAX_VALUE), ValueType.integer(1));

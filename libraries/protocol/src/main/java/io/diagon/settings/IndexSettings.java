@@ -99,6 +99,9 @@ public final class IndexSettings {
     public static final Setting<Boolean> APPEND_ONLY =
             Setting.fixed("index.append_only.enabled", "false", ValueType.bool());
 
+    public static final Setting<Boolean> DERIVED_FIELDS =
+            Setting.dynamic("index.query.derived_field.enabled", "true", ValueType.bool());
+
     /** The bytes of a document in the slow log. */
     public static final Setting<Integer> SLOW_LOG_SOURCE = Setting.dynamic(
             "index.indexing.slowlog.source",

@@ -5,6 +5,7 @@ import io.diagon.error.SearchException;
 import io.diagon.protocol.mapping.Similarity;
 import io.diagon.protocol.mapping.Similarity.Model;
 import io.diagon.protocol.mapping.Similarity.Normalization;
+import io.diagon.protocol.script.Script;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
@@ -40,7 +41,7 @@ public final class SimilaritySettings {
 
     /**
      * @return the similarities by name
-     * @throws SearchException ILLEGAL_ARGUMENT if one is invalid or scripted
+     * @throws SearchException ILLEGAL_ARGUMENT if one is invalid
      */
     public static Map<String, Similarity> parse(Map<String, String> settings) {
         Map<String, Map<String, String>> groups = new HashMap<>();
@@ -92,7 +93,14 @@ public final class SimilaritySettings {
             case "LMJelinekMercer" ->
                 model.setType(Similarity.Type.LM_JELINEK_MERCER)
                         .setParameter(number("lambda", 0.1f, Float.MIN_NORMAL, 1));
-            case "scripted" -> throw invalid("scripted similarities are not supported [" + name + "]");
+            case "scripted" -> {
+                model.setType(Similarity.Type.SCRIPTED)
+                        .setCountsOverlaps(!ValueType.bool().parse(take("discount_overlaps", "true"), name))
+                        .setScript(script("script"));
+                if (unread.keySet().stream().anyMatch(key -> key.startsWith("weight_script"))) {
+                    model.setWeightScript(script("weight_script"));
+                }
+            }
             default -> throw invalid("Unknown Similarity type [" + type + "] for [" + name + "]");
         }
         if (!unread.isEmpty()) {
@@ -109,6 +117,18 @@ public final class SimilaritySettings {
                 Normalization.H3, number("normalization.h3.c", 800, Float.MIN_NORMAL, Float.MAX_VALUE),
                 Normalization.Z, number("normalization.z.z", 0.3f, Float.MIN_NORMAL, Math.nextDown(0.5f)));
         return model.setNormalization(chosen).setParameter(parameters.getOrDefault(chosen, 0f));
+    }
+
+    private Script script(String parameter) {
+        Script.Builder script = Script.newBuilder()
+                .setContext(Script.Context.SIMILARITY)
+                .setLang(take(parameter + ".lang", "painless"));
+        String source = take(parameter + ".source", take(parameter, ""));
+        String id = take(parameter + ".id", "");
+        if (source.isEmpty() == id.isEmpty()) {
+            throw invalid("Similarity [" + name + "] needs either a source or an id in [" + parameter + "]");
+        }
+        return (id.isEmpty() ? script.setSource(source) : script.setId(id)).build();
     }
 
     private String take(String parameter, String otherwise) {

@@ -77,6 +77,11 @@ public final class MappingRules {
         }
         rules.addAll(mapping.getPropertiesList(), "", 1, mapping.getDisableObjects());
         rules.fields.forEach(rules::checkReferences);
+        for (String name : mapping.getDerivedMap().keySet()) {
+            if (rules.fields.containsKey(name) || METADATA.contains(name)) {
+                throw illegalArgument("mapper [" + name + "] cannot be both an indexed and a [derived] field");
+            }
+        }
         long nested = rules.fields.values().stream()
                 .filter(field -> field.getType() == FieldType.NESTED)
                 .count();

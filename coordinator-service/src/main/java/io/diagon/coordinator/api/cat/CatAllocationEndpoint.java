@@ -67,7 +67,7 @@ final class CatAllocationEndpoint implements RestEndpoint {
                 copies.merge(copy.getNodeId(), 1, Integer::sum);
             }
         }
-        Map<Node, NodeStats> statsByNode = stats.ofNodes(state).nodes();
+        Map<Node, NodeStats> statsByNode = stats.ofNodes(state.nodes().values()).nodes();
         List<String> names = request.variableList("nodes");
         CatTable table = new CatTable(COLUMNS);
         for (Node node : NodeResolver.resolve(state, names, stats.ownId())) {

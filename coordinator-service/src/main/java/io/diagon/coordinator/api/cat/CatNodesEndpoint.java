@@ -130,7 +130,7 @@ final class CatNodesEndpoint implements RestEndpoint {
 
     private RestResponse nodes(RestRequest request) {
         ClusterState state = watcher.current();
-        Map<Node, NodeStats> collected = stats.ofNodes(state).nodes();
+        Map<Node, NodeStats> collected = stats.ofNodes(state.nodes().values()).nodes();
         CatTable table = new CatTable(NODES);
         for (Node node : state.nodes().values()) {
             NodeStats nodeStats = collected.get(node);
@@ -143,7 +143,7 @@ final class CatNodesEndpoint implements RestEndpoint {
     private RestResponse fielddata(RestRequest request) {
         List<String> selected = request.list(FIELDS);
         CatTable table = new CatTable(FIELDDATA);
-        stats.ofNodes(watcher.current()).nodes().forEach((node, nodeStats) -> {
+        stats.ofNodes(watcher.current().nodes().values()).nodes().forEach((node, nodeStats) -> {
             Map<String, Long> sizes = new TreeMap<>();
             nodeStats.getShardsList().stream()
                     .flatMap(shard -> shard.getEngine().getFielddataList().stream())
@@ -166,7 +166,7 @@ final class CatNodesEndpoint implements RestEndpoint {
     private RestResponse threadPools(RestRequest request) {
         List<String> patterns = request.variableList("thread_pool_patterns");
         CatTable table = new CatTable(THREAD_POOLS);
-        stats.ofNodes(watcher.current()).nodes().forEach((node, nodeStats) -> {
+        stats.ofNodes(watcher.current().nodes().values()).nodes().forEach((node, nodeStats) -> {
             JvmAndHost host = nodeStats.getHost();
             if (!node.getRolesList().contains(NodeRole.DATA)) {
                 return;
@@ -261,7 +261,7 @@ final class CatNodesEndpoint implements RestEndpoint {
     private RestResponse attributes(RestRequest request) {
         CatTable table = new CatTable(NODE_ATTRIBUTES);
         ClusterState state = watcher.current();
-        Map<Node, NodeStats> collected = stats.ofNodes(state).nodes();
+        Map<Node, NodeStats> collected = stats.ofNodes(state.nodes().values()).nodes();
         List<Node> nodes = state.nodes().values().stream()
                 .sorted(Comparator.comparing(Node::getName))
                 .toList();

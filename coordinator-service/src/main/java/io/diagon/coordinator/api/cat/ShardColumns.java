@@ -145,10 +145,18 @@ final class ShardColumns {
             count(
                     "merges.current",
                     "mc,mergesCurrent",
-                    "merges that the policy wants",
-                    stats -> stats.getEngine().getPendingMerges()),
-            zero("merges.current_docs", "mcd,mergesCurrentDocs", "documents of running merges"),
-            zero("merges.current_size", "mcs,mergesCurrentSize", "size of running merges"),
+                    "merges that are running",
+                    stats -> Long.signum(stats.getEngine().getMergingDocs())),
+            count(
+                    "merges.current_docs",
+                    "mcd,mergesCurrentDocs",
+                    "documents of running merges",
+                    stats -> stats.getEngine().getMergingDocs()),
+            size(
+                    "merges.current_size",
+                    "mcs,mergesCurrentSize",
+                    "size of running merges",
+                    stats -> stats.getEngine().getMergingBytes()),
             count("merges.total", "mt,mergesTotal", "merges", ShardStats::getMergeTotal),
             count(
                     "merges.total_docs",

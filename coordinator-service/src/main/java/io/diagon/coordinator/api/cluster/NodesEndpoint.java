@@ -7,6 +7,7 @@ import io.diagon.coordinator.core.admin.ClusterHealth;
 import io.diagon.coordinator.core.admin.NodeSearches;
 import io.diagon.coordinator.core.admin.StatsCollector;
 import io.diagon.coordinator.core.cluster.ClusterStateWatcher;
+import io.diagon.coordinator.core.cluster.CoordinatorClient;
 import io.diagon.coordinator.core.cluster.Registration;
 import io.diagon.coordinator.http.Parameter;
 import io.diagon.coordinator.http.ParameterSet;
@@ -16,6 +17,8 @@ import io.diagon.coordinator.http.RestRequest;
 import io.diagon.coordinator.http.RestResponse;
 import io.diagon.coordinator.http.RestRoutes;
 import io.diagon.coordinator.http.TimeoutParameters;
+import io.diagon.dsl.json.Json;
+import io.diagon.dsl.json.RawJson;
 import io.diagon.ingest.IngestPipelines;
 import io.diagon.protocol.cluster.Node;
 import io.diagon.protocol.cluster.NodeRole;
@@ -27,10 +30,12 @@ import io.diagon.settings.BackpressureSettings;
 import io.diagon.settings.ClusterSettings;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
+import java.util.stream.Gatherers;
 import java.util.stream.LongStream;
 import org.springframework.stereotype.Component;
 import tools.jackson.core.JsonGenerator;
@@ -58,13 +63,16 @@ final class NodesEndpoint implements RestEndpoint {
     private final NodeSearches searches;
     private final Registration registration;
     private final IngestPipelines pipelines;
+    private final CoordinatorClient peers;
 
     NodesEndpoint(
             ClusterStateWatcher watcher,
             StatsCollector stats,
             NodeSearches searches,
             Registration registration,
-            IngestPipelines pipelines) {
+            IngestPipelines pipelines,
+            CoordinatorClient peers) {
+        this.peers = peers;
         this.pipelines = pipelines;
         this.searches = searches;
         this.watcher = watcher;
@@ -108,17 +116,23 @@ final class NodesEndpoint implements RestEndpoint {
         String level = request.get(LEVEL, "node");
         ClusterState state = watcher.current();
         List<Node> nodes = NodeWriter.select(state, request.variableList("node"), registration.id());
-        StatsCollector.Collected collected = stats.ofNodes(state);
+        StatsCollector.Collected collected = stats.ofNodes(nodes);
+        Map<Node, Optional<Json>> ofPeers = ofOtherCoordinators(nodes, metrics);
         Map<Node, SearchStats> searchStats =
                 metrics.isEmpty() || metrics.contains("search_backpressure") ? searches.collect(nodes) : Map.of();
         String backpressure = BackpressureSettings.MODE.in(state.settings());
         int failed = (int) nodes.stream()
-                .filter(node -> collected.failures().containsKey(node.getName()))
+                .filter(node -> collected.failures().containsKey(node.getName())
+                        || Optional.empty().equals(ofPeers.get(node)))
                 .count();
         return RestResponse.object(json -> {
             writeHeader(state, nodes.size(), failed, json);
             json.writeObjectPropertyStart("nodes");
             for (Node node : nodes) {
+                if (ofPeers.containsKey(node)) {
+                    ofPeers.get(node).ifPresent(own -> RawJson.write(json.writeName(node.getId()), own.toBytes()));
+                    continue;
+                }
                 json.writeObjectPropertyStart(node.getId());
                 json.writeNumberProperty("timestamp", System.currentTimeMillis());
                 NodeWriter.write(state, node, json);
@@ -152,6 +166,22 @@ final class NodesEndpoint implements RestEndpoint {
         });
     }
 
+    /** Each writes its own statistics. They are empty if it does not answer. */
+    private Map<Node, Optional<Json>> ofOtherCoordinators(List<Node> nodes, Set<String> metrics) {
+        String path = "/_nodes/_local/stats/" + (metrics.isEmpty() ? "_all" : String.join(",", metrics));
+        return nodes.stream()
+                .filter(node -> node.getRolesList().contains(NodeRole.COORDINATOR)
+                        && !node.getId().equals(registration.id()))
+                .gather(Gatherers.mapConcurrent(
+                        nodes.size() + 1,
+                        node -> Map.entry(
+                                node,
+                                Optional.ofNullable(peers.ask(node, "GET", path))
+                                        .flatMap(answer -> answer.find("nodes"))
+                                        .flatMap(all -> all.find(node.getId())))))
+                .collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue));
+    }
+
     private static void writeByIndex(
             List<ShardStats> shards, ClusterState view, ShardStatsWriter.Selection selection, JsonGenerator json) {
         json.writeObjectPropertyStart("indices");
@@ -169,7 +199,7 @@ final class NodesEndpoint implements RestEndpoint {
 
     private RestResponse clusterStats(RestRequest request) {
         ClusterState state = watcher.current();
-        StatsCollector.Collected collected = stats.ofNodes(state);
+        StatsCollector.Collected collected = stats.ofNodes(state.nodes().values());
         Map<String, List<ShardStats>> byIndex = collected.byIndex();
         List<ShardStats> primaries = byIndex.values().stream()
                 .flatMap(List::stream)

@@ -167,18 +167,18 @@ final class ShardStatsWriter {
             }
             case "search" -> writeSearch();
             case "merge" -> {
-                sum("current", shard -> shard.getEngine().getPendingMerges());
+                sum("current", shard -> Long.signum(shard.getEngine().getMergingDocs()));
+                sum("current_docs", shard -> shard.getEngine().getMergingDocs());
+                sum("current_size_in_bytes", shard -> shard.getEngine().getMergingBytes());
                 sum("total", ShardStats::getMergeTotal);
                 millis("total_time_in_millis", ShardStats::getMergeNanos);
                 sum("total_docs", shard -> shard.getEngine().getMergedDocs());
                 sum("total_size_in_bytes", shard -> shard.getEngine().getMergedBytes());
-                // The engine reports a merge when it has ended.
-                zeros(
-                        "current_docs",
-                        "current_size_in_bytes",
-                        "total_stopped_time_in_millis",
+                zeros("total_stopped_time_in_millis"); // a merge never pauses for another one
+                millis(
                         "total_throttled_time_in_millis",
-                        "total_auto_throttle_in_bytes");
+                        shard -> shard.getEngine().getMergeThrottledNanos());
+                sum("total_auto_throttle_in_bytes", shard -> shard.getEngine().getMergeBytesPerSecond());
             }
             case "refresh" -> {
                 sum("total", ShardStats::getRefreshTotal);
@@ -268,7 +268,9 @@ final class ShardStatsWriter {
         sum("point_in_time_total", ShardStats::getPointInTimeTotal);
         millis("point_in_time_time_in_millis", ShardStats::getPointInTimeNanos);
         sum("point_in_time_current", ShardStats::getPointInTimeCurrent);
-        zeros("suggest_total", "suggest_time_in_millis", "suggest_current"); // suggesters run within queries
+        sum("suggest_total", ShardStats::getSuggestTotal);
+        millis("suggest_time_in_millis", ShardStats::getSuggestNanos);
+        sum("suggest_current", ShardStats::getSuggestCurrent);
         if (selection.groups().isEmpty()) {
             return;
         }

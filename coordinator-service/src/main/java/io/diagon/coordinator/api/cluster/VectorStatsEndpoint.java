@@ -75,7 +75,7 @@ final class VectorStatsEndpoint implements RestEndpoint {
                 .filter(node -> node.getRolesList().contains(NodeRole.DATA))
                 .toList();
         Map<Node, NodeStats> nodes =
-                new LinkedHashMap<>(collector.ofNodes(state).nodes());
+                new LinkedHashMap<>(collector.ofNodes(state.nodes().values()).nodes());
         nodes.keySet().retainAll(selected);
         return RestResponse.object(json -> {
             NodesEndpoint.writeHeader(state, selected.size(), selected.size() - nodes.size(), json);

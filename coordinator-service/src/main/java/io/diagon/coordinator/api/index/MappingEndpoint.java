@@ -19,6 +19,7 @@ import io.diagon.coordinator.http.RestRoutes;
 import io.diagon.coordinator.http.TimeoutParameters;
 import io.diagon.dsl.FieldCatalog;
 import io.diagon.dsl.json.RawJson;
+import io.diagon.dsl.mapping.DerivedFieldJson;
 import io.diagon.dsl.mapping.MappingParser;
 import io.diagon.dsl.mapping.MappingWriter;
 import io.diagon.error.ErrorCode;
@@ -147,22 +148,28 @@ final class MappingEndpoint implements RestEndpoint {
         return RestResponse.object(json -> indices.forEach(index -> {
             json.writeObjectPropertyStart(index.getName());
             json.writeObjectPropertyStart("mappings");
-            SortedMap<String, FieldMapping> fields = new TreeMap<>();
+            SortedMap<String, Runnable> writers = new TreeMap<>();
             FieldCatalog.forEachField(index.getMapping(), (name, field) -> {
                 if (field.getPropertiesCount() == 0) {
-                    fields.put(name, field);
+                    writers.put(
+                            name,
+                            () -> MappingWriter.writeField(
+                                    request.get(INCLUDE_DEFAULTS, false) ? withDefaults(field) : field,
+                                    json.writeName(field.getName()),
+                                    RawJson::write));
                 }
             });
-            fields.forEach((name, field) -> {
+            index.getMapping()
+                    .getDerivedMap()
+                    .forEach((name, field) -> writers.put(
+                            name, () -> DerivedFieldJson.write(field, json.writeName(name), RawJson::write)));
+            writers.forEach((name, writer) -> {
                 if (patterns.stream().anyMatch(pattern -> Wildcards.matches(pattern, name))) {
-                    json.writeObjectPropertyStart(name);
-                    json.writeStringProperty("full_name", name);
-                    json.writeObjectPropertyStart("mapping");
-                    json.writeName(field.getName());
-                    MappingWriter.writeField(
-                            request.get(INCLUDE_DEFAULTS, false) ? withDefaults(field) : field, json, RawJson::write);
-                    json.writeEndObject();
-                    json.writeEndObject();
+                    json.writeObjectPropertyStart(name)
+                            .writeStringProperty("full_name", name)
+                            .writeObjectPropertyStart("mapping");
+                    writer.run();
+                    json.writeEndObject().writeEndObject();
                 }
             });
             json.writeEndObject();

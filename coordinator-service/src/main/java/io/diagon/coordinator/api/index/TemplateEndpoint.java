@@ -1,5 +1,6 @@
 package io.diagon.coordinator.api.index;
 
+import com.google.protobuf.ByteString;
 import io.diagon.cluster.ClusterState;
 import io.diagon.cluster.IndexTemplates;
 import io.diagon.coordinator.core.access.Action;
@@ -178,7 +179,8 @@ final class TemplateEndpoint implements RestEndpoint {
 
     private static void write(ClusterState state, IndexTemplate template, JsonGenerator json) {
         json.writeObjectPropertyStart("template");
-        TemplateJson.writeMembers(IndexTemplates.compose(state, template), true, false, json, RawJson::write);
+        TemplateJson.writeMembers(
+                IndexTemplates.compose(state, template), ByteString.EMPTY, true, false, json, RawJson::write);
         json.writeEndObject();
         json.writeArrayPropertyStart("overlapping");
         Stream.of(Kind.LEGACY, Kind.COMPOSABLE)

@@ -42,6 +42,13 @@ public final class TemplateJson {
             }
         });
         DefinitionParser.checkFilters(definition);
+        Json mappings = (kind == Kind.LEGACY ? body : body.members().getOrDefault("template", body))
+                .members()
+                .get("mappings");
+        if (mappings != null && mappings.isObject()) {
+            template.setMappingsJson(
+                    mappings.members().getOrDefault("_doc", mappings).toBytes());
+        }
         if (kind != Kind.COMPONENT && template.getIndexPatternsCount() == 0) {
             throw SearchException.validation(List.of("index patterns are missing"));
         }
@@ -116,10 +123,10 @@ public final class TemplateJson {
             texts("index_patterns", template.getIndexPatternsList(), json);
         }
         if (isLegacy) {
-            writeMembers(template.getDefinition(), true, flat, json, raw);
+            writeMembers(template.getDefinition(), template.getMappingsJson(), true, flat, json, raw);
         } else if (template.hasDefinition()) {
             json.writeObjectPropertyStart("template");
-            writeMembers(template.getDefinition(), false, flat, json, raw);
+            writeMembers(template.getDefinition(), template.getMappingsJson(), false, flat, json, raw);
             json.writeEndObject();
         }
         if (template.getKind() == Kind.COMPOSABLE) {
@@ -157,9 +164,13 @@ public final class TemplateJson {
         json.writeEndArray();
     }
 
-    /** @param all whether empty members are written too */
+    /**
+     * @param mappings as the user wrote them; empty: those of the definition are written
+     * @param all whether empty members are written too
+     */
     public static void writeMembers(
             IndexDefinition definition,
+            ByteString mappings,
             boolean all,
             boolean flat,
             JsonGenerator json,
@@ -168,7 +179,9 @@ public final class TemplateJson {
             json.writeName("settings");
             SettingsWriter.write(SettingsWriter.of(definition), flat, json);
         }
-        if (all || definition.hasMapping()) {
+        if (!mappings.isEmpty()) {
+            raw.accept(json.writeName("mappings"), mappings);
+        } else if (all || definition.hasMapping()) {
             json.writeName("mappings");
             MappingWriter.write(definition.getMapping(), json, raw);
         }

@@ -35,6 +35,7 @@ import io.diagon.protocol.script.Script;
 import io.diagon.protocol.search.FetchedDocument;
 import io.diagon.protocol.shard.ShardAdminServiceGrpc;
 import io.diagon.protocol.write.WriteOperation;
+import io.diagon.protocol.write.WriteResult.Outcome;
 import io.diagon.script.ScriptThreads;
 import io.diagon.script.Scripts;
 import java.time.Duration;
@@ -143,6 +144,7 @@ final class ByQueryEndpoint implements RestEndpoint {
                 type == WriteOperation.Type.DELETE
                         ? "indices:data/write/delete/byquery"
                         : "indices:data/write/update/byquery",
+                type == WriteOperation.Type.DELETE ? Set.of(Outcome.CREATED, Outcome.UPDATED) : Set.of(Outcome.CREATED),
                 request,
                 search,
                 limits,
@@ -231,6 +233,7 @@ final class ByQueryEndpoint implements RestEndpoint {
         }
         return run(
                 "indices:data/write/reindex",
+                Set.of(),
                 request,
                 search,
                 limits,
@@ -240,7 +243,12 @@ final class ByQueryEndpoint implements RestEndpoint {
 
     /** @param action the name of the task, as in OpenSearch */
     private RestResponse run(
-            String action, RestRequest request, SearchRequest search, RunLimits limits, ByQueryOperations operations) {
+            String action,
+            Set<Outcome> impossible,
+            RestRequest request,
+            SearchRequest search,
+            RunLimits limits,
+            ByQueryOperations operations) {
         boolean refresh = request.get(REFRESH, false);
         BulkOptions writes = new BulkOptions(
                 request.access(),
@@ -260,16 +268,17 @@ final class ByQueryEndpoint implements RestEndpoint {
                 + search.targets().stream()
                         .map(target -> target.index().getName())
                         .collect(Collectors.joining(",")) + "]";
-        Task.Status status = json -> ByQueryWriter.writeStatus(run, json);
+        Task.Status status = json -> ByQueryWriter.writeStatus(run, Set.of(), json);
         return tasks.run(request, action, description, status, task -> {
             // The memory of a request in the background is released with its first response.
             try (RequestMemory memory = task.track(services.breaker().open())) {
-                return run(run, search.withMemory(memory), task, refresh);
+                return run(run, search.withMemory(memory), task, refresh, impossible);
             }
         });
     }
 
-    private RestResponse.JsonResponse run(ByQueryRun run, SearchRequest search, Task task, boolean refresh) {
+    private RestResponse.JsonResponse run(
+            ByQueryRun run, SearchRequest search, Task task, boolean refresh, Set<Outcome> impossible) {
         long start = System.nanoTime();
         try {
             run.run(search, task);
@@ -284,7 +293,7 @@ final class ByQueryEndpoint implements RestEndpoint {
                 run.failures().stream().mapToInt(ByQueryWriter::status).max().orElse(200);
         return new RestResponse.JsonResponse(status, json -> {
             json.writeStartObject();
-            ByQueryWriter.write(run, took, json);
+            ByQueryWriter.write(run, took, impossible, json);
             json.writeEndObject();
         });
     }

@@ -100,13 +100,13 @@ final class ByQueryRun {
                         + (id < options.limits().maxDocs() % slices ? 1 : 0);
                 SearchBody.Builder body = search.body().toBuilder();
                 body.getShardBuilder()
-                        .setQuery(Queries.filtered(body.getShard().getQuery(), Queries.slice(id, slices)));
+                        .setQuery(Queries.filtered(body.getShard().getQuery(), Queries.slice(id, slices, "")));
                 int number = id;
                 running.add(threads.submit(() -> services.tasks()
                         .runPart(
                                 task,
                                 "slice [" + number + "]",
-                                json -> ByQueryWriter.writeSlice(this, number, json),
+                                json -> ByQueryWriter.writeSlice(this, number, Set.of(), json),
                                 part -> new Slice(limit, progress.get(number))
                                         .run(search.withBody(body.build()), part))));
             }

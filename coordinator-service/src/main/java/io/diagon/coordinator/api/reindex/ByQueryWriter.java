@@ -5,6 +5,8 @@ import io.diagon.coordinator.http.RestErrors;
 import io.diagon.error.ErrorCode;
 import io.diagon.protocol.write.WriteResult.Outcome;
 import java.util.List;
+import java.util.Locale;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.ToLongFunction;
 import tools.jackson.core.JsonGenerator;
@@ -17,10 +19,11 @@ final class ByQueryWriter {
         return ErrorCode.of(response.result().getFailure().getCode()).status();
     }
 
-    static void write(ByQueryRun run, long took, JsonGenerator json) {
+    /** @param impossible the outcomes that this kind of run never has; the response has no count for them */
+    static void write(ByQueryRun run, long took, Set<Outcome> impossible, JsonGenerator json) {
         json.writeNumberProperty("took", took);
         json.writeBooleanProperty("timed_out", false);
-        writeStatus(run, json);
+        writeStatus(run, impossible, json);
         if (run.isCancelled()) {
             json.writeStringProperty("canceled", "by user request");
         }
@@ -28,32 +31,37 @@ final class ByQueryWriter {
     }
 
     /** Writes how far the run is. */
-    static void writeStatus(ByQueryRun run, JsonGenerator json) {
-        writeSums(run.progress(), run.documentsPerSecond(), json);
+    static void writeStatus(ByQueryRun run, Set<Outcome> impossible, JsonGenerator json) {
+        writeSums(run.progress(), run.documentsPerSecond(), impossible, json);
         if (run.progress().size() > 1) {
             json.writeArrayPropertyStart("slices");
             for (int id = 0; id < run.progress().size(); id++) {
                 json.writeStartObject();
-                writeSlice(run, id, json);
+                writeSlice(run, id, impossible, json);
                 json.writeEndObject();
             }
             json.writeEndArray();
         }
     }
 
-    static void writeSlice(ByQueryRun run, int id, JsonGenerator json) {
+    static void writeSlice(ByQueryRun run, int id, Set<Outcome> impossible, JsonGenerator json) {
         json.writeNumberProperty("slice_id", id);
         writeSums(
                 List.of(run.progress().get(id)),
                 run.documentsPerSecond() / run.progress().size(),
+                impossible,
                 json);
     }
 
-    private static void writeSums(List<SliceProgress> slices, double perSecond, JsonGenerator json) {
+    private static void writeSums(
+            List<SliceProgress> slices, double perSecond, Set<Outcome> impossible, JsonGenerator json) {
         json.writeNumberProperty("total", sum(slices, slice -> slice.total.get()));
-        json.writeNumberProperty("updated", sum(slices, slice -> slice.count(Outcome.UPDATED)));
-        json.writeNumberProperty("created", sum(slices, slice -> slice.count(Outcome.CREATED)));
-        json.writeNumberProperty("deleted", sum(slices, slice -> slice.count(Outcome.DELETED)));
+        for (Outcome outcome : List.of(Outcome.UPDATED, Outcome.CREATED, Outcome.DELETED)) {
+            if (!impossible.contains(outcome)) {
+                json.writeNumberProperty(
+                        outcome.name().toLowerCase(Locale.ROOT), sum(slices, slice -> slice.count(outcome)));
+            }
+        }
         json.writeNumberProperty("batches", sum(slices, slice -> slice.batches.get()));
         json.writeNumberProperty("version_conflicts", sum(slices, slice -> slice.conflicts.get()));
         json.writeNumberProperty("noops", sum(slices, slice -> slice.count(Outcome.NOOP)));

@@ -87,7 +87,7 @@ final class FieldCapsEndpoint implements RestEndpoint {
                             && type != FieldType.PERCOLATOR
                             && type != FieldType.RANK_FEATURES
                             && (!mapping.hasIndex() || mapping.getIndex()),
-                    !isObject && FieldParameters.hasDocValues(mapping),
+                    !isObject && (FieldParameters.hasDocValues(mapping) || FieldParameters.hasFielddata(mapping)),
                     mapping.containsOtherParameters("meta")
                             ? Json.parse(mapping.getOtherParametersOrThrow("meta"), MemoryAccount.ofDefinition())
                                     .members()
@@ -181,6 +181,9 @@ final class FieldCapsEndpoint implements RestEndpoint {
                     fields.put("_parent_join", new Field(index.getName(), "parent_join", false, false, Map.of()));
                 }
             });
+            for (String name : index.getMapping().getDerivedMap().keySet()) {
+                fields.put(name, new Field(index.getName(), "derived", false, true, Map.of()));
+            }
             fields.forEach((name, field) -> {
                 if (patterns.stream().anyMatch(pattern -> Wildcards.matches(pattern, name))) {
                     selected.computeIfAbsent(name, key -> new TreeMap<>())

@@ -63,8 +63,8 @@ final class SearchUrl {
     static void apply(ParameterValues url, SearchBody.Builder body, QueryContext context) {
         QueryStringParameters.parse(url, context)
                 .ifPresent(query -> body.getShardBuilder().setQuery(query));
-        url.find(FROM).ifPresent(from -> body.setFrom(SearchBodyParser.from(json(from))));
-        url.find(SIZE).ifPresent(size -> body.getShardBuilder().setSize(SearchBodyParser.size(json(size))));
+        url.find(FROM).ifPresent(from -> SearchBodyParser.readMember("from", json(from), body, context));
+        url.find(SIZE).ifPresent(size -> SearchBodyParser.readMember("size", json(size), body, context));
         url.find(SORT).ifPresent(sort -> body.getShardBuilder().clearSort().addAllSort(SortParser.parse(sort)));
         url.find(STATS).ifPresent(groups -> body.clearStatsGroups().addAllStatsGroups(groups));
         url.find(TRACK_SCORES).ifPresent(isOn -> body.getShardBuilder().setTrackScores(isOn));

@@ -38,8 +38,8 @@ public final class Authenticator implements AutoCloseable {
     private static final int MAX_BASIC_LENGTH = 1024;
     private static final Duration TOKEN_RECHECK = Duration.ofMinutes(5);
     private static final Duration NODE_SIGNATURE_LIFETIME = Duration.ofMinutes(1);
-    private static final Identity COORDINATOR =
-            Identity.of("node", "coordinator", Privileges.of(Set.of(Action.LIST_TASKS, Action.CANCEL_TASKS)));
+    private static final Identity COORDINATOR = Identity.of(
+            "node", "coordinator", Privileges.of(Set.of(Action.LIST_TASKS, Action.CANCEL_TASKS, Action.NODES_STATS)));
 
     /** The users of one version of the resources. */
     private record Logins(SecuritySnapshot resources, Cache<String, Login> cache) {
@@ -218,7 +218,7 @@ public final class Authenticator implements AutoCloseable {
         throw unauthorized();
     }
 
-    /** The header with which a coordinator asks another one about its tasks. It is valid for this URI and for a minute. */
+    /** The header with which a coordinator asks another one about its tasks or statistics. It is valid for this URI and for a minute. */
     public String sign(String uri) {
         return signature(Long.toString(clock.getAsLong() + NODE_SIGNATURE_LIFETIME.toMillis()), uri);
     }

@@ -37,6 +37,7 @@ final class DashboardsEndpoint implements RestEndpoint {
             "ROLESMAPPING", Action.MANAGE_ROLE_MAPPINGS,
             "ACTIONGROUPS", Action.MANAGE_ACTION_GROUPS,
             "TENANTS", Action.MANAGE_TENANTS,
+            "AUDIT", Action.MANAGE_AUDIT,
             "CONFIG", Action.MANAGE_AUTHENTICATION);
 
     /** The members that are null stay as they are. */

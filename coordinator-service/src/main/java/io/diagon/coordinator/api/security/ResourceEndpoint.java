@@ -104,7 +104,7 @@ final class ResourceEndpoint implements RestEndpoint {
     }
 
     /** As in OpenSearch, a JSON Patch may add, replace and remove. Copies could make a document grow exponentially. */
-    private static JsonNode apply(JsonNode patch, JsonNode target) {
+    static JsonNode apply(JsonNode patch, JsonNode target) {
         if (!patch.isArray()
                 || !patch.valueStream()
                         .allMatch(step -> List.of("add", "replace", "remove")

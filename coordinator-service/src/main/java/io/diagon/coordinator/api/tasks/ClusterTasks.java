@@ -5,6 +5,7 @@ import io.diagon.cluster.ClusterState;
 import io.diagon.coordinator.core.admin.StatsCollector;
 import io.diagon.coordinator.core.admin.StatsCollector.Recovery;
 import io.diagon.coordinator.core.cluster.ClusterStateWatcher;
+import io.diagon.coordinator.core.cluster.CoordinatorClient;
 import io.diagon.coordinator.core.cluster.NodeResolver;
 import io.diagon.coordinator.core.tasks.Task;
 import io.diagon.coordinator.core.tasks.TaskRegistry;
@@ -20,26 +21,15 @@ import io.diagon.memory.MemoryAccount;
 import io.diagon.protocol.cluster.Node;
 import io.diagon.protocol.cluster.NodeRole;
 import io.diagon.protocol.shard.ShardRecovery;
-import java.io.IOException;
-import java.net.URI;
 import java.net.URLEncoder;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
-import java.time.Duration;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
-import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
-import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import org.springframework.stereotype.Component;
 
 /**
@@ -56,31 +46,13 @@ public final class ClusterTasks {
     /** The URL parameters of {@link #select}. */
     public static final ParameterSet SELECTION = ParameterSet.of(NODES, ACTIONS, DETAILED, PARENT_TASK_ID);
 
-    private static final Logger LOG = LoggerFactory.getLogger(ClusterTasks.class);
-    /** For the tasks of one coordinator: about 10,000 of them. */
-    private static final long MAX_TREE_BYTES = 32 << 20;
-
-    private static final Duration TIMEOUT = Duration.ofSeconds(10);
-
     private final ClusterStateWatcher watcher;
     private final TaskRegistry tasks;
     private final StatsCollector stats;
-    private final Peers peers;
-    private final HttpClient client;
+    private final CoordinatorClient peers;
 
-    /**
-     * How to reach other coordinators.
-     *
-     * @param tls null: by plain HTTP
-     * @param authorization returns the header for a URI
-     */
-    public record Peers(@Nullable SSLContext tls, UnaryOperator<String> authorization) {}
-
-    ClusterTasks(ClusterStateWatcher watcher, TaskRegistry tasks, StatsCollector stats, Optional<Peers> secured) {
-        this.peers = secured.orElse(new Peers(null, _ -> ""));
-        HttpClient.Builder builder =
-                HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).connectTimeout(TIMEOUT);
-        this.client = (peers.tls == null ? builder : builder.sslContext(peers.tls)).build();
+    ClusterTasks(ClusterStateWatcher watcher, TaskRegistry tasks, StatsCollector stats, CoordinatorClient peers) {
+        this.peers = peers;
         this.stats = stats;
         this.watcher = watcher;
         this.tasks = tasks;
@@ -123,7 +95,7 @@ public final class ClusterTasks {
         String query = "?nodes=_local&detailed=" + request.get(DETAILED, false)
                 + "&parent_task_id=" + encoded(request.get(PARENT_TASK_ID, "")) + "&actions="
                 + encoded(String.join(",", request.list(ACTIONS)));
-        return tasksOf(ask(node, cancels ? "POST" : "GET", (cancels ? "/_tasks/_cancel" : "/_tasks") + query));
+        return tasksOf(peers.ask(node, cancels ? "POST" : "GET", (cancels ? "/_tasks/_cancel" : "/_tasks") + query));
     }
 
     private static String encoded(String parameter) {
@@ -181,7 +153,7 @@ public final class ClusterTasks {
     private static Json describe(Task task, boolean detailed) {
         return Json.parse(
                 ByteString.copyFrom(RawJson.bytes(json -> task.write(detailed, json))),
-                MemoryAccount.upTo(MAX_TREE_BYTES));
+                MemoryAccount.upTo(CoordinatorClient.MAX_TREE_BYTES));
     }
 
     /** The description of a running task; null if it has ended. */
@@ -200,7 +172,7 @@ public final class ClusterTasks {
         }
         return node == null
                 ? null
-                : tasksOf(ask(node, "GET", "/_tasks?nodes=_local&detailed=true"))
+                : tasksOf(peers.ask(node, "GET", "/_tasks?nodes=_local&detailed=true"))
                         .get(id);
     }
 
@@ -218,7 +190,7 @@ public final class ClusterTasks {
             throw new SearchException(ErrorCode.ILLEGAL_ARGUMENT, "task [" + id + "] doesn't support this operation");
         }
         if (running != null && node != null) {
-            ask(node, "POST", "/_tasks/" + id + "/_cancel");
+            peers.ask(node, "POST", "/_tasks/" + id + "/_cancel");
         }
         return running;
     }
@@ -245,30 +217,5 @@ public final class ClusterTasks {
     private static Map<String, Json> members(Json object, String name) {
         Json member = object.members().get(name);
         return member == null ? Map.of() : member.members();
-    }
-
-    /** Sends a request to another coordinator; null if it does not answer. */
-    private @Nullable Json ask(Node node, String method, String path) {
-        HttpRequest request = HttpRequest.newBuilder(URI.create((peers.tls == null ? "http://" : "https://")
-                        + node.getHost()
-                        + ':'
-                        + node.getHttpPort()
-                        + path))
-                .timeout(TIMEOUT)
-                .header("Authorization", peers.authorization.apply(path))
-                .method(method, HttpRequest.BodyPublishers.noBody())
-                .build();
-        try {
-            return Json.parse(
-                    ByteString.copyFrom(client.send(request, HttpResponse.BodyHandlers.ofByteArray())
-                            .body()),
-                    MemoryAccount.upTo(MAX_TREE_BYTES));
-        } catch (IOException | SearchException unavailable) {
-            LOG.warn("coordinator does not tell its tasks [{}]: {}", node.getName(), unavailable.getMessage());
-            return null;
-        } catch (InterruptedException interrupted) {
-            Thread.currentThread().interrupt();
-            throw new SearchException(ErrorCode.TASK_CANCELLED, "interrupted while asking for tasks", interrupted);
-        }
     }
 }

@@ -151,6 +151,7 @@ public enum Action {
     MANAGE_ROLE_MAPPINGS(Scope.SECURITY, "restapi:admin/rolesmapping"),
     MANAGE_ACTION_GROUPS(Scope.SECURITY, "restapi:admin/actiongroups"),
     MANAGE_TENANTS(Scope.SECURITY, "restapi:admin/tenants"),
+    MANAGE_AUDIT(Scope.SECURITY, "restapi:admin/audit"),
     MANAGE_API_TOKENS(Scope.SECURITY, "restapi:admin/apitokens"),
     MANAGE_AUTHENTICATION(Scope.SECURITY, "restapi:admin/config/update"),
     GET_CERTIFICATES(Scope.SECURITY, "restapi:admin/ssl/certs/info"),

@@ -1,5 +1,6 @@
 package io.diagon.coordinator.core.access;
 
+import io.diagon.coordinator.core.access.resources.Resource;
 import io.diagon.coordinator.core.access.resources.ResourceKind;
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.MeterRegistry;
@@ -16,6 +17,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /**
  * Writes who did what from where, one JSON object per line, with the field names of OpenSearch's audit log. It has no bodies, parameters or credentials.
@@ -44,13 +46,20 @@ public final class AuditLog implements AutoCloseable {
     public record Request(String address, String method, String uri) {}
 
     private final Requests requests;
+    private final Supplier<Resource.AuditFilter> filter;
     private final String node;
     private final Consumer<String> lines;
     private final Map<Category, Counter> counters = new EnumMap<>(Category.class);
     private final ExecutorService writer;
 
-    public AuditLog(Requests requests, String node, Consumer<String> lines, MeterRegistry meters) {
+    public AuditLog(
+            Requests requests,
+            Supplier<Resource.AuditFilter> filter,
+            String node,
+            Consumer<String> lines,
+            MeterRegistry meters) {
         this.requests = requests;
+        this.filter = filter;
         this.node = node;
         this.lines = lines;
         for (Category category : Category.values()) {
@@ -121,6 +130,14 @@ public final class AuditLog implements AutoCloseable {
 
     private void write(Category category, Request request, String user, int status, Map<String, Object> details) {
         Objects.requireNonNull(counters.get(category)).increment();
+        // Empty elements mean nothing, and must not push the others out of the line.
+        String path = request.uri.split("\\?", 2)[0].replaceAll("//+", "/");
+        String permission = details.getOrDefault("audit_request_privilege", "").toString();
+        // The log has every change of its own filter.
+        if (!permission.equals(Action.MANAGE_AUDIT.permission())
+                && filter.get().drops(category.name(), user, permission, path)) {
+            return;
+        }
         Map<String, Object> event = new TreeMap<>(details);
         event.put("@timestamp", Instant.now().toString());
         event.put("audit_category", category);
@@ -128,8 +145,7 @@ public final class AuditLog implements AutoCloseable {
         event.put("audit_request_effective_user", shortened(user));
         event.put("audit_request_remote_address", request.address);
         event.put("audit_rest_request_method", shortened(request.method));
-        // Empty elements mean nothing, and must not push the others out of the line. What was done is never cut off.
-        String path = request.uri.split("\\?", 2)[0].replaceAll("//+", "/");
+        // What was done is never cut off.
         event.put("audit_rest_request_path", category == Category.GRANTED_PRIVILEGES ? path : shortened(path));
         event.put("audit_rest_response_status", status);
         writer.execute(() -> lines.accept(ResourceKind.JSON.writeValueAsString(event)));

@@ -124,12 +124,9 @@ public final class StatsCollector {
         return fields.stream().filter(field -> names.contains(field.getField())).toList();
     }
 
-    /** Collects the statistics of all shards, all data nodes and masters, and this node. */
-    public Collected ofNodes(ClusterState state) {
-        return ofNodes(
-                state.nodes().values(),
-                NodeStatsRequest.newBuilder().setWithNode(true).build(),
-                this::own);
+    /** Collects the statistics of the nodes and their shards. Other coordinators are left out. */
+    public Collected ofNodes(Collection<Node> nodes) {
+        return ofNodes(nodes, NodeStatsRequest.newBuilder().setWithNode(true).build(), this::own);
     }
 
     /** Does not wait for writes. Other coordinators are left out. */

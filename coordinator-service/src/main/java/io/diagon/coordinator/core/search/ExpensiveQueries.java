@@ -51,7 +51,7 @@ public final class ExpensiveQueries {
         }
     }
 
-    /** @throws SearchException ILLEGAL_ARGUMENT if the message contains such a query */
+    /** @throws SearchException EXPENSIVE_QUERY if the message contains such a query */
     public void reject(Message message) {
         switch (message) {
             case PrefixQuery prefix -> rejectPrefix(prefix.getField());
@@ -116,7 +116,7 @@ public final class ExpensiveQueries {
     private void rejectPrefix(String field) {
         if (isString(field)) {
             throw new SearchException(
-                    ErrorCode.ILLEGAL_ARGUMENT,
+                    ErrorCode.EXPENSIVE_QUERY,
                     forbidden("[prefix] queries").getMessage()
                             + " For optimised prefix queries on text fields please enable [index_prefixes].");
         }
@@ -138,7 +138,7 @@ public final class ExpensiveQueries {
 
     private static SearchException forbidden(String queries) {
         return new SearchException(
-                ErrorCode.ILLEGAL_ARGUMENT,
+                ErrorCode.EXPENSIVE_QUERY,
                 queries + " cannot be executed when '" + ClusterSettings.ALLOW_EXPENSIVE_QUERIES.name()
                         + "' is set to false.");
     }

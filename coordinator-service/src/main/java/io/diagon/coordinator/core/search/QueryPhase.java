@@ -7,6 +7,7 @@ import io.diagon.coordinator.core.cluster.PendingResult;
 import io.diagon.coordinator.core.cluster.Preference;
 import io.diagon.coordinator.core.cluster.TrackedRequest;
 import io.diagon.coordinator.core.search.PlannedShard.NodeGroup;
+import io.diagon.dsl.search.SearchBodyParser;
 import io.diagon.error.RequestShape;
 import io.diagon.protocol.cluster.Node;
 import io.diagon.protocol.node.NodeQueryRequest;
@@ -117,6 +118,7 @@ public final class QueryPhase {
                 .setUser(plan.request().caller().memory().user())
                 .setTimeoutMillis(deadline.shardMillis())
                 .setKeepAliveMillis(plan.body().getPitKeepAliveMillis())
+                .setOnlySuggests(SearchBodyParser.onlySuggests(plan.body().getShard()))
                 .addAllStatsGroups(plan.body().getStatsGroupsList());
         Boolean cache = plan.request().options().requestCache();
         if (plan.requests().get(group.variant()).getNowMillis() != 0

@@ -54,12 +54,15 @@ final class ReducePhase {
 
     private List<PartialAggregation> reduceAggregations(
             SearchBody body, QueryPhase.Results results, boolean hasScripts, MemoryAccount memory) {
-        AggregationReducer reducer = new AggregationReducer(planner.maxBuckets(), memory);
-        List<PartialAggregation> merged = reducer.reduce(
-                body.getShard().getAggregationsList(), results.aggregations().partials(), metrics::merged);
-        Function<Scripts, List<PartialAggregation>> pipelines =
-                scripts -> new PipelineReducer(reducer, scripts).reduce(body.getAggregationsList(), merged);
-        return hasScripts ? scriptThreads.call(pipelines) : pipelines.apply(scriptThreads.scripts());
+        Function<Scripts, List<PartialAggregation>> reduce = scripts -> {
+            AggregationReducer reducer = new AggregationReducer(planner.maxBuckets(), memory, scripts);
+            List<PartialAggregation> merged = reducer.reduce(
+                    body.getShard().getAggregationsList(),
+                    results.aggregations().partials(),
+                    metrics::merged);
+            return new PipelineReducer(reducer).reduce(body.getAggregationsList(), merged);
+        };
+        return hasScripts ? scriptThreads.call(reduce) : reduce.apply(scriptThreads.scripts());
     }
 
     private static long heapBytes(QueryPhase.Results results) {

@@ -8,6 +8,7 @@ import io.diagon.error.SearchException;
 import io.diagon.protocol.aggregation.Aggregation;
 import io.diagon.protocol.aggregation.TermsAggregation;
 import io.diagon.protocol.cluster.IndexMetadata;
+import io.diagon.protocol.mapping.DerivedFields;
 import io.diagon.protocol.query.BoolQuery;
 import io.diagon.protocol.query.Query;
 import io.diagon.protocol.query.RegexpQuery;
@@ -15,6 +16,7 @@ import io.diagon.protocol.query.TermsQuery;
 import io.diagon.protocol.search.InnerHits;
 import io.diagon.protocol.search.Rescore;
 import io.diagon.protocol.search.SearchBody;
+import io.diagon.settings.ClusterSettings;
 import io.diagon.settings.IndexSettings;
 import io.diagon.settings.Setting;
 import java.util.List;
@@ -38,6 +40,15 @@ public final class SearchLimits {
             case NESTED -> 1 + nestedDepth(query.getNested().getQuery());
             case CONSTANT_SCORE -> nestedDepth(query.getConstantScore().getFilter());
             case FUNCTION_SCORE -> nestedDepth(query.getFunctionScore().getQuery());
+            case BOOSTING ->
+                Math.max(
+                        nestedDepth(query.getBoosting().getPositive()),
+                        nestedDepth(query.getBoosting().getNegative()));
+            case DIS_MAX ->
+                query.getDisMax().getQueriesList().stream()
+                        .mapToInt(SearchLimits::nestedDepth)
+                        .max()
+                        .orElse(0);
             case BOOL -> {
                 BoolQuery bool = query.getBool();
                 int depth = 0;
@@ -64,6 +75,13 @@ public final class SearchLimits {
                             + index.getName() + "]");
         }
         Map<String, String> settings = index.getSettingsMap();
+        DerivedFields derived = body.getShard().getDerived();
+        if (derived.getByNameCount() > 0 && (derived.getAreDisabled() || !IndexSettings.DERIVED_FIELDS.in(settings))) {
+            throw new SearchException(
+                    ErrorCode.ILLEGAL_ARGUMENT,
+                    "[derived field] queries cannot be executed when '" + IndexSettings.DERIVED_FIELDS.name() + "' or '"
+                            + ClusterSettings.DERIVED_FIELDS.name() + "' is set to false.");
+        }
         long window = (long) body.getFrom() + body.getShard().getSize();
         check(
                 window,

@@ -81,8 +81,14 @@ public final class SearchPlanner {
                             "no data nodes with criteria " + preference.nodes() + " found for shard: ["
                                     + target.index().getName() + "][" + number + "]");
                 }
-                shards.add(new PlannedShard(shards.size(), ShardKey.id(target.index(), number), copies, "", variant));
+                shards.add(new PlannedShard(0, ShardKey.id(target.index(), number), copies, "", variant));
             }
+        }
+        // As in OpenSearch, equal hits are in the order of their shard's number, then of their index.
+        shards.sort(Comparator.comparingInt(shard -> shard.id().getNumber()));
+        for (int i = 0; i < shards.size(); i++) {
+            PlannedShard shard = shards.get(i);
+            shards.set(i, new PlannedShard(i, shard.id(), shard.copies(), "", shard.variant()));
         }
         long limit = ClusterSettings.MAX_SEARCHED_SHARDS.in(state.settings());
         if (shards.size() > limit) {

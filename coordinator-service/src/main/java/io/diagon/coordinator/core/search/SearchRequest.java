@@ -80,6 +80,9 @@ public record SearchRequest(
                 .setQuery(body.getShard().getQuery())
                 .setRestriction(shard.getRestriction())
                 .addAllRescores(shard.getRescoresList());
+        if (shard.hasDerived()) {
+            spec.setDerived(shard.getDerived());
+        }
         if (shard.hasPostFilter()) {
             spec.setPostFilter(shard.getPostFilter());
         }

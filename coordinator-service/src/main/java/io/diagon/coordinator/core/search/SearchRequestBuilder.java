@@ -3,7 +3,6 @@ package io.diagon.coordinator.core.search;
 import com.google.protobuf.ByteString;
 import io.diagon.cluster.ClusterState;
 import io.diagon.coordinator.core.access.Access;
-import io.diagon.coordinator.core.access.Action;
 import io.diagon.coordinator.core.cluster.BlockingRequiredException;
 import io.diagon.coordinator.core.cluster.Cancellation;
 import io.diagon.coordinator.core.embedding.Embeddings;
@@ -22,29 +21,31 @@ import io.diagon.memory.RequestMemory;
 import io.diagon.protocol.mapping.IndexMapping;
 import io.diagon.protocol.query.Query;
 import io.diagon.protocol.search.SearchBody;
-import io.diagon.protocol.write.GetRequest;
-import io.diagon.protocol.write.GetResponse;
 import io.diagon.settings.ClusterSettings;
 import io.diagon.settings.IndexSettings;
-import java.lang.ref.Reference;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
 
 /** Checks and resolves the indices of a search, and lets its source and its pipeline write the body. */
 final class SearchRequestBuilder {
     private final Supplier<ClusterState> state;
+    private final Searches searches;
     private final DocumentReader reader;
     private final PipelineRunner pipelines;
     private final Embeddings embeddings;
 
     /** @param reader reads the documents that queries name */
     SearchRequestBuilder(
-            Supplier<ClusterState> state, DocumentReader reader, PipelineRunner pipelines, Embeddings embeddings) {
+            Supplier<ClusterState> state,
+            Searches searches,
+            DocumentReader reader,
+            PipelineRunner pipelines,
+            Embeddings embeddings) {
+        this.searches = searches;
         this.embeddings = embeddings;
         this.state = state;
         this.pipelines = pipelines;
@@ -74,17 +75,10 @@ final class SearchRequestBuilder {
         boolean lenientQueryStrings = indices.stream()
                 .anyMatch(index ->
                         IndexSettings.LENIENT_QUERY_STRINGS.in(index.index().getSettingsMap()));
-        IndexedDocuments documents = new IndexedDocuments() {
-            @Override
-            public @Nullable ByteString read(Reference document) {
-                return readDocument(access.to(Action.GET), document, caller.memory());
-            }
-
-            @Override
-            public List<String> searchedIndices() {
-                return indices.stream().map(index -> index.index().getName()).toList();
-            }
-        };
+        IndexedDocuments documents = lookups(
+                access,
+                caller.memory(),
+                indices.stream().map(index -> index.index().getName()).toList());
         QueryContext context = new QueryContext(
                 fields, nowMillis, lenientQueryStrings, now, vectors(indices), documents, caller.memory());
         SearchBody.Builder search = SearchBodyParser.defaults(nowMillis);
@@ -94,6 +88,9 @@ final class SearchRequestBuilder {
         SearchSteps steps =
                 pipelines.start(options.pipeline(), expression.isEmpty() ? List.of() : indices, search, context);
         SearchBodyParser.validate(search);
+        if (!ClusterSettings.DERIVED_FIELDS.in(now.settings())) {
+            search.getShardBuilder().getDerivedBuilder().setAreDisabled(true);
+        }
         List<SearchRequest.Target> targets = targets(indices, options.routing(), context);
         if (!ClusterSettings.ALLOW_EXPENSIVE_QUERIES.in(now.settings())) {
             ExpensiveQueries expensive = new ExpensiveQueries(mappings.get());
@@ -121,20 +118,8 @@ final class SearchRequestBuilder {
         };
     }
 
-    private @Nullable ByteString readDocument(Access access, IndexedDocuments.Reference wanted, RequestMemory memory) {
-        BlockingRequiredException.checkThread();
-        GetRequest.Document.Builder document =
-                GetRequest.Document.newBuilder().setId(wanted.id()).setSource(true);
-        if (wanted.version() != null) {
-            document.setVersion(wanted.version());
-        }
-        GetResponse.Document found = reader.start(
-                        new DocumentReader.GetItem(wanted.index(), wanted.routing(), document.build()),
-                        DocumentReader.ReadOptions.of(access, true, false, wanted.preference()),
-                        memory)
-                .finish()
-                .orThrow();
-        return found.getFound() ? found.getSource() : null;
+    IndexedDocuments lookups(Access access, RequestMemory memory, List<String> searchedIndices) {
+        return new Lookups(searches, reader, access, memory, searchedIndices);
     }
 
     private static void requireKnown(ClusterState state) {

@@ -9,7 +9,7 @@ import java.util.Optional;
  * One of {@code max} parts of the documents of a scroll or point in time. The slices divide the shards among each other, and the documents of a shard only if
  * there are more slices than shards.
  */
-public record SearchSlice(int id, int max) {
+public record SearchSlice(int id, int max, String field) {
     /** The slice that the search adds to its query as a filter. */
     public static Optional<SearchSlice> of(Query query) {
         if (!query.hasBool()
@@ -18,7 +18,7 @@ public record SearchSlice(int id, int max) {
             return Optional.empty();
         }
         SliceQuery slice = query.getBool().getFilter(0).getSlice();
-        return Optional.of(new SearchSlice(slice.getId(), slice.getMax()));
+        return Optional.of(new SearchSlice(slice.getId(), slice.getMax(), slice.getField()));
     }
 
     /**
@@ -33,13 +33,13 @@ public record SearchSlice(int id, int max) {
         }
         return Optional.of(
                 max <= shards
-                        ? new SearchSlice(0, 1)
-                        : new SearchSlice(id / shards, max / shards + (position < max % shards ? 1 : 0)));
+                        ? new SearchSlice(0, 1, field)
+                        : new SearchSlice(id / shards, max / shards + (position < max % shards ? 1 : 0), field));
     }
 
     /** Replaces the slice of the query. */
     Query in(Query sliced) {
         Query query = sliced.getBool().getMust(0);
-        return max == 1 ? query : Queries.filtered(query, Queries.slice(id, max));
+        return max == 1 ? query : Queries.filtered(query, Queries.slice(id, max, field));
     }
 }

@@ -1,12 +1,15 @@
 package io.diagon.coordinator.core.search;
 
 import io.diagon.cluster.ClusterState;
+import io.diagon.coordinator.core.access.Access;
 import io.diagon.coordinator.core.cluster.PendingResult;
 import io.diagon.coordinator.core.embedding.Embeddings;
 import io.diagon.coordinator.core.search.SearchContexts.Kind;
 import io.diagon.coordinator.core.tasks.SearchTasks;
 import io.diagon.coordinator.core.tasks.Task;
+import io.diagon.dsl.IndexedDocuments;
 import io.diagon.dsl.search.SearchBodyParser;
+import io.diagon.memory.RequestMemory;
 import io.diagon.protocol.cluster.IndexMetadata;
 import io.diagon.protocol.query.Query;
 import io.diagon.protocol.search.SearchBody;
@@ -43,7 +46,7 @@ public final class Searches {
             PointsInTime pointsInTime,
             SearchContexts contexts,
             SearchTasks tasks) {
-        this.requests = new SearchRequestBuilder(state, reader, pipelines, embeddings);
+        this.requests = new SearchRequestBuilder(state, this, reader, pipelines, embeddings);
         this.phases = phases;
         this.pointsInTime = pointsInTime;
         this.contexts = contexts;
@@ -123,6 +126,11 @@ public final class Searches {
         body.getShardBuilder().setQuery(query);
         var target = new SearchRequest.Target(index, List.of(), routing.isEmpty() ? Set.of() : Set.of(routing));
         return phases.statistics(new SearchRequest(caller, List.of(target), body.build(), SearchOptions.DEFAULT));
+    }
+
+    /** For queries that are stored in documents. */
+    public IndexedDocuments lookups(Access access, RequestMemory memory) {
+        return requests.lookups(access, memory, List.of());
     }
 
     /** Lists the search as a task, by which users can see and cancel it. */

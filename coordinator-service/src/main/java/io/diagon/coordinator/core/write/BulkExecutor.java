@@ -12,6 +12,7 @@ import io.diagon.coordinator.core.index.IndexBlocks;
 import io.diagon.coordinator.core.index.WriteTarget;
 import io.diagon.coordinator.core.write.BulkExecutor.BulkItem;
 import io.diagon.coordinator.core.write.RoutedItem.IdGenerator;
+import io.diagon.dsl.IndexedDocuments;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.ingest.IngestPipelines;
@@ -33,6 +34,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -63,6 +65,7 @@ public final class BulkExecutor {
     private final RequestBreaker breaker;
     private final IngestPhase ingest;
     private final Embeddings embeddings;
+    private final BiFunction<Access, RequestMemory, IndexedDocuments> lookups;
     private final IdGenerator ids = new IdGenerator();
     /** When a write last waited in vain for a cluster state. */
     private volatile long lastMissedState = System.nanoTime() - MISSED_STATE_PAUSE.toNanos();
@@ -75,7 +78,9 @@ public final class BulkExecutor {
             CrashingRequests crashes,
             RequestBreaker breaker,
             IngestPipelines pipelines,
-            Embeddings embeddings) {
+            Embeddings embeddings,
+            BiFunction<Access, RequestMemory, IndexedDocuments> lookups) {
+        this.lookups = lookups;
         this.embeddings = embeddings;
         this.breaker = breaker;
         TranslatedUpdates updates = new TranslatedUpdates(watcher::current, this::executeAll);
@@ -188,7 +193,7 @@ public final class BulkExecutor {
                 }
                 RoutedItem one = RoutedItem.of(i, withPinnedScript(item), (WriteTarget) target, ids);
                 if (!one.operation().getSource().isEmpty()) {
-                    one = queries.computeIfAbsent(one.index().getUuid(), uuid -> queries(target))
+                    one = queries.computeIfAbsent(one.index().getUuid(), uuid -> queries(target, options.access()))
                             .map(one::withQueries)
                             .orElse(one);
                     one.operation()
@@ -215,9 +220,11 @@ public final class BulkExecutor {
         return item.with(operation.build());
     }
 
-    private Optional<PercolatorQueries> queries(Object target) {
+    private Optional<PercolatorQueries> queries(Object target, Access access) {
         IndexMetadata index = ((WriteTarget) target).index();
-        return PercolatorQueries.has(index) ? Optional.of(new PercolatorQueries(index, breaker)) : Optional.empty();
+        return PercolatorQueries.has(index)
+                ? Optional.of(new PercolatorQueries(index, breaker, memory -> lookups.apply(access, memory)))
+                : Optional.empty();
     }
 
     /** Returns the {@link WriteTarget} of the item, or a {@link SearchException}. Both are remembered, so that a bulk resolves each name once. */

@@ -1,8 +1,11 @@
 package io.diagon.coordinator.core.write;
 
 import com.google.protobuf.ByteString;
+import io.diagon.cluster.ClusterState;
 import io.diagon.dsl.FieldCatalog;
+import io.diagon.dsl.IndexedDocuments;
 import io.diagon.dsl.QueryContext;
+import io.diagon.dsl.VectorContext;
 import io.diagon.dsl.json.Json;
 import io.diagon.dsl.query.QueryParser;
 import io.diagon.error.ErrorCode;
@@ -23,6 +26,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Function;
 
 /**
  * Parses the queries in the percolator fields of documents. They go with the documents through the translog and to the replicas, because the engine
@@ -32,10 +36,13 @@ final class PercolatorQueries {
     private final FieldCatalog fields;
     private final boolean lenientQueryStrings;
     private final RequestBreaker breaker;
+    private final Function<RequestMemory, IndexedDocuments> lookups;
     /** The percolator fields, and the objects around them, by full name. */
     private final Map<String, FieldType> types = new HashMap<>();
 
-    PercolatorQueries(IndexMetadata index, RequestBreaker breaker) {
+    /** @param lookups returns the documents that queries name. They are read once, when a query is stored */
+    PercolatorQueries(IndexMetadata index, RequestBreaker breaker, Function<RequestMemory, IndexedDocuments> lookups) {
+        this.lookups = lookups;
         this.breaker = breaker;
         fields = new FieldCatalog(() -> List.of(index.getMapping()));
         lenientQueryStrings = IndexSettings.LENIENT_QUERY_STRINGS.in(index.getSettingsMap());
@@ -65,7 +72,14 @@ final class PercolatorQueries {
                     source,
                     new HashSet<>(),
                     queries,
-                    new QueryContext(fields, System.currentTimeMillis(), lenientQueryStrings, memory));
+                    new QueryContext(
+                            fields,
+                            System.currentTimeMillis(),
+                            lenientQueryStrings,
+                            ClusterState.UNKNOWN,
+                            VectorContext.NONE,
+                            lookups.apply(memory),
+                            memory));
         } catch (SearchException invalid) {
             throw new SearchException(Failure.newBuilder()
                     .setCode(ErrorCode.MAPPER_PARSING.number())

@@ -12,6 +12,7 @@ import io.diagon.coordinator.core.cluster.TestClient;
 import io.diagon.coordinator.core.embedding.EmbeddingSettings;
 import io.diagon.coordinator.core.embedding.Embeddings;
 import io.diagon.coordinator.core.search.DocumentReader;
+import io.diagon.dsl.IndexedDocuments;
 import io.diagon.ingest.IngestPipelines;
 import io.diagon.ingest.processors.ProcessorFiles;
 import io.diagon.membership.MasterAddresses;
@@ -103,7 +104,8 @@ public final class FakeCluster implements AutoCloseable, ClusterStateWatcher.Sou
                 new RequestBreaker(() -> Long.MAX_VALUE),
                 new IngestPipelines(
                         watcher::current, new Scripts(_ -> ClusterState.UNKNOWN), embeddings, ProcessorFiles.NONE, 1),
-                embeddings);
+                embeddings,
+                (_, _) -> IndexedDocuments.NONE);
     }
 
     public DocumentReader reads() {

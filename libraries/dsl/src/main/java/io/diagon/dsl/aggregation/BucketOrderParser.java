@@ -104,13 +104,16 @@ final class BucketOrderParser {
                         .anyMatch(value -> Double.toString(value).equals(property)
                                 || Double.toString(value).equals(property + ".0"));
             case STRING_STATS -> STRING_STATS.contains(property);
-            case FILTERS, NESTED -> hasOneBucket(aggregation) && (hasNoProperty || property.equals("doc_count"));
+            case FILTERS, NESTED, SAMPLER, JOIN ->
+                hasOneBucket(aggregation) && (hasNoProperty || property.equals("doc_count"));
             default -> false;
         };
     }
 
     private static boolean hasOneBucket(Aggregation aggregation) {
         return aggregation.hasNested()
+                || aggregation.hasSampler()
+                || aggregation.hasJoin()
                 || !aggregation.getFilters().getSingleBucketType().isEmpty();
     }
 

@@ -38,10 +38,9 @@ final class MovingAverageParser {
             function.setPadding(pads ? PADDING : 0);
         }
         Json minimize = body.members().get("minimize");
-        if (minimize == null ? name.equals("holt_winters") : minimize.asBoolean()) {
-            throw body.error(
-                    ErrorCode.ILLEGAL_ARGUMENT,
-                    "[moving_avg] does not fit the model [" + name + "] to the data. Set [minimize] to [false]");
+        function.setMinimize(minimize == null ? name.equals("holt_winters") : minimize.asBoolean());
+        if (function.getMinimize() && (name.equals("simple") || name.equals("linear"))) {
+            throw body.error(ErrorCode.PARSING, "The [" + name + "] model cannot be minimized.");
         }
         return function.build();
     }

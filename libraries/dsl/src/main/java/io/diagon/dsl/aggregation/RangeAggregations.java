@@ -1,5 +1,6 @@
 package io.diagon.dsl.aggregation;
 
+import io.diagon.date.DateFormat;
 import io.diagon.dsl.GeoPoints;
 import io.diagon.dsl.Queries;
 import io.diagon.dsl.QueryContext;
@@ -7,6 +8,7 @@ import io.diagon.dsl.TimeZones;
 import io.diagon.dsl.json.Json;
 import io.diagon.dsl.query.QueryParser;
 import io.diagon.error.ErrorCode;
+import io.diagon.error.SearchException;
 import io.diagon.protocol.aggregation.Aggregation;
 import io.diagon.protocol.aggregation.FiltersAggregation;
 import io.diagon.protocol.aggregation.RangeAggregation;
@@ -16,6 +18,8 @@ import io.diagon.protocol.mapping.FieldType;
 import io.diagon.protocol.query.BoolQuery;
 import io.diagon.protocol.query.ExistsQuery;
 import io.diagon.protocol.query.Query;
+import java.time.ZoneId;
+import java.time.ZoneOffset;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -28,11 +32,36 @@ final class RangeAggregations {
     static void range(String name, Json body, Aggregation.Builder aggregation, QueryContext context) {
         Json field = body.members().get("field");
         FieldType type = field == null ? null : context.fields().type(field.asText());
-        aggregation.setRange(ranges("range", name, body, type == FieldType.DATE || type == FieldType.DATE_NANOS));
+        aggregation.setRange(
+                resolved(ranges("range", name, body, type == FieldType.DATE || type == FieldType.DATE_NANOS), context));
     }
 
     static void dateRange(String name, Json body, Aggregation.Builder aggregation, QueryContext context) {
-        aggregation.setRange(ranges("date_range", name, body, true));
+        aggregation.setRange(resolved(ranges("date_range", name, body, true), context));
+    }
+
+    /** Resolves dates for buckets that no shard returns, such as the empty ones of a histogram. Shards report invalid dates, by their own formats. */
+    private static RangeAggregation.Builder resolved(RangeAggregation.Builder ranges, QueryContext context) {
+        if (!ranges.getDate()) {
+            return ranges;
+        }
+        ZoneId zone = ranges.hasTimeZone() ? ZoneId.of(ranges.getTimeZone().getId()) : ZoneOffset.UTC;
+        try {
+            DateFormat format = context.fields()
+                    .dateFormat(
+                            ranges.getSource().getField(), ranges.getSource().getFormat());
+            for (RangeAggregation.Range.Builder range : ranges.getRangesBuilderList()) {
+                if (!range.getFromDate().isEmpty()) {
+                    range.setFrom((double) format.parseMath(range.getFromDate(), zone, context.nowMillis(), false));
+                }
+                if (!range.getToDate().isEmpty()) {
+                    range.setTo((double) format.parseMath(range.getToDate(), zone, context.nowMillis(), false));
+                }
+            }
+        } catch (SearchException leftToShards) {
+            return ranges;
+        }
+        return ranges;
     }
 
     static void geoDistance(String name, Json body, Aggregation.Builder aggregation, QueryContext context) {

@@ -4,6 +4,7 @@ import io.diagon.dsl.FieldCatalog;
 import io.diagon.dsl.QueryContext;
 import io.diagon.dsl.ScriptParser;
 import io.diagon.dsl.json.Json;
+import io.diagon.error.ErrorCode;
 import io.diagon.memory.MemoryAccount;
 import io.diagon.protocol.aggregation.Aggregation;
 import io.diagon.protocol.common.ValueFormat;
@@ -63,7 +64,7 @@ final class ScriptAggregations {
         aggregation.setScriptedMetric(map);
     }
 
-    /** Adds each script of an aggregation as a script field. Returns its parameters, in which the names of these fields replace the scripts. */
+    /** Adds each script and derived field of an aggregation as a script field. Returns its parameters, in which the names of these fields replace the scripts. */
     static Json toFields(String type, Json body, Aggregation.Builder aggregation, QueryContext context) {
         return switch (type) {
             case "weighted_avg" -> mapped(body, (_, source) -> toField(type, source, aggregation, context));
@@ -101,12 +102,25 @@ final class ScriptAggregations {
     }
 
     private static Json toField(String type, Json source, Aggregation.Builder aggregation, QueryContext context) {
+        Json field = source.members().get("field");
+        if (field != null
+                && field.isString()
+                && !type.equals("missing")
+                && context.fields().isDerived(field.text())) {
+            if (source.members().containsKey("script") || type.startsWith("significant_")) {
+                throw field.error(
+                        ErrorCode.ILLEGAL_ARGUMENT,
+                        "the derived field [" + field.text()
+                                + "] does not support a [script] or significance aggregations");
+            }
+            aggregation.addScriptFieldsBuilder().setName(field.text());
+            return source;
+        }
         if (!source.members().containsKey("script")
                 || !(OF_KEYS.contains(type) || OF_DATES.contains(type) || OF_NUMBERS.contains(type))) {
             return source;
         }
         Script.Builder script = context.script(source.required("script"), Script.Context.AGGS).toBuilder();
-        Json field = source.members().get("field");
         script.setField(field == null ? "" : field.asText());
         script.setValueType(valueType(type, source, context.fields().type(script.getField())));
         String name = FIELD_PREFIX + aggregation.getScriptFieldsCount();

@@ -10,6 +10,7 @@ import io.diagon.protocol.aggregation.Aggregation;
 import io.diagon.protocol.aggregation.Significance;
 import io.diagon.protocol.aggregation.TermsAggregation;
 import io.diagon.protocol.mapping.FieldType;
+import io.diagon.protocol.script.Script;
 import java.util.List;
 import java.util.Locale;
 import java.util.TreeMap;
@@ -81,8 +82,12 @@ final class TermsAggregations {
                     terms.getSignificanceBuilder().setBackground(QueryParser.parse(value, context));
                 case "jlh", "mutual_information", "chi_square", "gnd", "percentage" ->
                     heuristic(key, value, terms.getSignificanceBuilder());
-                case "script_heuristic" ->
-                    throw value.error(ErrorCode.ILLEGAL_ARGUMENT, type + " aggregations do not support [" + key + "]");
+                case "script_heuristic" -> {
+                    value.allowOnly(key, "script");
+                    terms.getSignificanceBuilder()
+                            .setHeuristic(Significance.Heuristic.SCRIPT_HEURISTIC)
+                            .setScript(context.script(value.required("script"), Script.Context.SCRIPT_HEURISTIC));
+                }
                 default -> {
                     if (!readCommon(key, value, name, terms)) {
                         throw value.error(

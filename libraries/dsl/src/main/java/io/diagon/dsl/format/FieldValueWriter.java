@@ -38,6 +38,14 @@ public final class FieldValueWriter {
                         write(value, text, !field.getFormat().getPattern().isEmpty());
                     }
                 }
+                for (FieldValues.Range range : field.getRangesList()) {
+                    json.writeStartObject();
+                    for (int i = 0; i < range.getNamesCount(); i++) {
+                        json.writeName(range.getNames(i));
+                        write(range.getBounds(i), text, false);
+                    }
+                    json.writeEndObject();
+                }
                 field.getObjectsList().forEach(object -> RawJson.write(json, object));
             }
             json.writeEndArray();

@@ -1,5 +1,6 @@
 package io.diagon.dsl.mapping;
 
+import com.google.protobuf.ByteString;
 import io.diagon.protocol.mapping.FieldMapping;
 import io.diagon.protocol.mapping.FieldType;
 import java.util.Locale;
@@ -158,6 +159,12 @@ public final class FieldParameters {
                 && type != FieldType.SEMANTIC
                 && type != FieldType.MATCH_ONLY_TEXT
                 && (field.hasDocValues() ? field.getDocValues() : hasDocValuesByDefault(type));
+    }
+
+    public static boolean hasFielddata(FieldMapping field) {
+        return field.getOtherParametersOrDefault("fielddata", ByteString.EMPTY)
+                .toStringUtf8()
+                .equals("true");
     }
 
     static boolean hasDocValuesByDefault(FieldType type) {

@@ -1,5 +1,6 @@
 package io.diagon.dsl.mapping;
 
+import io.diagon.dsl.ScriptParser;
 import io.diagon.dsl.json.Json;
 import io.diagon.error.SearchException;
 import io.diagon.protocol.common.SourceFilter;
@@ -35,8 +36,7 @@ public final class MappingParser {
             case "_data_stream_timestamp" -> mapping.setTimestampField(timestampField(value));
             // A star-tree index only makes aggregations faster, and field names are always indexed.
             case "composite", "_field_names" -> mapping.putOtherParameters(name, value.toBytes());
-            case "derived" ->
-                throw FieldParser.failure("derived fields are not supported; use script_fields or a script");
+            case "derived" -> mapping.putAllDerived(DerivedFieldJson.parse(value, ScriptParser::script));
             case "dynamic" -> mapping.setDynamic(FieldParser.parseDynamic(value));
             case "date_detection" -> mapping.setDateDetection(value.asBoolean());
             case "numeric_detection" -> mapping.setNumericDetection(value.asBoolean());
@@ -128,7 +128,7 @@ public final class MappingParser {
     private static void parseTemplateMapping(DynamicTemplate.Builder template, Json mapping) {
         Json type = mapping.members().get("type");
         boolean hasOpenType = type == null || type.asText().startsWith("{");
-        template.setTypeFromValue(hasOpenType);
+        template.setTypeFromValue(hasOpenType).setMappingJson(mapping.toBytes());
         if (!hasOpenType) {
             template.setMapping(parseUnnamedField(mapping));
             return;

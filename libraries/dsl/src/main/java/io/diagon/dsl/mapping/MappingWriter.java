@@ -12,6 +12,7 @@ import io.diagon.protocol.mapping.JoinRelation;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
+import java.util.TreeMap;
 import java.util.function.BiConsumer;
 import tools.jackson.core.JsonGenerator;
 
@@ -82,6 +83,12 @@ public final class MappingWriter {
         if (mapping.hasNumericDetection()) {
             json.writeBooleanProperty("numeric_detection", mapping.getNumericDetection());
         }
+        if (mapping.getDerivedCount() > 0) {
+            json.writeObjectPropertyStart("derived");
+            new TreeMap<>(mapping.getDerivedMap())
+                    .forEach((name, field) -> DerivedFieldJson.write(field, json.writeName(name), raw));
+            json.writeEndObject();
+        }
         children("properties", mapping.getPropertiesList());
         json.writeEndObject();
     }
@@ -112,9 +119,7 @@ public final class MappingWriter {
             flag("enabled", field.hasEnabled() && !field.getEnabled(), false);
             children("properties", field.getPropertiesList());
         } else {
-            if (type != FieldType.FIELD_TYPE_UNSPECIFIED) {
-                json.writeStringProperty("type", FieldParameters.typeName(field));
-            }
+            json.writeStringProperty("type", FieldParameters.typeName(field));
             parameters(field, type);
         }
         json.writeEndObject();
@@ -197,7 +202,11 @@ public final class MappingWriter {
         if (field.hasSemantic()) {
             SemanticParameters.write(field, json);
         }
-        field.getOtherParametersMap().forEach(this::raw);
+        field.getOtherParametersMap().forEach((name, value) -> {
+            if (!name.equals("fielddata") || FieldParameters.hasFielddata(field)) {
+                raw(name, value);
+            }
+        });
         texts("copy_to", field.getCopyToList(), true);
         if (field.hasEnablePositionIncrements()) {
             json.writeBooleanProperty("enable_position_increments", field.getEnablePositionIncrements());
@@ -235,8 +244,7 @@ public final class MappingWriter {
         if (template.getRegex()) {
             json.writeStringProperty("match_pattern", "regex");
         }
-        json.writeName("mapping");
-        field(template.getMapping());
+        raw("mapping", template.getMappingJson());
         json.writeEndObject();
         json.writeEndObject();
     }

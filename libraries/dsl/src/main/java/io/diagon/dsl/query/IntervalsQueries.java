@@ -7,6 +7,7 @@ import io.diagon.error.ErrorCode;
 import io.diagon.protocol.query.IntervalsQuery;
 import io.diagon.protocol.query.IntervalsRule;
 import io.diagon.protocol.query.Query;
+import io.diagon.protocol.script.Script;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -197,6 +198,11 @@ final class IntervalsQueries {
             throw body.error(ErrorCode.PARSING, "[filter] must have one rule");
         }
         Map.Entry<String, Json> filter = body.members().entrySet().iterator().next();
+        if (filter.getKey().equals("script")) {
+            return IntervalsRule.Filter.newBuilder()
+                    .setScript(context.script(filter.getValue(), Script.Context.INTERVAL))
+                    .build();
+        }
         IntervalsRule.Filter.Type type =
                 switch (filter.getKey().toLowerCase(Locale.ROOT)) {
                     case "after" -> IntervalsRule.Filter.Type.AFTER;
@@ -207,8 +213,6 @@ final class IntervalsQueries {
                     case "not_containing" -> IntervalsRule.Filter.Type.NOT_CONTAINING;
                     case "not_overlapping" -> IntervalsRule.Filter.Type.NOT_OVERLAPPING;
                     case "overlapping" -> IntervalsRule.Filter.Type.OVERLAPPING;
-                    case "script" ->
-                        throw body.error(ErrorCode.ILLEGAL_ARGUMENT, "[intervals] query does not support [script]");
                     default ->
                         throw body.error(ErrorCode.ILLEGAL_ARGUMENT, "Unknown filter type [" + filter.getKey() + "]");
                 };

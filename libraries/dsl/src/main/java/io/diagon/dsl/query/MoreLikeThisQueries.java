@@ -170,6 +170,11 @@ final class MoreLikeThisQueries {
 
         /** Passes on the document of each index that has it. As in OpenSearch, a document that can not be read has no terms. */
         void read(QueryContext context, Consumer<Document> documents) {
+            if (!context.state().known()) {
+                throw new SearchException(
+                        ErrorCode.ILLEGAL_ARGUMENT,
+                        "a stored [more_like_this] query can not refer to a document; give it as [doc] [" + id + "]");
+            }
             List<String> indices = index.isEmpty() ? context.documents().searchedIndices() : List.of(index);
             for (String name : indices) {
                 ByteString source;
@@ -184,8 +189,10 @@ final class MoreLikeThisQueries {
                     continue;
                 }
                 if (source != null && !source.isEmpty()) {
-                    documents.accept(
-                            options.setSource(source).setIsIndexed(true).build());
+                    documents.accept(options.setSource(source)
+                            .setIsIndexed(true)
+                            .setOnlyIndex(index.isEmpty() ? name : "")
+                            .build());
                 }
             }
         }

@@ -15,7 +15,7 @@ import java.util.Map;
 final class TermsLookup {
     private TermsLookup() {}
 
-    /** Returns the values at the path of the document that the query names. There are none if the document does not exist. */
+    /** Returns the values at the path of the document that the query names, or of those that it searches for. A missing document has none. */
     static List<Json> read(Json lookup, QueryContext context) {
         Map<String, Json> members = lookup.members();
         members.forEach((key, value) -> {
@@ -28,6 +28,7 @@ final class TermsLookup {
                                         + value.kind().token());
                     }
                 }
+                case "query" -> {}
                 case "store" -> value.asBoolean(); // the source has the stored values too
                 default -> throw malformed(value, "unknown field [" + key + "]");
             }
@@ -38,8 +39,17 @@ final class TermsLookup {
         if (!missing.isEmpty()) {
             throw new SearchException(ErrorCode.ILLEGAL_ARGUMENT, "Required " + missing);
         }
-        if (!members.containsKey("id")) {
-            throw lookup.error(ErrorCode.ILLEGAL_ARGUMENT, "[terms] query lookup element requires specifying the [id]");
+        Json query = members.get("query");
+        if (members.containsKey("id") == (query != null)) {
+            throw lookup.error(
+                    ErrorCode.ILLEGAL_ARGUMENT,
+                    "[terms] query lookup element requires specifying either the [id] or the [query]");
+        }
+        if (query != null) {
+            return context.documents().search(text(members, "index"), query).stream()
+                    .filter(source -> !source.isEmpty())
+                    .flatMap(source -> Json.parse(source, context.memory()).valuesAt(text(members, "path")).stream())
+                    .toList();
         }
         ByteString source = context.documents()
                 .read(new IndexedDocuments.Reference(

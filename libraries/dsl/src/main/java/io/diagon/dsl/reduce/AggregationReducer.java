@@ -1,5 +1,6 @@
 package io.diagon.dsl.reduce;
 
+import io.diagon.cluster.ClusterState;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.memory.MemoryAccount;
@@ -8,6 +9,7 @@ import io.diagon.protocol.aggregation.PartialAggregation;
 import io.diagon.protocol.aggregation.PercentilesAggregation;
 import io.diagon.protocol.aggregation.RangePartial;
 import io.diagon.protocol.common.ValueFormat;
+import io.diagon.script.Scripts;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.IdentityHashMap;
@@ -23,8 +25,11 @@ public final class AggregationReducer {
     /** The heap of a result for which no shard has sent anything. All others are about as large as their parts, which are paid for. */
     private static final int EMPTY_RESULT_BYTES = 160;
 
+    private static final Scripts INLINE_SCRIPTS = new Scripts(_ -> ClusterState.UNKNOWN);
+
     private final int maxBuckets;
     private final MemoryAccount memory;
+    private final Scripts scripts;
     private final IdentityHashMap<Aggregation, RangePartial> ranges = new IdentityHashMap<>();
     /** The formats of aggregations, for empty buckets that no shard has returned. */
     private final IdentityHashMap<Aggregation, ValueFormat> formats = new IdentityHashMap<>();
@@ -32,9 +37,15 @@ public final class AggregationReducer {
     private long buckets;
 
     /** @param maxBuckets how many buckets may be merged, with those that {@code min_doc_count} removes then ({@code search.max_buckets}) */
-    public AggregationReducer(int maxBuckets, MemoryAccount memory) {
+    public AggregationReducer(int maxBuckets, MemoryAccount memory, Scripts scripts) {
+        this.scripts = scripts;
         this.memory = memory.inSteps();
         this.maxBuckets = maxBuckets;
+    }
+
+    /** For aggregations without stored scripts. */
+    public AggregationReducer(int maxBuckets, MemoryAccount memory) {
+        this(maxBuckets, memory, INLINE_SCRIPTS);
     }
 
     /**
@@ -170,6 +181,10 @@ public final class AggregationReducer {
             ranges.putIfAbsent(aggregation, shards.getFirst());
         }
         return ranges.get(aggregation);
+    }
+
+    public Scripts scripts() {
+        return scripts;
     }
 
     /** Pays for results that no shard has sent. Throws CIRCUIT_BREAKING. */

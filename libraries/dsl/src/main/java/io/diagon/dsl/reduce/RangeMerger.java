@@ -52,11 +52,8 @@ final class RangeMerger {
     static FiltersPartial filters(
             Aggregation aggregation, List<PartialAggregation> partials, AggregationReducer reducer) {
         FiltersAggregation filters = aggregation.getFilters();
-        boolean hasOneBucket = aggregation.hasNested()
-                || aggregation.hasSampler()
-                || aggregation.hasJoin()
-                || !filters.getSingleBucketType().isEmpty();
-        int buckets = hasOneBucket ? 1 : filters.getFiltersCount() + (filters.getOtherBucket() ? 1 : 0);
+        int buckets =
+                filters.getFiltersCount() == 0 ? 1 : filters.getFiltersCount() + (filters.getOtherBucket() ? 1 : 0);
         reducer.addBuckets(buckets);
         FiltersPartial.Builder merged = FiltersPartial.newBuilder();
         for (int bucket = 0; bucket < buckets; bucket++) {

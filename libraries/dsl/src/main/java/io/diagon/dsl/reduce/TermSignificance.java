@@ -3,6 +3,8 @@ package io.diagon.dsl.reduce;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.protocol.aggregation.Significance;
+import io.diagon.script.Scripts;
+import java.util.Objects;
 
 /**
  * How much more frequent a term is in the documents of a bucket than in the background. The engine computes the same of the documents of a shard.
@@ -15,8 +17,13 @@ import io.diagon.protocol.aggregation.Significance;
 record TermSignificance(double with, double without, double othersWith, double othersWithout) {
     private static final double LOG_2 = Math.log(2);
 
-    static double of(Significance spec, long count, long documents, long backgroundCount, long background) {
+    static double of(
+            Significance spec, long count, long documents, long backgroundCount, long background, Scripts scripts) {
         return switch (spec.getHeuristic()) {
+            case SCRIPT_HEURISTIC ->
+                (Double) Objects.requireNonNull(scripts.run(
+                        spec.getScript(),
+                        variables -> variables.values = new double[] {count, documents, backgroundCount, background}));
             case JLH, UNRECOGNIZED -> jlh(count, documents, backgroundCount, background);
             case PERCENTAGE -> backgroundCount == 0 ? 0 : (double) count / backgroundCount;
             case GND -> of(count, documents, backgroundCount, background, spec).closeness();

@@ -16,7 +16,7 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Merges {@code terms}. If a shard returned only its top terms, any other term can have up to as many documents there as its last bucket.
+ * Merges {@code terms}. If a shard returned {@code shard_size} terms, any other term can have up to as many documents there as its last bucket.
  * The sum of these bounds is the error of the document counts ({@code doc_count_error_upper_bound}).
  *
  * <p>{@code significant_terms} are merged the same way, but keep the terms with the highest score.
@@ -28,15 +28,11 @@ final class TermsMerger {
     private final Aggregation aggregation;
     private final TermsAggregation terms;
     private final AggregationReducer reducer;
-    private final boolean errorUnknown;
 
     TermsMerger(Aggregation aggregation, AggregationReducer reducer) {
         this.aggregation = aggregation;
         this.terms = aggregation.getTerms();
         this.reducer = reducer;
-        BucketOrder first = terms.getOrder(0);
-        boolean byCount = first.getPath().equals("_count") && !first.getAscending();
-        this.errorUnknown = !byCount && !first.getPath().equals("_key");
     }
 
     TermsPartial merge(List<PartialAggregation> partials) {
@@ -64,7 +60,12 @@ final class TermsMerger {
             return keepSignificantBuckets(new ArrayList<>(byKey.values()), partials);
         }
         // The counts of a single shard are exact.
-        return keepTopBuckets(new ArrayList<>(byKey.values()), otherDocCount, partials.size() == 1 ? 0 : errors)
+        return keepTopBuckets(
+                        new ArrayList<>(byKey.values()),
+                        otherDocCount,
+                        partials.size() == 1 && errors != UNKNOWN
+                                ? partials.getFirst().getTerms().getDocCountErrorUpperBound()
+                                : errors)
                 .addAllFormats(CompositeMerger.formats(terms.getKeySourcesCount(), partials))
                 .build();
     }
@@ -108,9 +109,14 @@ final class TermsMerger {
         }
         for (Bucket bucket : buckets) {
             bucket.score = TermSignificance.of(
-                    terms.getSignificance(), bucket.docCount, documents, bucket.backgroundDocCount, background);
+                    terms.getSignificance(),
+                    bucket.docCount,
+                    documents,
+                    bucket.backgroundDocCount,
+                    background,
+                    reducer.scripts());
         }
-        buckets.removeIf(bucket -> bucket.docCount < terms.getMinDocCount() || bucket.score <= 0);
+        buckets.removeIf(bucket -> bucket.docCount < terms.getMinDocCount() || !(bucket.score > 0));
         buckets.sort(Comparator.<Bucket>comparingDouble(bucket -> -bucket.score).thenComparing(Bucket::compareKey));
         List<Bucket> top = buckets.subList(0, Math.min(terms.getSize(), buckets.size()));
         reducer.addBuckets(top.size());
@@ -124,8 +130,16 @@ final class TermsMerger {
     }
 
     private long error(TermsPartial shard) {
-        boolean hasMoreTerms = shard.getSumOtherDocCount() > 0;
-        return errorUnknown && hasMoreTerms ? UNKNOWN : shard.getDocCountErrorUpperBound();
+        if (shard.getDocCountErrorUpperBound() != 0) {
+            return shard.getDocCountErrorUpperBound(); // the result of an earlier merge
+        }
+        BucketOrder first = terms.getOrder(0);
+        if (shard.getBucketsCount() < terms.getShardSize() || first.getPath().equals("_key")) {
+            return 0;
+        }
+        return first.getPath().equals("_count") && !first.getAscending()
+                ? shard.getBucketsList().getLast().getDocCount()
+                : UNKNOWN;
     }
 
     private static long sum(long a, long b) {

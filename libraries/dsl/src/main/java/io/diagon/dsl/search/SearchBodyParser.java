@@ -7,6 +7,7 @@ import io.diagon.dsl.QueryParameters;
 import io.diagon.dsl.SourceFilters;
 import io.diagon.dsl.aggregation.AggregationParser;
 import io.diagon.dsl.json.Json;
+import io.diagon.dsl.mapping.DerivedFieldJson;
 import io.diagon.dsl.query.HybridQueries;
 import io.diagon.dsl.query.QueryParser;
 import io.diagon.error.ErrorCode;
@@ -60,10 +61,15 @@ public final class SearchBodyParser {
         }
         context.innerHits().enable(options -> InnerHitsParser.parse(options, context));
         List<String> queries = List.of("query", "post_filter");
+        readMembers(json, "derived"::equals, body, context);
         readMembers(json, queries::contains, body, context);
         body.getFetchBuilder().addAllInnerHits(context.innerHits().endQuery());
         readMembers(json, "stored_fields"::equals, body, context);
-        readMembers(json, key -> !queries.contains(key) && !key.equals("stored_fields"), body, context);
+        readMembers(
+                json,
+                key -> !queries.contains(key) && !key.equals("stored_fields") && !key.equals("derived"),
+                body,
+                context);
         omitSourceBesideScripts(json, body);
         Json storedFields = json.members().get("stored_fields");
         if (storedFields != null
@@ -90,6 +96,13 @@ public final class SearchBodyParser {
         if (after != null && !after.isNull()) {
             shard.addAllSearchAfter(SearchAfterParser.parse(after, shard.getSortList(), context.fields()));
         }
+    }
+
+    /** Whether the search has suggesters, and neither a query nor aggregations. */
+    public static boolean onlySuggests(ShardSearchRequest shard) {
+        return shard.getQuery().hasMatchNone()
+                && shard.getAggregationsCount() == 0
+                && shard.getSuggestersCount() + shard.getTermSuggestersCount() + shard.getPhraseSuggestersCount() > 0;
     }
 
     /** Parses the query of a request that has no other members of a search. JSON's null leaves the default query. */
@@ -153,8 +166,8 @@ public final class SearchBodyParser {
                 value.find("hybrid").ifPresent(hybrid -> body.setFusion(HybridQueries.fusionOf(hybrid)));
             }
             case "post_filter" -> shard.setPostFilter(QueryParser.parseNested(value, context));
-            case "from" -> body.setFrom(from(value));
-            case "size" -> shard.setSize(size(value));
+            case "from" -> body.setFrom(from(value)).setNamesFrom(true);
+            case "size" -> body.setNamesSize(true).getShardBuilder().setSize(size(value));
             case "sort" -> shard.clearSort().addAllSort(SortParser.parse(value, context));
             case "search_after", "slice" -> {} // read last
             case "indices_boost", "search_pipeline" -> {} // read by the caller, who knows the indices
@@ -192,7 +205,11 @@ public final class SearchBodyParser {
                 value.members()
                         .forEach((name, field) ->
                                 body.getFetchBuilder().addScriptFields(scriptField(name, field, context)));
-            case "derived", "verbose_pipeline" ->
+            case "derived" -> {
+                shard.getDerivedBuilder().putAllByName(DerivedFieldJson.parse(value, context::script));
+                context.fields().addDerived(shard.getDerived().getByNameMap().keySet());
+            }
+            case "verbose_pipeline" ->
                 throw value.error(ErrorCode.ILLEGAL_ARGUMENT, "[" + key + "] is not supported by this search");
             default ->
                 throw value.error(
@@ -229,14 +246,14 @@ public final class SearchBodyParser {
             switch (key) {
                 case "id" -> slice.setId(QueryParameters.nonNegative(value, key));
                 case "max" -> slice.setMax(QueryParameters.positive(value, key));
-                case "field" -> value.asText(); // the slices are disjoint whatever they are made by
+                case "field" -> slice.setField(value.asText());
                 default -> throw value.error(ErrorCode.PARSING, "[slice] unknown field [" + key + "]");
             }
         });
-        return Queries.slice(slice.getId(), slice.getMax());
+        return Queries.slice(slice.getId(), slice.getMax(), slice.getField());
     }
 
-    public static int from(Json value) {
+    private static int from(Json value) {
         int from = value.asInt();
         if (from < 0) {
             throw value.error(ErrorCode.ILLEGAL_ARGUMENT, "[from] parameter cannot be negative, found [" + from + "]");

@@ -8,8 +8,11 @@ import org.jspecify.annotations.Nullable;
  *
  * @param geoipDirectory has databases in MaxMind's format
  * @param attachmentModule has the jars of the module {@code diagon-attachments}
+ * @param userAgentDirectory has YAML files in the format of uap-core
  */
 public record ProcessorFiles(
-        @Nullable Path geoipDirectory, @Nullable Path attachmentModule) {
-    public static final ProcessorFiles NONE = new ProcessorFiles(null, null);
+        @Nullable Path geoipDirectory,
+        @Nullable Path attachmentModule,
+        @Nullable Path userAgentDirectory) {
+    public static final ProcessorFiles NONE = new ProcessorFiles(null, null, null);
 }

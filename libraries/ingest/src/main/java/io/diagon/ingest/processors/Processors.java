@@ -75,7 +75,7 @@ public final class Processors {
         factories.put("udf", options -> udf(options, scripts));
         factories.put("uppercase", TextOperations::uppercase);
         factories.put("urldecode", TextOperations::decodeUrl);
-        factories.put("user_agent", UserAgents::parse);
+        factories.put("user_agent", new UserAgents(files.userAgentDirectory())::parse);
         return parser;
     }
 

@@ -1,16 +1,23 @@
 package io.diagon.ingest.processors;
 
+import io.diagon.error.ErrorCode;
+import io.diagon.error.SearchException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.regex.PatternSyntaxException;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JacksonException;
 import tools.jackson.core.JsonParser;
 import tools.jackson.core.JsonToken;
 import tools.jackson.core.ObjectReadContext;
@@ -70,7 +77,8 @@ final class UserAgentPatterns {
 
     /** Loads the expressions when the first pipeline needs them. */
     private static final class Loaded {
-        private static final UserAgentPatterns INSTANCE = new UserAgentPatterns();
+        private static final UserAgentPatterns INSTANCE =
+                new UserAgentPatterns(Objects.requireNonNull(UserAgentPatterns.class.getResourceAsStream(RESOURCE)));
     }
 
     private final List<Rule> browsers = new ArrayList<>();
@@ -85,8 +93,8 @@ final class UserAgentPatterns {
         }
     });
 
-    private UserAgentPatterns() {
-        try (InputStream in = UserAgentPatterns.class.getResourceAsStream(RESOURCE);
+    private UserAgentPatterns(InputStream in) {
+        try (in;
                 JsonParser yaml = new YAMLFactory().createParser(ObjectReadContext.empty(), in)) {
             for (JsonToken token = yaml.nextToken(); token != null; token = yaml.nextToken()) {
                 if (token == JsonToken.START_ARRAY) {
@@ -100,6 +108,15 @@ final class UserAgentPatterns {
 
     static UserAgentPatterns get() {
         return Loaded.INSTANCE;
+    }
+
+    static UserAgentPatterns read(Path file) {
+        try {
+            return new UserAgentPatterns(Files.newInputStream(file));
+        } catch (IOException | JacksonException | PatternSyntaxException invalid) {
+            throw new SearchException(
+                    ErrorCode.ILLEGAL_ARGUMENT, "the regex file is not valid [" + file.getFileName() + "]", invalid);
+        }
     }
 
     private void read(String section, JsonParser yaml) {

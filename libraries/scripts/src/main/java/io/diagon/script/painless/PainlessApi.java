@@ -40,7 +40,7 @@ final class PainlessApi {
                 "org.opensearch.score.txt",
                 "org.opensearch.aggs.movfn.txt"));
         lists.add(AllowlistLoader.loadFromResourceFiles(
-                PainlessApi.class, "random-score.txt", "analysis.txt", "vectors.txt"));
+                PainlessApi.class, "score.txt", "analysis.txt", "vectors.txt", "emit.txt"));
         return lists.stream().map(PainlessApi::restricted).toList();
     }
 

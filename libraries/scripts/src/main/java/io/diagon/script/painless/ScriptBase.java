@@ -3,6 +3,8 @@ package io.diagon.script.painless;
 import io.diagon.protocol.script.Script;
 import io.diagon.script.runtime.AnalysisToken;
 import io.diagon.script.runtime.Variables;
+import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -24,6 +26,10 @@ public abstract class ScriptBase {
 
     abstract @Nullable Object run();
 
+    final long count(int argument) {
+        return (long) variables.values[argument];
+    }
+
     public static Class<? extends ScriptBase> of(Script.Context context) {
         return switch (context) {
             case PAINLESS_TEST, UNRECOGNIZED -> Plain.class;
@@ -42,6 +48,10 @@ public abstract class ScriptBase {
             case UPDATE, INGEST, SEARCH -> Change.class;
             case PROCESSOR_CONDITIONAL -> Condition.class;
             case ANALYSIS -> TokenCondition.class;
+            case DERIVED_FIELD -> DerivedField.class;
+            case SIMILARITY -> Similarity.class;
+            case SCRIPT_HEURISTIC -> Heuristic.class;
+            case INTERVAL -> IntervalFilter.class;
         };
     }
 
@@ -226,6 +236,80 @@ public abstract class ScriptBase {
     public abstract static class Condition extends Selector {
         public Map<String, @Nullable Object> getCtx() {
             return variables.ctx;
+        }
+    }
+
+    /** Its result is the list of the values that it emits. */
+    public abstract static class DerivedField extends OfDocument {
+        List<@Nullable Object> emitted = new ArrayList<>();
+
+        public abstract void execute();
+
+        @Override
+        Object run() {
+            emitted = new ArrayList<>();
+            execute();
+            return emitted;
+        }
+    }
+
+    /** Reads its arguments in the order that {@link Script.Context#SIMILARITY} gives. */
+    public abstract static class Similarity extends ScriptBase {
+        public double getWeight() {
+            return variables.values[0];
+        }
+
+        public Map<String, Number> getQuery() {
+            return Map.of("boost", (float) variables.values[1]);
+        }
+
+        public Map<String, Number> getField() {
+            return Map.of("docCount", count(2), "sumDocFreq", count(3), "sumTotalTermFreq", count(4));
+        }
+
+        public Map<String, Number> getTerm() {
+            return Map.of("docFreq", count(5), "totalTermFreq", count(6));
+        }
+
+        public Map<String, Number> getDoc() {
+            return Map.of("freq", (float) variables.values[7], "length", (int) count(8));
+        }
+
+        public abstract double execute();
+
+        @Override
+        Object run() {
+            return execute();
+        }
+    }
+
+    public abstract static class Heuristic extends ScriptBase {
+        @Override
+        public Map<String, @Nullable Object> getParams() {
+            Map<String, @Nullable Object> params = new HashMap<>(variables.params);
+            params.putAll(Map.of(
+                    "_subset_freq",
+                    count(0),
+                    "_subset_size",
+                    count(1),
+                    "_superset_freq",
+                    count(2),
+                    "_superset_size",
+                    count(3)));
+            return params;
+        }
+
+        public abstract double execute();
+
+        @Override
+        Object run() {
+            return execute();
+        }
+    }
+
+    public abstract static class IntervalFilter extends Selector {
+        public Map<String, Integer> getInterval() {
+            return Map.of("start", (int) count(0), "end", (int) count(1), "gaps", (int) count(2));
         }
     }
 }

@@ -29,6 +29,11 @@ public final class VectorFunctions {
         return (float) reduce(query, vector, (a, b) -> a * b, Double::sum);
     }
 
+    /** The number of bits in which two vectors of bytes differ. */
+    public static float hamming(List<Number> query, ScriptDocValues.Doubles vector) {
+        return (float) reduce(query, vector, (a, b) -> Integer.bitCount(((int) a ^ (int) b) & 0xFF), Double::sum);
+    }
+
     /** 0 if a vector has only zeros. */
     public static float cosineSimilarity(List<Number> query, ScriptDocValues.Doubles vector) {
         return cosineSimilarity(query, vector, reduce(query, vector, (a, _) -> a * a, Double::sum));

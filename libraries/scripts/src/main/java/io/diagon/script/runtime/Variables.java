@@ -16,7 +16,7 @@ public final class Variables {
 
     public Map<String, @Nullable Object> state = Map.of();
     public List<@Nullable Object> states = List.of();
-    /** The window of {@code moving_fn}. */
+    /** The window of {@code moving_fn}, or the arguments of a script that reads no document. */
     public double[] values = {};
 
     public @Nullable AnalysisToken token;

@@ -1,20 +1,32 @@
 package io.diagon.script.shard;
 
+import com.google.protobuf.ByteString;
+import io.diagon.block.BlockColumn;
 import io.diagon.block.DocumentBlock;
 import io.diagon.protocol.script.Script;
 import io.diagon.script.Scripts;
 import io.diagon.script.runtime.CompiledScript;
+import io.diagon.script.runtime.JsonMaps;
 import io.diagon.script.runtime.PlainValues;
 import io.diagon.script.runtime.Variables;
 import io.diagon.script.sandbox.Sandbox;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.EnumSet;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
 import java.util.function.IntConsumer;
 import java.util.function.Supplier;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /** A script that runs for each document of a block. */
 final class DocumentScript {
+    private static final Set<Script.Context> WITH_ARGUMENTS =
+            EnumSet.of(Script.Context.SIMILARITY, Script.Context.SCRIPT_HEURISTIC, Script.Context.INTERVAL);
+
     final Variables variables = new Variables();
 
     private final Script script;
@@ -38,11 +50,17 @@ final class DocumentScript {
     /** Calls the action with each document as the current one. */
     void forEach(DocumentBlock block, IntConsumer action) {
         boolean needsScores = needsScores();
+        BlockColumn arguments = WITH_ARGUMENTS.contains(script.getContext()) ? block.column("..arguments") : null;
         doc.setBlock(block);
         try {
             for (int i = 0; i < block.size(); i++) {
                 doc.setDocument(i);
                 variables.score = needsScores ? block.score(i) : 0;
+                if (arguments != null) {
+                    variables.values = IntStream.range(arguments.first(i), arguments.first(i + 1))
+                            .mapToDouble(arguments::asDouble)
+                            .toArray();
+                }
                 action.accept(i);
             }
         } finally {
@@ -56,6 +74,9 @@ final class DocumentScript {
         if (script.getField().isEmpty()) {
             return instance.get();
         }
+        if (script.getContext() == Script.Context.DERIVED_FIELD) {
+            return atPath((List<?>) Objects.requireNonNull(instance.get()));
+        }
         List<@Nullable Object> results = new ArrayList<>();
         long bytes = 0;
         for (Object value : doc.containsKey(script.getField()) ? doc.get(script.getField()) : List.of()) {
@@ -65,5 +86,22 @@ final class DocumentScript {
             Sandbox.checkKept(bytes);
         }
         return results;
+    }
+
+    /** Returns the values that JSON objects have at the path of a derived field. An object without the path has null. */
+    private List<@Nullable Object> atPath(List<?> objects) {
+        List<@Nullable Object> values = new ArrayList<>();
+        Sandbox.expect(PlainValues.checkSize(objects) * JsonMaps.HEAP_BYTES);
+        for (Object json : objects) {
+            if (json == null) {
+                continue;
+            }
+            Object value = JsonMaps.readObject(ByteString.copyFromUtf8(json.toString()), Sandbox.account());
+            for (String name : script.getField().split("\\.", -1)) {
+                value = value instanceof Map<?, ?> object ? object.get(name) : null;
+            }
+            values.addAll(value instanceof List<?> many ? many : Collections.singleton(value));
+        }
+        return values;
     }
 }

@@ -35,7 +35,8 @@ final class ResultValues {
         }
         bytes += PlainValues.checkSize(result);
         Sandbox.checkKept(bytes);
-        boolean isField = script.getContext() == Script.Context.FIELD;
+        boolean isField =
+                script.getContext() == Script.Context.FIELD || script.getContext() == Script.Context.DERIVED_FIELD;
         Object all = !isField && result != null && result.getClass().isArray() ? PlainValues.of(result) : result;
         int count = 0;
         for (Object value : all instanceof Collection<?> many ? many : Collections.singleton(all)) {

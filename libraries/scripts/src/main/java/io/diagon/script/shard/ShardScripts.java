@@ -15,6 +15,7 @@ import io.diagon.script.wasm.WasmCall;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /** The scripts and WASM functions of one request on one shard. Limits the memory that they keep together. */
 public final class ShardScripts implements ScriptHost {
@@ -79,14 +80,7 @@ public final class ShardScripts implements ScriptHost {
         return switch (opened.get(handle)) {
             case OfScript(ScriptField field, DocumentScript script) -> {
                 ResultValues values = new ResultValues(field.getScript());
-                try {
-                    script.forEach(block, _ -> values.add(script.run()));
-                } catch (SearchException failure) {
-                    if (!field.getIgnoreFailure()) {
-                        throw failure;
-                    }
-                    Sandbox.checkDeadline();
-                }
+                script.forEach(block, _ -> values.add(field.getIgnoreFailure() ? runOrSkip(script) : script.run()));
                 yield values.build();
             }
             case OfMetric(DocumentScript map, MetricStates states) -> {
@@ -107,6 +101,15 @@ public final class ShardScripts implements ScriptHost {
                 yield values.build();
             }
         };
+    }
+
+    private static @Nullable Object runOrSkip(DocumentScript script) {
+        try {
+            return script.run();
+        } catch (SearchException ignored) {
+            Sandbox.checkDeadline();
+            return List.of();
+        }
     }
 
     @Override

@@ -1,8 +1,10 @@
 package io.diagon.coordinator.core.access.resources;
 
 import com.fasterxml.jackson.annotation.JsonAlias;
+import io.diagon.index.Wildcards;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 
 /** What the security API stores. The members have the names of OpenSearch's JSON; missing ones are empty, never null. */
 public sealed interface Resource
@@ -13,6 +15,7 @@ public sealed interface Resource
                 Resource.ApiToken,
                 Resource.Tenant,
                 Resource.PrivateTenant,
+                Resource.AuditFilter,
                 AuthenticationConfig {
     /** @param hash of the password, by bcrypt */
     record User(
@@ -77,4 +80,30 @@ public sealed interface Resource
 
     /** Stored under the alias of the tenant. It belongs to the first user who asks for it, because several names lead to the same alias. */
     record PrivateTenant(String principal) implements Resource {}
+
+    /**
+     * The events that the audit log leaves out.
+     *
+     * @param ignoreRequests patterns of permissions and of paths
+     */
+    record AuditFilter(
+            boolean enabled,
+            boolean enableRest,
+            List<String> disabledRestCategories,
+            List<String> ignoreUsers,
+            List<String> ignoreRequests)
+            implements Resource {
+        public static final AuditFilter NONE = new AuditFilter(true, true, List.of(), List.of(), List.of());
+
+        /** @param request its permission or its path */
+        public boolean drops(String category, String user, String... request) {
+            return !enabled
+                    || !enableRest
+                    || disabledRestCategories.contains(category)
+                    || ignoreUsers.stream().anyMatch(pattern -> Wildcards.matches(pattern, user))
+                    || Stream.of(request)
+                            .anyMatch(name ->
+                                    ignoreRequests.stream().anyMatch(pattern -> Wildcards.matches(pattern, name)));
+        }
+    }
 }

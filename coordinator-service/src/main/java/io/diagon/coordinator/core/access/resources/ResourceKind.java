@@ -39,8 +39,11 @@ public record ResourceKind<T extends Resource>(String path, Class<T> type, Map<S
     public static final ResourceKind<Resource.PrivateTenant> PRIVATE_TENANTS =
             new ResourceKind<>("privatetenants", Resource.PrivateTenant.class, Map.of());
 
+    public static final ResourceKind<Resource.AuditFilter> AUDIT =
+            new ResourceKind<>("audit", Resource.AuditFilter.class, Map.of());
+
     static final List<ResourceKind<?>> ALL =
-            List.of(USERS, ROLES, MAPPINGS, ACTION_GROUPS, API_TOKENS, CONFIG, TENANTS, PRIVATE_TENANTS);
+            List.of(USERS, ROLES, MAPPINGS, ACTION_GROUPS, API_TOKENS, CONFIG, TENANTS, PRIVATE_TENANTS, AUDIT);
 
     public static final JsonMapper JSON = JsonMapper.builder()
             .propertyNamingStrategy(PropertyNamingStrategies.SNAKE_CASE)

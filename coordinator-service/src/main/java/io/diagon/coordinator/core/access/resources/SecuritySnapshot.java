@@ -26,7 +26,7 @@ import javax.crypto.spec.SecretKeySpec;
 
 /** One version of all resources, with the built-in ones. Immutable. */
 public final class SecuritySnapshot {
-    /** The name of the only {@link AuthenticationConfig}. */
+    /** The name of the only {@link AuthenticationConfig}, and of the only audit filter. */
     public static final String CONFIG = "config";
 
     private final long version;
@@ -69,6 +69,10 @@ public final class SecuritySnapshot {
     /** All resources but the built-in ones. */
     public List<SecurityResource> stored() {
         return stored;
+    }
+
+    public Resource.AuditFilter auditFilter() {
+        return all(ResourceKind.AUDIT).getOrDefault(CONFIG, Resource.AuditFilter.NONE);
     }
 
     public Tenancy tenancy() {

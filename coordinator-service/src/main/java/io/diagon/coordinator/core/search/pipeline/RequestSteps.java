@@ -1,7 +1,10 @@
 package io.diagon.coordinator.core.search.pipeline;
 
+import io.diagon.cluster.ClusterState;
 import io.diagon.dsl.FieldCatalog;
+import io.diagon.dsl.IndexedDocuments;
 import io.diagon.dsl.QueryContext;
+import io.diagon.dsl.VectorContext;
 import io.diagon.dsl.json.Json;
 import io.diagon.dsl.query.QueryParser;
 import io.diagon.dsl.search.SearchBodyParser;
@@ -43,7 +46,15 @@ final class RequestSteps {
     private static Consumer<PipelineSearch> filterQuery(ProcessorOptions options) {
         Json query = json(options.map("query"));
         var _ = QueryParser.parseNested(
-                query, new QueryContext(new FieldCatalog(List::of), 0, MemoryAccount.ofDefinition()));
+                query,
+                new QueryContext(
+                        new FieldCatalog(List::of),
+                        0,
+                        false,
+                        ClusterState.UNKNOWN,
+                        VectorContext.NONE,
+                        IndexedDocuments.NONE,
+                        MemoryAccount.ofDefinition()));
         return search -> {
             BoolQuery.Builder both = BoolQuery.newBuilder().addFilter(QueryParser.parseNested(query, search.context()));
             Query own = search.body().getShard().getQuery();
@@ -63,7 +74,7 @@ final class RequestSteps {
         return search -> {
             int size = search.body().getShard().getSize();
             search.attributes().put(attribute, size);
-            search.body().getShardBuilder().setSize((int) Math.ceil(size * factor));
+            search.body().setNamesSize(true).getShardBuilder().setSize((int) Math.ceil(size * factor));
         };
     }
 
@@ -93,9 +104,9 @@ final class RequestSteps {
         ShardSearchRequest shard = body.getShard();
         Map<String, @Nullable Object> options = new HashMap<>(Map.of(
                 "from",
-                body.getFrom(),
+                body.getNamesFrom() ? body.getFrom() : -1,
                 "size",
-                shard.getSize(),
+                body.getNamesSize() ? shard.getSize() : -1,
                 "explain",
                 body.getFetch().getExplain(),
                 "version",

@@ -104,7 +104,7 @@ final class BucketSequence {
 
     private void movingAverage() {
         double[] all = valuesOrNaN();
-        MovingAverages windows = new MovingAverages(pipeline.getModel(), all);
+        MovingAverages windows = new MovingAverages(pipeline.getModel(), all, pipeline.getWindow());
         int index = 0;
         int lastWithValue = 0;
         for (int i = 0; i < all.length; i++) {

@@ -5,21 +5,58 @@ import io.diagon.error.SearchException;
 import io.diagon.protocol.aggregation.MovingAverageModel;
 import io.diagon.protocol.aggregation.MovingAverageModel.Name;
 import java.util.Arrays;
+import java.util.stream.IntStream;
 
 /** Applies the model of {@code moving_avg} to windows of a series. */
 final class MovingAverages {
     /** Limits the time that the windows of one series take to a fraction of a second. */
     private static final long MAX_VALUES = 50_000_000;
 
+    private static final int ROUNDS = 4;
+    private static final int GRID = 50;
+
     private final MovingAverageModel model;
     private final double[] series;
     private long valuesRead;
 
     /** @param series NaN values are left out */
-    MovingAverages(MovingAverageModel model, double[] series) {
-        this.model = model;
+    MovingAverages(MovingAverageModel model, double[] series, int window) {
         this.series =
                 Arrays.stream(series).filter(value -> !Double.isNaN(value)).toArray();
+        this.model = model.getMinimize() && this.series.length >= 2L * window ? fitted(model, window) : model;
+    }
+
+    /**
+     * Returns the model that best predicts the last window from the one before it. OpenSearch searches at random. This search tries one parameter after
+     * the other on a grid, so its result is always the same.
+     */
+    private MovingAverageModel fitted(MovingAverageModel given, int window) {
+        MovingAverageModel best = given;
+        double leastError = error(given, window);
+        for (int turn = 0; turn < 3 * ROUNDS; turn++) {
+            for (int step = 0; step <= GRID; step++) {
+                double share = (double) step / GRID;
+                MovingAverageModel.Builder next = best.toBuilder();
+                MovingAverageModel tried = (turn % 3 == 0
+                                ? next.setAlpha(share)
+                                : turn % 3 == 1 ? next.setBeta(share) : next.setGamma(share))
+                        .build();
+                double error = error(tried, window);
+                if (error < leastError) {
+                    best = tried;
+                    leastError = error;
+                }
+            }
+        }
+        return best;
+    }
+
+    private double error(MovingAverageModel tried, int window) {
+        int last = series.length - window;
+        double[] predicted = forecast(tried, read(last - window, last), window);
+        return IntStream.range(0, window)
+                .mapToDouble(i -> Math.abs(series[last + i] - predicted[i]))
+                .sum();
     }
 
     /** Returns the number of values that a window needs to have a result. */
@@ -29,6 +66,10 @@ final class MovingAverages {
 
     /** Returns the results of the window for the next {@code count} positions. The part of the window outside of the series is ignored. */
     double[] forecast(long from, long to, int count) {
+        return forecast(model, read(from, to), count);
+    }
+
+    private double[] read(long from, long to) {
         int end = Math.clamp(to, 0, series.length);
         double[] window = Arrays.copyOfRange(series, Math.clamp(from, 0, end), end);
         valuesRead += window.length;
@@ -38,7 +79,7 @@ final class MovingAverages {
                     "the windows of a moving function have more than [" + MAX_VALUES
                             + "] values together. Use a smaller [window]");
         }
-        return forecast(model, window, count);
+        return window;
     }
 
     private static double[] forecast(MovingAverageModel model, double[] window, int count) {

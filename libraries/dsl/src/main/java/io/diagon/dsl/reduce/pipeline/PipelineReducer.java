@@ -26,8 +26,8 @@ public final class PipelineReducer {
     private long scriptResultBytes;
 
     /** @param limits counts the results of pipelines, and the buckets that predictions add */
-    public PipelineReducer(AggregationReducer limits, Scripts scripts) {
-        this.scripts = scripts;
+    public PipelineReducer(AggregationReducer limits) {
+        this.scripts = limits.scripts();
         this.limits = limits;
     }
 
@@ -42,6 +42,7 @@ public final class PipelineReducer {
         for (Aggregation aggregation : aggregations) {
             if (aggregation.hasScriptedMetric()
                     || aggregation.getPipeline().hasScript()
+                    || aggregation.getTerms().getSignificance().hasScript()
                     || hasScripts(aggregation.getSubAggregationsList())) {
                 return true;
             }

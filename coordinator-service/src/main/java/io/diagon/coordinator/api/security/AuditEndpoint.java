@@ -1,0 +1,104 @@
+package io.diagon.coordinator.api.security;
+
+import io.diagon.coordinator.core.access.Action;
+import io.diagon.coordinator.core.access.resources.Resource.AuditFilter;
+import io.diagon.coordinator.core.access.resources.ResourceKind;
+import io.diagon.coordinator.core.access.resources.SecuritySnapshot;
+import io.diagon.coordinator.core.access.resources.SecurityStore;
+import io.diagon.coordinator.http.RestEndpoint;
+import io.diagon.coordinator.http.RestMethod;
+import io.diagon.coordinator.http.RestResponse;
+import io.diagon.coordinator.http.RestRoutes;
+import io.diagon.error.ErrorCode;
+import io.diagon.error.SearchException;
+import io.diagon.tls.NetworkSettings;
+import java.util.List;
+import java.util.Map;
+import java.util.function.UnaryOperator;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnBooleanProperty;
+import org.springframework.stereotype.Component;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
+
+/** {@code api/audit}: which events the audit log leaves out. The other options of OpenSearch are read-only, and describe what the log does. */
+@Component
+@ConditionalOnBooleanProperty(NetworkSettings.SECURITY)
+final class AuditEndpoint implements RestEndpoint {
+    private static final JsonNode READ_ONLY = ResourceKind.JSON.readTree("""
+        {"audit": {"enable_transport": false, "disabled_transport_categories": [], "resolve_bulk_requests": false, "log_request_body": false,
+                   "resolve_indices": true, "exclude_sensitive_headers": true, "ignore_headers": [], "ignore_url_params": []},
+         "compliance": {"enabled": false, "internal_config": false, "external_config": false, "read_metadata_only": true, "read_watched_fields": {},
+                        "read_ignore_users": [], "write_metadata_only": true, "write_log_diffs": false, "write_watched_indices": [],
+                        "write_ignore_users": []}}""");
+
+    private final SecurityStore store;
+
+    AuditEndpoint(SecurityStore store) {
+        this.store = store;
+    }
+
+    @Override
+    public void register(RestRoutes routes) {
+        String path = SecurityApi.PATH + "audit";
+        SecurityApi.on(
+                routes,
+                RestMethod.GET,
+                path,
+                Action.MANAGE_AUDIT,
+                _ -> SecurityApi.json(200, show(store.current().auditFilter())));
+        SecurityApi.on(
+                routes,
+                RestMethod.PUT,
+                path + "/config",
+                Action.MANAGE_AUDIT,
+                request -> change(_ -> SecurityApi.body(request)));
+        SecurityApi.on(
+                routes,
+                RestMethod.PATCH,
+                path,
+                Action.MANAGE_AUDIT,
+                request -> change(before -> ResourceEndpoint.apply(SecurityApi.body(request), before)
+                        .path("config")));
+    }
+
+    private static List<String> readOnlyPaths() {
+        return READ_ONLY
+                .propertyStream()
+                .flatMap(group ->
+                        group.getValue().propertyNames().stream().map(name -> "/" + group.getKey() + "/" + name))
+                .toList();
+    }
+
+    private static JsonNode show(AuditFilter filter) {
+        ObjectNode own = ResourceKind.JSON.valueToTree(filter);
+        ObjectNode config = (ObjectNode) READ_ONLY.deepCopy();
+        config.set("enabled", own.remove("enabled"));
+        config.withObjectProperty("audit").setAll(own);
+        return ResourceKind.JSON.valueToTree(Map.of("_readonly", readOnlyPaths(), "config", config));
+    }
+
+    /** @param edit gets the response of a GET, and returns the new configuration */
+    private RestResponse change(UnaryOperator<JsonNode> edit) {
+        store.change(known -> List.of(
+                ResourceKind.AUDIT.change(SecuritySnapshot.CONFIG, parse(edit.apply(show(known.auditFilter()))))));
+        return SecurityApi.status(200, "'config' updated.");
+    }
+
+    private static AuditFilter parse(JsonNode config) {
+        for (String path : readOnlyPaths()) {
+            if (!config.at(path).isMissingNode() && !config.at(path).equals(READ_ONLY.at(path))) {
+                throw new SearchException(
+                        ErrorCode.VERSION_CONFLICT, "Attempted to update read-only property [" + path + "].");
+            }
+        }
+        if (!config.isObject() || !List.of("enabled", "audit", "compliance").containsAll(config.propertyNames())) {
+            throw new SearchException(
+                    ErrorCode.ILLEGAL_ARGUMENT,
+                    "the configuration is an object with [enabled], [audit] and [compliance]");
+        }
+        ObjectNode own = ResourceKind.JSON.valueToTree(AuditFilter.NONE);
+        config.path("audit").forEachEntry(own::set);
+        config.optional("enabled").ifPresent(enabled -> own.set("enabled", enabled));
+        return ResourceKind.read(own.remove(READ_ONLY.path("audit").propertyNames()), AuditFilter.class);
+    }
+}
