@@ -442,6 +442,22 @@ route:
     # -- Timeouts, such as `{request: 120s}`
     timeouts: {}
 
+opensearchDashboards:
+  # -- Run OpenSearch Dashboards, as the service `<fullname>-dashboards` on port 5601. It has the security context, node selector and tolerations of coordinators
+  enabled: false
+  # -- Its image, with the registry
+  image: opensearchproject/opensearch-dashboards:3.8.0
+  # -- Number of pods
+  replicas: 1
+  # -- Requests and limits
+  resources:
+    requests: {cpu: 100m, memory: 512Mi}
+    limits: {memory: 1Gi}
+  # -- Secret whose key `password` is that of the user `kibanaserver`. Default: a random password in `<fullname>-dashboards`
+  existingSecret: ""
+  # -- Settings of `opensearch_dashboards.yml`, by their dotted names. They override those of the chart
+  config: {}
+
 networkPolicy:
   # -- Create NetworkPolicies. They allow only traffic between the nodes, from clients to the coordinators, and from Prometheus to the metrics
   enabled: true

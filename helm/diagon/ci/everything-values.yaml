@@ -172,6 +172,9 @@ monitoring:
     runbookBaseUrl: https://runbooks.example.com/diagon/
     disabled: {DiagonClusterYellow: true}
     overrides: {DiagonClusterRed: {for: 5m, severity: warning}}
+opensearchDashboards:
+  enabled: true
+  config: {server.name: search}
 extraObjects:
   - apiVersion: v1
     kind: ConfigMap

@@ -13,6 +13,15 @@
 {{- .Values.security.admin.existingSecret | default (printf "%s-admin" (include "diagon.fullname" .)) -}}
 {{- end -}}
 
+{{- define "diagon.security.dashboardsSecret" -}}
+{{- .Values.opensearchDashboards.existingSecret | default (printf "%s-dashboards" (include "diagon.fullname" .)) -}}
+{{- end -}}
+
+{{/* Whether the Job creates the password of OpenSearch Dashboards */}}
+{{- define "diagon.security.needsDashboardsPassword" -}}
+{{- if and .Values.opensearchDashboards.enabled (not .Values.opensearchDashboards.existingSecret) }}true{{ end -}}
+{{- end -}}
+
 {{/* The scheme of the REST API, and the name of its port in the service. Some proxies choose the protocol by this name. */}}
 {{- define "diagon.security.scheme" -}}
 {{- ternary "https" "http" (and .Values.security.enabled .Values.security.http.tls) -}}
@@ -34,7 +43,7 @@
 {{/* Whether the Job has a Secret to create */}}
 {{- define "diagon.security.needsJob" -}}
 {{- with .Values.security -}}
-{{- if and .enabled (or (eq .certificates.source "job") (not .admin.existingSecret)) }}true{{ end -}}
+{{- if and .enabled (or (eq .certificates.source "job") (not .admin.existingSecret) (include "diagon.security.needsDashboardsPassword" $)) }}true{{ end -}}
 {{- end -}}
 {{- end -}}
 

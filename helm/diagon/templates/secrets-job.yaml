@@ -14,6 +14,10 @@
 {{- $_ := set $env "PASSWORD_KEY" $security.admin.passwordKey -}}
 {{- $secrets = append $secrets (include "diagon.security.adminSecret" .) -}}
 {{- end -}}
+{{- if include "diagon.security.needsDashboardsPassword" . -}}
+{{- $_ := set $env "DASHBOARDS" "true" -}}
+{{- $secrets = append $secrets (include "diagon.security.dashboardsSecret" .) -}}
+{{- end -}}
 {{- with $security.certificates -}}
 {{- if eq .source "job" -}}
 {{- $env = merge $env (dict "AUTHORITIES" (join " " .authorities) "DAYS" (int .days) "REVISION" (int .revision) "NAMES" (include "diagon.security.restNames" $)) -}}

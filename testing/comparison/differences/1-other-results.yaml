@@ -5,6 +5,7 @@ differences:
     case: A fuzzy `match` in which two words expand to the same term
     opensearch: the term has the frequency of one of the two words
     diagon: the term counts for each word with its own frequency
+    why: chance
     request: POST /small/_search
     body: {"_source": false, "query": {"match": {"title": {"query": "foxs foxes", "fuzziness": 1}}}}
     shows: {at: /hits/max_score, diagon: 0.7402965}
@@ -13,6 +14,7 @@ differences:
     case: '`max_expansions` of `match_phrase_prefix`'
     opensearch: the first terms of the first segments
     diagon: the first terms of the shard
+    why: chance
     index:
       mapping: {"title": {"type": "text"}}
       documents: [{"title": "quick"}]
@@ -27,6 +29,7 @@ differences:
     case: '`more_like_this` with more than `max_query_terms` terms, some with the same score'
     opensearch: selects some of these
     diagon: may select others of these
+    why: chance
     index:
       mapping: {"title": {"type": "text"}}
       documents: [{"title": "ant"}, {"title": "bee"}, {"title": "cat"}, {"title": "dog"}, {"title": "eel"}]
@@ -36,21 +39,11 @@ differences:
       "query": {"more_like_this": {"fields": ["title"], "like": "ant bee cat dog eel", "min_term_freq": 1, "min_doc_freq": 1, "max_query_terms": 1}}}
     shows: {at: /hits/hits/0/_id, opensearch: "1", diagon: "0"}
 
-  more-like-this-without-index:
-    case: '`more_like_this` with a document without `_index`, in a search of several indices'
-    opensearch: each index uses its own document
-    diagon: each index uses the documents of all
-    index:
-      mapping: {"title": {"type": "text"}}
-      documents: [{"title": "fox"}]
-    request: POST /small,more-like-this-without-index/_search
-    body: {"_source": false, "query": {"more_like_this": {"fields": ["title"], "like": {"_id": "3"}, "min_term_freq": 1, "min_doc_freq": 1}}}
-    shows: {at: /hits/total/value, opensearch: 1, diagon: 2}
-
   more-like-this-with-nested-objects:
     case: '`more_like_this` without `fields`, like a document with nested objects'
     opensearch: '`minimum_should_match` counts their terms too, which no document can match'
     diagon: their terms do not count
+    why: wrong
     index:
       mapping: {"title": {"type": "text"}, "review": {"type": "nested", "properties": {"by": {"type": "text"}}}}
       documents: [{"title": "fox", "review": {"by": "ann"}}, {"title": "fox"}]
@@ -62,6 +55,7 @@ differences:
     case: '`geo_shape` with `within` and several overlapping shapes in the query'
     opensearch: matches some polygons that only two of the shapes cover together
     diagon: a polygon is within one of the shapes
+    why: chance
     index:
       mapping: {"area": {"type": "geo_shape"}}
       documents: [{"area": "POLYGON ((1 1, 5 2, 9 1, 5 3, 1 1))"}]
@@ -76,6 +70,7 @@ differences:
     case: The deprecated parameters of `geo_shape` for prefix trees, such as `precision`
     opensearch: shapes are approximate
     diagon: stored, but shapes are exact
+    why: wrong
     index:
       mapping: {"area": {"type": "geo_shape", "tree": "quadtree", "precision": "500km"}}
       documents: [{"area": "POINT (1 1)"}]
@@ -87,6 +82,7 @@ differences:
     case: Sorting by a field that is `float` in one index and `double` in another
     opensearch: ranks 86.94 of the `float` above that of the `double`
     diagon: ranks both equally
+    why: digits
     index:
       mapping: {"price": {"type": "float"}}
       documents: [{"price": 86.94}]
@@ -103,30 +99,16 @@ differences:
     case: Sorting an `unsigned_long` field with `numeric_type`
     opensearch: compares signed numbers
     diagon: compares unsigned numbers
+    why: wrong
     request: POST /small/_search
     body: {"_source": false, "query": {"exists": {"field": "unsigned"}}, "sort": [{"unsigned": {"numeric_type": "long"}}]}
     shows: {at: /hits/hits/0/_id, opensearch: "1", diagon: "0"}
-
-  slices:
-    case: The slices of a shard
-    opensearch: are made by `_id`, or by the `field`
-    diagon: are disjoint too, but made by sequence number
-    request: POST /small/_search?scroll=1s
-    body: {"_source": false, "slice": {"id": 0, "max": 2}, "sort": "_doc"}
-    shows: {at: /hits/total/value, opensearch: 1, diagon: 2}
-
-  order-of-equal-hits:
-    case: The order of hits that rank equally, in several indices or shards
-    opensearch: by the number of the shard, then by index
-    diagon: may be another one
-    request: POST /sharded,small/_search
-    body: {"_source": false}
-    shows: {at: /hits/hits/0/_index, opensearch: "small", diagon: "sharded"}
 
   order-of-equal-top-hits:
     case: The order of equal hits of several shards in `top_hits` within buckets
     opensearch: any order
     diagon: by shard
+    why: chance
     index:
       settings: {"number_of_shards": 3}
       mapping: {"tag": {"type": "keyword"}}
@@ -141,6 +123,7 @@ differences:
     case: Background of `significant_terms` without a `background_filter`
     opensearch: also has deleted and nested documents
     diagon: has the documents that can be found
+    why: wrong
     request: POST /small/_search
     body: {"size": 0, "query": {"term": {"flag": true}}, "aggs": {"a": {"significant_terms": {"field": "tag", "min_doc_count": 1}}}}
     shows: {at: /aggregations/a/bg_count, opensearch: 5, diagon: 4}
@@ -149,6 +132,7 @@ differences:
     case: The order of significant terms with equal scores
     opensearch: any order
     diagon: by key
+    why: chance
     request: POST /small/_search
     body: {
       "size": 0, "query": {"term": {"number": -5}},
@@ -159,6 +143,7 @@ differences:
     case: '`auto_date_histogram` over several shards, or in a search for a range of its field'
     opensearch: may choose a longer interval than necessary
     diagon: chooses the shortest one
+    why: wrong
     request: POST /small/_search
     body: {
       "size": 0, "query": {"range": {"at": {"gte": "2019-01-01", "lt": "2020-02-01"}}}, "aggs": {"a": {"auto_date_histogram": {"field": "at", "buckets": 5}}}}
@@ -168,6 +153,7 @@ differences:
     case: '`variable_width_histogram` with many documents for its `shard_size`'
     opensearch: the buckets depend on the order of the documents
     diagon: they do not
+    why: chance
     index:
       mapping: {"price": {"type": "double"}}
       documents: [
@@ -181,6 +167,7 @@ differences:
     case: '`percentiles` and `cardinality` of many values'
     opensearch: approximate
     diagon: approximate, by the same algorithms, with slightly different results
+    why: chance
     index:
       settings: {"number_of_shards": 3}
       mapping: {"price": {"type": "double"}}
@@ -195,48 +182,27 @@ differences:
     case: An object as a text, such as `{{user}}` for a whole object
     opensearch: its members in any order
     diagon: in the order of the document
+    why: chance
     request: POST /_ingest/pipeline/_simulate
     body: {"pipeline": {"processors": [{"set": {"field": "text", "value": "{{user}}"}}]}, "docs": [{"_source": {"user": {"b": 1, "a": 2}}}]}
     shows: {at: /docs/0/doc/_source/text, opensearch: "{a=2, b=1}", diagon: "{b=1, a=2}"}
-
-  default-size-in-search-pipeline:
-    case: '`ctx._source.size` and `from` in a search pipeline, if the search has none'
-    opensearch: '-1'
-    diagon: 10 and 0
-    request: POST /small/_search
-    body: {"_source": false, "search_pipeline": {"request_processors": [{"script": {"source": "ctx._source['size'] += 2"}}]}}
-    shows: {at: /hits/hits/1/_id, opensearch: null, diagon: "1"}
 
   collate-on-nested-objects:
     case: '`collate` with a query on a field of nested objects, without a `nested` query'
     opensearch: finds the nested objects
     diagon: matches nothing
+    why: wrong
     request: POST /small/_search
     body: {
       "size": 0,
       "suggest": {"s": {"text": "quick brwn", "phrase": {"field": "title", "collate": {"prune": true, "query": {"source": {"match": {"review.by": "ann"}}}}}}}}
     shows: {at: /suggest/s/0/options/0/collate_match, opensearch: true, diagon: false}
 
-  percolator-with-more-like-this:
-    case: '`more_like_this` with a stored document inside a percolator field'
-    opensearch: uses the document of the time of the search
-    diagon: uses the document of the time of indexing
-    index:
-      mapping: {"query": {"type": "percolator"}, "title": {"type": "text"}, "tag": {"type": "keyword"}, "topics": {"type": "rank_features"}}
-    before:
-      - request: PUT /percolator-with-more-like-this/_doc/1
-        body: {"query": {"more_like_this": {
-          "fields": ["title"], "like": {"_index": "percolator-with-more-like-this", "_id": "0"}, "min_term_freq": 1, "min_doc_freq": 0, "include": true}}}
-      - request: PUT /percolator-with-more-like-this/_doc/0?refresh=true
-        body: {"title": "dog"}
-    request: POST /percolator-with-more-like-this/_search
-    body: {"_source": false, "query": {"percolate": {"field": "query", "document": {"title": "dog"}}}}
-    shows: {at: /hits/total/value, opensearch: 1, diagon: 0}
-
   percolator-with-random-score:
     case: '`random_score` inside a percolator field'
     opensearch: depends on the index of the query
     diagon: gives other numbers
+    why: chance
     index:
       mapping: {"query": {"type": "percolator"}, "title": {"type": "text"}, "tag": {"type": "keyword"}, "topics": {"type": "rank_features"}}
       documents: [{"query": {"function_score": {"random_score": {"seed": 1, "field": "tag"}}}}]
@@ -248,6 +214,7 @@ differences:
     case: The order of completions with equal scores, and the `contexts` that a completion reports if several match
     opensearch: any order; one context with `skip_duplicates`
     diagon: may be another order; all contexts
+    why: chance
     index:
       mapping: {"name": {"type": "completion", "contexts": [{"name": "kind", "type": "category"}]}}
       documents: [{"name": {"input": "fox", "contexts": {"kind": ["book", "song"]}}}]
@@ -256,37 +223,16 @@ differences:
       "_source": false, "suggest": {"s": {"prefix": "f", "completion": {"field": "name", "skip_duplicates": true, "contexts": {"kind": ["book", "song"]}}}}}
     shows: {at: /suggest/s/0/options/0/contexts/kind/1, opensearch: null, diagon: "song"}
 
-  completion-without-words:
-    case: A completion whose input has no words, or a control character
-    opensearch: '`exists` matches it, and `_ignored` may list it'
-    diagon: '`exists` does not match; a control character is always rejected'
-    index:
-      mapping: {"name": {"type": "completion"}}
-      documents: [{"name": "1,5"}]
-    request: POST /completion-without-words/_search
-    body: {"query": {"exists": {"field": "name"}}}
-    shows: {at: /hits/total/value, opensearch: 1, diagon: 0}
+  order-of-equal-hits:
+    case: The order of hits that rank equally within a shard
+    opensearch: by segment, so it changes with merges
+    diagon: the same, but its segments and merges are other ones
+    why: chance
+    no_request: depends on the times of refreshes and merges
 
-  negative-zero-as-text:
-    case: The number `-0` in a field for texts
-    opensearch: is the term `-0`
-    diagon: is the term `0`
-    index:
-      mapping: {"tag": {"type": "keyword"}}
-    before:
-      - request: PUT /negative-zero-as-text/_doc/0?refresh=true
-        body: '{"tag": -0}'
-    request: POST /negative-zero-as-text/_search
-    body: {"_source": false, "query": {"term": {"tag": "0"}}}
-    shows: {at: /hits/total/value, opensearch: 0, diagon: 1}
-
-  cross-fields-with-nested-objects:
-    case: Scores of `cross_fields` over all fields, in an index with nested objects
-    opensearch: blend in the frequencies of nested documents, which the query cannot match
-    diagon: do not
-    index:
-      mapping: {"title": {"type": "text"}, "review": {"type": "nested", "properties": {"by": {"type": "text"}}}}
-      documents: [{"title": "fox", "review": [{"by": "fox"}, {"by": "fox"}]}, {"title": "dog"}]
-    request: POST /cross-fields-with-nested-objects/_search
-    body: {"_source": false, "query": {"multi_match": {"query": "fox", "type": "cross_fields"}}}
-    shows: {at: /hits/max_score, diagon: 0.31506687}
+  moving-avg-with-minimize:
+    case: '`moving_avg` with `minimize`, which is the default of `holt_winters`'
+    opensearch: fits the model by a random search
+    diagon: fits it by a search that always has the same result
+    why: chance
+    no_request: the result of OpenSearch changes from run to run

@@ -5,6 +5,7 @@ differences:
     case: Highlights of words in `function_score`, `combined_fields` and `cross_fields` queries beside a phrase or span query, in `more_like_this`, and in `intervals`
     opensearch: may be missing
     diagon: present
+    why: wrong
     request: POST /small/_search
     body: {
       "_source": false,
@@ -12,23 +13,11 @@ differences:
       "highlight": {"fields": {"title": {}}}}
     shows: {at: /hits/hits/0/highlight/title/0, opensearch: "<em>quick</em> <em>brown</em> fox", diagon: "<em>quick</em> <em>brown</em> <em>fox</em>"}
 
-  highlights-of-masked-fields:
-    case: Highlights of a span query that joins several fields by `field_masking_span`
-    opensearch: mark its words in each field
-    diagon: none
-    request: POST /small/_search
-    body: {
-      "_source": false,
-      "query": {"span_near": {
-        "slop": 5, "in_order": false,
-        "clauses": [{"span_term": {"title": "dog"}}, {"field_masking_span": {"field": "title", "query": {"span_term": {"body": "fox"}}}}]}},
-      "highlight": {"fields": {"title": {}}}}
-    shows: {at: /hits/hits/0/highlight, opensearch: {"title": ["lazy <em>dog</em> and quick dogs"]}, diagon: null}
-
   highlights-of-top-terms:
     case: 'Highlights of a query with `"rewrite": "top_terms_N"`'
     opensearch: all terms of the pattern
     diagon: the N terms that the query searches
+    why: wrong
     request: POST /small/_search
     body: {"_source": false, "query": {"prefix": {"title": {"value": "qu", "rewrite": "top_terms_1"}}}, "highlight": {"fields": {"title": {}}}}
     shows: {at: /hits/hits/0/highlight/title/0, opensearch: "<em>quack</em> <em>quickly</em> brown foxes", diagon: "<em>quack</em> quickly brown foxes"}
@@ -37,30 +26,16 @@ differences:
     case: Highlights of `match_phrase_prefix` with `max_expansions`
     opensearch: all words with the prefix
     diagon: the words that the query searches
+    why: wrong
     request: POST /small/_search
     body: {"_source": false, "query": {"match_phrase_prefix": {"title": {"query": "qu", "max_expansions": 1}}}, "highlight": {"fields": {"title": {}}}}
     shows: {at: /hits/hits/0/highlight/title/0, opensearch: "<em>quack</em> <em>quickly</em> brown foxes", diagon: "<em>quack</em> quickly brown foxes"}
-
-  highlights-of-inner-spans:
-    case: Highlights of a span query within another, where a word of the query stands between those that match
-    opensearch: leave it out
-    diagon: may mark it
-    index:
-      mapping: {"title": {"type": "text"}}
-      documents: [{"title": "a b c b"}]
-    request: POST /highlights-of-inner-spans/_search
-    body: {
-      "_source": false,
-      "query": {"span_near": {
-        "slop": 2,
-        "clauses": [{"span_near": {"slop": 2, "clauses": [{"span_term": {"title": "a"}}, {"span_term": {"title": "c"}}]}}, {"span_term": {"title": "b"}}]}},
-      "highlight": {"fields": {"title": {}}}}
-    shows: {at: /hits/hits/0/highlight/title/0, opensearch: "<em>a</em> b <em>c</em> <em>b</em>", diagon: "<em>a</em> <em>b</em> <em>c</em> <em>b</em>"}
 
   highlights-beside-empty-date-range:
     case: Highlights of a `bool` query that requires a range of dates that no document is in
     opensearch: none
     diagon: those of its other clauses
+    why: chance
     request: POST /small/_search
     body: {
       "_source": false,
@@ -73,6 +48,7 @@ differences:
     case: '`matched_fields` of the `unified` highlighter on a field with term vectors'
     opensearch: marks only words that equal a term of the other field
     diagon: marks the words that the other field matches
+    why: wrong
     request: POST /small/_search
     body: {"_source": false, "query": {"match": {"title.english": "dogs"}}, "highlight": {"fields": {"title.vectors": {"matched_fields": ["title.english"]}}}}
     shows: {at: /hits/hits/0/highlight/title.vectors/0, opensearch: "lazy <em>dog</em> and quick dogs", diagon: "lazy <em>dog</em> and quick <em>dogs</em>"}
@@ -81,6 +57,7 @@ differences:
     case: The tag of a word that several `matched_fields` of `fvh` match
     opensearch: that of one of the fields
     diagon: that of the first field in the list
+    why: chance
     request: POST /small/_search
     body: {
       "size": 1, "_source": false, "query": {"bool": {"should": [{"term": {"title.stems": "fox"}}, {"term": {"title.vectors": "fox"}}]}},
@@ -92,22 +69,16 @@ differences:
     case: A word that `max_analyzer_offset` cuts, with the `plain` highlighter
     opensearch: marks its first part if that matches
     diagon: does not mark it
+    why: wrong
     request: POST /small/_search
     body: {"_source": false, "query": {"prefix": {"title": "qu"}}, "highlight": {"fields": {"title": {"type": "plain", "max_analyzer_offset": 3}}}}
     shows: {at: /hits/hits/0/highlight, opensearch: {"title": ["<em>qui</em>"]}, diagon: null}
-
-  max-analyzer-offset-with-term-vectors:
-    case: '`max_analyzer_offset` on a field with term vectors'
-    opensearch: has no effect
-    diagon: marks no words beyond it
-    request: POST /small/_search
-    body: {"_source": false, "query": {"match": {"title.vectors": "quick fox"}}, "highlight": {"fields": {"title.vectors": {"max_analyzer_offset": 7}}}}
-    shows: {at: /hits/hits/0/highlight/title.vectors/0, opensearch: "<em>quick</em> brown <em>fox</em>", diagon: "<em>quick</em> brown fox"}
 
   fragments-of-plain-highlighter:
     case: Fragments of the `plain` highlighter for phrases
     opensearch: may be longer, which depends on the hits before
     diagon: have the requested size
+    why: chance
     index:
       mapping: {"title": {"type": "text"}}
       documents: [{"title": "x x x x x x x x x x x x x x x x x x a b"}, {"title": "a b x x x x x x x x x x x x x x x x x x"}]
@@ -119,6 +90,7 @@ differences:
     case: Fragments of a text with a semicolon after an abbreviation, such as `U.S.;`
     opensearch: may begin at the semicolon
     diagon: begin with the sentence
+    why: wrong
     index:
       mapping: {"title": {"type": "text"}}
       documents: [{"title": "a dog of the U.S.; the fox is here. end"}]

@@ -5,6 +5,7 @@ differences:
     case: '`composite` and a document with several values in the same bucket'
     opensearch: may count the document several times
     diagon: counts it once
+    why: wrong
     request: POST /small/_search
     body: {"size": 0, "aggs": {"a": {"composite": {"sources": [{"h": {"histogram": {"field": "number", "interval": 5}}}]}}}}
     shows: {at: /aggregations/a/buckets/1/doc_count, opensearch: 2, diagon: 1}
@@ -13,6 +14,7 @@ differences:
     case: Metrics within `rare_terms` and `adjacency_matrix`, in buckets that share documents
     opensearch: may be those of other documents
     diagon: are right
+    why: wrong
     request: POST /small/_search
     body: {"size": 0, "aggs": {"a": {"terms": {"field": "tag"}, "aggs": {"r": {"rare_terms": {"field": "at"}, "aggs": {"m": {"sum": {"field": "price"}}}}}}}}
     shows: {at: /aggregations/a/buckets/0/r/buckets/1/m/value, opensearch: 12.5, diagon: 40.1}
@@ -21,6 +23,7 @@ differences:
     case: '`adjacency_matrix` with a range of numbers or dates, in a search with `track_total_hits: false` and no `size`, or 0'
     opensearch: the range matches nothing
     diagon: the range matches its documents
+    why: wrong
     request: POST /small/_search
     body: {"size": 0, "track_total_hits": false, "aggs": {"a": {"adjacency_matrix": {"filters": {"x": {"range": {"number": {"gte": 0}}}}}}}}
     shows: {at: /aggregations/a/buckets/0, opensearch: null, diagon: {"key": "x", "doc_count": 3}}
@@ -29,6 +32,7 @@ differences:
     case: 'Aggregations of a search with `search_after` and `track_total_hits: false`'
     opensearch: may leave out segments that have no hit after this position
     diagon: count all matches
+    why: wrong
     request: POST /small/_search
     body: {"_source": false, "track_total_hits": false, "sort": "number", "search_after": [100], "aggs": {"a": {"sum": {"field": "price"}}}}
     shows: {at: /aggregations/a/value, opensearch: 0.0, diagon: 95.4}
@@ -37,6 +41,7 @@ differences:
     case: '`date_histogram` in a search with `min_score` whose query is a range of the same field'
     opensearch: may count documents below `min_score`
     diagon: counts only the hits
+    why: wrong
     index:
       mapping: {"at": {"type": "date"}}
       documents: [{"at": "2020-01-01"}, {"at": "2020-03-01"}]
@@ -50,6 +55,7 @@ differences:
     case: A `term` query for `""` with `case_insensitive`
     opensearch: matches nothing
     diagon: matches `""`
+    why: wrong
     request: POST /small/_search
     body: {"_source": false, "query": {"term": {"tag": {"value": "", "case_insensitive": true}}}}
     shows: {at: /hits/total/value, opensearch: 0, diagon: 1}
@@ -58,6 +64,7 @@ differences:
     case: '`percolate` with a stored `phrase_prefix` query, or one with repeated clauses and `minimum_should_match`'
     opensearch: may miss matches
     diagon: finds them
+    why: wrong
     index:
       mapping: {"query": {"type": "percolator"}, "title": {"type": "text"}, "tag": {"type": "keyword"}, "topics": {"type": "rank_features"}}
       documents: [{"query": {"match_phrase_prefix": {"title": "qu"}}}]
@@ -69,12 +76,14 @@ differences:
     case: '`geo_shape` with polygons that cross the date line by a fraction of a degree'
     opensearch: may match shapes that are apart
     diagon: does not
+    why: wrong
     no_request: no small polygon that shows it is known
 
   csv-with-space-before-empty-column:
     case: '`csv` with a space before an empty column, without `trim`'
     opensearch: the next column begins with a separator
     diagon: the column is empty
+    why: wrong
     request: POST /_ingest/pipeline/_simulate
     body: {"pipeline": {"processors": [{"csv": {"field": "line", "target_fields": ["a", "b", "c"]}}]}, "docs": [{"_source": {"line": "x, ,z"}}]}
     shows: {at: /docs/0/doc/_source/c, opensearch: ",z", diagon: "z"}
@@ -83,6 +92,7 @@ differences:
     case: The items of a bulk response if pipelines drop or reject some
     opensearch: in another order than the request
     diagon: in the order of the request
+    why: wrong
     before:
       - request: PUT /_ingest/pipeline/drop
         body: {"processors": [{"drop": {}}]}
@@ -98,6 +108,7 @@ differences:
     case: '`diversified_sampler` on a field with decimals'
     opensearch: treats values with the same integer part as equal
     diagon: compares whole values
+    why: wrong
     index:
       mapping: {"price": {"type": "double"}}
       documents: [{"price": 0.1}, {"price": 0.2}]
@@ -109,6 +120,7 @@ differences:
     case: Sorting by an `unsigned_long` with several values
     opensearch: may take another value than the least
     diagon: takes the least, or the greatest in descending order
+    why: wrong
     index:
       mapping: {"unsigned": {"type": "unsigned_long"}}
       documents: [{"unsigned": [42, 0]}, {"unsigned": 5}]
@@ -120,6 +132,7 @@ differences:
     case: A range of dates whose format has weeks, and whose `locale` counts them otherwise than ISO 8601
     opensearch: refuses the bound, or reads it as a time of January 1, 1970
     diagon: reads it like the values of documents
+    why: wrong
     index:
       mapping: {"week": {"type": "date", "format": "YYYY-ww", "locale": "en_US"}}
       documents: [{"week": "2020-04"}]
@@ -131,6 +144,7 @@ differences:
     case: The `unified` highlighter, if matching tokens of different lengths share a position, as those of `shingle` and `catenate_words` do
     opensearch: may mark only the shorter one
     diagon: marks both
+    why: wrong
     index:
       settings: {"analysis.analyzer.default.tokenizer": "whitespace", "analysis.analyzer.default.filter": "shingle"}
       mapping: {"text": {"type": "text"}}
@@ -143,6 +157,7 @@ differences:
     case: A text that ends with the first half of a surrogate pair, as a cut emoji does
     opensearch: the `standard` tokenizer loses the words before it
     diagon: finds them
+    why: wrong
     index:
       mapping: {"title": {"type": "text"}}
     before:
@@ -156,6 +171,7 @@ differences:
     case: A malformed value in a `scaled_float`, `unsigned_long` or `geo_point` field with `ignore_malformed`; an object in an array of `binary` values
     opensearch: may leave the field out of `_ignored`, reject an object, or drop the other values of the array
     diagon: treats it as in other fields
+    why: wrong
     index:
       mapping: {"price": {"type": "scaled_float", "scaling_factor": 10, "ignore_malformed": true}}
       documents: [{"price": "x"}]
@@ -167,8 +183,20 @@ differences:
     case: '`"NaN"` in an integer field, and a number beyond 2^63 in a `scaled_float`'
     opensearch: indexes 0 and 2^63
     diagon: rejects the first, and keeps the second
+    why: wrong
     index:
       mapping: {"number": {"type": "short"}}
     request: PUT /numbers-beyond-the-type/_doc/0
     body: {"number": "NaN"}
     shows: {at: status, opensearch: 201, diagon: 400}
+
+  fuzzy-on-derived-field:
+    case: '`fuzzy` on a derived field with a `prefilter_field`'
+    opensearch: matches nothing
+    diagon: matches
+    why: wrong
+    request: POST /small/_search
+    body: {
+      "_source": false, "derived": {"d": {"type": "text", "prefilter_field": "title", "script": "emit(params._source.title ?: '')"}},
+      "query": {"bool": {"filter": [{"ids": {"values": ["0"]}}, {"fuzzy": {"d": "fix"}}]}}}
+    shows: {at: /hits/total/value, opensearch: 0, diagon: 1}

@@ -5,6 +5,7 @@ differences:
     case: Sorting by an integer field with the mode `avg`, `sum` or `median`
     opensearch: may fail
     diagon: works
+    why: fails
     index:
       mapping: {"number": {"type": "integer"}}
       documents: [{}, {"number": [3, 5]}, {"number": [1, 3]}, {"number": [4, 6]}, {"number": [2, 4]}, {"number": [5, 7]}]
@@ -16,6 +17,7 @@ differences:
     case: Sorting by an `unsigned_long` or a `scaled_float` with several values
     opensearch: may fail
     diagon: works
+    why: fails
     index:
       mapping: {"scaled": {"type": "scaled_float", "scaling_factor": 4}}
       documents: [{}, {"scaled": [3, 5]}, {"scaled": [1, 3]}, {"scaled": [4, 6]}, {"scaled": [2, 4]}, {"scaled": [5, 7]}]
@@ -27,12 +29,14 @@ differences:
     case: Sorting several shards by a `date_nanos` in descending order, if documents have no value
     opensearch: may never answer
     diagon: works
+    why: fails
     no_request: OpenSearch never answers. Sort the index `sharded` by `precise` in descending order, with `size` 2 and a term query for the `number` 7
 
   geo-bounds-without-documents:
     case: '`geo_bounds` in a bucket without documents'
     opensearch: may fail
     diagon: has no bounds
+    why: fails
     request: POST /sharded/_search
     body: {"size": 0, "aggs": {"a": {"range": {"field": "price", "ranges": [{"to": 0}, {"to": 20}]}, "aggs": {"b": {"geo_bounds": {"field": "place"}}}}}}
     shows: {at: /_shards/failed, opensearch: 1, diagon: 0}
@@ -41,6 +45,7 @@ differences:
     case: Searches that end with an exception of Java in OpenSearch, such as `bucket_sort` by the `_key` of a `geotile_grid`
     opensearch: fail
     diagon: work, or get status 400
+    why: fails
     request: POST /small/_search
     body: {"size": 0, "aggs": {"a": {"geotile_grid": {"field": "place"}, "aggs": {"s": {"bucket_sort": {"sort": ["_key"]}}}}}}
     shows: {at: status, opensearch: 500, diagon: 200}
@@ -49,6 +54,7 @@ differences:
     case: An `intervals` query with a rule whose text has no tokens, such as stop words
     opensearch: may fail
     diagon: the rule matches nothing
+    why: fails
     request: POST /small/_search
     body: {"_source": false, "query": {"intervals": {"title.english": {"all_of": {"intervals": [{"match": {"query": "the"}}, {"match": {"query": "fox"}}]}}}}}
     shows: {at: status, opensearch: 400, diagon: 200}
@@ -57,6 +63,7 @@ differences:
     case: A script in `must_not` or with `explain` that fails for documents that other clauses exclude
     opensearch: may fail
     diagon: works
+    why: fails
     request: POST /small/_search
     body: {
       "_source": false, "explain": true,
@@ -68,12 +75,14 @@ differences:
     case: '`script.max_compilations_rate`'
     opensearch: limits compilations
     diagon: there is no such limit
+    why: fails
     no_request: the tests turn the limit off in OpenSearch, because they compile thousands of scripts
 
   percolator-with-rank-features:
     case: A `rank_feature` query on a feature of a `rank_features` field inside a percolator field
     opensearch: rejected
     diagon: accepted
+    why: fails
     request: POST /stored/_doc
     body: {"query": {"rank_feature": {"field": "topics.a"}}}
     shows: {at: status, opensearch: 400, diagon: 201}
@@ -82,6 +91,7 @@ differences:
     case: An array for a new field whose values suggest two types, such as `["x", "2020-01-01"]`
     opensearch: rejected
     diagon: the first value decides the type
+    why: fails
     index:
       mapping: {}
     request: PUT /type-of-mixed-array/_doc/0
@@ -92,6 +102,7 @@ differences:
     case: '`remove` with `exclude_field`, and `remove_by_pattern`, if a name in the document contains a dot'
     opensearch: fail
     diagon: work
+    why: fails
     request: POST /_ingest/pipeline/_simulate
     body: {"pipeline": {"processors": [{"remove": {"exclude_field": "a"}}]}, "docs": [{"_source": {"a": 1, "b.c": 2}}]}
     shows: {at: /docs/0/error/type, opensearch: "illegal_argument_exception", diagon: null}
@@ -100,6 +111,7 @@ differences:
     case: '`foreach` in a simulation, if the field is missing or no list'
     opensearch: the whole request fails
     diagon: the document fails
+    why: fails
     request: POST /_ingest/pipeline/_simulate
     body: {"pipeline": {"processors": [{"foreach": {"field": "missing", "processor": {"drop": {}}}}]}, "docs": [{"_source": {"a": 1}}]}
     shows: {at: status, opensearch: 400, diagon: 200}
@@ -108,6 +120,16 @@ differences:
     case: Queries and aggregations on `_source`, `_version` and `_field_names`, and phrase prefixes and `missing` on other metadata fields
     opensearch: rejected
     diagon: the first three are like fields that are not mapped
+    why: fails
     request: POST /small/_search
     body: {"query": {"term": {"_version": 1}}}
+    shows: {at: status, opensearch: 400, diagon: 200}
+
+  exists-on-derived-field:
+    case: '`exists` and geo aggregations on a derived field'
+    opensearch: fail
+    diagon: work
+    why: fails
+    request: POST /small/_search
+    body: {"_source": false, "derived": {"d": {"type": "long", "script": "emit(1)"}}, "query": {"exists": {"field": "d"}}}
     shows: {at: status, opensearch: 400, diagon: 200}

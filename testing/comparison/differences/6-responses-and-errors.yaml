@@ -1,46 +1,20 @@
 title: Shapes of responses, and errors
 text: The results are the same. Formats, statistics, statuses or texts differ.
 differences:
-  format-of-ranges-and-shapes:
-    case: '`fields` with a `date_range` or a `geo_shape`'
-    opensearch: in the format of the field or of the request
-    diagon: as in the document
-    request: POST /small/_search
-    body: {"_source": false, "size": 1, "fields": ["dates"]}
-    shows: {at: /hits/hits/0/fields/dates/0/gte, opensearch: "2020-01-01T00:00:00.000Z", diagon: 1577836800000}
-
-  doc-count-error:
-    case: '`doc_count_error_upper_bound`'
-    opensearch: the count of the last bucket of each shard that returned `shard_size` buckets, or -1
-    diagon: 0 if a shard is known to have returned all of its buckets
-    request: POST /sharded/_search
-    body: {"size": 0, "aggs": {"a": {"terms": {"field": "number", "size": 1, "shard_size": 1}}}}
-    shows: {at: /aggregations/a/doc_count_error_upper_bound, opensearch: 3, diagon: 2}
-
   doc-in-sort:
     case: The sort values of `_doc` in an index with nested objects
     opensearch: count the nested documents
     diagon: count only documents
+    why: chance
     request: POST /small/_search
     body: {"_source": false, "size": 1, "sort": ["_doc"]}
     shows: {at: /hits/hits/0/sort/0, opensearch: 1, diagon: 0}
-
-  date-range-in-empty-histogram:
-    case: '`date_range` inside a histogram in which no bucket has a document'
-    opensearch: the ranges have bounds
-    diagon: the ranges have no bounds
-    request: POST /small/_search
-    body: {
-      "size": 0, "query": {"term": {"tag": "none"}},
-      "aggs": {"a": {
-        "histogram": {"field": "price", "interval": 10, "extended_bounds": {"min": 0, "max": 0}},
-        "aggs": {"r": {"date_range": {"field": "at", "ranges": [{"to": "2020-02-01"}]}}}}}}
-    shows: {at: /aggregations/a/buckets/0/r/buckets/0/key, opensearch: "*-2020-02-01T00:00:00.000Z", diagon: "*-*"}
 
   ip-range-without-documents:
     case: '`ip_range` in a bucket without documents'
     opensearch: has no buckets
     diagon: has all buckets
+    why: wrong
     request: POST /small/_search
     body: {
       "size": 0,
@@ -51,6 +25,7 @@ differences:
     case: '`filters` and `adjacency_matrix` with a query that is rewritten, such as a `terms` lookup'
     opensearch: have an empty `meta`
     diagon: have no `meta`
+    why: wrong
     request: POST /small/_search
     body: {"size": 0, "aggs": {"a": {"adjacency_matrix": {"filters": {"x": {"terms": {"tag": {"index": "small", "id": "0", "path": "tag"}}}}}}}}
     shows: {at: /aggregations/a/meta, opensearch: {}, diagon: null}
@@ -59,6 +34,7 @@ differences:
     case: Aggregations of a search whose shards all fail or match nothing
     opensearch: may be missing
     diagon: are empty
+    why: chance
     request: POST /small,stored/_search?pre_filter_shard_size=1
     body: {"query": {"bool": {"filter": [{"term": {"_index": "small"}}, {"term": {"number": "abc"}}]}}, "aggs": {"a": {"max": {"field": "price"}}}}
     shows: {at: /aggregations, opensearch: null, diagon: {"a": {"value": null}}}
@@ -67,6 +43,7 @@ differences:
     case: The order of `matched_queries`
     opensearch: any order
     diagon: that of the query
+    why: chance
     request: POST /small/_search
     body: {
       "_source": false, "size": 1,
@@ -77,6 +54,7 @@ differences:
     case: The texts of an `_explanation`
     opensearch: name Lucene's queries
     diagon: similar, and the numbers are the same
+    why: engine
     request: POST /small/_search
     body: {"_source": false, "size": 1, "explain": true, "query": {"range": {"number": {"gte": 1}}}}
     shows: {at: /hits/hits/0/_explanation/description, opensearch: "Approximate(number:[1 TO 2147483647])", diagon: "ConstantScore(number:[1 TO *])"}
@@ -85,6 +63,7 @@ differences:
     case: '`pre_filter_shard_size`'
     opensearch: skips shards by ranges of dates
     diagon: skips shards by all ranges
+    why: engine
     request: POST /sharded/_search?pre_filter_shard_size=1
     body: {"size": 0, "query": {"range": {"number": {"gte": 100}}}}
     shows: {at: /_shards/skipped, opensearch: 0, diagon: 2}
@@ -93,6 +72,7 @@ differences:
     case: '`num_reduce_phases`'
     opensearch: also counts merges of hits
     diagon: counts merges of aggregations
+    why: engine
     request: POST /sharded/_search?batched_reduce_size=2
     body: {"_source": false}
     shows: {at: /num_reduce_phases, opensearch: 2, diagon: null}
@@ -101,28 +81,25 @@ differences:
     case: The version of a browser without a minor version
     opensearch: may end with a dot, such as `118.0.`
     diagon: '`118.0`'
+    why: wrong
     request: POST /_ingest/pipeline/_simulate
     body: {
       "pipeline": {"processors": [{"user_agent": {"field": "agent"}}]},
       "docs": [{"_source": {"agent": "Mozilla/5.0 (X11; Linux x86_64; rv:109.0) Gecko/20100101 Firefox/118.0"}}]}
     shows: {at: /docs/0/doc/_source/user_agent/version, opensearch: "118.0.", diagon: "118.0"}
 
-  ingest-statistics:
-    case: '`_nodes/stats/ingest`'
-    opensearch: has all nodes
-    diagon: has the coordinator that answers
-    no_request: needs several coordinators
-
   cpu-time-of-backpressure:
     case: '`search_backpressure.search_task.cpu_time_millis_threshold`'
     opensearch: CPU time of the coordinator
     diagon: time that the data nodes have worked for the search
+    why: engine
     no_request: depends on the load of the machine
 
   invalid-alias-filter:
     case: An alias filter with an invalid value, such as `abc` for a `long` field
     opensearch: the alias is rejected
     diagon: searches through the alias fail
+    why: fails
     request: PUT /small/_alias/invalid
     body: {"filter": {"term": {"number": "abc"}}}
     shows: {at: status, opensearch: 400, diagon: 200}
@@ -131,6 +108,7 @@ differences:
     case: The `reason` and the `caused_by` of an error
     opensearch: name exceptions of Java
     diagon: often other texts, and fewer causes
+    why: engine
     request: POST /small/_search
     body: {"_source": false, "query": {"term": {"number": "abc"}}}
     shows: {at: /error/caused_by/type, opensearch: "query_shard_exception", diagon: null}
@@ -139,6 +117,7 @@ differences:
     case: Errors that are exceptions of Java, such as a regular expression without the group of a replacement
     opensearch: their Java class is the type, often with status 500
     diagon: '`illegal_argument_exception`'
+    why: fails
     request: POST /_ingest/pipeline/_simulate
     body: {"pipeline": {"processors": [{"gsub": {"field": "a", "pattern": "x", "replacement": "$1"}}]}, "docs": [{"_source": {"a": "x"}}]}
     shows: {at: /docs/0/error/type, opensearch: "index_out_of_bounds_exception", diagon: "illegal_argument_exception"}
@@ -147,6 +126,7 @@ differences:
     case: A `buckets_path` to something that is no number
     opensearch: status 500
     diagon: status 400
+    why: fails
     request: POST /small/_search
     body: {
       "size": 0, "aggs": {"a": {"histogram": {"field": "price", "interval": 10}, "aggs": {"t": {"top_hits": {}}, "d": {"derivative": {"buckets_path": "t"}}}}}}
@@ -156,6 +136,7 @@ differences:
     case: '`bucket_sort` in an aggregation with a single bucket'
     opensearch: status 500
     diagon: status 400
+    why: fails
     request: POST /small/_search
     body: {"size": 0, "aggs": {"a": {"filter": {"match_all": {}}, "aggs": {"s": {"bucket_sort": {"size": 1}}}}}}
     shows: {at: status, opensearch: 500, diagon: 400}
@@ -164,6 +145,7 @@ differences:
     case: '`percentiles` and `percentile_ranks` of negative values with `hdr`'
     opensearch: status 500
     diagon: status 400
+    why: fails
     request: POST /small/_search
     body: {"size": 0, "aggs": {"a": {"percentiles": {"field": "number", "hdr": {}}}}}
     shows: {at: status, opensearch: 500, diagon: 400}
@@ -172,6 +154,7 @@ differences:
     case: An analyzer that throws an exception, such as a `mapping` with an invalid rule
     opensearch: often status 500
     diagon: status 400
+    why: fails
     request: POST /_analyze
     body: {"tokenizer": "keyword", "char_filter": [{"type": "mapping", "mappings": ["x"]}], "text": "a"}
     shows: {at: status, opensearch: 500, diagon: 400}
@@ -180,6 +163,7 @@ differences:
     case: '`_analyze` with more tokens than `index.analyze.max_token_count`'
     opensearch: status 500
     diagon: status 400
+    why: fails
     index:
       settings: {"analyze.max_token_count": 1}
       mapping: {}
@@ -191,28 +175,16 @@ differences:
     case: '`intervals` and span queries on a field without positions, or with too many terms'
     opensearch: status 500
     diagon: status 400
+    why: fails
     request: POST /small/_search
     body: {"_source": false, "query": {"span_near": {"clauses": [{"span_term": {"tag": "red"}}, {"span_term": {"tag": "blue"}}]}}}
     shows: {at: status, opensearch: 500, diagon: 400}
-
-  expensive-queries:
-    case: 'The error for a query that `search.allow_expensive_queries: false` forbids'
-    opensearch: has the type `exception`
-    diagon: '`illegal_argument_exception`'
-    before:
-      - request: PUT /_cluster/settings
-        body: {"transient": {"search.allow_expensive_queries": false}}
-    request: POST /small/_search
-    body: {"_source": false, "query": {"fuzzy": {"title": "fox"}}}
-    shows: {at: /error/root_cause/0/type, opensearch: "exception", diagon: "illegal_argument_exception"}
-    after:
-      - request: PUT /_cluster/settings
-        body: {"transient": {"search.allow_expensive_queries": null}}
 
   first-error-of-a-query-string:
     case: A query string with several errors
     opensearch: reports the first, or that of any field
     diagon: reports an error of syntax first, then the fields by name
+    why: fails
     request: POST /small/_search
     body: {"query": {"query_string": {"query": "at:x body:y [", "lenient": false}}}
     shows: {at: /error/root_cause/0/type, opensearch: "parse_exception", diagon: "query_shard_exception"}

@@ -49,6 +49,7 @@ void Shard::apply_mapping(const v1::IndexMapping& mapping) {
   if (!is_newer && !mapping.has_settings()) return;
   v1::IndexMapping next = is_newer ? mapping : schema_->mapping();
   *next.mutable_settings() = mapping.has_settings() ? mapping.settings() : schema_->settings();
+  if (mapping.has_settings()) *next.mutable_derived() = mapping.derived();  // a setting turns them off
   replace_schema_locked(std::make_shared<const Schema>(std::move(next), schema_->shared_analyzers()));
 }
 

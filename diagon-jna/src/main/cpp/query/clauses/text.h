@@ -96,7 +96,8 @@ auto leniently(bool lenient, F&& make) -> decltype(make()) {
     return make();
   } catch (const Error& error) {
     if (!lenient || error.code() == ErrorCode::kCircuitBreaking || error.code() == ErrorCode::kTaskCancelled ||
-        error.code() == ErrorCode::kTooManyClauses || error.code() == ErrorCode::kCorruptIndex)
+        error.code() == ErrorCode::kTooManyClauses || error.code() == ErrorCode::kCorruptIndex ||
+        error.code() == ErrorCode::kScriptHostRequired)
       throw;
     return match_none_weight();
   }

@@ -174,8 +174,11 @@ final class RestDispatcher {
                                     body.memory(),
                                     target.access()));
                 } catch (BlockingRequiredException blocking) {
-                    Thread.startVirtualThread(() -> handle(route, decoder, target));
-                    return;
+                    if (!Thread.currentThread().isVirtual()) {
+                        Thread.startVirtualThread(() -> handle(route, decoder, target));
+                        return;
+                    }
+                    response = onFailure(blocking); // it came from another thread, and would come again
                 } catch (RuntimeException | Error failure) {
                     response = onFailure(failure);
                 }

@@ -13,7 +13,6 @@ import io.diagon.protocol.cluster.IndexMetadata;
 import io.diagon.protocol.common.ShardId;
 import io.diagon.protocol.mapping.AnalysisSettings;
 import io.diagon.protocol.mapping.IndexMapping;
-import io.diagon.protocol.mapping.SchemaSettings;
 import io.diagon.protocol.shard.CorruptionMarker;
 import io.diagon.protocol.shard.EngineStats;
 import io.diagon.protocol.shard.ShardRecord;
@@ -53,7 +52,7 @@ public final class IndexShard {
     private volatile @Nullable OpenedShard opened;
     private volatile AnalysisSettings appliedAnalysis;
     private volatile IndexMapping engineMapping;
-    private volatile SchemaSettings appliedSettings;
+    private volatile IndexMapping appliedMapping;
 
     private volatile ShardObserver observer = ShardObserver.NONE;
     private volatile EngineStats recentStats = EngineStats.getDefaultInstance();
@@ -73,7 +72,7 @@ public final class IndexShard {
         this.appliedIndex = index;
         this.appliedAnalysis = index.getAnalysis();
         this.engineMapping = ShardSettings.engineMapping(index);
-        this.appliedSettings = engineMapping.getSettings();
+        this.appliedMapping = engineMapping;
         this.recovery = recovery;
         this.failureListener = failureListener;
     }
@@ -137,15 +136,13 @@ public final class IndexShard {
         OpenedShard open = opened;
         boolean newer = index.getMapping().getVersion() > lifecycle.mappingVersion();
         IndexMapping mapping = engineMapping;
-        if (open != null
-                && !lifecycle.isClosedOrFailed()
-                && (newer || !mapping.getSettings().equals(appliedSettings))) {
+        if (open != null && !lifecycle.isClosedOrFailed() && (newer || !mapping.equals(appliedMapping))) {
             if (!index.getAnalysis().equals(appliedAnalysis)) {
                 open.engine().applyAnalysis(index.getAnalysis()); // first, because the mapping may need it
                 appliedAnalysis = index.getAnalysis();
             }
             open.engine().applyMapping(mapping);
-            appliedSettings = mapping.getSettings();
+            appliedMapping = mapping;
             lifecycle.mappingApplied(index.getMapping().getVersion());
         }
     }

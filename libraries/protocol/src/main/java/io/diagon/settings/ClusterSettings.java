@@ -173,6 +173,7 @@ public final class ClusterSettings {
                                     MAX_KEEP_ALIVE,
                                     POINT_IN_TIME_MAX_KEEP_ALIVE,
                                     ALLOW_EXPENSIVE_QUERIES,
+                                    DERIVED_FIELDS,
                                     MAX_INGEST_PROCESSORS,
                                     RECOVERY_BYTES_PER_SECOND,
                                     ISM_ENABLED,

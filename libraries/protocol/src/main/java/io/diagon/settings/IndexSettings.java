@@ -242,6 +242,7 @@ public final class IndexSettings {
                     COERCE,
                     ROUTING_PARTITION_SIZE,
                     APPEND_ONLY,
+                    DERIVED_FIELDS,
                     SLOW_LOG_SOURCE,
                     MAX_ADJACENCY_FILTERS,
                     MAX_NESTED_DEPTH,

@@ -80,13 +80,7 @@ class OpenSearchComparisonTest {
                 new RandomDocuments(random("other")).bulk(DOCUMENTS * 3 / 4, DOCUMENTS / 2));
         create("/empty", 1, RandomDocuments.MAPPING);
         RandomSearches searches = new RandomSearches(random("several"));
-        String index = KnownDifferences.isAvoided("more-like-this-without-index") ? "\"_index\":\"random1\"," : "";
-        // The documents of more_like_this have an _id, and those of lookups an id.
-        compare(
-                "/random1,other,empty/_search",
-                "several",
-                SEARCHES,
-                () -> searches.next().replaceAll("\"_id\":\"", index + "$0"));
+        compare("/random1,other,empty/_search", "several", SEARCHES, searches::next);
     }
 
     @Test
@@ -123,7 +117,7 @@ class OpenSearchComparisonTest {
                             query,
                             "slice",
                             Map.of("id", id, "max", max)));
-            String slice = KnownDifferences.isAvoided("slices") ? "" : id + "/";
+            String slice = id + "/";
             server.send("POST", index + "/_search?scroll=1m", body)
                     .json()
                     .findValuesAsString("_id")

@@ -2,12 +2,10 @@ package io.diagon.coordinator.core.search;
 
 import io.diagon.coordinator.core.search.QueryPhase.ShardQueryResult;
 import io.diagon.dsl.query.HybridQueries;
-import io.diagon.protocol.common.ValueFormat;
 import io.diagon.protocol.search.ScoreFusion;
 import io.diagon.protocol.search.ScoreFusion.Combination;
 import io.diagon.protocol.search.SearchBody;
 import io.diagon.protocol.search.ShardSearchRequest;
-import io.diagon.protocol.search.SortKey;
 import io.diagon.protocol.search.SortValue;
 import io.diagon.protocol.search.TopHits;
 import java.util.ArrayList;
@@ -177,16 +175,12 @@ final class HybridReducer {
                 hits.addCollapseValues(document.group);
             }
             if (request.getSortCount() > 0) {
-                SortKey.Builder key = hits.addSortKeysBuilder()
-                        .addValues(SortValue.newBuilder().setScore(document.score));
-                if (request.getSortCount() > 1) { // the tie-breaker of a point in time
-                    key.addValuesBuilder().setLongValue((long) result.shard().ordinal() << 32 | document.doc);
-                }
+                hits.addSortKeysBuilder().addValues(SortValue.newBuilder().setScore(document.score));
             }
         }
-        request.getSortList()
-                .forEach(sort -> hits.addSortFormatsBuilder()
-                        .setKind(sort.getScore() ? ValueFormat.Kind.KIND_UNSPECIFIED : ValueFormat.Kind.LONG));
+        if (request.getSortCount() > 0) {
+            hits.addSortFormatsBuilder();
+        }
         if (request.hasMinScore()) {
             hits.setTotalHits(sorted.size()).setTotalIsLowerBound(false);
         }

@@ -172,10 +172,8 @@ public final class HybridQueries {
             throw invalid("number of weights [" + fusion.getWeightsCount() + "] must match number of sub-queries ["
                     + fusion.getQueries() + "] in hybrid query");
         }
-        List<SortField> sort = body.getShard().getSortList().stream()
-                .filter(field -> !field.getShardDoc())
-                .toList();
-        boolean isByScore = body.getShard().getSortCount() == 0
+        List<SortField> sort = body.getShard().getSortList();
+        boolean isByScore = sort.isEmpty()
                 || (sort.size() == 1
                         && sort.getFirst().getScore()
                         && sort.getFirst().getDescending());

@@ -42,7 +42,7 @@ public final class MetricValues {
      * @param property the name of the value; {@code value} for an aggregation with a single one
      */
     public static double value(Aggregation aggregation, String property, PartialAggregation partial) {
-        if (aggregation.hasFilters() || aggregation.hasNested()) {
+        if (aggregation.hasFilters() || aggregation.hasNested() || aggregation.hasSampler() || aggregation.hasJoin()) {
             return partial.getFilters().getDocCounts(0); // only aggregations with one bucket order others
         }
         if (hasSingleValue(aggregation)) {

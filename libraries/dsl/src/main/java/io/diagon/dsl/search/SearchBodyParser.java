@@ -24,11 +24,9 @@ import io.diagon.protocol.search.FieldAndFormat;
 import io.diagon.protocol.search.SearchBody;
 import io.diagon.protocol.search.ShardSearchRequest;
 import io.diagon.protocol.search.ShardSearchRequestOrBuilder;
-import io.diagon.protocol.search.SortField;
 import io.diagon.settings.TimeValues;
 import java.util.List;
 import java.util.function.Predicate;
-import org.jspecify.annotations.Nullable;
 
 /** Parses the body of a search request. */
 public final class SearchBodyParser {
@@ -90,9 +88,6 @@ public final class SearchBodyParser {
                 && shard.getAggregationsCount() == 0) {
             shard.setQuery(Queries.matchNone()).setSize(0); // only suggestions are wanted
         }
-        if (!body.getPitId().isEmpty() && needsTieBreaker(shard, after)) {
-            shard.addSort(SortField.newBuilder().setShardDoc(true));
-        }
         if (after != null && !after.isNull()) {
             shard.addAllSearchAfter(SearchAfterParser.parse(after, shard.getSortList(), context.fields()));
         }
@@ -112,15 +107,6 @@ public final class SearchBodyParser {
             readMember("query", query, body, context);
             body.getFetchBuilder().addAllInnerHits(context.innerHits().endQuery());
         }
-    }
-
-    /** A sorted search of a point in time gets {@code _shard_doc} as tie-breaker, unless its {@code search_after} has no value for it. */
-    private static boolean needsTieBreaker(ShardSearchRequest.Builder shard, @Nullable Json after) {
-        int fields = shard.getSortCount();
-        if (fields == 0 || shard.getSort(fields - 1).hasShardDoc()) {
-            return false;
-        }
-        return after == null || after.elements().size() == fields + 1;
     }
 
     /** Checks the whole request, after its body and its URL parameters have been parsed. */

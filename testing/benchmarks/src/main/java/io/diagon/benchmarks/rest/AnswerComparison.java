@@ -40,9 +40,6 @@ public final class AnswerComparison {
                 tolerates.test(tolerance > EXACT ? "approximate-aggregations" : "last-digits-of-sums") ? tolerance : 0;
         this.scoreTolerance = tolerates.test("last-digits-of-scores") ? 1e-5 : 0;
         this.tolerates = tolerates;
-        if (tolerates.test("doc-count-error")) {
-            notCompared.add("doc_count_error_upper_bound");
-        }
         if (tolerates.test("meta-of-empty-filters")) {
             notCompared.add("meta");
         }

@@ -53,6 +53,8 @@ class LargeRequestsTest {
     private static final int REQUESTS = Integer.getInteger("large.requests", 20_000);
     private static final long REQUESTS_PER_SEED = 1_000_000;
     private static final int CLIENTS = 4;
+    private static final int MEBIBYTES = 1024;
+    private static final Queue<String> RUNNING = new ConcurrentLinkedQueue<>();
     private static final String PASSWORD = "a password for tests";
     private static final String API = "/_plugins/_security/api/";
     private static final Pattern CHOICE = Pattern.compile("<([^<>]*\\|[^<>]*)>");
@@ -146,7 +148,12 @@ class LargeRequestsTest {
             RestClient.Response small = other.send(
                     "POST", "/small/_search", "{\"query\": {\"match\": {\"body\": \"w" + millis.size() % 100 + "\"}}}");
             millis.add((System.nanoTime() - start) / 1_000_000);
-            cluster.anonymousMemory().forEach((node, used) -> peakMebibytes.merge(node, used, Math::max));
+            cluster.anonymousMemory().forEach((node, used) -> {
+                if (used >= MEBIBYTES && used > peakMebibytes.getOrDefault(node, 0L)) {
+                    System.out.printf("%s uses %d MiB during %s%n", node, used, RUNNING);
+                }
+                peakMebibytes.merge(node, used, Math::max);
+            });
             if (millis.size() % 1000 == 0) {
                 System.out.printf(
                         "%d requests; %d of the other user's %d searches took 100 ms or more%n",
@@ -171,7 +178,7 @@ class LargeRequestsTest {
         assertThat(cluster.crashedNodes()).isEmpty();
         assertThat(failures).isEmpty();
         assertThat(peakMebibytes)
-                .allSatisfy((node, used) -> assertThat(used).isLessThan(node.startsWith("master") ? 512 : 1024));
+                .allSatisfy((node, used) -> assertThat(used).isLessThan(node.startsWith("master") ? 512 : MEBIBYTES));
     }
 
     /** Returns the status; 0 if the connection was closed, as for a body that is refused before its end. */
@@ -199,6 +206,7 @@ class LargeRequestsTest {
                 path.matches(".*(search|count|get|explain|validate|analyze|termvectors).*") && random.nextBoolean();
         String shown = "request " + number + ": " + parts[0] + ' ' + shorten(path) + ' ' + shorten(body);
         long start = System.nanoTime();
+        RUNNING.add(shown);
         try {
             RestClient.Response response = (reads ? reader : writer).sendAndDiscard(parts[0], path, body);
             if (response.status() == 500) {
@@ -210,6 +218,7 @@ class LargeRequestsTest {
             System.out.println(shown + " failed: " + closed.getMessage());
             return 0;
         } finally {
+            RUNNING.remove(shown);
             if (System.nanoTime() - start > TimeUnit.SECONDS.toNanos(2)) {
                 System.out.println((System.nanoTime() - start) / 1_000_000_000 + " s for " + shown);
             }

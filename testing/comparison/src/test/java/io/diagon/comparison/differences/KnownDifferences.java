@@ -52,7 +52,7 @@ public final class KnownDifferences {
     /** The list as Markdown, with a table for each degree of harm. */
     static String documentation() {
         return SECTIONS.stream()
-                .map(section -> "## %s\n\n%s\n\n| | OpenSearch | Diagon |\n|---|---|---|\n%s\n"
+                .map(section -> "## %s\n\n%s\n\n| | OpenSearch | Diagon | Why it stays |\n|---|---|---|---|\n%s\n"
                         .formatted(
                                 section.required("title").asString(),
                                 section.required("text").asString(),

@@ -92,9 +92,6 @@ final class RandomAggregations extends RandomParts {
         }
         if (kind > 5 && random.nextInt(2) == 0) {
             Map<String, Object> some = some(depth - 1);
-            if (kind >= 9 && kind <= 11 && random.avoids("date-range-in-empty-histogram")) {
-                some.values().removeIf(sub -> ((Map<?, ?>) sub).containsKey("date_range"));
-            }
             boolean hasOneBucket = aggregation.containsKey("filter") || aggregation.containsKey("missing");
             if (!(hasOneBucket && random.avoids("bucket-sort-in-single-bucket")) && random.nextInt(3) == 0) {
                 boolean emptyBuckets = kind >= 9

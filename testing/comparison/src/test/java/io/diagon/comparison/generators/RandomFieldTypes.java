@@ -99,13 +99,7 @@ public final class RandomFieldTypes extends RandomParts {
                 2,
                 Map.of("size", 50, "query", query(2)),
                 p("sort", () -> List.of(Map.of(sorted(), one(List.of("asc", "desc"))), "id")),
-                p(
-                        "fields",
-                        () -> List.of(
-                                oneAvoiding("format-of-ranges-and-shapes", RANGES.subList(0, 3), RANGES.subList(3, 5)),
-                                one(TEXTS),
-                                "short",
-                                "bytes")),
+                p("fields", () -> List.of(one(RANGES), one(TEXTS), "short", "bytes")),
                 p(
                         "aggs",
                         () -> Map.of("a", Map.of(one(List.of("terms", "value_count")), Map.of("field", counted()))))));

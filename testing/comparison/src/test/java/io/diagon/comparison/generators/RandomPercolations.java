@@ -16,7 +16,6 @@ public final class RandomPercolations extends RandomParts {
             List.of("rank_feature"), "percolator-with-rank-features",
             List.of("_index", "\"missing\""), "error-beside-clause-without-matches",
             List.of("random_score"), "percolator-with-random-score",
-            List.of("\"index\":"), "percolator-with-terms-lookup",
             List.of("more_like_this", "\"routing\""), "percolator-with-more-like-this");
 
     private final RandomQueries queries;

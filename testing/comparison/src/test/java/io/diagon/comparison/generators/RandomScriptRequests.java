@@ -203,7 +203,7 @@ public final class RandomScriptRequests extends RandomParts {
                         Map.of("request_processors", request, "response_processors", response)),
                 p("_source", () -> List.of("t*", "flag")),
                 p("fields", () -> List.of("title", "number", "flag")));
-        if (random.avoids("default-size-in-search-pipeline") || random.nextBoolean()) {
+        if (random.nextBoolean()) {
             search.put("size", random.nextInt(10));
         }
         return new Request("/random3/_search?" + HITS, search);

@@ -12,7 +12,6 @@ public final class RandomSearches extends RandomParts {
             "combined_fields", "missing-highlights",
             "more_like_this", "missing-highlights",
             "intervals", "missing-highlights",
-            "field_masking_span", "highlights-of-masked-fields",
             "top_terms", "highlights-of-top-terms",
             "max_expansions", "highlights-beyond-max-expansions",
             "range={at=", "highlights-beside-empty-date-range");

@@ -112,9 +112,7 @@ public final class RandomTexts extends RandomParts {
                     case "unified" -> p("boundary_scanner", () -> one(List.of("word", "sentence")));
                     default -> p("fragmenter", () -> one(List.of("simple", "span")));
                 }));
-        if (!field.equals("text.vectors") || !random.avoids("max-analyzer-offset-with-term-vectors")) {
-            options.putAll(some(6, Map.of(), p("max_analyzer_offset", () -> random.nextInt(1, 300))));
-        }
+        options.putAll(some(6, Map.of(), p("max_analyzer_offset", () -> random.nextInt(1, 300))));
         Object query = query(field);
         if (!type.equals("plain")
                 && (field.equals(type.equals("fvh") ? "text.vectors" : "text")

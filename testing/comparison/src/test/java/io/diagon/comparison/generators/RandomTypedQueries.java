@@ -82,9 +82,6 @@ public final class RandomTypedQueries extends RandomParts {
                                 p("phrase_slop", () -> 1),
                                 p("enable_position_increments", () -> false),
                                 p("type", () -> one(List.of("most_fields", "phrase", "cross_fields")))));
-        if ("cross_fields".equals(options.get("type")) && random.avoids("cross-fields-with-nested-objects")) {
-            options.putIfAbsent("fields", List.of("title", "body", "name", "tag", "flag"));
-        }
         return json(Map.of(
                 "size",
                 400,

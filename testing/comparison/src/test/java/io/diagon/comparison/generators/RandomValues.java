@@ -40,14 +40,10 @@ public final class RandomValues extends RandomParts {
 
     /** The names of known differences, by a pattern of the documents that show them. */
     private static final Map<String, String> DIFFERENCES = Map.of(
-            ".*(scaled_float|unsigned_long)_lenient.*",
+            ".*(scaled_float|unsigned_long)_lenient\":(?!\"?\\d{1,18}(\\.\\d+)?\"?}).*",
             "unlisted-malformed-values",
             ".*(byte|short|integer).*NaN.*|.*scaled_float.*(\\d{19}|e39).*",
             "numbers-beyond-the-type",
-            "(?!.*[a-zA-Z]\"\\]?}$).*completion.*",
-            "completion-without-words",
-            ".*(keyword|version).*-0[^.].*",
-            "negative-zero-as-text",
             ".*(geo_point_lenient|binary)\":\\[.*,.*",
             "unlisted-malformed-values");
 

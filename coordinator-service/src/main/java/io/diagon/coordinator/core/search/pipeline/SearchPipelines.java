@@ -28,7 +28,7 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** Finds, parses and runs the pipelines of searches. Their processors run on the {@link ScriptThreads}. Thread-safe. */
+/** Finds, parses and runs the pipelines of searches. Their scripts and response processors run on the {@link ScriptThreads}. Thread-safe. */
 public final class SearchPipelines implements PipelineRunner {
     private static final int MAX_PROCESSORS = 100;
 
@@ -37,7 +37,13 @@ public final class SearchPipelines implements PipelineRunner {
     private record Pipeline(
             List<Configured<Consumer<PipelineSearch>>> request,
             List<Configured<Consumer<PipelineSearch>>> phaseResults,
-            List<Configured<ResponseSteps.Step>> response) {}
+            List<Configured<ResponseSteps.Step>> response) {
+        List<Configured<Consumer<PipelineSearch>>> request(boolean filters) {
+            return request.stream()
+                    .filter(each -> each.step instanceof RequestSteps.Filter == filters)
+                    .toList();
+        }
+    }
 
     private final ScriptThreads threads;
 
@@ -100,10 +106,11 @@ public final class SearchPipelines implements PipelineRunner {
         PipelineSearch search = new PipelineSearch(body, context, new HashMap<>());
         Pipeline pipeline = threads.call(_ -> {
             Pipeline parsed = parse(definition);
-            run(parsed.request, step -> step.accept(search));
-            run(parsed.phaseResults, step -> step.accept(search));
+            run(parsed.request(false), step -> step.accept(search));
             return parsed;
         });
+        run(pipeline.request(true), step -> step.accept(search));
+        run(pipeline.phaseResults, step -> step.accept(search));
         return new SearchSteps() {
             @Override
             public SearchResponse afterFetch(SearchResponse response) {
