@@ -191,12 +191,36 @@ differences:
     shows: {at: status, opensearch: 201, diagon: 400}
 
   fuzzy-on-derived-field:
-    case: '`fuzzy` on a derived field with a `prefilter_field`'
-    opensearch: matches nothing
-    diagon: matches
+    case: '`fuzzy` and `match_phrase_prefix` on a derived field'
+    opensearch: may match nothing
+    diagon: match
     why: wrong
     request: POST /small/_search
     body: {
       "_source": false, "derived": {"d": {"type": "text", "prefilter_field": "title", "script": "emit(params._source.title ?: '')"}},
       "query": {"bool": {"filter": [{"ids": {"values": ["0"]}}, {"fuzzy": {"d": "fix"}}]}}}
     shows: {at: /hits/total/value, opensearch: 0, diagon: 1}
+
+  count-of-texts-without-words:
+    case: The number of hits of `exists` on a `text` field, if a value has only stop words
+    opensearch: may not count its document, although that is a hit
+    diagon: counts it
+    why: wrong
+    index:
+      mapping: {"title": {"type": "text", "analyzer": "english"}}
+      documents: [{"title": "the"}, {"title": "fox"}]
+    request: POST /count-of-texts-without-words/_search
+    body: {"size": 0, "query": {"exists": {"field": "title"}}}
+    shows: {at: /hits/total/value, opensearch: 1, diagon: 2}
+
+  terminate-after-with-shortcuts:
+    case: Counts and aggregations with `terminate_after`, if the index has them ready
+    opensearch: may include all documents
+    diagon: include those that were collected
+    why: wrong
+    index:
+      mapping: {}
+      documents: [{}, {}, {}]
+    request: POST /terminate-after-with-shortcuts/_search
+    body: {"size": 0, "terminate_after": 1}
+    shows: {at: /hits/total/value, opensearch: 3, diagon: 1}

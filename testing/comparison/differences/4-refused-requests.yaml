@@ -125,9 +125,9 @@ differences:
     no_request: no small polygon that shows it is known
 
   percolator-with-more-like-this:
-    case: '`more_like_this` with a stored document inside a percolator field'
-    opensearch: reads the document at each search
-    diagon: rejected; give the text or the document itself
+    case: Derived fields, and `more_like_this` with a stored document, inside a percolator field
+    opensearch: reads them at each search
+    diagon: rejected
     why: missing
     request: POST /stored/_doc
     body: {"query": {"more_like_this": {"fields": ["title"], "like": {"_index": "small", "_id": "0"}}}}
@@ -161,7 +161,7 @@ differences:
     shows: {at: status, opensearch: 200, diagon: 400}
 
   derived-field-without-effect:
-    case: Sorting by a derived field, a `script` in an aggregation of one, and one without a `script`
+    case: Sorting by a derived field or reading it from `doc`, a `script` in an aggregation of one, and one without a `script`
     opensearch: all values are missing, the script is ignored, or searches fail
     diagon: rejected
     why: wrong

@@ -180,8 +180,8 @@ FieldDef* Schema::add_field(const v1::FieldMapping& mapping, const std::string& 
   field.type = basic_type(mapping.type());
   field.indexed = field.type != v1::BINARY && (!mapping.has_index() || mapping.index());
   field.stored = mapping.store();
-  bool by_default = field.type != v1::BINARY && field.type != v1::WILDCARD && field.type != v1::COMPLETION &&
-                    field.type != v1::FLAT_OBJECT && field.type != v1::PERCOLATOR && !field.is_feature();
+  bool by_default = field.type != v1::BINARY && field.type != v1::COMPLETION && field.type != v1::FLAT_OBJECT &&
+                    field.type != v1::PERCOLATOR && !field.is_feature();
   field.doc_values = !field.is_text() && (mapping.has_doc_values() ? mapping.doc_values() : by_default);
   field.norms = mapping.has_norms() ? mapping.norms() : field.type == v1::TEXT;
   field.ignore_malformed = mapping.has_ignore_malformed() ? mapping.ignore_malformed() : settings().ignore_malformed();

@@ -80,8 +80,8 @@ uint64_t documents_with_nested(const Snapshot& snapshot) {
 
 QueryContext QueryContext::at(const NestedDef* other) const {
   const Snapshot& documents = *snapshot.nested(other == nullptr ? "" : other->path);
-  QueryContext context{documents, now_millis, statistics, max_buckets, memory,
-                       deadline,  other,      nullptr,    unmapped,    explains};
+  QueryContext context{documents, now_millis, statistics, max_buckets, memory,  deadline,
+                       other,     nullptr,    nullptr,    unmapped,    explains};
   context.knn_results = knn_results;
   context.derived = derived;
   return context;

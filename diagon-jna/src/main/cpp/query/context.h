@@ -75,6 +75,8 @@ struct QueryContext {
   const NestedDef* nested = nullptr;
   // The query whose hits are aggregated; null: none, or it matches other documents than those of the snapshot.
   const v1::Query* query = nullptr;
+  // The search of that query, whose rescorers and post_filter also apply to top_hits; null: none.
+  const v1::ShardSearchRequest* search = nullptr;
 
   UnmappedFields unmapped = UnmappedFields::kMatchNothing;
   bool explains = false;         // weights have descriptions

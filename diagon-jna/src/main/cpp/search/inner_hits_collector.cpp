@@ -7,9 +7,11 @@
 namespace diagon {
 namespace {
 
-v1::FetchSpec with_query(const v1::InnerHits& hits, const v1::Query& query, int64_t now_millis) {
+v1::FetchSpec with_query(const v1::InnerHits& hits, const v1::Query& query, const v1::ShardSearchRequest* search,
+                         int64_t now_millis) {
   v1::FetchSpec spec = hits.fetch();
   *spec.mutable_query() = query;
+  if (search != nullptr && search->has_post_filter()) *spec.mutable_post_filter() = search->post_filter();
   spec.set_now_millis(now_millis);
   return spec;
 }
@@ -21,14 +23,32 @@ std::vector<std::unique_ptr<FieldComparator>> comparators_of(const v1::InnerHits
   return comparators;
 }
 
+// Sorted hits are not rescored.
+std::vector<Rescorer> rescorers_of(const v1::InnerHits& hits, const v1::ShardSearchRequest* search,
+                                   const QueryContext& context) {
+  std::vector<Rescorer> rescorers;
+  if (search == nullptr || !hits.sort().empty()) return rescorers;
+  for (const auto& rescore : search->rescores()) rescorers.emplace_back(context, rescore);
+  return rescorers;
+}
+
+uint32_t collected_hits(const v1::InnerHits& hits, const v1::ShardSearchRequest* search) {
+  uint32_t size = std::max(hits.from() + hits.size(), 1u);
+  if (search == nullptr || !hits.sort().empty()) return size;
+  for (const auto& rescore : search->rescores()) size = std::max(size, rescore.window_size());
+  return size;
+}
+
 }  // namespace
 
-InnerHitsCollector::InnerHitsCollector(const QueryContext& context, const v1::InnerHits& hits, const v1::Query& query)
+InnerHitsCollector::InnerHitsCollector(const QueryContext& context, const v1::InnerHits& hits, const v1::Query& query,
+                                       const v1::ShardSearchRequest* search)
     : context_(context),
       hits_(hits),
-      spec_(with_query(hits, query, context.now_millis)),
+      spec_(with_query(hits, query, search, context.now_millis)),
       reports_scores_(hits.sort().empty() || hits.track_scores()),
-      top_(comparators_of(hits, context), std::max(hits.from() + hits.size(), 1u), {}),
+      rescorers_(rescorers_of(hits, search, context)),
+      top_(comparators_of(hits, context), collected_hits(hits, search), {}),
       documents_(context, spec_) {}
 
 void InnerHitsCollector::clear() {
@@ -65,6 +85,14 @@ void InnerHitsCollector::collect(std::span<const uint32_t> docs, const double* s
   reserved_ = bytes;
 }
 
+void InnerHitsCollector::rescore(std::vector<FieldDoc>& best) const {
+  std::vector<ScoreDoc> scored;
+  for (const FieldDoc& hit : best) scored.push_back({.score = hit.score, .doc = hit.doc});
+  for (const Rescorer& rescorer : rescorers_) rescorer.rescore(scored);
+  best.resize(std::min<size_t>(best.size(), hits_.from() + hits_.size()));
+  for (size_t i = 0; i < best.size(); ++i) best[i] = {scored[i].doc, scored[i].score, {}};
+}
+
 void InnerHitsCollector::result(uint32_t owner, uint32_t skip, v1::FetchedHits& out) {
   end_segment();
   v1::TopHits& hits = *out.mutable_top_hits();
@@ -76,6 +104,10 @@ void InnerHitsCollector::result(uint32_t owner, uint32_t skip, v1::FetchedHits& 
   if (hits_.size() == 0) return;
   if (reports_scores_) hits.set_max_score(counts_[owner].max_score);
   std::vector<FieldDoc> best = top_.top_docs(owner);
+  if (!rescorers_.empty()) {
+    rescore(best);
+    hits.set_max_score(best.front().score);
+  }
   std::vector<uint32_t> docs;
   for (size_t i = skip; i < best.size(); ++i) {
     docs.push_back(best[i].doc);

@@ -4,6 +4,7 @@
 #include <vector>
 
 #include "search/fetcher.h"
+#include "search/rescorer.h"
 #include "search/top_field_collector.h"
 
 namespace diagon {
@@ -12,7 +13,9 @@ namespace diagon {
 class InnerHitsCollector {
  public:
   // query: its terms are highlighted and its names are those of the hits. The context and `hits` must outlive this.
-  InnerHitsCollector(const QueryContext& context, const v1::InnerHits& hits, const v1::Query& query);
+  // search: its rescorers apply, and the names of its post_filter; null: none.
+  InnerHitsCollector(const QueryContext& context, const v1::InnerHits& hits, const v1::Query& query,
+                     const v1::ShardSearchRequest* search = nullptr);
 
   bool needs_scores() const { return reports_scores_ || top_.needs_scores(); }
   // Forgets all hits.
@@ -31,11 +34,13 @@ class InnerHitsCollector {
   };
 
   void end_segment();
+  void rescore(std::vector<FieldDoc>& best) const;
 
   const QueryContext& context_;
   const v1::InnerHits& hits_;
   const v1::FetchSpec spec_;
   const bool reports_scores_;
+  const std::vector<Rescorer> rescorers_;
   TopFieldCollector top_;
   DocumentFetcher documents_;
   bool in_segment_ = false;

@@ -145,6 +145,7 @@ void search(const Snapshot& snapshot, std::string_view bytes, uint32_t ordinal, 
   if (!request.documents().empty()) given = std::make_unique<PercolatedDocuments>(of_shard, request.documents());
   QueryContext context = given != nullptr ? given->context() : of_shard;
   context.query = &request.query();
+  context.search = &request;
   context.derived = &request.derived();
   context.checks_scripts = true;
   KnnResults knn_results;

@@ -81,7 +81,6 @@ class ShardSearcher {
   bool scores_needed_ = false;
   bool report_scores_ = false;
   std::unique_ptr<Scorer> post_matches_;  // of the current segment; null: none
-  uint64_t collected_ = 0;                // matches before post_filter, for terminate_after
   uint64_t total_ = 0;
   bool total_is_known_ = false;  // whether total_ is final
   bool total_is_lower_bound_ = false;

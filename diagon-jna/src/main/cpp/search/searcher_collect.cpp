@@ -241,17 +241,21 @@ bool ShardSearcher::collect_batch(size_t segment, uint32_t* docs, double* scores
     }
     count = kept;
   }
-  if (request_.terminate_after() != 0 && collected_ + count >= request_.terminate_after()) {
-    count = static_cast<uint32_t>(request_.terminate_after() - collected_);
+  std::vector<uint32_t> passed;
+  if (post_filter_ != nullptr && post_matches_ != nullptr && count != 0) {
+    passed.assign(docs, docs + count);
+    passed.resize(post_matches_->apply(Occur::kMust, passed.data(), nullptr, count));
+  }
+  // The search ends before the first hit that is one too many.
+  const std::span<const uint32_t> hits = post_filter_ != nullptr ? std::span(passed) : std::span(docs, count);
+  if (request_.terminate_after() != 0 && total_ + hits.size() > request_.terminate_after()) {
+    count =
+        static_cast<uint32_t>(std::lower_bound(docs, docs + count, hits[request_.terminate_after() - total_]) - docs);
     terminated_early_ = true;
   }
-  collected_ += count;
   if (aggregating_ != nullptr && count != 0) aggregating_->collect({docs, count});
-  if (post_filter_ != nullptr && count != 0) {
-    std::vector<uint32_t> passed(docs, docs + count);
-    passed.resize(post_matches_ == nullptr ? 0 : post_matches_->apply(Occur::kMust, passed.data(), nullptr, count));
+  if (post_filter_ != nullptr)
     count = keep_if(docs, scores, count, [&](uint32_t i) { return std::ranges::binary_search(passed, docs[i]); });
-  }
   if (!total_is_known_) total_ += count;
   if (count != 0 && request_.size() > 0) collect_hits({docs, count}, scores, context_.snapshot.base_of(segment));
   return !terminated_early_;

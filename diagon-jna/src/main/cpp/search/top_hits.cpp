@@ -18,7 +18,8 @@ class TopHitsAggregator final : public Aggregator {
   TopHitsAggregator(const v1::Aggregation& aggregation, const AggregationContext& context)
       : context_(context),
         hits_(parse(aggregation.top_hits())),
-        collector_(context, hits_, context.hits->query == nullptr ? v1::Query() : *context.hits->query),
+        collector_(context, hits_, context.hits->query == nullptr ? v1::Query() : *context.hits->query,
+                   context.nested == nullptr ? context.hits->search : nullptr),
         scores_(context, context.scored_hits(collector_.needs_scores())) {}
 
   void begin_segment(size_t segment) override {

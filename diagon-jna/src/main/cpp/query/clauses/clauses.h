@@ -33,15 +33,15 @@ using MakeScorer = std::function<std::unique_ptr<Scorer>(size_t segment)>;
 using CountMatches = std::function<std::optional<uint64_t>(size_t segment)>;
 WeightPtr filter_weight(MakeScorer make, CountMatches count = {});
 
-// Documents that contain a term. doc_freq: the document frequency to score with; 0: it is looked up.
+// Documents that contain a term. The frequencies are those to score with; 0: they are looked up.
 WeightPtr term_weight(Compiler& compiler, const FieldDef& field, const std::string& term, float boost,
-                      uint64_t doc_freq = 0);
+                      uint64_t doc_freq = 0, uint64_t total_term_freq = 0);
 // The same, scored by the given similarity.
 WeightPtr term_weight(const Snapshot& snapshot, const FieldDef& field, const std::string& term,
                       std::shared_ptr<const Bm25> similarity, float weight);
 // A term query as the mapping defines it: with the boost of the field, and with a constant score for most keywords.
 WeightPtr field_term_weight(Compiler& compiler, const FieldDef& field, const std::string& term, float boost,
-                            uint64_t doc_freq = 0);
+                            uint64_t doc_freq = 0, uint64_t total_term_freq = 0);
 // Whether the field has a similarity that model_weight computes, and scores are needed.
 bool scores_by_model(const Compiler& compiler, const FieldDef& field);
 // Scores the matches of a term, phrase or span by their frequencies. terms: those that they consist of.

@@ -18,8 +18,8 @@ struct BlendedTerm {
 
 // Blends the document frequencies, so that a field in which a term is rare does not dominate the score. The highest
 // frequency is kept; each lower one becomes one more than the one before. None exceeds the documents of its field, or
-// the tokens of the smallest field.
-void blend(const Compiler& compiler, std::vector<BlendedTerm>& terms) {
+// the tokens of the smallest field. Returns the sum of the total term frequencies, if a similarity needs it; else 0.
+uint64_t blend(const Compiler& compiler, std::vector<BlendedTerm>& terms) {
   std::vector<BlendedTerm*> found;
   uint64_t fewest_tokens = UINT64_MAX;
   for (BlendedTerm& term : terms) {
@@ -32,6 +32,11 @@ void blend(const Compiler& compiler, std::vector<BlendedTerm>& terms) {
     next = i == 0 ? found[0]->doc_freq : next + (found[i - 1]->doc_freq > found[i]->doc_freq);
     found[i]->blended = std::min({next, fewest_tokens, compiler.statistics(*found[i]->in->field).doc_count});
   }
+  if (std::ranges::none_of(found, [&](const BlendedTerm* term) { return scores_by_model(compiler, *term->in->field); }))
+    return 0;
+  uint64_t total = 0;
+  for (const BlendedTerm* term : found) total += compiler.statistics(*term->in->field, *term->text).total_term_freq;
+  return std::min(total, fewest_tokens);
 }
 
 // Documents that have one of the terms in one of the fields. With a cutoff_frequency, documents must have it in a field
@@ -43,11 +48,12 @@ WeightPtr cross_fields_position(Compiler& compiler, const std::vector<BoostedFie
     for (const auto& field : fields)
       all.push_back({&field, &term, field.field->scores_terms ? compiler.doc_freq(*field.field, term) : 0});
   }
-  blend(compiler, all);
+  const uint64_t total_term_freq = blend(compiler, all);
   std::vector<WeightPtr> clauses;
   std::vector<uint64_t> doc_freqs;
   for (const BlendedTerm& term : all) {
-    clauses.push_back(field_term_weight(compiler, *term.in->field, *term.text, boost * term.in->boost, term.blended));
+    clauses.push_back(field_term_weight(compiler, *term.in->field, *term.text, boost * term.in->boost, term.blended,
+                                        total_term_freq));
     doc_freqs.push_back(term.doc_freq);
   }
   if (!query.match().has_cutoff_frequency() || !fields[0].field->is_text())

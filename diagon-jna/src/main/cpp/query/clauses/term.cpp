@@ -96,7 +96,7 @@ WeightPtr term_weight(const Snapshot& snapshot, const FieldDef& field, const std
 }
 
 WeightPtr term_weight(Compiler& compiler, const FieldDef& field, const std::string& term, float boost,
-                      uint64_t doc_freq) {
+                      uint64_t doc_freq, uint64_t total_term_freq) {
   if (QueryVisitor* visitor = compiler.visitor())
     boost == 0 ? visitor->visit_unscored_term(field, term) : visitor->visit_term(field, term);
   auto result = std::make_unique<TermWeight>(compiler.snapshot(), field, term, compiler.similarity(field));
@@ -105,14 +105,15 @@ WeightPtr term_weight(Compiler& compiler, const FieldDef& field, const std::stri
     doc_freq = compiler.context().statistics == nullptr ? result->doc_freq() : compiler.doc_freq(field, term);
   result->set_boost(boost, compiler.scores() ? doc_freq : 0);
   if (!scores_by_model(compiler, field)) return result;
-  return model_weight(compiler, field, std::move(result),
-                      {{doc_freq, compiler.statistics(field, term).total_term_freq}}, boost);
+  if (total_term_freq == 0) total_term_freq = compiler.statistics(field, term).total_term_freq;
+  return model_weight(compiler, field, std::move(result), {{doc_freq, total_term_freq}}, boost);
 }
 
 WeightPtr field_term_weight(Compiler& compiler, const FieldDef& field, const std::string& term, float boost,
-                            uint64_t doc_freq) {
+                            uint64_t doc_freq, uint64_t total_term_freq) {
   boost *= field.boost;
-  if (field.scores_terms || !compiler.scores()) return term_weight(compiler, field, term, boost, doc_freq);
+  if (field.scores_terms || !compiler.scores())
+    return term_weight(compiler, field, term, boost, doc_freq, total_term_freq);
   if (QueryVisitor* visitor = compiler.visitor())
     boost == 0 ? visitor->visit_unscored_term(field, term) : visitor->visit_term(field, term);
   return constant_score_weight(term_weight(compiler.snapshot(), field, term, Bm25::constant(), 1), boost);

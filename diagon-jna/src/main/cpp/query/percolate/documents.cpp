@@ -64,7 +64,7 @@ PercolatedDocuments::PercolatedDocuments(const QueryContext& outer,
   add(core->fields());
   for (const NestedDocuments& nested : core->nested()) add(nested.fields);
   context_ = std::make_unique<const QueryContext>(QueryContext{*snapshot_, outer.now_millis, nullptr, 0, outer.memory,
-                                                               outer.deadline, nullptr, nullptr,
+                                                               outer.deadline, nullptr, nullptr, nullptr,
                                                                UnmappedFields::kMatchNothing});
 }
 

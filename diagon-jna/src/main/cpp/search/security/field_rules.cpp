@@ -101,6 +101,9 @@ FieldRules::FieldRules(v1::FieldRestriction rules)
 
 v1::IndexMapping FieldRules::restrict_mapping(v1::IndexMapping mapping) const {
   prune(*mapping.mutable_properties(), "");
+  auto& derived = *mapping.mutable_derived();
+  for (auto field = derived.begin(); field != derived.end();)
+    field = mapped_.contains(field->first) ? std::next(field) : derived.erase(field);
   return mapping;
 }
 

@@ -32,6 +32,7 @@ final class HttpConnections implements SmartLifecycle {
     private final RestSecurity security;
     private final RequestBodies bodies;
     private final RequestHeads heads;
+    private final ConnectionStats stats;
     private final Limits limits;
     private final String managementPath;
     private final ScheduledExecutorService timer;
@@ -46,12 +47,14 @@ final class HttpConnections implements SmartLifecycle {
             RestDispatcher dispatcher,
             RestSecurity security,
             RequestBodies bodies,
+            ConnectionStats stats,
             Limits limits,
             String managementPath,
             ScheduledExecutorService timer) {
         this.dispatcher = dispatcher;
         this.security = security;
         this.bodies = bodies;
+        this.stats = stats;
         this.heads = new RequestHeads(limits.headBytes());
         this.limits = limits;
         this.managementPath = managementPath;
@@ -60,6 +63,7 @@ final class HttpConnections implements SmartLifecycle {
 
     void opened(HttpConnection connection) {
         open.add(connection);
+        stats.opened.increment();
         if (open.size() > limits.connections()) {
             closeIdle();
         }
@@ -77,6 +81,7 @@ final class HttpConnections implements SmartLifecycle {
 
     void closed(HttpConnection connection) {
         open.remove(connection);
+        stats.closed.increment();
         reportStopped();
     }
 

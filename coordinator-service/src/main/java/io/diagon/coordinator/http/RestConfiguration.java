@@ -43,6 +43,7 @@ class RestConfiguration {
             Cors cors,
             @Value("${management.endpoints.web.base-path:/actuator}") String managementPath,
             @Value("${diagon.http.max-content-length:100MB}") DataSize maxContentLength,
+            ConnectionStats stats,
             @Value("${diagon.http.max-connections:8192}") int maxConnections,
             @Value("${diagon.http.idle-timeout:1h}") Duration idle,
             @Value("${diagon.http.read-timeout:20s}") Duration readTimeout) {
@@ -59,6 +60,7 @@ class RestConfiguration {
                 new RestDispatcher(routes, new RestMetrics(meters), cors),
                 security.orElse(RestSecurity.OFF),
                 bodies,
+                stats,
                 new HttpConnections.Limits(maxConnections, RequestHeads.DEFAULT_LIMIT, idle, readTimeout),
                 security.isPresent() ? "" : managementPath,
                 loops.onServer(LoopResources.DEFAULT_NATIVE));

@@ -102,11 +102,14 @@ class HttpConnectionTest {
         routes.onNonBlocking(RestMethod.GET, "/trouble", Action.MAIN, request -> later(false));
         return new HttpConnections(
                 new RestDispatcher(
-                        routes, new RestMetrics(new SimpleMeterRegistry()), new Cors(false, "", 0, "", "", false)),
+                        routes,
+                        new RestMetrics(new SimpleMeterRegistry()),
+                        new Cors(true, "/https://.*\\.example/", 60, "GET", "", false)),
                 (request, _) -> request.uri().equals("/stranger")
                         ? CompletableFuture.completedFuture(new Refused(Authenticator.unauthorized()))
                         : RestSecurity.Login.UNRESTRICTED,
                 new RequestBodies(MAX_BYTES, 10 * MAX_BYTES, new RequestBreaker(() -> MEMORY_BYTES)),
+                new ConnectionStats(),
                 new HttpConnections.Limits(10, MAX_HEAD_BYTES, Duration.ofHours(1), Duration.ofHours(1)),
                 "/actuator",
                 loop);
@@ -199,6 +202,20 @@ class HttpConnectionTest {
         waiting.take().run();
         assertThat(received(text -> text.endsWith("now 4")))
                 .containsSubsequence("one", "now 2", "same thread", "now 4");
+    }
+
+    @Test
+    void onlyAnAllowedOriginMayReadResponses() throws IOException {
+        send("GET /now?n=1 HTTP/1.1\r\norigin: https://evil.test\r\n\r\n");
+        assertThat(received(text -> text.endsWith("now 1"))).doesNotContain("access-control");
+
+        send("OPTIONS /now HTTP/1.1\r\norigin: https://a.example\r\naccess-control-request-method: GET\r\n\r\n"
+                + "GET /now?n=2 HTTP/1.1\r\norigin: https://a.example\r\n\r\n");
+        assertThat(received(text -> text.endsWith("now 2")))
+                .containsSubsequence(
+                        "access-control-allow-methods: GET",
+                        "200 OK",
+                        "access-control-allow-origin: https://a.example");
     }
 
     @Test

@@ -27,6 +27,7 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.springframework.util.FileSystemUtils;
@@ -275,6 +276,7 @@ class RaftNodeTest {
     }
 
     @Test
+    @Tag("full")
     void electsALeaderWhileAHostNameCannotBeResolved() throws Exception {
         List<String> peers = new ArrayList<>(peers(2));
         peers.add("m2@m2.masters.invalid:9302:20002");

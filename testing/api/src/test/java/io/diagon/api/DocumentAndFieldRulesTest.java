@@ -20,7 +20,8 @@ class DocumentAndFieldRulesTest extends SecureClusterTest {
     @BeforeAll
     static void createIndex() {
         ADMIN.ok("PUT", "/staff", """
-            {"mappings": {"properties": {"team": {"type": "keyword"}, "name": {"type": "text", "fielddata": true, "store": true},
+            {"mappings": {"derived": {"bonus": {"type": "keyword", "script": "emit('secretbonus')"}},
+             "properties": {"team": {"type": "keyword"}, "name": {"type": "text", "fielddata": true, "store": true},
               "salary": {"type": "keyword", "store": true, "copy_to": "all", "fields": {"text": {"type": "text"}}}, "pay": {"type": "alias", "path": "salary"},
               "all": {"type": "text"}, "mail": {"type": "keyword"}, "hint": {"type": "completion"}, "tag": {"type": "keyword"}, "rank": {"type": "long"},
               "extra": {"type": "flat_object"}, "child": {"type": "nested", "properties": {"name": {"type": "keyword"}, "note": {"type": "keyword"}}}}}}""");
@@ -34,7 +35,7 @@ class DocumentAndFieldRulesTest extends SecureClusterTest {
         reader = user("reader", """
             {"cluster_permissions": ["cluster_composite_ops"],
              "index_permissions": [{"index_patterns": ["staff"], "allowed_actions": ["indices_all"], "dls": "{\\"term\\": {\\"team\\": \\"${user.name}\\"}}",
-                                    "fls": ["~salary", "~extra.pin", "~child.note"], "masked_fields": ["mail"]},
+                                    "fls": ["~salary", "~bonus", "~extra.pin", "~child.note"], "masked_fields": ["mail"]},
                                    {"index_patterns": ["copy"], "allowed_actions": ["indices_all"]}]}""");
     }
 
@@ -118,7 +119,9 @@ class DocumentAndFieldRulesTest extends SecureClusterTest {
     @Test
     void hiddenFieldsAreNotInTheMapping() {
         for (String path : List.of("/staff/_mapping", "/staff/_field_caps?fields=*", "/staff/_mapping/field/*")) {
-            assertThat(reader.ok("GET", path, "").toString()).contains("team").doesNotContain("salary", "pay", "note");
+            assertThat(reader.ok("GET", path, "").toString())
+                    .contains("team")
+                    .doesNotContain("salary", "pay", "note", "bonus");
         }
     }
 

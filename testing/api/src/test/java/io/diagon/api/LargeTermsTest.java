@@ -11,10 +11,12 @@ import java.util.Map;
 import java.util.Random;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import tools.jackson.databind.JsonNode;
 
 /** Terms aggregations with many buckets on four data nodes, compared with expected counts. */
+@Tag("full")
 class LargeTermsTest extends SharedClusterTest {
     private static final int DOCUMENTS = 120_000;
     private static final int USERS = 110_000;

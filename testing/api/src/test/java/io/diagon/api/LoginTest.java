@@ -31,6 +31,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -114,6 +115,7 @@ class LoginTest extends SecureClusterTest {
     }
 
     @Test
+    @Tag("full")
     void guessingBlocksOneNameAtOneAddress() {
         Client victim = user("victim", "{}");
         victim.ok("GET", WHO, "");
@@ -151,6 +153,23 @@ class LoginTest extends SecureClusterTest {
                 () -> Repository.read(directory.resolve("audit.json"))
                         .lines()
                         .anyMatch(line -> line.contains("10.0.0.7") && line.contains("[\"audited-index\"]")));
+    }
+
+    @Test
+    void theAuditLogLeavesOutIgnoredUsers() {
+        String ignore = "[{\"op\": \"replace\", \"path\": \"/config/audit/ignore_users\", \"value\": [%s]}]";
+        Client quiet = from("10.0.0.8", user("quiet", "{}"));
+        ADMIN.ok("PATCH", API + "audit", ignore.formatted("\"qui*\""));
+        quiet.send("DELETE", "/left-out", "");
+        ADMIN.ok("PATCH", API + "audit", ignore.formatted(""));
+        quiet.send("DELETE", "/logged", "");
+
+        Poll.until(
+                "the log has the event",
+                () -> Repository.read(directory.resolve("audit.json")).contains("/logged"));
+        assertThat(Repository.read(directory.resolve("audit.json"))).doesNotContain("/left-out");
+        assertThat(ADMIN.status("PUT", API + "audit/config", "{\"compliance\": {\"enabled\": true}}"))
+                .isEqualTo(409);
     }
 
     @Test

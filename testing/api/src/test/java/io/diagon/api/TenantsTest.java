@@ -1,9 +1,15 @@
 package io.diagon.api;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.diagon.testing.Repository;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;
 
 /** The login of OpenSearch Dashboards, and the indices of its tenants. */
@@ -24,6 +30,43 @@ class TenantsTest extends SecureClusterTest {
 
     private static Client in(String tenant, Client client) {
         return client.with("securitytenant", tenant);
+    }
+
+    @Test
+    void theUserOfTheChartMigratesAndPeopleVisit(@TempDir Path files) throws Exception {
+        Files.copy(Repository.CHART.resolve("files/dashboards-user.sh"), files.resolve("user.sh"));
+        Files.copy(directory.resolve("ca/ca.crt"), files.resolve("ca.crt"));
+        Files.writeString(files.resolve("admin-password"), PASSWORD);
+        Files.writeString(files.resolve("password"), "a \"quoted\\ one");
+        ProcessBuilder script =
+                new ProcessBuilder("bash", files.resolve("user.sh").toString()).redirectErrorStream(true);
+        script.environment().putAll(Map.of("URL", URL, "HOST", "127.0.0.1"));
+        assertThat(script.start().getInputStream()).asString(UTF_8).contains("CREATED");
+
+        Client server = Client.basic("kibanaserver", "a \"quoted\\ one");
+        server.ok("GET", "/_nodes?filter_path=nodes.*.version,nodes.*.http.publish_address,nodes.*.ip", "");
+        server.ok("GET", ROOT + "tenantinfo", "");
+        server.ok("PUT", "/.kibana_1", "{\"aliases\": {\".kibana\": {}}}");
+        server.ok("PUT", "/.kibana_2", "");
+        server.ok(
+                "POST", "/_reindex", "{\"source\": {\"index\": \".kibana_1\"}, \"dest\": {\"index\": \".kibana_2\"}}");
+        server.ok("POST", "/_aliases", """
+            {"actions": [{"remove_index": {"index": ".kibana_1"}}, {"add": {"index": ".kibana_2", "alias": ".kibana"}}]}""");
+        ADMIN.ok("PUT", "/logs/_doc/1?refresh", "{\"at\": \"2026-01-01\"}");
+        assertThat(server.status("GET", "/logs/_search", "")).isEqualTo(403);
+
+        for (String action : List.of("kibana_all_write", "kibana_all_read")) {
+            Client person = in("visited", member(action, "visited", action));
+            person.ok("GET", ROOT + "dashboardsinfo", "");
+            person.ok("GET", "/logs/_field_caps?fields=*", "");
+            assertThat(person.status("PUT", "/.kibana/_doc/index-pattern:logs?refresh", "{}"))
+                    .isEqualTo(action.endsWith("write") ? 201 : 403);
+            person.ok("GET", "/.kibana/_doc/index-pattern:logs", "");
+            person.ok("POST", "/logs/_search?ignore_throttled=true&preference=1", """
+                {"stored_fields": ["*"], "docvalue_fields": ["at"], "highlight": {"fields": {"*": {}}},
+                 "aggs": {"2": {"date_histogram": {"field": "at", "calendar_interval": "1d", "time_zone": "Asia/Tokyo"}}}}""");
+        }
+        ADMIN.ok("DELETE", "/.kibana_2", "");
     }
 
     @Test

@@ -84,7 +84,9 @@ class SecretsScriptTest {
     }
 
     @Test
-    void aSecondRunChangesNothing() throws Exception {
+    void laterRunsCreateOnlyWhatIsMissing() throws Exception {
+        environment.put("DASHBOARDS", "true");
+        assertThat(run()).isEqualTo("wrote a-dashboards\n");
         assertThat(run()).isEmpty();
     }
 

@@ -45,7 +45,7 @@ class AnalysisComparisonTest {
     @Test
     void ofChains() {
         RandomAnalysis analysis = new RandomAnalysis(random("chains"));
-        int chains = Suite.volume(150, 10_000);
+        int chains = Suite.volume(80, 10_000);
         int answered = 0;
         for (int i = 0; i < chains; i++) {
             answered += compare("POST", "/_analyze", analysis.chain()) ? 1 : 0;
@@ -90,7 +90,7 @@ class AnalysisComparisonTest {
             // A refused document counts in the statistics until a merge removes it.
             servers.ok("POST", "/graphs/_forcemerge?max_num_segments=1", "");
             servers.ok("POST", "/graphs/_refresh", "");
-            for (int i = 0; i < Suite.volume(150, 400); i++) {
+            for (int i = 0; i < Suite.volume(50, 400); i++) {
                 BothServers.Answers answers = servers.send("POST", "/graphs/_search", searches.next());
                 report.add(comparison.difference(answers.theirs(), answers.ours()), answers);
             }

@@ -80,7 +80,14 @@ class OpenSearchComparisonTest {
                 new RandomDocuments(random("other")).bulk(DOCUMENTS * 3 / 4, DOCUMENTS / 2));
         create("/empty", 1, RandomDocuments.MAPPING);
         RandomSearches searches = new RandomSearches(random("several"));
-        compare("/random1,other,empty/_search", "several", SEARCHES, searches::next);
+        String exists = KnownDifferences.isAvoided("count-of-texts-without-words")
+                ? "{\"script_score\":{\"query\":$0,\"script\":{\"source\":\"1\"}}}"
+                : "$0";
+        compare(
+                "/random1,other,empty/_search",
+                "several",
+                SEARCHES,
+                () -> searches.next().replaceFirst("(?<=\"query\":)\\{\"exists\":\\{\"field\":\"body\"}}", exists));
     }
 
     @Test

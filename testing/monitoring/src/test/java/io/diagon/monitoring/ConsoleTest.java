@@ -68,6 +68,7 @@ class ConsoleTest {
     }
 
     @Test
+    @Tag("full")
     void allViewsWorkWhileANodeIsKilled() {
         try (Browser browser = new Browser(rest.base())) {
             browser.open("/");
@@ -160,6 +161,7 @@ class ConsoleTest {
     }
 
     @Test
+    @Tag("full")
     void anIndexIsCreatedClosedAndDeletedByKeyboard() {
         try (Browser browser = new Browser(rest.base())) {
             browser.open("/_console/");

@@ -242,7 +242,7 @@ final class CatClusterEndpoint implements RestEndpoint {
                         Cell.of(template.getPriority()),
                         template.hasVersion() ? Cell.of(template.getVersion()) : Cell.EMPTY,
                         template.getKind() == IndexTemplate.Kind.LEGACY
-                                ? Cell.EMPTY
+                                ? Cell.of("")
                                 : Cell.of(template.getComposedOfList().toString()))));
         return CatResponse.of(request, table);
     }

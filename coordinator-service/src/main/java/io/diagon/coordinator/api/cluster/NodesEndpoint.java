@@ -9,6 +9,7 @@ import io.diagon.coordinator.core.admin.StatsCollector;
 import io.diagon.coordinator.core.cluster.ClusterStateWatcher;
 import io.diagon.coordinator.core.cluster.CoordinatorClient;
 import io.diagon.coordinator.core.cluster.Registration;
+import io.diagon.coordinator.http.ConnectionStats;
 import io.diagon.coordinator.http.Parameter;
 import io.diagon.coordinator.http.ParameterSet;
 import io.diagon.coordinator.http.RestEndpoint;
@@ -64,6 +65,7 @@ final class NodesEndpoint implements RestEndpoint {
     private final Registration registration;
     private final IngestPipelines pipelines;
     private final CoordinatorClient peers;
+    private final ConnectionStats connections;
 
     NodesEndpoint(
             ClusterStateWatcher watcher,
@@ -71,7 +73,9 @@ final class NodesEndpoint implements RestEndpoint {
             NodeSearches searches,
             Registration registration,
             IngestPipelines pipelines,
-            CoordinatorClient peers) {
+            CoordinatorClient peers,
+            ConnectionStats connections) {
+        this.connections = connections;
         this.peers = peers;
         this.pipelines = pipelines;
         this.searches = searches;
@@ -139,6 +143,12 @@ final class NodesEndpoint implements RestEndpoint {
                 NodeStats nodeStats = collected.nodes().get(node);
                 if (node.getId().equals(registration.id()) && (metrics.isEmpty() || metrics.contains("ingest"))) {
                     IngestStatsWriter.writeStats(pipelines, json);
+                }
+                if (node.getId().equals(registration.id()) && (metrics.isEmpty() || metrics.contains("http"))) {
+                    json.writeObjectPropertyStart("http");
+                    json.writeNumberProperty("current_open", connections.open());
+                    json.writeNumberProperty("total_opened", connections.total());
+                    json.writeEndObject();
                 }
                 if (nodeStats != null) {
                     boolean isData = node.getRolesList().contains(NodeRole.DATA);

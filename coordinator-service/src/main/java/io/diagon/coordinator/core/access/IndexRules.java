@@ -11,6 +11,7 @@ import io.diagon.protocol.mapping.IndexMapping;
 import io.diagon.protocol.search.FieldRestriction;
 import io.diagon.protocol.search.ReadRestriction;
 import java.util.List;
+import java.util.TreeSet;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
@@ -86,7 +87,9 @@ record IndexRules(List<String> queries, List<SourceFilter> fields, List<String> 
                     .addAllSource(fields)
                     .addAllMasked(masked)
                     .setMaskingKey(maskingKey);
-            FieldCatalog.forEachField(VisibleFields.of(mapping, fields, masked), (name, _) -> visible.addMapped(name));
+            IndexMapping seen = VisibleFields.of(mapping, fields, masked);
+            FieldCatalog.forEachField(seen, (name, _) -> visible.addMapped(name));
+            visible.addAllMapped(new TreeSet<>(seen.getDerivedMap().keySet()));
         }
         return new Restriction(
                 restriction.build().toByteString(), queries.stream().anyMatch(NOW.asPredicate()));

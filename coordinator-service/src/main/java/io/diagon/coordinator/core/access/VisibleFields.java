@@ -42,10 +42,19 @@ final class VisibleFields {
     static IndexMapping of(IndexMapping mapping, List<SourceFilter> filters, List<String> masked) {
         VisibleFields visible = new VisibleFields(filters, masked);
         FieldCatalog.forEachField(mapping, visible::examine);
-        return mapping.toBuilder()
-                .clearProperties()
-                .addAllProperties(visible.prune("", mapping.getPropertiesList()))
-                .build();
+        IndexMapping.Builder pruned =
+                mapping.toBuilder().clearProperties().addAllProperties(visible.prune("", mapping.getPropertiesList()));
+        mapping.getDerivedMap().keySet().stream()
+                .filter(visible::protectsDerived)
+                .forEach(pruned::removeDerived);
+        return pruned.build();
+    }
+
+    /** A derived value is neither masked nor filtered, so a rule on any part of it hides all of it. */
+    private boolean protectsDerived(String name) {
+        return !passes(name)
+                || covers(masked, name)
+                || protectedPatterns.stream().anyMatch(pattern -> Wildcards.overlap(pattern, name + ".*"));
     }
 
     private void examine(String name, FieldMapping field) {

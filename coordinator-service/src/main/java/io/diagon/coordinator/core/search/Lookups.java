@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import io.diagon.coordinator.core.access.Access;
 import io.diagon.coordinator.core.access.Action;
 import io.diagon.coordinator.core.cluster.BlockingRequiredException;
+import io.diagon.coordinator.core.index.IndexResolver;
 import io.diagon.dsl.IndexedDocuments;
 import io.diagon.dsl.json.Json;
 import io.diagon.dsl.search.SearchBodyParser;
@@ -12,6 +13,7 @@ import io.diagon.error.SearchException;
 import io.diagon.memory.RequestMemory;
 import io.diagon.protocol.write.GetRequest;
 import io.diagon.protocol.write.GetResponse;
+import io.diagon.settings.IndexSettings;
 import java.lang.ref.Reference;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -62,15 +64,23 @@ record Lookups(
                                 indices,
                                 (body, context) -> {
                                     SearchBodyParser.parseQuery(query, body, context);
-                                    body.getShardBuilder().setSize(MAX_DOCUMENTS);
+                                    body.getShardBuilder()
+                                            .setSize(IndexResolver.resolveOpen(
+                                                            context.state(),
+                                                            indices,
+                                                            SearchOptions.ALL_SHARDS.indices())
+                                                    .stream()
+                                                    .mapToInt(index -> IndexSettings.MAX_RESULT_WINDOW.in(
+                                                            index.index().getSettingsMap()))
+                                                    .reduce(MAX_DOCUMENTS, Math::min));
                                 },
                                 SearchOptions.ALL_SHARDS.withPipeline(PipelineChoice.NONE))
                         .hits());
-        if (found.total() > MAX_DOCUMENTS) {
+        if (found.total() > found.hits().size()) {
             throw new SearchException(
                     ErrorCode.ILLEGAL_ARGUMENT,
-                    "Terms lookup subquery total hits [" + found.total() + "] exceed fetch limit [" + MAX_DOCUMENTS
-                            + "]; filter may be incomplete.");
+                    "Terms lookup subquery total hits [" + found.total() + "] exceed fetch limit ["
+                            + found.hits().size() + "]; filter may be incomplete.");
         }
         return found.hits().stream().map(hit -> hit.document().getSource()).toList();
     }

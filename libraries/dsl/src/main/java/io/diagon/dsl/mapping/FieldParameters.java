@@ -169,8 +169,7 @@ public final class FieldParameters {
 
     static boolean hasDocValuesByDefault(FieldType type) {
         return switch (type) {
-            case BINARY, WILDCARD, COMPLETION, FLAT_OBJECT, PERCOLATOR, RANK_FEATURE, RANK_FEATURES, KNN_VECTOR ->
-                false;
+            case BINARY, COMPLETION, FLAT_OBJECT, PERCOLATOR, RANK_FEATURE, RANK_FEATURES, KNN_VECTOR -> false;
             default -> true;
         };
     }

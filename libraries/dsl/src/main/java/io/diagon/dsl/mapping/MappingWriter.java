@@ -128,7 +128,9 @@ public final class MappingWriter {
     private void parameters(FieldMapping field, FieldType type) {
         text("path", field.getAliasPath());
         flag("index", field.hasIndex() && !field.getIndex(), false);
-        if (type == FieldType.SEARCH_AS_YOU_TYPE
+        if (type == FieldType.WILDCARD) {
+            json.writeBooleanProperty("doc_values", FieldParameters.hasDocValues(field));
+        } else if (type == FieldType.SEARCH_AS_YOU_TYPE
                 || (field.hasDocValues() && field.getDocValues() != FieldParameters.hasDocValuesByDefault(type))) {
             json.writeBooleanProperty("doc_values", field.getDocValues());
         }

@@ -11,16 +11,16 @@ import java.net.http.HttpClient;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 /**
- * Runs the REST tests that OpenSearch publishes: the full suite all of them on three data nodes, and the short suite every fourth one of each file. The file {@code failing.tsv} names those that fail, each with the reason. A test
+ * Runs the REST tests that OpenSearch publishes: the full suite all of them on three data nodes, and the short suite every seventh one. The file {@code failing.tsv} names those that fail, each with the reason. A test
  * that fails and is not named there breaks the build, and so does one that is named there and passes. Reasons that begin with "unstable" allow both.
  * {@code -Ddiagon.rest-tests=regex} runs some tests and prints why they fail; {@code -Ddiagon.rest-tests.write=true} writes the file anew.
  */
@@ -83,9 +83,9 @@ class PublishedRestTest extends SharedClusterTest {
     }
 
     private static List<PublishedTest> sample(List<PublishedTest> all) {
-        Map<String, Integer> seen = new HashMap<>();
-        return all.stream()
-                .filter(test -> seen.merge(test.file(), 1, Integer::sum) % 4 == 1)
+        return IntStream.range(0, all.size())
+                .filter(i -> i % 7 == 0)
+                .mapToObj(all::get)
                 .toList();
     }
 

@@ -34,6 +34,7 @@ class DataNodeFaultTest {
     }
 
     @Test
+    @Tag("full")
     void searchesReturnPartialResultsUntilAKilledNodeIsBack() {
         rest.put("/killed", """
                 {"settings": {"number_of_shards": 8, "number_of_replicas": 0}}""");

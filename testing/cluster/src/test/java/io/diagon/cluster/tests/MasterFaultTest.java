@@ -13,6 +13,7 @@ import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer.OrderAnnotation;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 import tools.jackson.databind.JsonNode;
@@ -72,6 +73,7 @@ class MasterFaultTest {
     }
 
     @Test
+    @Tag("full")
     @Order(2)
     void searchesAndWritesWorkWithoutMasters() throws InterruptedException {
         for (int i = 0; i < 3; i++) {

@@ -17,6 +17,7 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import tools.jackson.databind.JsonNode;
 
@@ -103,6 +104,7 @@ class NetworkFaultTest {
     }
 
     @Test
+    @Tag("full")
     void aSlowNodeDelaysASearchAtMostByItsTimeoutAndOtherSearchesNotAtAll() {
         long[] before = latencies(near, 100);
         int nearDocuments = documents(NEAR);

@@ -17,6 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;
 
 /** Requests that crash data nodes. Three nodes have a copy of the shard. A replaced library crashes the engine on certain words. */
+@Tag("full")
 class PoisonRequestTest {
     private static final String CRASHING_LIBRARY = """
         #define _GNU_SOURCE
@@ -70,7 +71,6 @@ class PoisonRequestTest {
     }
 
     @Test
-    @Tag("full")
     void aSearchThatKillsNodesWithoutAReportIsBlockedAfterTwo() {
         crashBySearch("vanish", "prefix", false);
     }
@@ -108,7 +108,6 @@ class PoisonRequestTest {
     }
 
     @Test
-    @Tag("full")
     void aDocumentThatCrashesNodesIsBlockedAfterTwoAndTheOthersAreWritten() {
         String bulk = """
             {"index": {"_id": "2"}}
@@ -137,7 +136,6 @@ class PoisonRequestTest {
     }
 
     @Test
-    @Tag("full")
     void aTextThatCrashesNodesIsBlockedAfterTwo() {
         String poison = "{\"analyzer\": \"standard\", \"text\": \"vanish\"}";
         for (int i = 0; i < 3; i++) {

@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Moves shards between nodes, by command and after a node has joined. No request fails, and no files are left behind. */
@@ -44,6 +45,7 @@ class RelocationTest {
     }
 
     @Test
+    @Tag("full")
     void noRequestFailsWhileANodeJoinsAndGetsShards() {
         create("shared", 6, 1);
         VerifiedLoad load = new VerifiedLoad(rest, "shared", "", Suite.seed());

@@ -12,8 +12,9 @@ import org.junit.jupiter.api.Test;
 
 /** Restarts data nodes and masters one by one. No request fails. */
 @UsesCluster(masters = 3, dataNodes = 2)
+@Tag("full")
 class RollingRestartTest {
-    private static final int ROUNDS = Suite.volume(1, 5);
+    private static final int ROUNDS = 5;
 
     private static LocalCluster cluster;
     private static RestClient rest;
@@ -25,7 +26,6 @@ class RollingRestartTest {
     }
 
     @Test
-    @Tag("full")
     void noRequestFailsWhileDataNodesAreRestartedOneByOne() {
         cluster.startNodes("data-node-2");
         cluster.awaitNodes(3);
@@ -34,8 +34,7 @@ class RollingRestartTest {
 
     @Test
     void noRequestFailsWhileMastersAreRestartedOneByOne() {
-        String leader = rest.send("GET", "/_cat/master?h=node", "").text().strip();
-        restart("masters", Suite.isFull() ? List.of("master-0", "master-1", "master-2") : List.of(leader));
+        restart("masters", List.of("master-0", "master-1", "master-2"));
     }
 
     private static void restart(String index, List<String> nodes) {
