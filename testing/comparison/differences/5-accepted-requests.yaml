@@ -127,9 +127,9 @@ differences:
 
   exists-on-derived-field:
     case: '`exists` and geo aggregations on a derived field'
-    opensearch: fail
+    opensearch: fail, or match nothing
     diagon: work
     why: fails
     request: POST /small/_search
     body: {"_source": false, "derived": {"d": {"type": "long", "script": "emit(1)"}}, "query": {"exists": {"field": "d"}}}
-    shows: {at: status, opensearch: 400, diagon: 200}
+    shows: {at: /hits/total/value, opensearch: 0, diagon: 4}

@@ -460,7 +460,8 @@ data:
     #!/bin/bash
     # Creates the Secrets of a release that do not exist, and renews the certificates of the nodes. It never changes a password or an authority.
     #
-    # API is the URL of the namespace's Secrets, PREFIX the start of their names, RELEASE their label. With PASSWORD_KEY, it creates the password of admin.
+    # API is the URL of the namespace's Secrets, PREFIX the start of their names, RELEASE their label. With PASSWORD_KEY, it creates the password of admin,
+    # and with DASHBOARDS that of OpenSearch Dashboards.
     # With AUTHORITIES, it creates certificates for NAMES that are valid for DAYS. The first authority signs them, and the nodes trust all authorities.
     set -euo pipefail
     account=${ACCOUNT:-/var/run/secrets/kubernetes.io/serviceaccount}
@@ -504,11 +505,15 @@ data:
     
     trusts() { openssl verify -no_check_time -partial_chain -CAfile "$1/ca.crt" "$2/tls.crt" >/dev/null 2>&1; }
     
-    if [ -n "${PASSWORD_KEY:-}" ] && ! call GET "/$PREFIX-admin"; then
-      mkdir admin
-      openssl rand -hex 16 | tr -d '\n' >"admin/$PASSWORD_KEY"
-      save POST "$PREFIX-admin" Opaque admin
-    fi
+    password() { # NAME KEY
+      if call GET "/$PREFIX-$1"; then return; fi
+      mkdir "$1"
+      openssl rand -hex 16 | tr -d '\n' >"$1/$2"
+      save POST "$PREFIX-$1" Opaque "$1"
+    }
+    
+    [ -z "${PASSWORD_KEY:-}" ] || password admin "$PASSWORD_KEY"
+    [ -z "${DASHBOARDS:-}" ] || password dashboards password
     [ -n "${AUTHORITIES:-}" ] || exit 0
     
     mkdir -p new/ca

@@ -642,6 +642,54 @@ kind: ConfigMap
 metadata:
   name: 'search-more'
 ---
+# Source: diagon/templates/opensearch-dashboards.yaml
+apiVersion: v1
+kind: ConfigMap
+metadata:
+  name: search-dashboards
+  namespace: books
+  labels:
+    app.kubernetes.io/component: dashboards
+    app.kubernetes.io/instance: search
+    app.kubernetes.io/managed-by: Helm
+    app.kubernetes.io/name: search
+    app.kubernetes.io/part-of: diagon
+    app.kubernetes.io/version: 0.1.0
+    helm.sh/chart: diagon-0.1.0
+    team: search
+  annotations:
+    owner: search@example.com
+data:
+  opensearch_dashboards.yml: |
+    opensearch.hosts:
+    - https://search-coordinator.books.svc.k8s.example:9200
+    opensearch.password: ${OPENSEARCH_PASSWORD}
+    opensearch.requestHeadersAllowlist:
+    - authorization
+    - securitytenant
+    opensearch.username: kibanaserver
+    opensearch_security.enabled: true
+    opensearch_security.multitenancy.enabled: true
+    path.data: /tmp
+    server.host: 0.0.0.0
+    server.name: search
+  dashboards-user.sh: |
+    #!/bin/bash
+    # Gives the user kibanaserver the password of the file `password` and the role kibana_server, unless it can log in already. It connects to HOST instead of
+    # the host in URL, which is the name in the certificate. The files `admin-password` and, if it exists, `ca.crt` are in its directory too.
+    set -euo pipefail
+    cd "$(dirname "$0")"
+    options=(-sS --fail-with-body --max-time 30 --connect-to "::$HOST:" -H 'Content-Type: application/json')
+    [ ! -s ca.crt ] || options+=(--cacert ca.crt)
+    
+    call() { # USER PASSWORD_FILE PATH [OPTION…]. No password is an argument, because other processes can read those
+      curl "${options[@]}" -H @<(echo "Authorization: Basic $(printf '%s:%s' "$1" "$(<"$2")" | base64 -w0)") "$URL/_plugins/_security/$3" "${@:4}"
+    }
+    
+    call kibanaserver password authinfo >/dev/null 2>&1 ||
+      printf '{"password": "%s", "opendistro_security_roles": ["kibana_server"]}' "$(sed 's/["\\]/\\&/g' password)" |
+      call admin admin-password api/internalusers/kibanaserver -X PUT --data-binary @-
+---
 # Source: diagon/templates/secrets-job.yaml
 apiVersion: v1
 kind: ConfigMap
@@ -707,7 +755,8 @@ data:
     #!/bin/bash
     # Creates the Secrets of a release that do not exist, and renews the certificates of the nodes. It never changes a password or an authority.
     #
-    # API is the URL of the namespace's Secrets, PREFIX the start of their names, RELEASE their label. With PASSWORD_KEY, it creates the password of admin.
+    # API is the URL of the namespace's Secrets, PREFIX the start of their names, RELEASE their label. With PASSWORD_KEY, it creates the password of admin,
+    # and with DASHBOARDS that of OpenSearch Dashboards.
     # With AUTHORITIES, it creates certificates for NAMES that are valid for DAYS. The first authority signs them, and the nodes trust all authorities.
     set -euo pipefail
     account=${ACCOUNT:-/var/run/secrets/kubernetes.io/serviceaccount}
@@ -751,11 +800,15 @@ data:
     
     trusts() { openssl verify -no_check_time -partial_chain -CAfile "$1/ca.crt" "$2/tls.crt" >/dev/null 2>&1; }
     
-    if [ -n "${PASSWORD_KEY:-}" ] && ! call GET "/$PREFIX-admin"; then
-      mkdir admin
-      openssl rand -hex 16 | tr -d '\n' >"admin/$PASSWORD_KEY"
-      save POST "$PREFIX-admin" Opaque admin
-    fi
+    password() { # NAME KEY
+      if call GET "/$PREFIX-$1"; then return; fi
+      mkdir "$1"
+      openssl rand -hex 16 | tr -d '\n' >"$1/$2"
+      save POST "$PREFIX-$1" Opaque "$1"
+    }
+    
+    [ -z "${PASSWORD_KEY:-}" ] || password admin "$PASSWORD_KEY"
+    [ -z "${DASHBOARDS:-}" ] || password dashboards password
     [ -n "${AUTHORITIES:-}" ] || exit 0
     
     mkdir -p new/ca
@@ -1019,7 +1072,7 @@ metadata:
 rules:
   - apiGroups: [""]
     resources: [secrets]
-    resourceNames: [search-admin]
+    resourceNames: [search-admin, search-dashboards]
     verbs: [get, patch]
   # Kubernetes cannot restrict this verb to names.
   - apiGroups: [""]
@@ -1273,6 +1326,34 @@ spec:
     - name: raft
       port: 9302
       targetPort: raft
+      protocol: TCP
+---
+# Source: diagon/templates/opensearch-dashboards.yaml
+apiVersion: v1
+kind: Service
+metadata:
+  name: search-dashboards
+  namespace: books
+  labels:
+    app.kubernetes.io/component: dashboards
+    app.kubernetes.io/instance: search
+    app.kubernetes.io/managed-by: Helm
+    app.kubernetes.io/name: search
+    app.kubernetes.io/part-of: diagon
+    app.kubernetes.io/version: 0.1.0
+    helm.sh/chart: diagon-0.1.0
+    team: search
+  annotations:
+    owner: search@example.com
+spec:
+  selector:
+    app.kubernetes.io/name: "search"
+    app.kubernetes.io/instance: "search"
+    app.kubernetes.io/component: dashboards
+  ports:
+    - name: http
+      port: 5601
+      targetPort: http
       protocol: TCP
 ---
 # Source: diagon/templates/tests/smoke.yaml
@@ -1550,6 +1631,159 @@ spec:
         - configMap:
             name: synonyms
           name: synonyms
+---
+# Source: diagon/templates/opensearch-dashboards.yaml
+apiVersion: apps/v1
+kind: Deployment
+metadata:
+  name: search-dashboards
+  namespace: books
+  labels:
+    app.kubernetes.io/component: dashboards
+    app.kubernetes.io/instance: search
+    app.kubernetes.io/managed-by: Helm
+    app.kubernetes.io/name: search
+    app.kubernetes.io/part-of: diagon
+    app.kubernetes.io/version: 0.1.0
+    helm.sh/chart: diagon-0.1.0
+    team: search
+  annotations:
+    owner: search@example.com
+spec:
+  replicas: 1
+  selector:
+    matchLabels:
+      app.kubernetes.io/name: "search"
+      app.kubernetes.io/instance: "search"
+      app.kubernetes.io/component: dashboards
+  template:
+    metadata:
+      labels:
+        app.kubernetes.io/component: dashboards
+        app.kubernetes.io/instance: search
+        app.kubernetes.io/managed-by: Helm
+        app.kubernetes.io/name: search
+        app.kubernetes.io/part-of: diagon
+        app.kubernetes.io/version: 0.1.0
+        helm.sh/chart: diagon-0.1.0
+        team: search
+      annotations:
+        checksum/config: 8a63f3314c886322e1cfd4c510ab30a7f3e586c021c980fb5c6876dfa0749031
+    spec:
+      automountServiceAccountToken: false
+      enableServiceLinks: false
+      imagePullSecrets:
+        
+        - name: regcred
+        - name: other
+      securityContext:
+        fsGroup: 10001
+        fsGroupChangePolicy: OnRootMismatch
+        runAsGroup: 10001
+        runAsNonRoot: true
+        runAsUser: 1000
+        seccompProfile:
+          type: RuntimeDefault
+      tolerations:
+        - key: search
+          operator: Exists
+      initContainers:
+        # Only this container gets the password of admin. The coordinator's image has curl.
+        - name: user
+          image: "registry.example.com/mirror/diagon-search/diagon-coordinator@sha256:0123456789abcdef0123456789abcdef0123456789abcdef0123456789abcdef"
+          imagePullPolicy: Always
+          command: [bash, /user/dashboards-user.sh]
+          env:
+            - name: URL
+              value: https://search-coordinator.books.svc.k8s.example:9200
+            - name: HOST
+              value: search-coordinator.books.svc.k8s.example
+          securityContext:
+            allowPrivilegeEscalation: false
+            capabilities:
+              drop:
+              - ALL
+            readOnlyRootFilesystem: true
+            runAsNonRoot: true
+          resources:
+            limits:
+              memory: 1Gi
+            requests:
+              cpu: 100m
+              memory: 512Mi
+          volumeMounts:
+            - name: user
+              mountPath: /user
+              readOnly: true
+      containers:
+        - name: dashboards
+          image: "opensearchproject/opensearch-dashboards:3.8.0"
+          imagePullPolicy: Always
+          command: [/usr/share/opensearch-dashboards/bin/opensearch-dashboards, --config, /etc/diagon/opensearch_dashboards.yml]
+          env:
+            - name: NODE_EXTRA_CA_CERTS
+              value: /etc/diagon/ca.crt
+            - name: OPENSEARCH_PASSWORD
+              valueFrom:
+                secretKeyRef:
+                  name: search-dashboards
+                  key: password
+          ports:
+            - name: http
+              containerPort: 5601
+              protocol: TCP
+          livenessProbe:
+            tcpSocket:
+              port: http
+            failureThreshold: 6
+          readinessProbe:
+            tcpSocket:
+              port: http
+            failureThreshold: 3
+          startupProbe:
+            tcpSocket:
+              port: http
+            failureThreshold: 30
+          securityContext:
+            allowPrivilegeEscalation: false
+            capabilities:
+              drop:
+              - ALL
+            readOnlyRootFilesystem: true
+            runAsNonRoot: true
+          resources:
+            limits:
+              memory: 1Gi
+            requests:
+              cpu: 100m
+              memory: 512Mi
+          volumeMounts:
+            - name: config
+              mountPath: /etc/diagon
+              readOnly: true
+            - name: tmp
+              mountPath: /tmp
+      volumes:
+        - name: tmp
+          emptyDir: {}
+        - name: config
+          projected:
+            sources:
+              - configMap:
+                  name: search-dashboards
+              - secret: {"items":[{"key":"ca.crt","path":"ca.crt"}],"name":"search-coordinator-tls","optional":true}
+        - name: user
+          projected:
+            sources:
+              - configMap:
+                  name: search-dashboards
+              - secret: {"items":[{"key":"ca.crt","path":"ca.crt"}],"name":"search-coordinator-tls","optional":true}
+              - secret:
+                  name: search-dashboards
+                  items: [{key: password, path: password}]
+              - secret:
+                  name: search-admin
+                  items: [{key: "admin-password", path: admin-password}]
 ---
 # Source: diagon/templates/coordinator.yaml
 apiVersion: autoscaling/v2
@@ -2333,6 +2567,8 @@ spec:
           env:
             - name: API
               value: "https://kubernetes.default.svc/api/v1/namespaces/books/secrets"
+            - name: DASHBOARDS
+              value: "true"
             - name: PASSWORD_KEY
               value: "admin-password"
             - name: PREFIX

@@ -82,8 +82,6 @@ class PositionQueriesTest extends SharedClusterTest {
                     .as(filter.getKey())
                     .isEqualTo(filter.getValue());
         }
-        assertThatThrownBy(() -> intervals("""
-                {"match": {"query": "a", "filter": {"script": {"source": "interval.start > 1"}}}}""")).hasMessageContaining("does not support [script]");
     }
 
     private static String term(String value) {

@@ -189,7 +189,7 @@ class ShardedEqualsSingleTest extends SharedClusterTest {
         while (true) {
             JsonNode page = rest.post(
                     "/_search",
-                    "{\"size\":3000,\"sort\":[\"quantity\"],\"_source\":false,\"pit\":{\"id\":" + pit
+                    "{\"size\":3000,\"sort\":[\"quantity\",\"_shard_doc\"],\"_source\":false,\"pit\":{\"id\":" + pit
                             + ",\"keep_alive\":\"1m\"}" + after + "}");
             if (collect(page, seen) == 0) {
                 break;

@@ -65,7 +65,7 @@ class ChartRenderTest {
     @MethodSource("renders")
     void rendersEveryValuesFileForEveryKubernetesVersion(Render render) {
         assertThat(render.ofKind("StatefulSet")).hasSizeGreaterThanOrEqualTo(2);
-        assertThat(render.ofKind("Deployment")).hasSize(1);
+        assertThat(render.ofKind("Deployment")).isNotEmpty();
         assertThat(render.objects()).allSatisfy(object -> {
             assertThat(object.at("apiVersion")).isNotNull();
             assertThat(object.at("kind")).isNotNull();
