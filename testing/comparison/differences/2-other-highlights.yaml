@@ -2,7 +2,7 @@ title: Other highlights
 text: The hits are the same, and other words or fragments are marked.
 differences:
   missing-highlights:
-    case: Highlights of words in `function_score`, `combined_fields` and `cross_fields` queries beside a phrase or span query, in `more_like_this`, and in `intervals`
+    case: Highlights of words in `function_score`, `combined_fields` and `cross_fields` queries beside a phrase or span query, in `more_like_this`, `intervals` and `field_masking_span`
     opensearch: may be missing
     diagon: present
     why: wrong

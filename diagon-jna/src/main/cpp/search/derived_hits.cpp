@@ -38,11 +38,19 @@ void add_derived_values(const DerivedField& derived, size_t segment, uint32_t do
 }  // namespace
 
 DerivedHits::DerivedHits(const QueryContext& context, const v1::FetchSpec& spec) {
+  if (DerivedField::expand(context, "*").empty()) return;
   std::set<std::string> names;
   for (const auto& asked : spec.fields()) {
     for (const std::string& name : DerivedField::expand(context, asked.field())) {
       if (!asked.format().empty()) reject_argument("Field [" + name + "] of type [derived] doesn't support formats.");
       names.insert(name);
+    }
+    if (asked.field().find('*') == std::string::npos) continue;
+    // A derived object has no list of its paths, so a pattern finds those that the query names.
+    v1::BoolQuery leaves;
+    add_text_clauses(spec.query(), leaves);
+    for (const v1::Query& leaf : leaves.should()) {
+      if (const std::string* name = field_of(leaf); name && matches_wildcard(asked.field(), *name)) names.insert(*name);
     }
   }
   for (const std::string& name : names) {

@@ -2,6 +2,7 @@ package io.diagon.api;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.diagon.engine.NativeTexts;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -19,7 +20,10 @@ class AnalysisTest extends SharedClusterTest {
          "mappings": {"properties": {"name": {"type": "text", "analyzer": "%s", "search_analyzer": "with_synonyms"}}}}""";
 
     private static void write(String name, String text) throws IOException {
-        Path file = SharedCluster.directory().resolve("dictionaries").resolve(name);
+        Path dictionaries = SharedCluster.directory().resolve("dictionaries");
+        NativeTexts.LIBRARY.setDirectory(
+                dictionaries); // all clusters of this process share it, and the last one to start has set it
+        Path file = dictionaries.resolve(name);
         Files.createDirectories(file.getParent());
         Files.writeString(file, text);
     }

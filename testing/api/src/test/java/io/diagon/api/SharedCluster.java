@@ -22,7 +22,6 @@ final class SharedCluster {
     /** The arguments of every data node. */
     private static final String[] DATA_NODE = {
         "--diagon.node.attributes.testattr=test", // published tests look for it
-        "--diagon.path.dictionaries=" + ADDRESSES.directory().resolve("dictionaries"),
         "--diagon.path.s3-endpoints=http://127.0.0.1:*",
         "--diagon.search.snapshot-cache-size=8MB" // smaller than the snapshot that S3RepositoryTest searches
     };

@@ -46,7 +46,7 @@ final class RescoreParser {
         rescore.setQueryWeight(1).setRescoreQueryWeight(1);
         body.members().forEach((key, value) -> {
             switch (key) {
-                case "rescore_query" -> rescore.setQuery(QueryParser.parseNested(value, context));
+                case "rescore_query" -> rescore.setQuery(QueryParser.parseMember("query", key, value, context));
                 case "query_weight" -> rescore.setQueryWeight(value.asFloat());
                 case "rescore_query_weight" -> rescore.setRescoreQueryWeight(value.asFloat());
                 case "score_mode" -> rescore.setScoreMode(scoreMode(value));

@@ -12,6 +12,7 @@ public final class RandomSearches extends RandomParts {
             "combined_fields", "missing-highlights",
             "more_like_this", "missing-highlights",
             "intervals", "missing-highlights",
+            "field_masking_span", "missing-highlights",
             "top_terms", "highlights-of-top-terms",
             "max_expansions", "highlights-beyond-max-expansions",
             "range={at=", "highlights-beside-empty-date-range");
