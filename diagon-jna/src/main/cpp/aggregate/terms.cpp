@@ -1,3 +1,4 @@
+// Over 400 lines, because one class counts, selects and writes the buckets, and these steps share its state.
 #include <algorithm>
 #include <cmath>
 #include <memory>
