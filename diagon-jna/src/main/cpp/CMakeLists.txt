@@ -83,8 +83,8 @@ function(add_batch list name)
   set(${list} ${${list}} ${found} PARENT_SCOPE)
 endfunction()
 
-# Highway includes these files once for each instruction set, so they compile alone. The ABI uses whole namespaces.
-file(GLOB sources columns/code_kernels.cpp postings/kernels.cpp abi/diagon.cpp)
+# Highway includes these files once for each instruction set, so they compile alone. The ABI uses whole namespaces, and operator new must not be inlined.
+file(GLOB sources columns/code_kernels.cpp postings/kernels.cpp abi/diagon.cpp base/allocation_guard.cpp)
 # The long batches come first, so that no core waits for the last one.
 add_batch(sources query query/*.cpp)
 add_batch(sources search search/*.cpp)
@@ -106,11 +106,12 @@ target_include_directories(diagon_objects SYSTEM PUBLIC ${XXHASH_INCLUDE} ${HWY_
 set(gcc_warnings $<$<CXX_COMPILER_ID:GNU>:-Wno-restrict> $<$<CXX_COMPILER_ID:GNU>:-Wno-subobject-linkage>)
 # -ffp-contract=off: scores must be the same on CPUs with and without fused multiply-add.
 target_compile_options(diagon_objects PRIVATE -ffp-contract=off -Wall -Wextra -Wshadow -Werror ${gcc_warnings} -fvisibility=hidden -fvisibility-inlines-hidden)
-target_compile_definitions(diagon_objects PUBLIC XXH_INLINE_ALL)
+target_compile_definitions(diagon_objects PUBLIC XXH_INLINE_ALL $<$<CONFIG:Asan,Tsan,Fuzz>:DIAGON_SANITIZED>)
 target_link_libraries(diagon_objects PUBLIC diagon_proto simdjson::simdjson ICU::uc ${ZSTD_LIBRARY} ${SODIUM_LIBRARY} ${HWY_LIBRARY} Threads::Threads)
 
 add_library(diagon SHARED $<TARGET_OBJECTS:diagon_objects> $<TARGET_OBJECTS:diagon_proto>)
-target_link_libraries(diagon PRIVATE diagon_objects -Wl,--no-undefined -Wl,--exclude-libs,ALL)
+# -Bsymbolic-functions: the library calls its own operator new, also in a JVM that has loaded libstdc++ before.
+target_link_libraries(diagon PRIVATE diagon_objects -Wl,--no-undefined -Wl,--exclude-libs,ALL -Wl,-Bsymbolic-functions)
 
 option(DIAGON_TESTS "Build the tests" ON)
 if(DIAGON_TESTS)

@@ -12,6 +12,7 @@
 
 #include "abi/signal_stack.h"
 #include "analysis/library_tokens.h"
+#include "base/allocation_guard.h"
 #include "base/error.h"
 #include "base/memory.h"
 #include "base/text_library.h"
@@ -127,7 +128,7 @@ int32_t guarded(F&& body) noexcept {
     last_error = refusal.what();
     return static_cast<int32_t>(ErrorCode::kWorkerThreadRequired);
   } catch (const std::bad_alloc&) {
-    last_error = "native memory is exhausted";
+    last_error = diagon::kMemoryExhausted;
     return static_cast<int32_t>(ErrorCode::kCircuitBreaking);
   } catch (const std::exception& error) {
     last_error = error.what();
@@ -135,6 +136,15 @@ int32_t guarded(F&& body) noexcept {
     last_error = "unknown native error";
   }
   return static_cast<int32_t>(ErrorCode::kInternal);
+}
+
+// For calls that change no shard, so that any of their allocations may fail.
+template <typename F>
+int32_t guarded_read(F&& body) noexcept {
+  return guarded([&] {
+    const diagon::AllocationGuard guard;
+    body();
+  });
 }
 
 template <typename Message>
@@ -218,7 +228,7 @@ int32_t diagon_text_return(void* response, const uint8_t* message, int64_t messa
 }
 
 int32_t diagon_check_definition(const uint8_t* config, int64_t config_length) noexcept {
-  return guarded([&] { diagon::check_definition(decode<ShardConfig>(config, config_length)); });
+  return guarded_read([&] { diagon::check_definition(decode<ShardConfig>(config, config_length)); });
 }
 
 int32_t diagon_shard_close(diagon_shard shard) noexcept {
@@ -292,14 +302,14 @@ int32_t diagon_shard_force_merge(diagon_shard shard, int32_t max_num_segments, i
 
 int32_t diagon_shard_analyze(diagon_shard shard, const uint8_t* request, int64_t request_length,
                              diagon_buffer* out) noexcept {
-  return guarded([&] {
+  return guarded_read([&] {
     write_response(
         diagon::analyze(decode<AnalyzeRequest>(request, request_length), shards().get(shard)->schema().get()), out);
   });
 }
 
 int32_t diagon_analyze(const uint8_t* request, int64_t request_length, diagon_buffer* out) noexcept {
-  return guarded(
+  return guarded_read(
       [&] { write_response(diagon::analyze(decode<AnalyzeRequest>(request, request_length), nullptr), out); });
 }
 
@@ -334,7 +344,7 @@ int32_t diagon_searcher_close(diagon_searcher searcher) noexcept {
 
 int32_t diagon_search(diagon_searcher searcher, const uint8_t* request, int64_t request_length, uint32_t ordinal,
                       int64_t timeout_millis, const volatile int32_t* cancelled, diagon_buffer* out) noexcept {
-  return guarded([&] {
+  return guarded_read([&] {
     diagon::search(*searchers().get(searcher), view(request, request_length), ordinal, timeout_millis, cancelled,
                    response_writer(out));
   });
@@ -342,7 +352,7 @@ int32_t diagon_search(diagon_searcher searcher, const uint8_t* request, int64_t 
 
 int32_t diagon_fetch(diagon_searcher searcher, const uint8_t* spec, int64_t spec_length, const uint32_t* docs,
                      int64_t doc_count, diagon_buffer* out) noexcept {
-  return guarded([&] {
+  return guarded_read([&] {
     diagon::fetch(*searchers().get(searcher), view(spec, spec_length), docs, static_cast<size_t>(doc_count),
                   response_writer(out));
   });
@@ -350,7 +360,7 @@ int32_t diagon_fetch(diagon_searcher searcher, const uint8_t* spec, int64_t spec
 
 int32_t diagon_statistics(diagon_searcher searcher, const uint8_t* request, int64_t request_length,
                           diagon_buffer* out) noexcept {
-  return guarded(
+  return guarded_read(
       [&] { diagon::statistics(*searchers().get(searcher), view(request, request_length), response_writer(out)); });
 }
 
@@ -358,7 +368,7 @@ void diagon_script_set_host(diagon_script_host host) noexcept { diagon::set_scri
 
 int32_t diagon_script_read(diagon_script_call* call, const char* field, int64_t field_length, int32_t from,
                            int32_t count, diagon_script_column* out) noexcept {
-  return guarded([&] {
+  return guarded_read([&] {
     *out = static_cast<diagon::ScriptCall*>(call)->read(std::string(field, static_cast<size_t>(field_length)),
                                                         static_cast<uint32_t>(from), static_cast<uint32_t>(count));
   });
@@ -374,7 +384,8 @@ int64_t diagon_memory_bytes(int32_t category) noexcept {
   return static_cast<int64_t>(diagon::native_memory::bytes(static_cast<diagon::MemoryCategory>(category)));
 }
 
-void diagon_memory_limit(int64_t bytes) noexcept {
+void diagon_memory_limit(int64_t bytes, int64_t process_bytes) noexcept {
+  diagon::AllocationGuard::set_process_limit(static_cast<uint64_t>(process_bytes < 0 ? 0 : process_bytes));
   diagon::native_memory::set_limit(static_cast<uint64_t>(bytes < 0 ? 0 : bytes));
   // By default the allocator raises both thresholds when large buffers are freed, and then keeps up to 64 MB in each
   // arena. With lower thresholds, the kernel would have to clear new pages for every search that needs more memory.

@@ -4,6 +4,7 @@
 #include <memory>
 #include <stdexcept>
 #include <string>
+#include <string_view>
 
 namespace diagon {
 
@@ -15,6 +16,7 @@ enum class ErrorCode : int32_t {
   kMapperParsing = 4,
   kStrictDynamicMapping = 5,
   kVersionConflict = 6,
+  kInvalidIndexName = 9,
   kQueryShard = 11,
   kTooManyClauses = 12,
   kCircuitBreaking = 13,
@@ -53,6 +55,13 @@ class Error final : public std::runtime_error {
 
 [[noreturn]] inline void reject_argument(const std::string& reason) {
   throw Error(ErrorCode::kIllegalArgument, reason);
+}
+
+// How the reason of an invalid argument of a query begins.
+inline constexpr std::string_view kQueryFailed = "failed to create query: ";
+
+[[noreturn]] inline void reject_query(const std::string& reason) {
+  throw Error(ErrorCode::kQueryShard, std::string(kQueryFailed) + reason);
 }
 
 }  // namespace diagon

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "base/allocation_guard.h"
 #include "base/error.h"
 #include "mapping/source_filter.h"
 #include "segment/parsed_document.h"
@@ -28,12 +29,27 @@ constexpr size_t kMaxDocumentMemory = size_t{256} << 20;
 WriteBuffer::WriteBuffer() : parsed_(std::make_unique<ParsedDocument>()) {}
 WriteBuffer::~WriteBuffer() = default;
 
+// copy_to and multi-fields multiply the values of a document, so its size does not bound their memory.
+bool WriteBuffer::parse(const Schema& schema, const StoredDocument& document, const ParseOptions& options,
+                        v1::IndexMapping& missing) {
+  try {
+    std::optional<AllocationGuard> guard;
+    if (options.may_refuse) guard.emplace();
+    parsed_->clear();
+    parser_.parse(schema, document.id, document.source, options, *parsed_, missing);
+    if (missing.properties_size() > 0) return false;
+    parsed_->add_completions(options.acknowledged);
+    return true;
+  } catch (const std::bad_alloc&) {
+    if (!options.may_refuse) throw;
+    parsed_ = std::make_unique<ParsedDocument>();
+    throw Error(ErrorCode::kCircuitBreaking, kMemoryExhausted);
+  }
+}
+
 bool WriteBuffer::add(const Schema& schema, StoredDocument document, const ParseOptions& options,
                       v1::IndexMapping& missing) {
-  parsed_->clear();
-  parser_.parse(schema, document.id, document.source, options, *parsed_, missing);
-  if (missing.properties_size() > 0) return false;
-  parsed_->add_completions(options.acknowledged);
+  if (!parse(schema, document, options, missing)) return false;
   uint32_t doc = doc_count();
   try {
     index(schema, doc, document.routing, options.acknowledged);

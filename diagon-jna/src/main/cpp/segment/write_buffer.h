@@ -54,6 +54,8 @@ class WriteBuffer {
     uint32_t doc;
   };
 
+  bool parse(const Schema& schema, const StoredDocument& document, const ParseOptions& options,
+             v1::IndexMapping& missing);
   FieldBuffer& buffer_of(const FieldDef& field, Place place);
   FieldBuffer& touch(FieldBuffer& buffer, uint32_t doc);
   void index(const Schema& schema, uint32_t doc, const std::string& routing, bool acknowledged);

@@ -2,6 +2,7 @@
 
 #include <gtest/gtest.h>
 
+#include "base/allocation_guard.h"
 #include "base/error.h"
 #include "query/context.h"
 #include "shard/shard.h"
@@ -14,7 +15,10 @@ namespace {
 class MemoryTest : public testing::Test {
  protected:
   void SetUp() override { ASSERT_EQ(native_memory::total(), 0u); }
-  void TearDown() override { native_memory::set_limit(0); }
+  void TearDown() override {
+    native_memory::set_limit(0);
+    AllocationGuard::set_process_limit(0);
+  }
 };
 
 TEST_F(MemoryTest, TrackedMemoryAddsUpAndIsReleased) {
@@ -75,6 +79,39 @@ TEST_F(MemoryTest, BufferedDocumentsAreWrittenWhenTheyUseAQuarterOfTheLimit) {
   EXPECT_EQ(native_memory::bytes(MemoryCategory::kWriteBuffers), 0u);
   EXPECT_GT(shard.stats().docs(), 0u);
 }
+
+#ifndef DIAGON_SANITIZED
+
+TEST_F(MemoryTest, OnlyLargeGuardedWorkFailsAboveTheLimitOfTheProcess) {
+  auto allocate = [](size_t kilobytes) { return std::vector<std::string>(kilobytes, std::string(1024, 'x')).size(); };
+  AllocationGuard::set_process_limit(1);
+  EXPECT_EQ(allocate(20'000), 20'000u);
+  const AllocationGuard guard;
+  EXPECT_EQ(allocate(1000), 1000u);
+  EXPECT_THROW(allocate(20'000), std::bad_alloc);
+}
+
+TEST_F(MemoryTest, ADocumentThatItsMappingMultipliesFailsAlone) {
+  TemporaryDirectory directory;
+  v1::ShardConfig config;
+  auto* field = config.mutable_mapping()->add_properties();
+  field->set_name("text");
+  field->set_type(v1::TEXT);
+  for (int i = 0; i < 100; ++i) field->add_copy_to("text");
+  Shard shard(directory.path(), config);
+  v1::WriteBatch batch;
+  for (size_t length : {1'000'000, 1}) {
+    auto* operation = batch.add_operations();
+    operation->set_id(std::to_string(length));
+    operation->set_source("{\"text\":\"" + std::string(length, 'x') + "\"}");
+  }
+  AllocationGuard::set_process_limit(1);
+  const v1::WriteBatchResult written = shard.write(batch);
+  EXPECT_EQ(written.results(0).failure().code(), static_cast<int32_t>(ErrorCode::kCircuitBreaking));
+  EXPECT_EQ(written.results(1).outcome(), v1::WriteResult::CREATED);
+}
+
+#endif
 
 }  // namespace
 }  // namespace diagon

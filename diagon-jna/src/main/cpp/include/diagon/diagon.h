@@ -17,7 +17,7 @@
 #define DIAGON_API __attribute__((visibility("default")))
 #define DIAGON_OK 0
 /* Changes whenever the signature or the meaning of a function changes. */
-#define DIAGON_ABI_VERSION 8
+#define DIAGON_ABI_VERSION 9
 
 #ifdef __cplusplus
 extern "C" {
@@ -180,8 +180,9 @@ DIAGON_API int32_t diagon_script_return(diagon_script_call* call, const uint8_t*
  * 1 merges, 2 requests, 3 global ordinals. Returns -1 for any other category. */
 DIAGON_API int64_t diagon_memory_bytes(int32_t category) DIAGON_NOEXCEPT;
 /* Limits the sum of all categories. Above the limit, requests fail with CIRCUIT_BREAKING. If buffered documents use
- * more than a quarter of it, they are written as segments. 0 means no limit. */
-DIAGON_API void diagon_memory_limit(int64_t bytes) DIAGON_NOEXCEPT;
+ * more than a quarter of it, they are written as segments. Large requests also fail while the resident memory
+ * of the process, without mapped files, exceeds process_bytes. 0 means no limit. */
+DIAGON_API void diagon_memory_limit(int64_t bytes, int64_t process_bytes) DIAGON_NOEXCEPT;
 
 #ifdef __cplusplus
 }

@@ -10,6 +10,9 @@
 namespace diagon {
 namespace {
 
+// Sloppy matching compares the repeated terms of a phrase in pairs, and can not be cancelled within a document.
+constexpr size_t kMaxPhraseTerms = 10'000;
+
 class PhraseWeight final : public Weight {
  public:
   // terms[i]: the alternatives at positions[i].
@@ -123,18 +126,17 @@ class PhraseWeight final : public Weight {
   // matching needs it.
   void group(const std::vector<std::vector<std::string>>& terms) {
     std::map<std::string, size_t> first;
-    std::vector<int> groups(terms.size());
-    std::iota(groups.begin(), groups.end(), 0);
-    groups_.assign(terms.size(), -1);
+    std::vector<size_t> parents(terms.size()), sizes(terms.size());
+    std::iota(parents.begin(), parents.end(), 0);
+    auto root = [&parents](size_t i) {
+      while (parents[i] != i) i = parents[i] = parents[parents[i]];
+      return i;
+    };
     for (size_t i = 0; i < terms.size(); ++i) {
-      for (const std::string& term : terms[i]) {
-        auto [known, is_new] = first.emplace(term, i);
-        if (!is_new && known->second != i) std::ranges::replace(groups, groups[i], groups[known->second]);
-      }
+      for (const std::string& term : terms[i]) parents[root(i)] = root(first.emplace(term, i).first->second);
     }
-    for (size_t i = 0; i < terms.size(); ++i) {
-      if (std::ranges::count(groups, groups[i]) > 1) groups_[i] = groups[i];
-    }
+    for (size_t i = 0; i < terms.size(); ++i) ++sizes[root(i)];
+    for (size_t i = 0; i < terms.size(); ++i) groups_.push_back(sizes[root(i)] > 1 ? static_cast<int>(root(i)) : -1);
   }
 
   const Snapshot& snapshot_;
@@ -162,6 +164,8 @@ void require_positions(const FieldDef& field) {
 WeightPtr phrase_weight(Compiler& compiler, const FieldDef& field, std::vector<std::vector<std::string>> terms,
                         std::vector<uint32_t> positions, uint32_t slop, float boost) {
   require_positions(field);
+  if (terms.size() > kMaxPhraseTerms)
+    throw Error(ErrorCode::kTooManyClauses, "a phrase has at most [" + std::to_string(kMaxPhraseTerms) + "] terms");
   if (compiler.visitor() != nullptr) compiler.visitor()->visit_phrase(field, terms, positions, slop);
   auto similarity = compiler.similarity(field);
   auto result = std::make_unique<PhraseWeight>(compiler.snapshot(), field.name, terms, std::move(positions), slop,

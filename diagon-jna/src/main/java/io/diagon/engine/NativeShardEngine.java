@@ -92,9 +92,10 @@ public final class NativeShardEngine implements ShardEngine {
      * {@code circuit_breaking_exception}. Buffered documents are written to segments when they use a quarter of the limit.
      *
      * @param bytes 0: no limit
+     * @param processBytes large requests also fail while the process has more resident memory, without mapped files; 0: no limit
      */
-    public static void limitMemory(long bytes) {
-        DiagonLibrary.diagon_memory_limit(bytes);
+    public static void limitMemory(long bytes, long processBytes) {
+        DiagonLibrary.diagon_memory_limit(bytes, processBytes);
     }
 
     @Override

@@ -50,7 +50,10 @@ class DataNodeConfiguration {
     EngineProvider engineProvider(DataNodeProperties properties) {
         NativeTexts.LIBRARY.setDirectory(Path.of(properties.path().dictionaries()));
         return switch (properties.engine()) {
-            case NATIVE -> NativeEngines.load(properties.limits().nativeMemoryBytes());
+            case NATIVE ->
+                NativeEngines.load(
+                        properties.limits().nativeMemoryBytes(),
+                        properties.nativeMemory().processLimit());
             case MEMORY -> new MemoryEngines();
         };
     }

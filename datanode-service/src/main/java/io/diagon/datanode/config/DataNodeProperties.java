@@ -1,6 +1,7 @@
 package io.diagon.datanode.config;
 
 import io.diagon.datanode.settings.DataNodeSettings;
+import io.diagon.metrics.ProcessCounters;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
@@ -96,8 +97,19 @@ public record DataNodeProperties(
             @DefaultValue("0") int queueSize,
             @DefaultValue("0") long maxBytes) {}
 
-    /** @param limitBytes 0: half of the memory that the heap leaves of the machine or container; the other half is for mapped files */
-    public record NativeMemory(@DefaultValue("0") long limitBytes) {}
+    /**
+     * @param limitBytes 0: half of the memory that the heap leaves of the machine or container; the other half is for mapped files
+     * @param processLimitBytes the resident memory at which the engine refuses large requests; 0: 90 % of the machine or container
+     */
+    public record NativeMemory(
+            @DefaultValue("0") long limitBytes,
+            @DefaultValue("0") long processLimitBytes) {
+        long processLimit() {
+            return processLimitBytes > 0
+                    ? processLimitBytes
+                    : ProcessCounters.read().getMemoryTotalBytes() / 10 * 9;
+        }
+    }
 
     /** @param found attributes from Kubernetes; configured attributes override them */
     Map<String, String> attributes(Map<String, String> found) {

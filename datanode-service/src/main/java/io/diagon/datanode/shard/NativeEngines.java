@@ -15,9 +15,9 @@ public final class NativeEngines implements EngineProvider {
      *
      * @throws IllegalStateException if there is no library for this platform
      */
-    public static NativeEngines load(long memoryLimitBytes) {
+    public static NativeEngines load(long memoryLimitBytes, long processLimitBytes) {
         try {
-            NativeShardEngine.limitMemory(memoryLimitBytes);
+            NativeShardEngine.limitMemory(memoryLimitBytes, processLimitBytes);
             return new NativeEngines();
         } catch (UnsatisfiedLinkError e) {
             throw new IllegalStateException(

@@ -109,7 +109,9 @@ public final class LocalCluster implements AutoCloseable {
                 Directories.create(),
                 Map.of(
                         "DIAGON_MASTER_OPTS", "-Xmx307m",
-                        "DIAGON_DATA_NODE_OPTS", "-Xmx256m -Ddiagon.native-memory.limit-bytes=" + (384 << 20),
+                        "DIAGON_DATA_NODE_OPTS",
+                                "-Xmx256m -Ddiagon.native-memory.limit-bytes=" + (384 << 20)
+                                        + " -Ddiagon.native-memory.process-limit-bytes=" + (921 << 20),
                         "DIAGON_COORDINATOR_OPTS", "-Xmx512m"),
                 List.of("--secure", "--data-nodes", "1"));
     }

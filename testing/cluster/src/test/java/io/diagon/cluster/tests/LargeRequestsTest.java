@@ -296,6 +296,11 @@ class LargeRequestsTest {
                                         30_000,
                                         "{\"grok\": {\"field\": \"a\", \"patterns\": [\"%%{COMBINEDAPACHELOG}\"]}}"),
                                 "{}")),
+                arguments(search, "{\"sort\": [" + repeated(200_000, "\"n\"") + "]}"),
+                arguments(
+                        search,
+                        "{\"query\": {\"match_phrase\": {\"title\": {\"query\": \"%s\", \"slop\": 2}}}}"
+                                .formatted("fox ".repeat(500_000))),
                 arguments(search, "{\"sort\": \"" + "a".repeat(95_000_000) + "\"}"),
                 arguments(search, "{\"query\": {\"script\": {\"script\": \"" + "a".repeat(30 << 20) + "\"}}}"),
                 arguments("/books/_termvectors", "{\"doc\": {\"title\": \"" + "a ".repeat(5_000_000) + "\"}}"),

@@ -1,0 +1,74 @@
+#include "base/allocation_guard.h"
+
+#include <malloc.h>
+#include <unistd.h>
+
+#include <atomic>
+#include <cstdio>
+#include <cstdlib>
+#include <new>
+
+namespace diagon {
+namespace {
+
+// A check takes about 10 us, and filling this many bytes takes milliseconds.
+constexpr size_t kCheckInterval = size_t{8} << 20;
+constexpr size_t kUnguarded = SIZE_MAX;
+
+std::atomic<uint64_t> process_limit{0};
+thread_local size_t bytes_until_check = kUnguarded;
+thread_local bool is_guarded = false;
+
+// Returns 0 if the kernel does not tell.
+uint64_t anonymous_bytes() noexcept {
+  unsigned long resident = 0, mapped = 0;
+  if (FILE* file = std::fopen("/proc/self/statm", "re")) {
+    if (std::fscanf(file, "%*u %lu %lu", &resident, &mapped) != 2) resident = mapped = 0;
+    std::fclose(file);
+  }
+  return (resident - mapped) * static_cast<uint64_t>(sysconf(_SC_PAGESIZE));
+}
+
+[[maybe_unused]] void check_process(size_t wanted) {
+  const uint64_t limit = process_limit.load(std::memory_order_relaxed);
+  auto fits = [&] { return limit == 0 || (wanted <= limit && anonymous_bytes() <= limit - wanted); };
+  // The allocator keeps freed memory, which must not count against a request.
+  const bool is_refused = is_guarded && !fits() && (malloc_trim(0) == 0 || !fits());
+  // Destructors may allocate while the exception unwinds the stack.
+  bytes_until_check = is_guarded && !is_refused ? kCheckInterval : kUnguarded;
+  if (is_refused) throw std::bad_alloc();
+}
+
+}  // namespace
+
+AllocationGuard::AllocationGuard() noexcept : is_outermost_(!is_guarded) {
+  is_guarded = true;
+  if (is_outermost_) bytes_until_check = kCheckInterval;
+}
+
+AllocationGuard::~AllocationGuard() {
+  if (!is_outermost_) return;
+  is_guarded = false;
+  bytes_until_check = kUnguarded;
+}
+
+void AllocationGuard::set_process_limit(uint64_t bytes) noexcept { process_limit = bytes; }
+
+}  // namespace diagon
+
+#ifndef DIAGON_SANITIZED
+
+void* operator new(size_t size) {
+  if (size < diagon::bytes_until_check)
+    diagon::bytes_until_check -= size;
+  else
+    diagon::check_process(size);
+  void* memory = std::malloc(size == 0 ? 1 : size);
+  if (memory == nullptr) throw std::bad_alloc();
+  return memory;
+}
+
+void operator delete(void* memory) noexcept { std::free(memory); }
+void operator delete(void* memory, size_t) noexcept { std::free(memory); }
+
+#endif

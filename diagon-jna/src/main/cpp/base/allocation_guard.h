@@ -1,0 +1,32 @@
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+
+namespace diagon {
+
+// The reason of the kCircuitBreaking that a std::bad_alloc becomes.
+inline constexpr const char* kMemoryExhausted = "[parent] Data too large, the memory of the node is exhausted";
+
+// Keeps a request from ending the process with memory that no MemoryBudget knows about. The library's operator new
+// counts the bytes of each thread. While a guard exists, its thread compares the resident memory of the process with
+// the limit after every 8 MB. Above the limit, the allocation throws std::bad_alloc, once for each guard.
+//
+// So small requests are never refused, and a large one may be refused for the memory of others. The guarded code must
+// not change state that outlives it, unless it is exception-safe. Builds with sanitizers keep their own operator new,
+// and count nothing.
+class AllocationGuard {
+ public:
+  AllocationGuard() noexcept;
+  ~AllocationGuard();
+  AllocationGuard(const AllocationGuard&) = delete;
+  AllocationGuard& operator=(const AllocationGuard&) = delete;
+
+  // bytes: of resident memory without mapped files. 0 means no limit, which is the default. Thread-safe.
+  static void set_process_limit(uint64_t bytes) noexcept;
+
+ private:
+  bool is_outermost_;
+};
+
+}  // namespace diagon
