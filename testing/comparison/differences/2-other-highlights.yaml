@@ -22,6 +22,19 @@ differences:
     body: {"_source": false, "query": {"prefix": {"title": {"value": "qu", "rewrite": "top_terms_1"}}}, "highlight": {"fields": {"title": {}}}}
     shows: {at: /hits/hits/0/highlight/title/0, opensearch: "<em>quack</em> <em>quickly</em> brown foxes", diagon: "<em>quack</em> quickly brown foxes"}
 
+  highlights-of-excluded-spans:
+    case: Highlights of `span_not`
+    opensearch: may mark words that it excludes
+    diagon: marks only its matches
+    why: wrong
+    index:
+      mapping: {"title": {"type": "text"}}
+      documents: [{"title": "brown bank and brown fox"}]
+    request: POST /highlights-of-excluded-spans/_search
+    body: {"_source": false, "query": {"span_not": {"include": {"span_term": {"title": "brown"}}, "exclude": {"span_term": {"title": "fox"}}, "dist": 1}},
+        "highlight": {"fields": {"title": {}}}}
+    shows: {at: /hits/hits/0/highlight/title/0, opensearch: "<em>brown</em> bank and <em>brown</em> fox", diagon: "<em>brown</em> bank and brown fox"}
+
   highlights-beyond-max-expansions:
     case: Highlights of `match_phrase_prefix` with `max_expansions`
     opensearch: all words with the prefix

@@ -14,7 +14,7 @@ Background::Background(const v1::Significance& spec, const ValuesSource& source,
     : counts_(context) {
   if (keys.size() != 0) counts_.use_range(keys.first(), keys.size());
   std::unique_ptr<Weight> filter;
-  if (spec.has_background()) filter = compile(spec.background(), context, false);
+  if (spec.has_background()) filter = compile_aggregation_filter(spec.background(), context);
   for (size_t segment = 0; segment < context.snapshot.segment_count(); ++segment) {
     const SegmentReader& reader = context.snapshot.segment(segment);
     BitSet documents = filter == nullptr ? BitSet(reader.max_doc(), true) : matching_docs(*filter, reader, segment);

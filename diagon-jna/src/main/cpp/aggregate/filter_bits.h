@@ -14,8 +14,7 @@ class FilterBits {
  public:
   FilterBits(const google::protobuf::RepeatedPtrField<v1::Query>& filters, const AggregationContext& context)
       : context_(context) {
-    for (const auto& filter : filters)
-      weights_.push_back(Compiler(context, false).compile_filter(filter, Compiler::Boosts::kKeep));
+    for (const auto& filter : filters) weights_.push_back(compile_aggregation_filter(filter, context));
     uint64_t max_doc = 0;
     for (size_t i = 0; i < context.snapshot.segment_count(); ++i)
       max_doc = std::max<uint64_t>(max_doc, context.snapshot.segment(i).max_doc());

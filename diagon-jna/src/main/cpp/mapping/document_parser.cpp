@@ -126,6 +126,12 @@ class DocumentWalker {
            field.is_range() || field.join != nullptr;
   }
 
+  // Arrays of points and of completions do not nest.
+  static bool is_one_value(const FieldDef& field, const element& item) {
+    return item.is_array() &&
+           (field.type == v1::COMPLETION || (field.type == v1::GEO_POINT && !ValueParser::is_position(item)));
+  }
+
   bool is_flat(std::string_view path) const { return schema_.object(schema_.owner(path))->is_flat; }
 
   void member(std::string& path, const element& value, size_t depth, size_t arrays) {
@@ -306,7 +312,13 @@ class DocumentWalker {
     if (value.is_array() && !(field.type == v1::GEO_POINT && ValueParser::is_position(value))) {
       const DepthGuard guard("the document");
       const simdjson::dom::array items = value.get_array().value_unsafe();
-      for (element item : items) values(field, item);
+      if (field.type == v1::COMPLETION) sink_.exists(field);
+      for (element item : items) {
+        if (is_one_value(field, item))
+          single(field, item);
+        else
+          values(field, item);
+      }
       return;
     }
     if (value.is_object() && !takes_object(field)) {

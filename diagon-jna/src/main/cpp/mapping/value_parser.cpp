@@ -68,6 +68,8 @@ double coordinate(const element& value, const char* name) {
 // [longitude, latitude], as in GeoJSON, and maybe a height.
 GeoPoint parse_position(const simdjson::dom::array& items, bool heights) {
   if (items.size() < 2 || items.size() > 3) throw Error(ErrorCode::kParsing, std::string("geo_point expected"));
+  if (items.size() == 3 && !items.at(2).value_unsafe().is_number())
+    throw Error(ErrorCode::kParsing, std::string("field type does not accept > 3 dimensions"));
   if (items.size() == 3 && !heights)
     throw Error(ErrorCode::kParsing, "Exception parsing coordinates: found Z value [" +
                                          simdjson::minify(items.at(2).value_unsafe()) +

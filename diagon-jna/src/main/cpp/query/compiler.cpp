@@ -15,6 +15,16 @@ WeightPtr compile(const v1::Query& query, const QueryContext& context, bool scor
   return Compiler(context, scores).compile(query, 1);
 }
 
+WeightPtr compile_aggregation_filter(const v1::Query& query, const QueryContext& context) {
+  try {
+    return Compiler(context, false).compile_filter(query, Compiler::Boosts::kKeep);
+  } catch (const Error& error) {
+    const std::string_view reason = error.what();
+    if (error.code() != ErrorCode::kQueryShard || !reason.starts_with(kQueryFailed)) throw;
+    reject_argument(std::string(reason.substr(kQueryFailed.size())));
+  }
+}
+
 WeightPtr Compiler::compile(const v1::Query& query, float outer_boost, bool scores) {
   if (depth_ >= kMaxDepth) {
     throw Error(ErrorCode::kParsing,

@@ -102,4 +102,7 @@ class Compiler {
 // matching.
 int resolve_minimum_should_match(const std::string& specification, int count);
 
+// Compiles a filter of an aggregation. As in OpenSearch, an invalid argument in it fails with kIllegalArgument.
+WeightPtr compile_aggregation_filter(const v1::Query& query, const QueryContext& context);
+
 }  // namespace diagon

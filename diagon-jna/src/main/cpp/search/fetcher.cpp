@@ -129,6 +129,11 @@ void FieldValueFetcher::add(const SegmentReader& reader, uint32_t doc, v1::Fetch
       std::string_view term = column->term(static_cast<uint32_t>(column->value_at(i)));
       if (term.starts_with(path)) values.add_values()->set_string_value(std::string(term.substr(path.size())));
     }
+    if (column->kind == Column::Kind::kUnsigned) {  // OpenSearch lists them in the order of signed numbers
+      auto& all = *values.mutable_values();
+      std::stable_partition(all.pointer_begin(), all.pointer_end(),
+                            [](const v1::SortValue* value) { return value->unsigned_long_value() > INT64_MAX; });
+    }
     if (values.values().empty()) out.mutable_fields()->RemoveLast();
   }
   if (seq_no_) {

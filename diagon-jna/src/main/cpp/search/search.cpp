@@ -107,8 +107,7 @@ auto reporting_query_errors(F&& f) {
     switch (error.code()) {
       case ErrorCode::kNumberFormat:
       case ErrorCode::kMapperParsing:
-      case ErrorCode::kIllegalState:
-        throw Error(ErrorCode::kQueryShard, std::string("failed to create query: ") + error.what());
+      case ErrorCode::kIllegalState: reject_query(error.what());
       default: throw;
     }
   }

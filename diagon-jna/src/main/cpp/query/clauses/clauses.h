@@ -166,9 +166,6 @@ uint32_t edits_of(const v1::Fuzziness& fuzziness, const std::string& term);
 // Fails with kIllegalState if the field was indexed without positions.
 void require_positions(const FieldDef& field);
 // Fails with kIllegalArgument: Cannot search on field [x] since it is not indexed.
-[[noreturn]] inline void reject_query(const std::string& reason) {
-  throw Error(ErrorCode::kQueryShard, "failed to create query: " + reason);
-}
 [[noreturn]] void fail_not_indexed(const FieldDef& field);
 bool boolean_of(const v1::Value& value);
 // The 16 bytes of an IPv4 or IPv6 address.
@@ -203,7 +200,7 @@ auto as_part_of_query(F&& f) {
     return f();
   } catch (const Error& error) {
     if (error.code() != ErrorCode::kIllegalArgument) throw;
-    throw Error(ErrorCode::kQueryShard, std::string("failed to create query: ") + error.what());
+    reject_query(error.what());
   }
 }
 
@@ -226,8 +223,9 @@ TermMatcher wildcard_matcher(std::string_view pattern, bool case_insensitive);
 bool is_computed(std::string_view field) noexcept;
 // Fails a kind of query that needs terms or a column. Under must_not, an empty result would select all documents.
 void reject_if_computed(const std::string& field, const char* kind);
-// All documents if the name of the index matches.
-WeightPtr index_name_weight(Compiler& compiler, const TermMatcher& matcher, float boost);
+// All documents if a pattern matches the name of the index or one of its aliases.
+WeightPtr index_name_weight(Compiler& compiler, std::span<const std::string> patterns, bool case_insensitive,
+                            float boost);
 // Documents with one of the values. Those for _index may have wildcards.
 WeightPtr computed_values_weight(Compiler& compiler, const std::string& field, std::span<const v1::Value* const> values,
                                  float boost);

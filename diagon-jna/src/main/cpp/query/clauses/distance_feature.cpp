@@ -127,9 +127,8 @@ WeightPtr compile_distance_feature(Compiler& compiler, const v1::DistanceFeature
   const FieldDef* field = compiler.field(query.field());
   if (field == nullptr) return match_none_weight();
   if (!field->is_date() && field->type != v1::GEO_POINT) {
-    throw Error(ErrorCode::kQueryShard,
-                "failed to create query: Illegal data type of [" + field->type_name() +
-                    "]![distance_feature] query can only be run on a date, date_nanos or geo_point field type!");
+    reject_query("Illegal data type of [" + field->type_name() +
+                 "]![distance_feature] query can only be run on a date, date_nanos or geo_point field type!");
   }
   if (!field->has_column()) fail_not_indexed(*field);
   Proximity proximity{static_cast<double>(boost), query.pivot_meters(), std::nullopt};
@@ -142,8 +141,8 @@ WeightPtr compile_distance_feature(Compiler& compiler, const v1::DistanceFeature
     proximity.point = GeoPoint{query.point().latitude(), query.point().longitude()};
   }
   if (!(proximity.pivot > 0)) {
-    throw Error(ErrorCode::kQueryShard, "failed to create query: pivotDistance must be > 0, got " +
-                                            (field->is_date() ? "0" : float_text(static_cast<float>(proximity.pivot))));
+    reject_query("pivotDistance must be > 0, got " +
+                 (field->is_date() ? "0" : float_text(static_cast<float>(proximity.pivot))));
   }
   return std::make_unique<DistanceFeatureWeight>(compiler.snapshot(), *field, proximity);
 }

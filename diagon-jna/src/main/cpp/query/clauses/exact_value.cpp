@@ -105,9 +105,7 @@ WeightPtr exact_value_weight(Compiler& compiler, const FieldDef& field, const v1
     }
     case v1::BOOLEAN: return boolean_weight(compiler, field, boolean_of(value), boolean_of(value), boost);
     case v1::RANK_FEATURE:
-    case v1::RANK_FEATURES:
-      throw Error(ErrorCode::kQueryShard,
-                  "failed to create query: Queries on [" + field.type_name() + "] fields are not supported");
+    case v1::RANK_FEATURES: reject_query("Queries on [" + field.type_name() + "] fields are not supported");
     case v1::KNN_VECTOR:
       throw Error(ErrorCode::kQueryShard,
                   "KNN vector do not support exact searching, use KNN queries instead: [" + field.name + "]");

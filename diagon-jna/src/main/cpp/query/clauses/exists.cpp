@@ -57,8 +57,7 @@ WeightPtr compile_exists(Compiler& compiler, const v1::ExistsQuery& query, float
     fields = compiler.context().schema().expand(query.field() + ".*");
   }
   if (fields.size() == 1 && fields[0]->type == v1::RANK_FEATURES)
-    throw Error(ErrorCode::kQueryShard,
-                "failed to create query: [rank_features] fields do not support [exists] queries");
+    reject_query("[rank_features] fields do not support [exists] queries");
   std::vector<WeightPtr> holding;
   for (const FieldDef* field : fields) {
     for (auto* holders : {with_values, with_name}) {

@@ -161,7 +161,7 @@ WeightPtr compile_geo_shape(Compiler& compiler, const ShapeQuery& query, float b
                                  boost);
   } catch (const Error& error) {
     if (error.code() != ErrorCode::kIllegalArgument) throw;
-    throw Error(ErrorCode::kQueryShard, std::string("failed to create query: ") + error.what(), error);
+    throw Error(ErrorCode::kQueryShard, std::string(kQueryFailed) + error.what(), error);
   }
 }
 

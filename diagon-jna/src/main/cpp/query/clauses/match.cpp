@@ -1,6 +1,7 @@
 #include <algorithm>
 #include <cmath>
 
+#include "mapping/field_names.h"
 #include "query/clauses/text.h"
 #include "values/number.h"
 
@@ -97,8 +98,9 @@ WeightPtr join_by_frequency(Compiler& compiler, std::vector<WeightPtr> clauses, 
 }
 
 TextClauses match_clauses(Compiler& compiler, const FieldDef& field, const v1::MatchQuery& query, float boost) {
-  const bool is_analyzed =
-      query.has_fuzziness() || query.last_token_is_prefix() || !query.analyzer().empty() || field.splits_queries;
+  // match_bool_prefix takes the text of a metadata field as a whole term, as in OpenSearch.
+  const bool has_prefix = query.last_token_is_prefix() && (query.has_wildcard_rewrite() || !is_metadata(field.name));
+  const bool is_analyzed = query.has_fuzziness() || has_prefix || !query.analyzer().empty() || field.splits_queries;
   if (!field.is_text() && !(field.is_keyword() && is_analyzed))
     return exact_value_weight(compiler, field, query.query(), boost);
   if (!field.has_terms()) fail_not_indexed(field);

@@ -79,29 +79,27 @@ void reject_if_computed(const std::string& field, const char* kind) {
               "Field [" + field + "] of type [" + field + "] does not support " + kind + " queries");
 }
 
-WeightPtr index_name_weight(Compiler& compiler, const TermMatcher& matcher, float boost) {
-  auto matches = [&](std::string_view name) { return name.starts_with(matcher.prefix) && matcher.accept(name); };
-  if (!matches(compiler.snapshot().name().index) &&
-      std::ranges::none_of(compiler.context().schema().settings().aliases(), matches))
-    return match_none_weight();
-  return match_all_weight(compiler.snapshot(), boost);
+WeightPtr index_name_weight(Compiler& compiler, std::span<const std::string> patterns, bool case_insensitive,
+                            float boost) {
+  bool is_named = false;
+  for (const std::string& pattern : patterns) {
+    if (pattern.starts_with('_') && pattern != "_all")
+      throw Error(ErrorCode::kInvalidIndexName, "Invalid index name [" + pattern + "], must not start with '_'.");
+    const TermMatcher matcher = wildcard_matcher(pattern == "_all" ? "*" : pattern, case_insensitive);
+    auto matches = [&](std::string_view name) { return name.starts_with(matcher.prefix) && matcher.accept(name); };
+    is_named |= matches(compiler.snapshot().name().index) ||
+                std::ranges::any_of(compiler.context().schema().settings().aliases(), matches);
+  }
+  return is_named ? match_all_weight(compiler.snapshot(), boost) : match_none_weight();
 }
 
 WeightPtr computed_values_weight(Compiler& compiler, const std::string& field, std::span<const v1::Value* const> values,
                                  float boost) {
-  if (field == "_id") {
-    std::vector<std::string> ids;
-    for (const v1::Value* value : values) ids.push_back(text_of(*value));
-    return ids_weight(compiler, std::move(ids), boost);
-  }
-  if (field == "_index") {
-    auto is_named = [&](std::string_view name) {
-      return std::ranges::any_of(values, [&](const v1::Value* value) {
-        TermMatcher matcher = wildcard_matcher(text_of(*value), false);
-        return name.starts_with(matcher.prefix) && matcher.accept(name);
-      });
-    };
-    return index_name_weight(compiler, {"", is_named}, boost);
+  if (field != "_seq_no") {
+    std::vector<std::string> names;
+    for (const v1::Value* value : values) names.push_back(text_of(*value));
+    return field == "_id" ? ids_weight(compiler, std::move(names), boost)
+                          : index_name_weight(compiler, names, false, boost);
   }
   std::vector<WeightPtr> matching;
   for (const v1::Value* value : values) {

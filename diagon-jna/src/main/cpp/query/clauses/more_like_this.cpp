@@ -207,15 +207,14 @@ Frequencies terms_of(const Compiler& compiler, const LikeQuery& query, const Fie
 
 void check_fields(const Schema& schema, const LikeQuery& query) {
   if (query.fields().empty() && query.like_texts_size() + query.unlike_texts_size() > 0) {
-    throw Error(ErrorCode::kQueryShard,
-                "failed to create query: [more_like_this] query cannot infer the field to analyze the free text, you "
-                "should set the [fields] option in the query.");
+    reject_query(
+        "[more_like_this] query cannot infer the field to analyze the free text, you "
+        "should set the [fields] option in the query.");
   }
   for (const std::string& name : query.fields()) {
     const FieldDef* field = schema.find(name);
     if (field != nullptr && !is_supported(*field) && !query.ignore_unsupported_fields()) {
-      throw Error(ErrorCode::kQueryShard,
-                  "failed to create query: more_like_this only supports text/keyword fields: [" + name + "]");
+      reject_query("more_like_this only supports text/keyword fields: [" + name + "]");
     }
   }
 }

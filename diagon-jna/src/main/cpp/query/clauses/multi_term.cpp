@@ -293,7 +293,7 @@ WeightPtr prefix_weight(Compiler& compiler, const FieldDef& field, const std::st
 
 WeightPtr compile_prefix(Compiler& compiler, const v1::PrefixQuery& query, float boost) {
   if (query.field() == "_index")
-    return index_name_weight(compiler, wildcard_matcher(query.value() + "*", query.case_insensitive()), boost);
+    return index_name_weight(compiler, std::array{query.value() + "*"}, query.case_insensitive(), boost);
   reject_if_computed(query.field(), "prefix");
   const FieldDef* field = compiler.field(query.field());
   if (field == nullptr) return match_none_weight();
@@ -306,7 +306,7 @@ WeightPtr compile_prefix(Compiler& compiler, const v1::PrefixQuery& query, float
 
 WeightPtr compile_wildcard(Compiler& compiler, const v1::WildcardQuery& query, float boost) {
   if (query.field() == "_index")
-    return index_name_weight(compiler, wildcard_matcher(query.value(), query.case_insensitive()), boost);
+    return index_name_weight(compiler, {&query.value(), 1}, query.case_insensitive(), boost);
   reject_if_computed(query.field(), "wildcard");
   const FieldDef* field = compiler.field(query.field());
   if (field == nullptr) return match_none_weight();

@@ -143,6 +143,7 @@ TextClauses one_field_clauses(Compiler& compiler, const v1::EachFieldQuery& quer
   if (on.field == nullptr && !is_computed(on.name))
     return derived_field_weight(compiler, query, &v1::Query::mutable_each_field, on.name, boost);
   const v1::Query& leaf = query.query();
+  if (leaf.has_wildcard()) reject_if_computed(on.name, "wildcard");
   const bool is_text = on.field != nullptr && on.field->is_text();
   const bool has_strings = is_text || (on.field != nullptr && on.field->is_keyword());
   if (leaf.has_prefix() && query.analyzes_prefix() && query.is_simple() && !has_strings) return match_none_weight();

@@ -28,8 +28,8 @@ WeightPtr range_relation_weight(Compiler& compiler, const FieldDef& field, const
   if (!field.indexed) fail_not_indexed(field);
   auto bounds = range_terms(field, query, compiler.context().now_millis);
   if (!bounds && is_reversed(field, query, compiler.context().now_millis)) {
-    throw Error(ErrorCode::kQueryShard, "failed to create query: Range query `from` value (" + text_of(query.from()) +
-                                            ") is greater than `to` value (" + text_of(query.to()) + ")");
+    reject_query("Range query `from` value (" + text_of(query.from()) + ") is greater than `to` value (" +
+                 text_of(query.to()) + ")");
   }
   if (!bounds) return match_none_weight();
   TermRange wanted{bounds->low, bounds->high, true, true};

@@ -3,6 +3,7 @@
 
 #include "query/clauses/clauses.h"
 #include "query/positions/query.h"
+#include "query/script/derived_field.h"
 
 namespace diagon {
 namespace {
@@ -162,8 +163,14 @@ class SpanCompiler {
     return {query_.add(PositionOperator::kSpanTerms, {key, indexed, std::move(texts), {}}), name, name};
   }
 
+  const FieldDef* field_with_positions(const std::string& name) const {
+    if (DerivedField::definition(compiler_.context(), name) != nullptr)
+      reject_query("Cannot use span queries on [" + name + "] which is of type [derived]");
+    return compiler_.field(name);
+  }
+
   Span term(const v1::TermQuery& query) {
-    const FieldDef* field = compiler_.field(query.field());
+    const FieldDef* field = field_with_positions(query.field());
     if (field == nullptr) return terms(query.field(), nullptr, "", {});
     if (!field->is_text() && !field->is_keyword())
       reject_query("Cannot extract a term from a query on [" + field->name + "] which is of type [" +
@@ -180,7 +187,7 @@ class SpanCompiler {
                               : query.has_regexp()   ? query.regexp().field()
                               : query.has_fuzzy()    ? query.fuzzy().field()
                                                      : query.range().field();
-    const FieldDef* field = compiler_.field(name);
+    const FieldDef* field = field_with_positions(name);
     if (field == nullptr) return terms(name, nullptr, "", {});
     if (query.has_prefix() && !field->is_text()) {
       reject_query("Can only use span prefix queries on text fields - not on [" + field->name + "] which is of type [" +

@@ -121,7 +121,7 @@ WeightPtr field_term_weight(Compiler& compiler, const FieldDef& field, const std
 
 WeightPtr compile_term(Compiler& compiler, const v1::TermQuery& query, float boost) {
   if (query.field() == "_index" && query.case_insensitive())
-    return index_name_weight(compiler, wildcard_matcher(text_of(query.value()), true), boost);
+    return index_name_weight(compiler, std::array{text_of(query.value())}, true, boost);
   if (query.case_insensitive()) reject_if_computed(query.field(), "case insensitive term");
   if (is_computed(query.field())) return computed_values_weight(compiler, query.field(), {{&query.value()}}, boost);
   const FieldDef* field = compiler.field(query.field());

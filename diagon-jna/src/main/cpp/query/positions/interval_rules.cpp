@@ -78,8 +78,7 @@ std::vector<Ids> IntervalRules::choices(const Ids& inputs) {
   std::vector<Ids> result{{}};
   for (uint32_t input : inputs) {
     Ids parts = split(input);
-    if (result.size() * parts.size() > kMaxClauses)
-      throw Error(ErrorCode::kQueryShard, "failed to create query: Too many disjunctions to expand");
+    if (result.size() * parts.size() > kMaxClauses) reject_query("Too many disjunctions to expand");
     std::vector<Ids> longer;
     for (uint32_t part : parts) {
       for (const Ids& choice : result) {

@@ -80,9 +80,8 @@ class SegmentTerms {
     }
     if (found.empty()) return nullptr;
     if (!field->has_positions) {
-      throw Error(ErrorCode::kQueryShard,
-                  "failed to create query: field \"" + wanted.field +
-                      "\" was indexed without position data; cannot run SpanTermQuery (term=" + wanted.key + ")");
+      reject_query("field \"" + wanted.field +
+                   "\" was indexed without position data; cannot run SpanTermQuery (term=" + wanted.key + ")");
     }
     positions_[i] = std::make_unique<TermPositions>(*field, std::move(found), reader_.max_doc(), *context_.memory);
     return positions_[i].get();

@@ -2,11 +2,15 @@ package io.diagon.datanode;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
 import io.diagon.error.ErrorCode;
 import io.diagon.protocol.node.RefreshPolicy;
 import io.diagon.protocol.node.ShardBulkResult;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
+import org.slf4j.LoggerFactory;
 
 class ReplicatedShardTest extends ReplicatedShardFixture {
     @Test
@@ -79,7 +83,27 @@ class ReplicatedShardTest extends ReplicatedShardFixture {
         ShardBulkResult result = bulk(primary, index("1", "one"));
 
         assertThat(result.getSuccessfulCopies()).isEqualTo(1);
+        assertThat(result.getFailedCopies()).isEqualTo(1);
         assertThat(master.inSync()).containsExactly("p");
+    }
+
+    @Test
+    void slowWritesAreLoggedOnOneLine() throws Exception {
+        Logger logger = (Logger) LoggerFactory.getLogger("index.indexing.slowlog.index");
+        ListAppender<ILoggingEvent> log = new ListAppender<>();
+        log.start();
+        logger.addAppender(log);
+        try {
+            startMaster(Map.of(
+                    "index.indexing.slowlog.threshold.index.info", "0ms", "index.indexing.slowlog.source", "12"));
+            bulk(startPrimary("a", "p"), index("two\nlines", "a long title"));
+        } finally {
+            logger.detachAppender(log);
+        }
+
+        assertThat(log.list.getFirst().getFormattedMessage())
+                .contains("level[info]")
+                .endsWith("id[two lines], routing[], source[{\"title\":\"a ]");
     }
 
     @Test

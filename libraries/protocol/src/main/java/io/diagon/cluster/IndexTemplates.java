@@ -69,7 +69,10 @@ public final class IndexTemplates {
     public static IndexDefinition merge(List<IndexDefinition> definitions) {
         IndexDefinition.Builder merged = IndexDefinition.newBuilder();
         for (IndexDefinition next : definitions) {
-            merged.putAllSettings(next.getSettingsMap()).putAllAliases(next.getAliasesMap());
+            next.getNullSettingsList().forEach(merged::removeSettings);
+            merged.putAllSettings(next.getSettingsMap())
+                    .addAllNullSettings(next.getNullSettingsList())
+                    .putAllAliases(next.getAliasesMap());
             if (next.hasAnalysis()) {
                 merged.setAnalysis(merge(merged.getAnalysis(), next.getAnalysis()));
             }

@@ -45,11 +45,15 @@ public final class SearchException extends RuntimeException {
 
     /** A request that breaks these rules. */
     public static SearchException validation(List<String> problems) {
+        return validation(ErrorCode.ACTION_REQUEST_VALIDATION, problems);
+    }
+
+    public static SearchException validation(ErrorCode code, List<String> problems) {
         StringBuilder reason = new StringBuilder("Validation Failed: ");
         for (int i = 0; i < problems.size(); i++) {
             reason.append(i + 1).append(": ").append(problems.get(i)).append(';');
         }
-        return new SearchException(ErrorCode.ACTION_REQUEST_VALIDATION, reason.toString());
+        return new SearchException(code, reason.toString());
     }
 
     public static SearchException noSuchIndex(String name) {

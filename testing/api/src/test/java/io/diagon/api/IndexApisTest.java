@@ -357,6 +357,7 @@ class IndexApisTest extends SharedClusterTest {
         assertThat(get("/_nodes/stats/indices/docs?level=indices"))
                 .contains("\"counted\":{\"docs\":{\"count\":1")
                 .doesNotContain("\"store\"", "\"jvm\"");
+        assertThat(get("/_nodes/stats/http")).containsPattern("\"total_opened\":\\d");
         assertThat(get("/_nodes/stats/jvm")).contains("\"buffer_pools\"").doesNotContain("\"docs\"");
         assertThat(get("/_cat/thread_pool/search?h=name,type")).isEqualTo("search fixed\n");
         assertThat(get("/_cat/nodes?h=load_15m,diskUsedPercent,http&v")).startsWith("load_15m diskUsedPercent http");

@@ -170,6 +170,8 @@ class LoginTest extends SecureClusterTest {
         assertThat(Repository.read(directory.resolve("audit.json"))).doesNotContain("/left-out");
         assertThat(ADMIN.status("PUT", API + "audit/config", "{\"compliance\": {\"enabled\": true}}"))
                 .isEqualTo(409);
+        assertThat(ADMIN.status("PUT", API + "audit/config", "{\"audit\": {\"disabled_rest_categories\": [\"X\"]}}"))
+                .isEqualTo(400);
     }
 
     @Test

@@ -81,8 +81,11 @@ final class TemplateEndpoint implements RestEndpoint {
         String named = path + "/{name}";
         routes.on(RestMethod.PUT, named, put, request -> put(kind, request), PUT);
         routes.on(RestMethod.POST, named, put, request -> put(kind, request), PUT);
-        routes.on(RestMethod.GET, path, get, request -> get(kind, request), FIND, FLAT_SETTINGS);
-        routes.on(RestMethod.GET, named, get, request -> get(kind, request), FIND, FLAT_SETTINGS);
+        ParameterSet flat = kind == Kind.LEGACY
+                ? ParameterSet.of(FLAT_SETTINGS)
+                : ParameterSet.withoutEffect("The settings of these templates are always nested.", FLAT_SETTINGS);
+        routes.on(RestMethod.GET, path, get, request -> get(kind, request), FIND, flat);
+        routes.on(RestMethod.GET, named, get, request -> get(kind, request), FIND, flat);
         routes.on(
                 RestMethod.HEAD,
                 named,
@@ -122,7 +125,7 @@ final class TemplateEndpoint implements RestEndpoint {
         List<IndexTemplate> templates = select(kind, request);
         String name = request.variable("name", "*");
         boolean isMissing = templates.isEmpty() && !Wildcards.isPattern(name);
-        boolean flat = request.get(FLAT_SETTINGS, false);
+        boolean flat = kind == Kind.LEGACY && request.get(FLAT_SETTINGS, false);
         if (kind == Kind.LEGACY) {
             return RestResponse.object(
                     isMissing ? 404 : 200,

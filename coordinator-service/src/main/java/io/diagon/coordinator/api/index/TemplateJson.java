@@ -12,6 +12,7 @@ import io.diagon.protocol.cluster.IndexDefinition;
 import io.diagon.protocol.cluster.IndexTemplate;
 import io.diagon.protocol.cluster.IndexTemplate.Kind;
 import java.util.List;
+import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
 import tools.jackson.core.JsonGenerator;
@@ -42,6 +43,15 @@ public final class TemplateJson {
             }
         });
         DefinitionParser.checkFilters(definition);
+        if (kind == Kind.LEGACY) { // its aliases have only filters and routing, as in OpenSearch
+            Map.copyOf(definition.getAliasesMap())
+                    .forEach((alias, given) -> definition.putAliases(
+                            alias,
+                            given.toBuilder()
+                                    .clearIsWriteIndex()
+                                    .clearIsHidden()
+                                    .build()));
+        }
         Json mappings = (kind == Kind.LEGACY ? body : body.members().getOrDefault("template", body))
                 .members()
                 .get("mappings");
@@ -123,14 +133,23 @@ public final class TemplateJson {
             texts("index_patterns", template.getIndexPatternsList(), json);
         }
         if (isLegacy) {
-            writeMembers(template.getDefinition(), template.getMappingsJson(), true, flat, json, raw);
+            ByteString mappings = template.getMappingsJson();
+            writeMembers(
+                    template.getDefinition(),
+                    mappings.isEmpty() ? ByteString.copyFromUtf8("{}") : mappings,
+                    true,
+                    flat,
+                    json,
+                    raw);
         } else if (template.hasDefinition()) {
             json.writeObjectPropertyStart("template");
             writeMembers(template.getDefinition(), template.getMappingsJson(), false, flat, json, raw);
             json.writeEndObject();
         }
         if (template.getKind() == Kind.COMPOSABLE) {
-            texts("composed_of", template.getComposedOfList(), json);
+            if (template.hasDefinition() || template.getComposedOfCount() > 0) {
+                texts("composed_of", template.getComposedOfList(), json);
+            }
             if (template.hasPriority()) {
                 json.writeNumberProperty("priority", template.getPriority());
             }
@@ -166,7 +185,7 @@ public final class TemplateJson {
 
     /**
      * @param mappings as the user wrote them; empty: those of the definition are written
-     * @param all whether empty members are written too
+     * @param all whether empty settings and aliases are written too
      */
     public static void writeMembers(
             IndexDefinition definition,
@@ -175,13 +194,13 @@ public final class TemplateJson {
             boolean flat,
             JsonGenerator json,
             BiConsumer<JsonGenerator, ByteString> raw) {
-        if (all || definition.getSettingsCount() > 0 || definition.hasAnalysis()) {
+        if (all || definition.getSettingsCount() + definition.getNullSettingsCount() > 0 || definition.hasAnalysis()) {
             json.writeName("settings");
             SettingsWriter.write(SettingsWriter.of(definition), flat, json);
         }
         if (!mappings.isEmpty()) {
             raw.accept(json.writeName("mappings"), mappings);
-        } else if (all || definition.hasMapping()) {
+        } else if (definition.hasMapping()) {
             json.writeName("mappings");
             MappingWriter.write(definition.getMapping(), json, raw);
         }

@@ -81,7 +81,7 @@ final class FieldCapsEndpoint implements RestEndpoint {
             boolean isObject = FieldTypes.isObject(type);
             return new Field(
                     index,
-                    FieldParameters.typeName(mapping),
+                    mapping.getShingleSize() > 0 ? "search_as_you_type" : FieldParameters.typeName(mapping),
                     !isObject
                             && type != FieldType.BINARY
                             && type != FieldType.PERCOLATOR
@@ -176,6 +176,12 @@ final class FieldCapsEndpoint implements RestEndpoint {
                 FieldMapping target = mapping.getType() == FieldType.ALIAS ? all.get(mapping.getAliasPath()) : mapping;
                 if (target != null) {
                     fields.put(name, Field.of(index.getName(), target));
+                }
+                if (mapping.getIndexPhrases()) {
+                    fields.put(name + "._index_phrase", new Field(index.getName(), "phrase", true, false, Map.of()));
+                }
+                if (mapping.hasIndexPrefixes() || mapping.getType() == FieldType.SEARCH_AS_YOU_TYPE) {
+                    fields.put(name + "._index_prefix", new Field(index.getName(), "prefix", true, false, Map.of()));
                 }
                 if (mapping.getType() == FieldType.JOIN) {
                     fields.put("_parent_join", new Field(index.getName(), "parent_join", false, false, Map.of()));

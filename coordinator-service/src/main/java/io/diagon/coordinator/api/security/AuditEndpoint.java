@@ -31,6 +31,15 @@ final class AuditEndpoint implements RestEndpoint {
                         "read_ignore_users": [], "write_metadata_only": true, "write_log_diffs": false, "write_watched_indices": [],
                         "write_ignore_users": []}}""");
 
+    /** Those that OpenSearch knows for REST requests. The log has events of only some. */
+    private static final List<String> CATEGORIES = List.of(
+            "AUTHENTICATED",
+            "BAD_HEADERS",
+            "FAILED_LOGIN",
+            "GRANTED_PRIVILEGES",
+            "MISSING_PRIVILEGES",
+            "SSL_EXCEPTION");
+
     private final SecurityStore store;
 
     AuditEndpoint(SecurityStore store) {
@@ -99,6 +108,11 @@ final class AuditEndpoint implements RestEndpoint {
         ObjectNode own = ResourceKind.JSON.valueToTree(AuditFilter.NONE);
         config.path("audit").forEachEntry(own::set);
         config.optional("enabled").ifPresent(enabled -> own.set("enabled", enabled));
-        return ResourceKind.read(own.remove(READ_ONLY.path("audit").propertyNames()), AuditFilter.class);
+        AuditFilter filter =
+                ResourceKind.read(own.remove(READ_ONLY.path("audit").propertyNames()), AuditFilter.class);
+        if (!CATEGORIES.containsAll(filter.disabledRestCategories())) {
+            throw new SearchException(ErrorCode.ILLEGAL_ARGUMENT, "[disabled_rest_categories] takes " + CATEGORIES);
+        }
+        return filter;
     }
 }

@@ -16,7 +16,7 @@ public final class DefinitionParser {
         switch (name) {
             case "settings" -> {
                 SettingsParser.Parsed settings = SettingsParser.parse(value);
-                definition.putAllSettings(settings.values());
+                definition.putAllSettings(settings.values()).addAllNullSettings(settings.removed());
                 IndexSettings.PRIVATE.forEach(definition::removeSettings);
                 if (settings.analysis().getSerializedSize() > 0) {
                     definition.setAnalysis(settings.analysis());

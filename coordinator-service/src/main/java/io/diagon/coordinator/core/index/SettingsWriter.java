@@ -27,6 +27,9 @@ public final class SettingsWriter {
         }
     }
 
+    /** A setting that a template sets to null. */
+    private static final class NullValue extends ArrayList<String> {}
+
     /** The version that the descriptions of indices and snapshots name, and its number. */
     public static final String API_VERSION = "3.8.0";
 
@@ -45,7 +48,9 @@ public final class SettingsWriter {
     private SettingsWriter() {}
 
     public static SortedMap<String, List<String>> of(IndexDefinition definition) {
-        return of(definition.getSettingsMap(), definition.getAnalysis());
+        SortedMap<String, List<String>> settings = of(definition.getSettingsMap(), definition.getAnalysis());
+        definition.getNullSettingsList().forEach(name -> settings.putIfAbsent(name, new NullValue()));
+        return settings;
     }
 
     /** Returns all settings of an index, including those that the cluster assigned, such as its uuid. */
@@ -152,7 +157,9 @@ public final class SettingsWriter {
     }
 
     private static void value(List<String> values, JsonGenerator json) {
-        if (values.size() != 1 || values instanceof ArrayValue) {
+        if (values instanceof NullValue) {
+            json.writeNull();
+        } else if (values.size() != 1 || values instanceof ArrayValue) {
             json.writeStartArray();
             values.forEach(json::writeString);
             json.writeEndArray();

@@ -33,6 +33,7 @@ record RoutedItem(int position, BulkItem item, WriteOperation operation, IndexMe
         if (!asked.getId().isEmpty()
                 && IndexSettings.APPEND_ONLY.in(target.index().getSettingsMap())) {
             throw SearchException.validation(
+                    ErrorCode.VALIDATION,
                     List.of("Operation [" + asked.getType() + "] is not allowed with a custom document id "
                             + asked.getId() + " as setting `" + IndexSettings.APPEND_ONLY.name()
                             + "` is enabled for this index: " + target.index().getName()));

@@ -48,6 +48,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
 
 /** A cluster with security, which it gets after its data in the full suite: the roles of certificates, their rotation, and users that all coordinators know. */
 @TestMethodOrder(OrderAnnotation.class)
@@ -98,8 +99,11 @@ class MutualTlsTest {
 
     @Test
     @Order(1)
-    void aCoordinatorGetsTheStatisticsOfMastersAndDataNodes() {
-        assertThat(rest.get("/_nodes/stats/jvm").at("/_nodes/failed").asInt(-1)).isZero();
+    void aCoordinatorGetsTheStatisticsOfAllNodes() {
+        JsonNode stats = rest.get("/_nodes/stats/jvm");
+        assertThat(stats.at("/_nodes/failed").asInt(-1)).isZero();
+        assertThat(stats.get("nodes"))
+                .allMatch(node -> node.at("/jvm/mem/heap_used_in_bytes").asLong(0) > 0);
     }
 
     @Test

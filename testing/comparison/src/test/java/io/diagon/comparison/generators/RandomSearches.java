@@ -13,6 +13,7 @@ public final class RandomSearches extends RandomParts {
             "more_like_this", "missing-highlights",
             "intervals", "missing-highlights",
             "field_masking_span", "missing-highlights",
+            "span_not", "highlights-of-excluded-spans",
             "top_terms", "highlights-of-top-terms",
             "max_expansions", "highlights-beyond-max-expansions",
             "range={at=", "highlights-beside-empty-date-range");
