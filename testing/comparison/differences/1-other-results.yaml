@@ -2,7 +2,7 @@ title: Other results
 text: Both answer, and the hits, scores, counts or documents differ. No error tells you, so read this table before you migrate.
 differences:
   fuzzy-words-with-one-term:
-    case: A fuzzy `match` in which two words expand to the same term
+    case: A fuzzy `match` or query string in which two words expand to the same term
     opensearch: the term has the frequency of one of the two words
     diagon: the term counts for each word with its own frequency
     why: chance

@@ -126,9 +126,9 @@ class DocumentWalker {
            field.is_range() || field.join != nullptr;
   }
 
-  // Arrays of points and of completions do not nest.
-  static bool is_one_value(const FieldDef& field, const element& item) {
-    return item.is_array() &&
+  // The arrays of points and of completions contain neither arrays nor nulls.
+  static bool is_malformed_item(const FieldDef& field, const element& item) {
+    return (item.is_array() || item.is_null()) &&
            (field.type == v1::COMPLETION || (field.type == v1::GEO_POINT && !ValueParser::is_position(item)));
   }
 
@@ -314,10 +314,10 @@ class DocumentWalker {
       const simdjson::dom::array items = value.get_array().value_unsafe();
       if (field.type == v1::COMPLETION) sink_.exists(field);
       for (element item : items) {
-        if (is_one_value(field, item))
-          single(field, item);
-        else
+        if (!is_malformed_item(field, item))
           values(field, item);
+        else if (!field.ignore_malformed)
+          throw malformed_value(field.name, field.type_name(), item);
       }
       return;
     }

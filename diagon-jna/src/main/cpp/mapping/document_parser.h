@@ -59,7 +59,6 @@ struct ParseOptions {
   QueryIndexer index_query = nullptr;  // null: percolator fields are not indexed
   // With index_query: the queries of percolator fields, in the order of the document.
   const google::protobuf::RepeatedPtrField<v1::PercolatorQuery>* percolator_queries = nullptr;
-  bool may_refuse = false;  // a document that needs too much memory fails; not on replicas, which must follow
 };
 
 // Parses documents according to a schema. Reuses the memory of the JSON parser. Not thread-safe.

@@ -186,9 +186,9 @@ void NamedQueries::find(const QueryContext& context, const v1::Query& query, std
   for_each_child(query, [&](const v1::Query& child, ChildRole role) {
     if (role != ChildRole::kNested && role != ChildRole::kKnnFilter) find(context, child, named);
   });
-  if (!query.has_bool_() || named.size() == outer) return;
+  if (named.size() == outer) return;
   Compiler compiler(context, false);
-  if (requires_match_none(compiler, query.bool_())) named.resize(outer);
+  if (requires_match_none(compiler, query)) named.resize(outer);
 }
 
 void NamedQueries::add(size_t segment, uint32_t doc, v1::FetchedDocument& out) const {

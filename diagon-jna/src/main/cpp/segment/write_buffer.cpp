@@ -34,14 +34,14 @@ bool WriteBuffer::parse(const Schema& schema, const StoredDocument& document, co
                         v1::IndexMapping& missing) {
   try {
     std::optional<AllocationGuard> guard;
-    if (options.may_refuse) guard.emplace();
+    if (!options.acknowledged) guard.emplace();
     parsed_->clear();
     parser_.parse(schema, document.id, document.source, options, *parsed_, missing);
     if (missing.properties_size() > 0) return false;
     parsed_->add_completions(options.acknowledged);
     return true;
   } catch (const std::bad_alloc&) {
-    if (!options.may_refuse) throw;
+    if (options.acknowledged) throw;
     parsed_ = std::make_unique<ParsedDocument>();
     throw Error(ErrorCode::kCircuitBreaking, kMemoryExhausted);
   }

@@ -24,7 +24,6 @@ ParseOptions options_of(const v1::WriteBatch& batch, const v1::WriteOperation& o
   ParseOptions options{{SIZE_MAX, kMaxDepth},  SIZE_MAX, batch.origin() == v1::HISTORY,
                        batch.leave_unmapped(), false,    !operation.routing().empty()};
   if (batch.origin() == v1::PRIMARY) {
-    options.may_refuse = true;
     options.limits.fields = batch.max_fields() == 0 ? 1000 : batch.max_fields();
     options.limits.depth = std::min(batch.max_depth() == 0 ? 20 : batch.max_depth(), kMaxDepth);
     options.max_nested = batch.has_max_nested_objects() ? batch.max_nested_objects() : 10'000;

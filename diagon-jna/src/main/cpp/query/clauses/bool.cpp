@@ -274,23 +274,26 @@ const std::string* looked_up_field(const v1::Query& query) {
   return is_looked_up ? field_of(query) : nullptr;
 }
 
+bool requires_match_none(Compiler& compiler, const v1::BoolQuery& query) {
+  auto is_none = [&compiler](const v1::Query& clause) { return diagon::requires_match_none(compiler, clause); };
+  return std::ranges::any_of(query.must(), is_none) || std::ranges::any_of(query.filter(), is_none);
+}
+
 }  // namespace
 
-bool requires_match_none(Compiler& compiler, const v1::BoolQuery& query) {
-  auto is_none = [&compiler](const v1::Query& clause) {
-    if (clause.has_match_none()) return true;
-    if (clause.has_bool_()) return requires_match_none(compiler, clause.bool_());
-    const std::string* field = looked_up_field(clause);
-    if (field == nullptr) return false;
-    if (*field == "_index") return compiler.compile_filter(clause)->matches_nothing();
-    if (clause.has_exists() &&
-        (field->find('*') != std::string::npos || !compiler.context().schema().expand(*field + ".*").empty()))
-      return false;
-    return !is_metadata(*field) && compiler.context().unmapped == UnmappedFields::kMatchNothing &&
-           compiler.field(*field) == nullptr && DerivedField::definition(compiler.context(), *field) == nullptr;
-  };
-  return std::any_of(query.must().begin(), query.must().end(), is_none) ||
-         std::any_of(query.filter().begin(), query.filter().end(), is_none);
+bool requires_match_none(Compiler& compiler, const v1::Query& query) {
+  if (query.has_match_none()) return true;
+  if (query.has_bool_()) return requires_match_none(compiler, query.bool_());
+  if (query.has_function_score()) return requires_match_none(compiler, query.function_score().query());
+  if (query.has_constant_score()) return requires_match_none(compiler, query.constant_score().filter());
+  const std::string* field = looked_up_field(query);
+  if (field == nullptr) return false;
+  if (*field == "_index") return compiler.compile_filter(query)->matches_nothing();
+  if (query.has_exists() &&
+      (field->find('*') != std::string::npos || !compiler.context().schema().expand(*field + ".*").empty()))
+    return false;
+  return !is_metadata(*field) && compiler.context().unmapped == UnmappedFields::kMatchNothing &&
+         compiler.field(*field) == nullptr && DerivedField::definition(compiler.context(), *field) == nullptr;
 }
 
 WeightPtr compile_bool(Compiler& compiler, const v1::BoolQuery& query, float boost) {

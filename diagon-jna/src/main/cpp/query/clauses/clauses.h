@@ -81,7 +81,7 @@ WeightPtr compile_range(Compiler& compiler, const v1::RangeQuery& query, float b
 WeightPtr compile_bool(Compiler& compiler, const v1::BoolQuery& query, float boost);
 // Whether a required clause is match_none, has an unmapped field or names another index, at any depth. As OpenSearch
 // does, such a query ignores the errors and names of its other clauses.
-bool requires_match_none(Compiler& compiler, const v1::BoolQuery& query);
+bool requires_match_none(Compiler& compiler, const v1::Query& query);
 WeightPtr compile_prefix(Compiler& compiler, const v1::PrefixQuery& query, float boost);
 WeightPtr compile_wildcard(Compiler& compiler, const v1::WildcardQuery& query, float boost);
 WeightPtr compile_regexp(Compiler& compiler, const v1::RegexpQuery& query, float boost);

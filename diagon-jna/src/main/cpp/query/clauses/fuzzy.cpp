@@ -62,6 +62,7 @@ WeightPtr compile_fuzzy(Compiler& compiler, const v1::FuzzyQuery& query, float b
   std::string term = term_of(*field, query.value());
   FuzzyOptions options;
   options.edits = edits_of(query.fuzziness(), term.substr(field->path.size()));
+  if (options.edits > 2) reject_argument("Valid edit distances are [0, 1, 2]");
   options.prefix_length = query.prefix_length() + static_cast<uint32_t>(count_code_points(field->path));
   options.max_expansions = query.max_expansions();
   options.transpositions = !query.has_transpositions() || query.transpositions();

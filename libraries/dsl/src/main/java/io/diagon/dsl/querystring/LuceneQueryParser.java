@@ -55,9 +55,14 @@ final class LuceneQueryParser extends QueryParser {
         }
     }
 
+    /** A negative distance becomes one that the engine rejects, so that a lenient query ignores the clause. */
     private static Fuzziness fuzziness(String text) {
         try {
-            return QueryParameters.fuzziness(Json.scalar(Json.Kind.STRING, text));
+            String unsigned = text.replaceFirst("^-(?=[\\d.])", "");
+            Fuzziness read = QueryParameters.fuzziness(Json.scalar(Json.Kind.STRING, unsigned));
+            return unsigned.equals(text) || read.getEdits() == 0
+                    ? read
+                    : Fuzziness.newBuilder().setEdits(Integer.MAX_VALUE).build();
         } catch (SearchException malformed) {
             throw SearchException.causedBy(
                     malformed, ErrorCode.QUERY_SHARD, "failed to create query: For input string: \"" + text + "\"");
