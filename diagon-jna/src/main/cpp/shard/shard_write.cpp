@@ -11,12 +11,24 @@ std::string quoted(std::string_view id, const std::string& rest) {
   return "[" + std::string(id) + "]: version conflict, " + rest;
 }
 
-void describe_failure(const Error& error, v1::Failure& failure) {
-  failure.set_code(static_cast<int32_t>(error.code()));
-  // A message may quote a part of a character. Java could not read the result, and the shard would fail.
-  failure.set_reason(map_code_points(error.what(), [](int32_t valid) { return valid; }));
-  if (error.cause() != nullptr) describe_failure(*error.cause(), *failure.mutable_caused_by());
-}
+// Describes the failed operations of a batch. A message may quote a whole value, or a long part of the mapping for each
+// operation, and the caller has no memory for that.
+class FailureWriter {
+ public:
+  void describe(const Error& error, v1::Failure& failure) {
+    const size_t length = written_ < kDetailedBytes ? kLongReason : kShortReason;
+    failure.set_code(static_cast<int32_t>(error.code()));
+    // A message may end in a part of a character. Java could not read the result, and the shard would fail.
+    failure.set_reason(
+        map_code_points(std::string_view(error.what()).substr(0, length), [](int32_t valid) { return valid; }));
+    written_ += failure.reason().size();
+    if (error.cause() != nullptr) describe(*error.cause(), *failure.mutable_caused_by());
+  }
+
+ private:
+  static constexpr size_t kDetailedBytes = 4 << 20, kLongReason = 4096, kShortReason = 128;
+  size_t written_ = 0;
+};
 
 ParseOptions options_of(const v1::WriteBatch& batch, const v1::WriteOperation& operation) {
   // A mapping is a nested message, and protobuf parses at most 100 levels.
@@ -81,6 +93,7 @@ v1::WriteBatchResult Shard::write(v1::WriteBatch batch, QueryIndexer index_query
   if (tokens == nullptr && schema()->has_library_analyzers()) tokens = prepare(batch);
   const AnalysisScope scope(tokens.get(), batch.origin() != v1::PRIMARY);
   v1::WriteBatchResult results;
+  FailureWriter failures;
   std::lock_guard lock(write_mutex_);
   check_open();
   refresh_if_full_locked();  // fails before anything is written
@@ -96,7 +109,7 @@ v1::WriteBatchResult Shard::write(v1::WriteBatch batch, QueryIndexer index_query
     } catch (const Error& error) {
       if (error.code() == ErrorCode::kIo || error.code() == ErrorCode::kCorruptIndex) throw;
       result.set_outcome(v1::WriteResult::FAILED);
-      describe_failure(error, *result.mutable_failure());
+      failures.describe(error, *result.mutable_failure());
     }
     *results.add_results() = std::move(result);
     try {

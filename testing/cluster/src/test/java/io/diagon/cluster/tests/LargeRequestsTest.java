@@ -303,6 +303,7 @@ class LargeRequestsTest {
                                 .formatted("fox ".repeat(500_000))),
                 arguments(search, "{\"sort\": \"" + "a".repeat(95_000_000) + "\"}"),
                 arguments(search, "{\"query\": {\"script\": {\"script\": \"" + "a".repeat(30 << 20) + "\"}}}"),
+                arguments("/books/_doc", "{\"day\": \"" + "(".repeat(32 << 20) + "\"}"),
                 arguments("/books/_termvectors", "{\"doc\": {\"title\": \"" + "a ".repeat(5_000_000) + "\"}}"),
                 arguments(
                         "/books/_analyze",
