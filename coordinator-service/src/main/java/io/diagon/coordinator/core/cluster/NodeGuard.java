@@ -77,6 +77,7 @@ final class NodeGuard {
             return rejectedByBreaker();
         }
         long start = System.nanoTime();
+        long responses = detector.responses();
         detector.onRequest();
         load.recordSent(node.getId());
         NodeCall<R> started = start(call);
@@ -92,7 +93,7 @@ final class NodeGuard {
                 throw onCancelled(nanos);
             }
             load.recordFailure(node.getId());
-            throw onFailure(error, nanos);
+            throw onFailure(error, nanos, responses);
         });
         return new NodeCall<>(response, () -> {
             cancelled.set(true);
@@ -112,6 +113,7 @@ final class NodeGuard {
             return rejectedByBulkhead();
         }
         long start = System.nanoTime();
+        long responses = detector.responses();
         NodeCall<R> started = start(call);
         CompletableFuture<R> response = started.response().handle((value, error) -> {
             long nanos = System.nanoTime() - start;
@@ -120,7 +122,7 @@ final class NodeGuard {
                 onResponse(nanos);
                 return value;
             }
-            throw onFailure(error, nanos);
+            throw onFailure(error, nanos, responses);
         });
         return new NodeCall<>(response, started.cancellation());
     }
@@ -175,10 +177,17 @@ final class NodeGuard {
         return cancelled;
     }
 
-    private SearchException onFailure(Throwable error, long nanos) {
+    /**
+     * A timeout does not count against a node that has answered other calls meanwhile. Otherwise the slow requests of one user would shut out all.
+     *
+     * @param responses how many the node had sent before the call
+     */
+    private SearchException onFailure(Throwable error, long nanos, long responses) {
         SearchException failure = toSearchException(error);
         metrics.recordFailure(node.getName(), failure.code());
-        if (failure.code() == ErrorCode.NODE_NOT_CONNECTED || failure.code() == ErrorCode.RECEIVE_TIMEOUT) {
+        if (failure.code() == ErrorCode.RECEIVE_TIMEOUT && detector.responses() != responses) {
+            breaker.onSuccess(nanos, TimeUnit.NANOSECONDS);
+        } else if (failure.code() == ErrorCode.NODE_NOT_CONNECTED || failure.code() == ErrorCode.RECEIVE_TIMEOUT) {
             breaker.onError(nanos, TimeUnit.NANOSECONDS, failure);
         } else {
             onResponse(nanos);
@@ -208,6 +217,8 @@ final class NodeGuard {
         /** When the first call after the node's last response was sent. */
         private final AtomicLong firstUnanswered = new AtomicLong(NONE);
 
+        private final AtomicLong responses = new AtomicLong();
+
         UnresponsiveNodeDetector(long limitNanos, LongSupplier nanoTime) {
             this.limitNanos = limitNanos;
             this.nanoTime = nanoTime;
@@ -219,6 +230,11 @@ final class NodeGuard {
 
         void onResponse() {
             firstUnanswered.set(NONE);
+            responses.incrementAndGet();
+        }
+
+        long responses() {
+            return responses.get();
         }
 
         boolean isUnresponsive() {

@@ -8,6 +8,7 @@ import io.diagon.error.SearchException;
 import io.diagon.protocol.cluster.Node;
 import io.github.resilience4j.circuitbreaker.CircuitBreaker;
 import io.github.resilience4j.circuitbreaker.CircuitBreaker.State;
+import io.grpc.Status;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -90,5 +91,19 @@ class NodeGuardTest {
         seconds(60);
         cancelCall();
         assertThat(breaker.getMetrics().getNumberOfFailedCalls()).isZero();
+    }
+
+    @Test
+    void timeoutsCountOnlyIfTheNodeAnswersNothingElse() {
+        CompletableFuture<String> slow = new CompletableFuture<>();
+        for (int i = 0; i < MINIMUM_CALLS; i++) {
+            answer(slow);
+        }
+        answer(CompletableFuture.completedFuture("answer"));
+        slow.completeExceptionally(Status.DEADLINE_EXCEEDED.asRuntimeException());
+        assertThat(breaker.getMetrics().getNumberOfFailedCalls()).isZero();
+
+        answer(slow);
+        assertThat(breaker.getMetrics().getNumberOfFailedCalls()).isOne();
     }
 }
