@@ -368,7 +368,7 @@ void diagon_script_set_host(diagon_script_host host) noexcept { diagon::set_scri
 
 int32_t diagon_script_read(diagon_script_call* call, const char* field, int64_t field_length, int32_t from,
                            int32_t count, diagon_script_column* out) noexcept {
-  return guarded_read([&] {
+  return guarded([&] {
     *out = static_cast<diagon::ScriptCall*>(call)->read(std::string(field, static_cast<size_t>(field_length)),
                                                         static_cast<uint32_t>(from), static_cast<uint32_t>(count));
   });

@@ -32,11 +32,9 @@ uint64_t anonymous_bytes() noexcept {
 [[maybe_unused]] void check_process(size_t wanted) {
   const uint64_t limit = process_limit.load(std::memory_order_relaxed);
   auto fits = [&] { return limit == 0 || (wanted <= limit && anonymous_bytes() <= limit - wanted); };
+  bytes_until_check = is_guarded ? kCheckInterval : kUnguarded;  // so destructors may allocate after a refusal
   // The allocator keeps freed memory, which must not count against a request.
-  const bool is_refused = is_guarded && !fits() && (malloc_trim(0) == 0 || !fits());
-  // Destructors may allocate while the exception unwinds the stack.
-  bytes_until_check = is_guarded && !is_refused ? kCheckInterval : kUnguarded;
-  if (is_refused) throw std::bad_alloc();
+  if (is_guarded && !fits() && (malloc_trim(0) == 0 || !fits())) throw std::bad_alloc();
 }
 
 }  // namespace

@@ -10,7 +10,7 @@ inline constexpr const char* kMemoryExhausted = "[parent] Data too large, the me
 
 // Keeps a request from ending the process with memory that no MemoryBudget knows about. The library's operator new
 // counts the bytes of each thread. While a guard exists, its thread compares the resident memory of the process with
-// the limit after every 8 MB. Above the limit, the allocation throws std::bad_alloc, once for each guard.
+// the limit after every 8 MB. Above the limit, the allocation throws std::bad_alloc.
 //
 // So small requests are never refused, and a large one may be refused for the memory of others. The guarded code must
 // not change state that outlives it, unless it is exception-safe. Builds with sanitizers keep their own operator new,
