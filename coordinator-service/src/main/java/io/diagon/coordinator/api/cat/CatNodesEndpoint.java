@@ -7,12 +7,14 @@ import io.diagon.coordinator.core.access.Action;
 import io.diagon.coordinator.core.admin.StatsCollector;
 import io.diagon.coordinator.core.admin.ThreadPoolStats;
 import io.diagon.coordinator.core.cluster.ClusterStateWatcher;
+import io.diagon.coordinator.core.cluster.CoordinatorClient;
 import io.diagon.coordinator.http.Parameter;
 import io.diagon.coordinator.http.RestEndpoint;
 import io.diagon.coordinator.http.RestMethod;
 import io.diagon.coordinator.http.RestRequest;
 import io.diagon.coordinator.http.RestResponse;
 import io.diagon.coordinator.http.RestRoutes;
+import io.diagon.dsl.json.Json;
 import io.diagon.index.Wildcards;
 import io.diagon.protocol.cluster.Node;
 import io.diagon.protocol.cluster.NodeRole;
@@ -20,10 +22,13 @@ import io.diagon.protocol.shard.JvmAndHost;
 import io.diagon.protocol.shard.NodeStats;
 import io.diagon.settings.ClusterSettings;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.ToDoubleFunction;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.springframework.stereotype.Component;
@@ -101,8 +106,10 @@ final class CatNodesEndpoint implements RestEndpoint {
 
     private final ClusterStateWatcher watcher;
     private final StatsCollector stats;
+    private final CoordinatorClient peers;
 
-    CatNodesEndpoint(ClusterStateWatcher watcher, StatsCollector stats) {
+    CatNodesEndpoint(ClusterStateWatcher watcher, StatsCollector stats, CoordinatorClient peers) {
+        this.peers = peers;
         this.watcher = watcher;
         this.stats = stats;
     }
@@ -130,13 +137,35 @@ final class CatNodesEndpoint implements RestEndpoint {
 
     private RestResponse nodes(RestRequest request) {
         ClusterState state = watcher.current();
-        Map<Node, NodeStats> collected = stats.ofNodes(state.nodes().values()).nodes();
+        Map<Node, JvmAndHost> hosts = new HashMap<>();
+        stats.ofNodes(state.nodes().values()).nodes().forEach((node, own) -> hosts.put(node, own.getHost()));
+        peers.stats(state.nodes().values(), stats.ownId(), Set.of("jvm", "os", "process"))
+                .forEach((node, answer) -> answer.ifPresent(own -> hosts.put(node, host(own))));
         CatTable table = new CatTable(NODES);
         for (Node node : state.nodes().values()) {
-            NodeStats nodeStats = collected.get(node);
-            table.add(node(state, node, nodeStats == null ? null : nodeStats.getHost(), request.get(FULL_ID, false)));
+            table.add(node(state, node, hosts.get(node), request.get(FULL_ID, false)));
         }
         return CatResponse.of(request, table);
+    }
+
+    /** @param stats an entry of {@code _nodes/stats} */
+    private static JvmAndHost host(Json stats) {
+        ToDoubleFunction<String> number = path -> stats.valuesAt(path).stream()
+                .mapToDouble(Json::asDouble)
+                .findFirst()
+                .orElse(-1);
+        return JvmAndHost.newBuilder()
+                .setHeapUsedBytes((long) number.applyAsDouble("jvm.mem.heap_used_in_bytes"))
+                .setHeapMaxBytes((long) number.applyAsDouble("jvm.mem.heap_max_in_bytes"))
+                .setMemoryTotalBytes((long) number.applyAsDouble("os.mem.total_in_bytes"))
+                .setMemoryFreeBytes((long) number.applyAsDouble("os.mem.free_in_bytes"))
+                .setCpuPercent(number.applyAsDouble("process.cpu.percent"))
+                .setLoadAverage(number.applyAsDouble("os.cpu.load_average.1m"))
+                .setLoadAverage5M(number.applyAsDouble("os.cpu.load_average.5m"))
+                .setLoadAverage15M(number.applyAsDouble("os.cpu.load_average.15m"))
+                .setOpenFiles((long) number.applyAsDouble("process.open_file_descriptors"))
+                .setMaxFiles((long) number.applyAsDouble("process.max_file_descriptors"))
+                .build();
     }
 
     /** The memory of text fields that aggregations and sorts have read. */

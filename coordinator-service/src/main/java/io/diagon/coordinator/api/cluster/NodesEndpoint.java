@@ -36,7 +36,6 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
-import java.util.stream.Gatherers;
 import java.util.stream.LongStream;
 import org.springframework.stereotype.Component;
 import tools.jackson.core.JsonGenerator;
@@ -121,7 +120,7 @@ final class NodesEndpoint implements RestEndpoint {
         ClusterState state = watcher.current();
         List<Node> nodes = NodeWriter.select(state, request.variableList("node"), registration.id());
         StatsCollector.Collected collected = stats.ofNodes(nodes);
-        Map<Node, Optional<Json>> ofPeers = ofOtherCoordinators(nodes, metrics);
+        Map<Node, Optional<Json>> ofPeers = peers.stats(nodes, registration.id(), metrics);
         Map<Node, SearchStats> searchStats =
                 metrics.isEmpty() || metrics.contains("search_backpressure") ? searches.collect(nodes) : Map.of();
         String backpressure = BackpressureSettings.MODE.in(state.settings());
@@ -174,22 +173,6 @@ final class NodesEndpoint implements RestEndpoint {
             }
             json.writeEndObject();
         });
-    }
-
-    /** Each writes its own statistics. They are empty if it does not answer. */
-    private Map<Node, Optional<Json>> ofOtherCoordinators(List<Node> nodes, Set<String> metrics) {
-        String path = "/_nodes/_local/stats/" + (metrics.isEmpty() ? "_all" : String.join(",", metrics));
-        return nodes.stream()
-                .filter(node -> node.getRolesList().contains(NodeRole.COORDINATOR)
-                        && !node.getId().equals(registration.id()))
-                .gather(Gatherers.mapConcurrent(
-                        nodes.size() + 1,
-                        node -> Map.entry(
-                                node,
-                                Optional.ofNullable(peers.ask(node, "GET", path))
-                                        .flatMap(answer -> answer.find("nodes"))
-                                        .flatMap(all -> all.find(node.getId())))))
-                .collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue));
     }
 
     private static void writeByIndex(

@@ -6,13 +6,20 @@ import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.memory.MemoryAccount;
 import io.diagon.protocol.cluster.Node;
+import io.diagon.protocol.cluster.NodeRole;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.time.Duration;
+import java.util.Collection;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
 import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
+import java.util.stream.Gatherers;
 import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -40,6 +47,26 @@ public final class CoordinatorClient {
         HttpClient.Builder builder =
                 HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).connectTimeout(TIMEOUT);
         this.client = (tls == null ? builder : builder.sslContext(tls)).build();
+    }
+
+    /**
+     * Returns the entry of {@code _nodes/stats} of each other coordinator among the nodes; it is empty if that does not answer. Blocks.
+     *
+     * @param metrics empty: all
+     */
+    public Map<Node, Optional<Json>> stats(Collection<Node> nodes, String ownId, Set<String> metrics) {
+        String path = "/_nodes/_local/stats/" + (metrics.isEmpty() ? "_all" : String.join(",", metrics));
+        return nodes.stream()
+                .filter(node -> node.getRolesList().contains(NodeRole.COORDINATOR)
+                        && !node.getId().equals(ownId))
+                .gather(Gatherers.mapConcurrent(
+                        nodes.size() + 1,
+                        node -> Map.entry(
+                                node,
+                                Optional.ofNullable(ask(node, "GET", path))
+                                        .flatMap(answer -> answer.find("nodes"))
+                                        .flatMap(all -> all.find(node.getId())))))
+                .collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue));
     }
 
     /** Returns null if the coordinator does not answer. Blocks. */

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.diagon.cluster.ClusterState;
 import io.diagon.coordinator.core.admin.StatsCollector;
 import io.diagon.coordinator.core.cluster.ClusterStateWatcher;
+import io.diagon.coordinator.core.cluster.CoordinatorClient;
 import io.diagon.coordinator.core.cluster.NodeConnections;
 import io.diagon.coordinator.core.cluster.NodeLoad;
 import io.diagon.coordinator.core.cluster.TestClient;
@@ -137,7 +138,7 @@ class CatEndpointsTest {
 
     @Test
     void nodeAttributesAreSortedByName() {
-        RestCalls calls = new RestCalls(new CatNodesEndpoint(watcher, stats));
+        RestCalls calls = new RestCalls(new CatNodesEndpoint(watcher, stats, new CoordinatorClient(null, _ -> "")));
         assertThat(calls.text("/_cat/nodeattrs"))
                 .isEqualToIgnoringWhitespace("first host host tier hot first host host zone a");
         assertThat(calls.text("/_cat/nodeattrs?h=attr.name,value")).isEqualToIgnoringWhitespace("tier hot zone a");

@@ -104,6 +104,8 @@ class MutualTlsTest {
         assertThat(stats.at("/_nodes/failed").asInt(-1)).isZero();
         assertThat(stats.get("nodes"))
                 .allMatch(node -> node.at("/jvm/mem/heap_used_in_bytes").asLong(0) > 0);
+        assertThat(rest.get("/_cat/nodes?format=json&bytes=b&h=heap.max"))
+                .allMatch(node -> node.path("heap.max").asString("").matches("[1-9]\\d+"));
     }
 
     @Test
