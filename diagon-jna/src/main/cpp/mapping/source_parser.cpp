@@ -91,9 +91,13 @@ simdjson::simdjson_result<SourceParser::Json> SourceParser::parse(std::string_vi
   padded_.reserve(source.size() + simdjson::SIMDJSON_PADDING);
   padded_.assign(source);
   auto parsed = parser_.parse(padded_.data(), padded_.size(), false);
-  if (parsed.error()) {
+  if (parsed.error() && parsed.error() != simdjson::MEMALLOC) {
     const std::string strict = to_strict_json(source);
     parsed = parser_.parse(strict.data(), strict.size());
+  }
+  if (parsed.error() == simdjson::MEMALLOC) {  // callers take an error for a malformed source
+    parser_ = simdjson::dom::parser();
+    throw std::bad_alloc();
   }
   if (!parsed.error()) root_ = parsed.value_unsafe();
   return parsed;
