@@ -66,6 +66,19 @@ differences:
         "relation": "within", "shape": "GEOMETRYCOLLECTION (POLYGON ((0 0, 6 0, 6 10, 0 10, 0 0)), POLYGON ((4 0, 10 0, 10 10, 4 10, 4 0)))"}}}}
     shows: {at: /hits/total/value, opensearch: 1, diagon: 0}
 
+  equal-spans-in-dis-max:
+    case: Two `span_multi` queries in a `dis_max` that differ only in `rewrite`
+    opensearch: drops the second one, and loses its hits
+    diagon: searches both
+    why: wrong
+    index:
+      mapping: {"title": {"type": "text"}}
+      documents: [{"title": "quack"}, {"title": "quick"}]
+    request: POST /equal-spans-in-dis-max/_search
+    body: {"_source": false, "query": {"dis_max": {"queries": [{"span_multi": {"match": {"prefix": {"title": {"value": "qu", "rewrite": "top_terms_1"}}}}},
+        {"span_multi": {"match": {"prefix": {"title": "qu"}}}}]}}}
+    shows: {at: /hits/total/value, opensearch: 1, diagon: 2}
+
   prefix-trees:
     case: The deprecated parameters of `geo_shape` for prefix trees, such as `precision`
     opensearch: shapes are approximate

@@ -2,6 +2,7 @@ package io.diagon.dsl.querystring;
 
 import io.diagon.dsl.FieldCatalog;
 import io.diagon.dsl.Queries;
+import io.diagon.index.Wildcards;
 import io.diagon.memory.MemoryAccount;
 import io.diagon.protocol.common.Value;
 import io.diagon.protocol.mapping.FieldType;
@@ -86,6 +87,16 @@ final class FieldQueries {
     Query wildcard(@Nullable String field, String pattern) {
         return onEachField(
                 field, Query.newBuilder().setWildcard(options.newWildcard().setValue(pattern)));
+    }
+
+    /** Whether a clause names a field that no searched index has. Metadata fields and paths in flat objects count as mapped. */
+    boolean isUnmapped(@Nullable String field) {
+        return field != null
+                && !field.startsWith("_")
+                && !Wildcards.isPattern(field)
+                && !catalog.isDerived(field)
+                && catalog.type(field) == null
+                && catalog.type(field.split("\\.", 2)[0]) != FieldType.KEYWORD;
     }
 
     Query regexp(@Nullable String field, String pattern) {

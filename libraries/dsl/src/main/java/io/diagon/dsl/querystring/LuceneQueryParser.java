@@ -214,7 +214,9 @@ final class LuceneQueryParser extends QueryParser {
         if (pattern.equals("*")) {
             return wrap(fields.any(field));
         }
-        if (!options.allowLeadingWildcard() && (pattern.startsWith("*") || pattern.startsWith("?"))) {
+        if (!options.allowLeadingWildcard()
+                && (pattern.startsWith("*") || pattern.startsWith("?"))
+                && !fields.isUnmapped(field)) {
             throw new ParseException("'*' or '?' not allowed as first character in WildcardQuery");
         }
         return wrap(fields.wildcard(field, pattern));
