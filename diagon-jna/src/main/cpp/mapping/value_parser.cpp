@@ -2,7 +2,6 @@
 #include "mapping/value_parser.h"
 
 #include <algorithm>
-#include <cctype>
 #include <cmath>
 
 #include "base/depth_guard.h"
@@ -101,12 +100,7 @@ GeoPoint parse_position(const simdjson::dom::object& members, bool heights) {
 
 // As in Java, a double may have spaces around it and end in a letter for its type, and a long may not.
 std::optional<Number> ValueParser::number_in_text(const FieldDef& field, std::string_view text) {
-  if (field.type != v1::LONG && field.type != v1::UNSIGNED_LONG) {
-    if (text.size() > 1 && std::string_view("fFdD").find(text.back()) != std::string_view::npos &&
-        std::isdigit(static_cast<unsigned char>(text[text.size() - 2])))
-      text.remove_suffix(1);
-    return parse_number(text);
-  }
+  if (field.type != v1::LONG && field.type != v1::UNSIGNED_LONG) return parse_number(without_type_suffix(text));
   if (text.find(' ') != std::string_view::npos) return std::nullopt;
   // A double has too few digits for the integers of this type.
   if (field.type == v1::UNSIGNED_LONG && text.find_first_not_of("0123456789.") == std::string_view::npos &&

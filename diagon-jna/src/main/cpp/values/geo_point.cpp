@@ -6,8 +6,8 @@
 #include <cmath>
 #include <string>
 
-#include <cctype>
 #include "base/error.h"
+#include "values/number.h"
 
 namespace diagon {
 namespace {
@@ -145,9 +145,7 @@ GeoPoint parse_point(std::string_view text, bool heights) {
 double parse_coordinate(std::string_view text, const char* what) {
   std::string_view digits = trimmed(text);
   if (!digits.empty() && digits.front() == '+') digits.remove_prefix(1);
-  if (digits.size() > 1 && std::string_view("fFdD").find(digits.back()) != std::string_view::npos &&
-      std::isdigit(static_cast<unsigned char>(digits[digits.size() - 2])))
-    digits.remove_suffix(1);  // the type of a literal of Java
+  digits = without_type_suffix(digits);
   double value = 0;
   auto [end, error] = std::from_chars(digits.data(), digits.data() + digits.size(), value);
   if (error != std::errc() || end != digits.data() + digits.size())

@@ -114,4 +114,10 @@ double round_to_half(double value) noexcept {
   return std::abs(rounded) > 65504 ? std::copysign(std::numeric_limits<double>::infinity(), value) : rounded;
 }
 
+std::string_view without_type_suffix(std::string_view text) noexcept {
+  const bool has_suffix = text.size() > 1 && std::string_view("fFdD").find(text.back()) != std::string_view::npos &&
+                          text[text.size() - 2] >= '0' && text[text.size() - 2] <= '9';
+  return has_suffix ? text.substr(0, text.size() - 1) : text;
+}
+
 }  // namespace diagon

@@ -43,4 +43,7 @@ uint64_t to_unsigned_long(double value) noexcept;
 // Rounds to the precision of half_float.
 double round_to_half(double value) noexcept;
 
+// Removes the letter with which a literal of Java names its type, as in "1.5f".
+std::string_view without_type_suffix(std::string_view text) noexcept;
+
 }  // namespace diagon

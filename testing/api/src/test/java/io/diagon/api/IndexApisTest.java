@@ -8,7 +8,10 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-/** Templates, aliases, field capabilities and operations by query, as clients use them. */
+/**
+ * Templates, aliases, field capabilities and operations by query, as clients use them. The file has over 400 lines because each test is a whole session
+ * of requests.
+ */
 class IndexApisTest extends SharedClusterTest {
     private static String get(String path) throws Exception {
         return send("GET", path, "");
