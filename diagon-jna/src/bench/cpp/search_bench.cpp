@@ -15,6 +15,7 @@
 #include "columns/global_ordinals.h"
 #include "diagon/v1/search.pb.h"
 #include "mapping/schema.h"
+#include "postings/inverted_reader.h"
 #include "postings/inverted_writer.h"
 #include "postings/norm.h"
 #include "search/search.h"
@@ -68,23 +69,21 @@ std::string make_segment() {
     for (uint32_t i = 0; i < length; ++i, again()) sorted[next[tokens[at++]]++] = uint64_t{doc} << 32 | i;
   }
   SectionWriter out;
-  InvertedWriter writer(out, true, true, norms);
+  InvertedWriter writer(out, kDocs, {.freqs = true, .positions = true}, norms);
   std::vector<uint32_t> positions;
   for (uint32_t term = 0; term < kVocabulary; ++term) {
-    std::string text = word(term);
-    writer.begin_term(text);
     for (uint64_t i = begins[term]; i < begins[term + 1];) {
       auto doc = static_cast<uint32_t>(sorted[i] >> 32);
       positions.clear();
       for (; i < begins[term + 1] && sorted[i] >> 32 == doc; ++i) positions.push_back(static_cast<uint32_t>(sorted[i]));
       writer.add_posting(doc, static_cast<uint32_t>(positions.size()), positions.data());
     }
-    writer.end_term();
+    writer.end_term(word(term));
   }
   writer.finish("body");
-  ColumnWriter column(Column::Kind::kLong);
+  ColumnWriter column(Column::Kind::kLong, false, out);
   for (uint32_t doc = 0; doc < kDocs; ++doc) column.add(doc, static_cast<int64_t>(random() % 1'000'000));
-  column.finish("number", kDocs, {}, out);
+  column.finish("number", kDocs);
   return out.finish();
 }
 
@@ -99,8 +98,8 @@ class BenchSegment final : public SegmentReader, public Snapshot {
       std::ofstream(path, std::ios::binary).write(bytes.data(), static_cast<std::streamsize>(bytes.size()));
     }
     file_ = SectionFile::map(path);
-    body_ = open_inverted(*file_, "body", kDocs);
-    number_ = open_column(*file_, "number", kDocs);
+    body_ = std::make_unique<InvertedReader>(*file_, "body", kDocs);
+    number_ = std::make_unique<Column>(*file_, "number", kDocs);
     const char* deletes = std::getenv("DIAGON_BENCH_DELETES");  // per cent
     if (deletes != nullptr) {
       live_ = std::make_unique<BitSet>(kDocs, true);

@@ -59,9 +59,9 @@ extern "C" size_t LLVMFuzzerCustomMutator(uint8_t* data, size_t size, size_t max
 }
 
 extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
-  if (size < fuzz::SectionBytes::kFooter + 1) return 0;
+  if (size < diagon::kFooterBytes + 1) return 0;
   std::string bytes(fuzz::view(data + 1, size - 1));
-  fuzz::SectionBytes::seal(bytes);
+  diagon::correct_checksums(bytes);
   for (const auto& [path, content] : committed().files) std::ofstream(path, std::ios::binary) << content;
   std::ofstream(committed().targets[data[0] % committed().targets.size()].first, std::ios::binary) << bytes;
   fuzz::attempt([&] {

@@ -1,7 +1,5 @@
 #pragma once
 
-#include <xxhash.h>
-
 #include <cstring>
 #include <random>
 #include <string>
@@ -9,21 +7,14 @@
 #include <utility>
 #include <vector>
 
-#include "store/section_file.h"
+#include "store/forged_file.h"
 #include "wire_mutator.h"
 
 namespace diagon::fuzz {
 
-// Mutates section files, and corrects their checksum.
+// Mutates section files.
 class SectionBytes {
  public:
-  static constexpr size_t kFooter = 32;
-
-  static void seal(std::string& bytes) {
-    uint64_t checksum = XXH3_64bits(bytes.data(), bytes.size() - kFooter);
-    std::memcpy(bytes.data() + bytes.size() - kFooter + kChecksumAt, &checksum, sizeof(checksum));
-  }
-
   // Changes a few values of one section, its size, or any byte of the file.
   static std::string mutate(std::string_view bytes, unsigned seed) {
     std::minstd_rand random(seed);
@@ -43,8 +34,6 @@ class SectionBytes {
   }
 
  private:
-  static constexpr size_t kChecksumAt = 16;  // offset in the footer
-
   template <typename T>
   static T read(std::string_view bytes, size_t at) {
     T value{};
@@ -55,9 +44,10 @@ class SectionBytes {
   // Returns nothing if the bytes are not a section file.
   static std::vector<std::pair<std::string, std::string>> parse(std::string_view bytes) {
     std::vector<std::pair<std::string, std::string>> sections;
-    if (bytes.size() < kFooter) return sections;
-    size_t footer = bytes.size() - kFooter;
-    for (auto at = read<uint64_t>(bytes, footer); at < footer;) {
+    if (bytes.size() < kFooterBytes) return sections;
+    size_t footer = bytes.size() - kFooterBytes;
+    const auto first = read<uint64_t>(bytes, footer);
+    for (auto at = first; at < std::min<uint64_t>(footer, first + read<uint64_t>(bytes, footer + 8));) {
       auto length = read<uint32_t>(bytes, at);
       if (length > footer - at || footer - at - length < 20) return {};
       auto begin = read<uint64_t>(bytes, at + 4 + length), size = read<uint64_t>(bytes, at + 12 + length);

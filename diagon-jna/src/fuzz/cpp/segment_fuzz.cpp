@@ -28,11 +28,12 @@ std::vector<std::string> seeds() {
 
 void read_fields(const SegmentCore& core) {
   std::vector<uint32_t> positions;
-  for (const auto& [name, field] : core.fields().all_inverted()) {
+  for (std::string_view name : core.fields().inverted_names()) {
     fuzz::attempt([&] {
+      const InvertedField* field = core.fields().inverted(name);
       auto terms = field->terms();
       while (terms->next()) {
-        auto postings = field->postings(terms->postings());
+        auto postings = field->postings(terms->postings(), InvertedField::Reads::kPositions);
         for (uint32_t doc = postings->next(); doc != kNoMoreDocs; doc = postings->next()) {
           if (field->has_positions) postings->positions(positions);
         }
@@ -124,13 +125,13 @@ extern "C" size_t LLVMFuzzerCustomMutator(uint8_t* data, size_t size, size_t max
 }
 
 extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
-  if (size < fuzz::SectionBytes::kFooter) return 0;
+  if (size < diagon::kFooterBytes) return 0;
   std::string bytes(fuzz::view(data, size));
-  fuzz::SectionBytes::seal(bytes);
+  diagon::correct_checksums(bytes);
   static const auto schema = fuzz::FuzzShard().shard().schema();
   fuzz::attempt([&] {
     auto core = std::make_shared<const SegmentCore>("s0", SectionFile::of_bytes(std::move(bytes), "fuzz"));
-    core->verify();
+    if (core->max_doc() > 100'000) return;  // constant columns take no space, but their documents take time
     Segment segment(core, nullptr);
     read_fields(*core);
     uint32_t documents = std::min(core->max_doc(), 1000u);
@@ -138,6 +139,7 @@ extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
       fuzz::attempt([&] { segment.find_id(segment.document(doc, true).id); });
     // The segment is there twice, so that global ordinals have to be merged.
     search_all(ShardSnapshot(1, {segment, segment}, schema));
+    fuzz::attempt([&] { core->verify(); });
     SectionWriter merged;
     MergeOptions options;
     options.reorder = true;

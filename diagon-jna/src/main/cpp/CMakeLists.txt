@@ -91,7 +91,7 @@ add_batch(sources search search/*.cpp)
 add_batch(sources aggregate aggregate/*.cpp)
 add_batch(sources shard mapping/*.cpp segment/*.cpp shard/*.cpp)
 add_batch(sources values values/*.cpp vectors/*.cpp geo/*.cpp analysis/*.cpp)
-add_batch(sources storage base/*.cpp store/*.cpp postings/*.cpp columns/*.cpp)
+add_batch(sources storage base/*.cpp store/*.cpp encoding/*.cpp postings/*.cpp columns/*.cpp)
 # By default, gcc stops inlining when a batch has grown by 40 %. That costs aggregations up to 2 % more instructions.
 set_source_files_properties(${CMAKE_CURRENT_BINARY_DIR}/CMakeFiles/diagon_objects.dir/Unity/unity_aggregate_cxx.cxx
                             PROPERTIES COMPILE_OPTIONS $<$<CXX_COMPILER_ID:GNU>:--param=inline-unit-growth=100>)

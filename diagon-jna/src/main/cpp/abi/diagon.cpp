@@ -16,6 +16,7 @@
 #include "base/error.h"
 #include "base/memory.h"
 #include "base/text_library.h"
+#include "encoding/zstd_frame.h"
 #include "mapping/analyze.h"
 #include "mapping/schema.h"
 #include "query/percolate/needed_terms.h"
@@ -106,8 +107,8 @@ HandleTable<const diagon::ShardSnapshot>& searchers() {
   return table;
 }
 
-HandleTable<const diagon::PreparedTokens>& prepared_tokens() {
-  static auto& table = *new HandleTable<const diagon::PreparedTokens>;
+HandleTable<diagon::PreparedBatch>& prepared_batches() {
+  static auto& table = *new HandleTable<diagon::PreparedBatch>;
   return table;
 }
 
@@ -172,6 +173,10 @@ void write_response(const google::protobuf::MessageLite& message, diagon_buffer*
   message.SerializeWithCachedSizesToArray(response_buffer(message.ByteSizeLong(), out));
 }
 
+void write_bytes(std::string_view bytes, diagon_buffer* out) {
+  std::memcpy(response_buffer(bytes.size(), out), bytes.data(), bytes.size());
+}
+
 diagon::Answer response_writer(diagon_buffer* out) {
   return [out](const google::protobuf::MessageLite& message) { write_response(message, out); };
 }
@@ -216,10 +221,25 @@ int32_t diagon_commit_files(const uint8_t* path, int64_t path_length, diagon_buf
 }
 
 int32_t diagon_verify_file(const uint8_t* path, int64_t path_length) noexcept {
-  return guarded([&] { diagon::SectionFile::map(std::string(view(path, path_length))); });
+  return guarded([&] { diagon::SectionFile::map(std::string(view(path, path_length)))->verify(); });
 }
 
-void diagon_set_block_loader(diagon_block_loader loader) noexcept { diagon::SectionFile::set_loader(loader); }
+int32_t diagon_compress(const uint8_t* bytes, int64_t length, diagon_buffer* out) noexcept {
+  return guarded([&] { write_bytes(diagon::compress_frame(view(bytes, length)), out); });
+}
+
+int32_t diagon_decompress(const uint8_t* frame, int64_t length, int64_t max_length, diagon_buffer* out) noexcept {
+  return guarded(
+      [&] { write_bytes(diagon::decompress_frame(view(frame, length), static_cast<size_t>(max_length)), out); });
+}
+
+void diagon_set_block_loader(diagon_block_loader loader) noexcept { diagon::Pages::set_loader(loader); }
+
+void diagon_set_no_disk_wait(int32_t enabled) noexcept {
+  thread_local std::optional<diagon::NoDiskWait> scope;
+  scope.reset();
+  if (enabled != 0) scope.emplace();
+}
 
 void diagon_set_text_library(diagon_text_library library) noexcept { diagon::text_library::set(library); }
 
@@ -254,13 +274,15 @@ int32_t diagon_shard_needs_prepare(diagon_shard shard, int32_t* out) noexcept {
 }
 
 int32_t diagon_shard_prepare(diagon_shard shard, const uint8_t* batch, int64_t batch_length,
-                             diagon_tokens* out) noexcept {
-  return guarded(
-      [&] { *out = prepared_tokens().add(shards().get(shard)->prepare(decode<WriteBatch>(batch, batch_length))); });
+                             diagon_prepared* out) noexcept {
+  return guarded([&] {
+    *out = prepared_batches().add(
+        shards().get(shard)->prepare(decode<WriteBatch>(batch, batch_length), diagon::index_percolator_query));
+  });
 }
 
-int32_t diagon_tokens_close(diagon_tokens tokens) noexcept {
-  return guarded([&] { prepared_tokens().remove(tokens); });
+int32_t diagon_prepared_close(diagon_prepared prepared) noexcept {
+  return guarded([&] { prepared_batches().remove(prepared); });
 }
 
 int32_t diagon_shard_write(diagon_shard shard, const uint8_t* batch, int64_t batch_length,
@@ -268,8 +290,8 @@ int32_t diagon_shard_write(diagon_shard shard, const uint8_t* batch, int64_t bat
   return guarded([&] {
     auto target = shards().get(shard);
     auto writes = decode<WriteBatch>(batch, batch_length);
-    auto tokens = writes.prepared_tokens() == 0 ? nullptr : prepared_tokens().get(writes.prepared_tokens());
-    write_response(target->write(std::move(writes), diagon::index_percolator_query, tokens), out);
+    const auto prepared = writes.prepared() == 0 ? nullptr : prepared_batches().get(writes.prepared());
+    write_response(target->write(std::move(writes), diagon::index_percolator_query, prepared.get()), out);
   });
 }
 

@@ -18,9 +18,21 @@ constexpr uint64_t kAnswerBytes = 256;
 
 }  // namespace
 
+void select_codes(const Column& column, const DocWindow& window, uint32_t* out) {
+  constexpr uint32_t kSparseRatio = 24;  // reading single codes takes about so many times as long
+  if (window.count == window.size) return column.codes.read(window.from, window.size, out);
+  alignas(64) std::array<uint32_t, kBatch> all;
+  if (window.count * kSparseRatio < window.size)
+    return column.codes.gather({all.data(), list_few_bits(window.words, window.word_count(), window.from, all.data())},
+                               out);
+  column.codes.read(window.from, window.size, all.data());
+  code_kernels().select_32(all.data(), window.words, window.size, out);
+}
+
 ShardAggregator::ShardAggregator(const Aggregations& aggregations, const QueryContext& context,
-                                 AggregatorFactory make_top_hits)
-    : context_{context, &buckets_, &context, make_top_hits}, aggregators_(aggregations, context_) {}
+                                 AggregatorFactory make_top_hits, uint64_t max_matches)
+    : context_{context, &buckets_, &context, make_top_hits, false, false, &aggregations, max_matches},
+      aggregators_(aggregations, context_) {}
 
 bool ShardAggregator::collect_segment(size_t segment) {
   aggregators_.begin_segment(segment);

@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "base/bit_set.h"
+#include "columns/code_kernels.h"
 #include "columns/column.h"
 #include "diagon/v1/aggregation.pb.h"
 #include "diagon/v1/partial_aggregation.pb.h"
@@ -31,9 +32,9 @@ struct DocWindow {
 class ValueWindow {
  public:
   ValueWindow(const Column& column, const DocWindow& window) : window_(window) {
-    if (column.present == nullptr) return;
+    if (column.is_dense()) return;
     for (uint32_t w = 0; w < window.word_count(); ++w)
-      words_[w] = window.words[w] & column.present[window.from / 64 + w];
+      words_[w] = window.words[w] == 0 ? 0 : window.words[w] & column.present_word(window.from / 64 + w);
     window_.words = words_.data();
     window_.count = count_bits(words_.data(), window.word_count());
   }
@@ -45,6 +46,10 @@ class ValueWindow {
   DocWindow window_;
   std::array<uint64_t, kBatch / 64> words_;
 };
+
+// Writes the codes of the documents of a window, all of which have a value. The column is narrow and not multi-valued.
+// `out` has room for kBatch + kCodePadding codes.
+void select_codes(const Column& column, const DocWindow& window, uint32_t* out);
 
 class Aggregator;
 struct AggregationContext;
@@ -62,6 +67,15 @@ struct AggregationContext : QueryContext {
   bool joined = false;
   // There are no documents, because the shard lacks the path or type of a parent aggregation.
   bool empty = false;
+  // The aggregations of the request itself, and the most documents that its query may match.
+  const google::protobuf::RepeatedPtrField<v1::Aggregation>* top_level = nullptr;
+  uint64_t max_matches = UINT64_MAX;
+
+  // Whether the aggregation has one owner, and gets each document once.
+  bool is_top_level(const v1::Aggregation& aggregation) const {
+    return top_level != nullptr &&
+           std::ranges::any_of(*top_level, [&](const auto& each) { return &each == &aggregation; });
+  }
 
   // The context whose query scores the documents; null if they have no scores or need none.
   const QueryContext* scored_hits(bool needed) const noexcept { return needed && !joined ? hits : nullptr; }
@@ -109,6 +123,7 @@ class SubAggregators {
 
   // Whether no document needs to be collected.
   bool empty() const noexcept { return aggregators_.empty() && !has_doc_counts_; }
+  bool has_doc_counts() const noexcept { return has_doc_counts_; }
   void begin_segment(size_t segment);
   void collect(std::span<const uint32_t> docs, const uint32_t* buckets);
   // Collects the window for bucket 0.
@@ -198,7 +213,8 @@ std::unique_ptr<Aggregator> make_cardinality(const v1::CardinalityAggregation& a
 // Runs all aggregations of a request on one shard.
 class ShardAggregator {
  public:
-  ShardAggregator(const Aggregations& aggregations, const QueryContext& context, AggregatorFactory make_top_hits);
+  ShardAggregator(const Aggregations& aggregations, const QueryContext& context, AggregatorFactory make_top_hits,
+                  uint64_t max_matches = UINT64_MAX);
   ShardAggregator(const ShardAggregator&) = delete;
 
   void begin_segment(size_t segment) { aggregators_.begin_segment(segment); }

@@ -47,19 +47,22 @@ class AutoDateHistogramAggregator final : public Aggregator {
   }
 
   void collect(std::span<const uint32_t> docs, const uint32_t* owners) override {
-    std::vector<Match>& matches = matches_[segment_];
-    reserve_memory(context_, docs.size() * sizeof(Match));
-    auto add = [&](size_t i, int64_t value) {
-      uint32_t owner = owner_at(owners, i);
-      make_room(spans_, owner, context_);
-      int64_t millis = millis_of(value);
-      spans_[owner].min = std::min(spans_[owner].min, millis);
-      spans_[owner].max = std::max(spans_[owner].max, millis);
-      if (matches.empty() || matches.back().doc != docs[i] || matches.back().owner != owner)
-        matches.push_back({docs[i], owner});
-    };
-    each_value(column_, docs, add, [&](size_t i) {
-      if (source_.missing()) add(i, *source_.missing());
+    if (docs.empty() || (column_ == nullptr && !source_.missing())) return;
+    if (matches_[segment_] == nullptr) matches_[segment_] = std::make_unique<Matches>();
+    Matches& matches = *matches_[segment_];
+    const uint64_t before = matches.docs.bytes() + matches.owners.bytes();
+    matches.docs.add_all(docs);
+    if (owners == nullptr)
+      matches.owners.add_many(0, docs.size());
+    else
+      matches.owners.add_all({owners, docs.size()});
+    reserve_memory(context_,
+                   3 * (matches.docs.bytes() + matches.owners.bytes() - before));  // with the copies of count()
+    make_room(spans_, owners == nullptr ? 0 : std::ranges::max(std::span(owners, docs.size())), context_);
+    each_time(column_, docs, [&](size_t i, int64_t millis) {
+      Span& span = spans_[owner_at(owners, i)];
+      span.min = std::min(span.min, millis);
+      span.max = std::max(span.max, millis);
     });
   }
 
@@ -86,17 +89,31 @@ class AutoDateHistogramAggregator final : public Aggregator {
  private:
   static constexpr uint32_t kMostBuckets = 1 << 16;
 
-  struct Match {
-    uint32_t doc, owner;
+  // Documents that follow each other, and few owners, take a few bits each.
+  struct Matches {
+    PackedLongsWriter docs, owners;
   };
   struct Span {
     int64_t min = INT64_MAX, max = INT64_MIN;
     size_t unit = 0;  // index in kUnits
+    // The times [from, to) are in this bucket, which was the last one that the owner needed.
+    int64_t from = 0, to = 0;
+    uint32_t bucket = kNoBucket;
   };
 
   int64_t millis_of(int64_t value) const {
     int64_t millis = source_.kind() == Column::Kind::kLong ? value : to_long(source_.to_double(value));
     return std::clamp(millis, -kMaxMillis, kMaxMillis);
+  }
+
+  // Calls f(i, milliseconds) for each time of docs[i].
+  template <typename F>
+  void each_time(const Column* column, std::span<const uint32_t> docs, F&& f) const {
+    each_value(
+        column, docs, [&](size_t i, int64_t value) { f(i, millis_of(value)); },
+        [&](size_t i) {
+          if (source_.missing()) f(i, millis_of(*source_.missing()));
+        });
   }
 
   size_t first_unit() const {
@@ -123,34 +140,55 @@ class AutoDateHistogramAggregator final : public Aggregator {
       roundings.emplace_back(rounding);
     }
     for (Span& span : spans_) span.unit = span.min > span.max ? first_unit() : unit_of(span);
-    std::vector<uint32_t> docs, buckets;
     for (size_t segment = 0; segment < matches_.size(); ++segment) {
-      if (matches_[segment].empty()) continue;
-      const Column* column = source_.column(segment);
+      if (matches_[segment] == nullptr) continue;
+      const uint64_t size = matches_[segment]->docs.size();
+      SectionWriter out;
+      matches_[segment]->docs.finish("docs", out);
+      matches_[segment]->owners.finish("owners", out);
+      matches_[segment] = nullptr;
+      const auto file = SectionFile::of_written(out);
+      const PackedLongs all_docs(file->section("docs"), size, UINT32_MAX),
+          all_owners(file->section("owners"), size, UINT32_MAX);
+      column_ = source_.column(segment);
       sub_aggregators_.begin_segment(segment);
-      std::span<const Match> matches = matches_[segment];
-      for (size_t from = 0; from < matches.size(); from += kBatch) {
+      std::array<uint32_t, kBatch> docs, owners;
+      for (uint64_t from = 0; from < size; from += kBatch) {
         if (context_.deadline->expired()) return;
-        docs.clear();
-        buckets.clear();
-        for (const Match& match : matches.subspan(from, std::min<size_t>(kBatch, matches.size() - from))) {
-          DateRounding& rounding = roundings[spans_[match.owner].unit];
-          uint32_t last = kNoBucket;
-          auto add = [&](size_t, int64_t value) {
-            int64_t key;
-            rounding.key_of(millis_of(value), key);
-            uint32_t bucket = buckets_.find_or_add(match.owner, rounding.start_of(key));
-            if (bucket == last) return;  // a document counts once per bucket
-            last = bucket;
-            ++buckets_.counts[bucket];
-            docs.push_back(match.doc);
-            buckets.push_back(bucket);
-          };
-          each_value(column, {&match.doc, 1}, add, [&](size_t i) { add(i, *source_.missing()); });
-        }
-        sub_aggregators_.collect(docs, buckets.data());
+        const size_t batch = std::min<uint64_t>(kBatch, size - from);
+        all_docs.read(from, batch, docs.data());
+        all_owners.read(from, batch, owners.data());
+        count_batch({docs.data(), batch}, owners.data(), roundings);
       }
     }
+  }
+
+  void count_batch(std::span<const uint32_t> docs, const uint32_t* owners, std::vector<DateRounding>& roundings) {
+    const bool is_single = column_ == nullptr || !column_->multi_valued();
+    std::vector<uint32_t> matched, buckets;
+    size_t last = SIZE_MAX;
+    each_time(column_, docs, [&](size_t i, int64_t millis) {
+      Span& span = spans_[owners[i]];
+      const uint32_t before = span.bucket;
+      if (millis < span.from || millis >= span.to) find_bucket(owners[i], millis, roundings[span.unit]);
+      if (!is_single && std::exchange(last, i) == i && span.bucket == before)
+        return;  // a document counts once per bucket
+      ++buckets_.counts[span.bucket];
+      if (sub_aggregators_.empty()) return;
+      matched.push_back(docs[i]);
+      buckets.push_back(span.bucket);
+    });
+    sub_aggregators_.collect(matched, buckets.data());
+  }
+
+  [[gnu::noinline]] void find_bucket(uint32_t owner, int64_t millis, DateRounding& rounding) {
+    Span& span = spans_[owner];
+    int64_t key;
+    rounding.key_of(millis, key);
+    span.bucket = buckets_.find_or_add(owner, rounding.start_of(key));
+    // In UTC, a bucket is at least as long as its unit, or February.
+    span.from = spec_.has_time_zone() ? millis : rounding.start_of(key);
+    span.to = span.from + (spec_.has_time_zone() ? 1 : std::min(kUnits[span.unit].millis, 28 * kDayMillis));
   }
 
   const AggregationContext& context_;
@@ -160,8 +198,8 @@ class AutoDateHistogramAggregator final : public Aggregator {
   SubAggregators sub_aggregators_;
   size_t segment_ = 0;
   const Column* column_ = nullptr;
-  std::vector<std::vector<Match>> matches_;  // by segment
-  std::vector<Span> spans_;                  // by owner
+  std::vector<std::unique_ptr<Matches>> matches_;  // by segment
+  std::vector<Span> spans_;                        // by owner
   bool counted_ = false;
 };
 

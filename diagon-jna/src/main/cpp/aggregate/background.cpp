@@ -17,13 +17,21 @@ Background::Background(const v1::Significance& spec, const ValuesSource& source,
   if (spec.has_background()) filter = compile_aggregation_filter(spec.background(), context);
   for (size_t segment = 0; segment < context.snapshot.segment_count(); ++segment) {
     const SegmentReader& reader = context.snapshot.segment(segment);
+    const Column* column = source.column(segment);
+    keys.begin_segment(segment);
+    if (filter == nullptr && reader.live_docs() == nullptr && source.is_string()) {
+      size_ += reader.max_doc();
+      if (column == nullptr) continue;
+      PackedLongs::Cursor doc_freqs(column->terms.doc_freqs());
+      for (uint32_t ordinal = 0; ordinal < column->terms.size(); ++ordinal)
+        counts_.counts[counts_.find_or_add(0, keys.key_of(ordinal))] += doc_freqs[ordinal];
+      continue;
+    }
     BitSet documents = filter == nullptr ? BitSet(reader.max_doc(), true) : matching_docs(*filter, reader, segment);
     if (reader.live_docs() != nullptr) {
       for (size_t w = 0; w < documents.word_count(); ++w) documents.words()[w] &= reader.live_docs()->words()[w];
     }
     size_ += documents.count();
-    keys.begin_segment(segment);
-    const Column* column = source.column(segment);
     for (uint32_t from = 0; column != nullptr && from < reader.max_doc(); from += kBatch) {
       if (context.deadline->expired()) return;
       std::array<uint32_t, kBatch> docs;

@@ -21,7 +21,7 @@ class CardinalityAggregator final : public Aggregator {
     add_seen();
     column_ = source_.column(segment);
     max_doc_ = context_.snapshot.segment(segment).max_doc();
-    uint32_t terms = column_ != nullptr && source_.is_string() ? column_->ordinal_count() : 0;
+    uint32_t terms = column_ != nullptr && source_.is_string() ? column_->terms.size() : 0;
     seen_.assign((terms + size_t{63}) / 64, 0);
     hashes_ = nullptr;
     hashed_ = 0;
@@ -29,7 +29,7 @@ class CardinalityAggregator final : public Aggregator {
   bool try_precompute_segment() override {
     if (!source_.is_string() || has_range_sets()) return false;
     std::fill(seen_.begin(), seen_.end(), ~uint64_t{0});
-    if (uint32_t rest = column_ == nullptr ? 0 : column_->ordinal_count() % 64; rest != 0)
+    if (uint32_t rest = column_ == nullptr ? 0 : column_->terms.size() % 64; rest != 0)
       seen_.back() = (uint64_t{1} << rest) - 1;
     if (source_.missing_term() && (column_ == nullptr || column_->docs_with_value < max_doc_))
       add(0, murmur3_64(*source_.missing_term()));
@@ -76,8 +76,8 @@ class CardinalityAggregator final : public Aggregator {
   void collect_range_sets(std::span<const uint32_t> docs, const uint32_t* owners) {
     for (size_t i = 0; i < docs.size(); ++i) {
       std::string ranges;
-      for (uint32_t at = column_->offsets[docs[i]]; at < column_->offsets[docs[i] + 1]; ++at)
-        ranges += column_->term(static_cast<uint32_t>(column_->value_at(at)));
+      for (auto [at, end] = column_->indexes_of(docs[i]); at < end; ++at)
+        ranges += column_->term(column_->value_at(at));
       if (!ranges.empty()) add(owner_at(owners, i), murmur3_64(ranges));
     }
   }
@@ -90,7 +90,7 @@ class CardinalityAggregator final : public Aggregator {
     if (distinct != 0) {
       HyperLogLog& sketch = sketch_of(0);
       reserve_memory(context_, sketch.expect_distinct(distinct));
-      if (distinct > column_->ordinal_count() / 8) hashes_ = term_hashes(*column_, murmur3_64);
+      if (distinct > column_->terms.size() / 8) hashes_ = column_->term_hashes(murmur3_64);
       for (size_t i = 0; i < seen_.size(); ++i) {
         for (uint64_t word = seen_[i]; word != 0; word &= word - 1) {
           auto ordinal = static_cast<uint32_t>(i * 64 + static_cast<size_t>(std::countr_zero(word)));
@@ -103,7 +103,7 @@ class CardinalityAggregator final : public Aggregator {
   }
   // Once an eighth of the segment's terms is hashed, hashes of all terms are computed and cached with the column.
   uint64_t hash_term(uint32_t ordinal) {
-    if (hashes_ == nullptr && ++hashed_ > column_->ordinal_count() / 8) hashes_ = term_hashes(*column_, murmur3_64);
+    if (hashes_ == nullptr && ++hashed_ > column_->terms.size() / 8) hashes_ = column_->term_hashes(murmur3_64);
     return hashes_ == nullptr ? murmur3_64(column_->term(ordinal)) : hashes_[ordinal];
   }
   uint64_t hash_number(int64_t value) const {

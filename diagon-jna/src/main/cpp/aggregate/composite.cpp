@@ -3,6 +3,7 @@
 
 #include "aggregate/aggregator.h"
 #include "aggregate/composite_keys.h"
+#include "aggregate/deferred_docs.h"
 #include "base/error.h"
 
 namespace diagon {
@@ -46,14 +47,19 @@ class CompositeAggregator final : public Aggregator {
     if (docs.empty()) return;
     size_t last = SIZE_MAX;
     keys_.each_key(docs, greatest(), [&](size_t i, const uint64_t* key) {
-      if (!competes(key)) return;
-      uint32_t bucket = table_.find_or_add(key);
-      if (bucket == counts_.size()) counts_.push_back(0);
-      ++counts_[bucket];
-      if (last != i && !sub_aggregators_.empty()) remember(docs[i]);
-      last = i;
-      if (counts_.size() >= 2 * std::max(size_, kMinPrune)) prune();
+      if (!count(key, 1) || sub_aggregators_.empty()) return;
+      if (std::exchange(last, i) != i) deferred_.add(segment_, docs[i]);
     });
+  }
+
+  // A window needs no documents if its zones show that it has no competitive key, or only one key.
+  bool try_collect_window(const DocWindow& window) override {
+    const uint32_t last = window.from + window.size - 1;
+    if (!keys_.may_have_between(window.from, last, after_.key.empty() ? nullptr : after_.key.data(), greatest()))
+      return true;
+    const uint64_t* key = keys_.only_key(window.from, last);
+    if (key != nullptr && count(key, window.count) && !sub_aggregators_.empty()) deferred_.add(segment_, window);
+    return key != nullptr;
   }
 
   void result(uint32_t owner, v1::PartialAggregation& out) override {
@@ -79,6 +85,8 @@ class CompositeAggregator final : public Aggregator {
  private:
   // Small pages would prune too often.
   static constexpr uint32_t kMinPrune = 512;
+  // A first pruning follows after this many competitive documents, even if there are few keys.
+  static constexpr uint64_t kMaxUnpruned = 2 * kBatch;
 
   const uint64_t* greatest() const noexcept { return greatest_.empty() ? nullptr : greatest_.data(); }
 
@@ -87,6 +95,18 @@ class CompositeAggregator final : public Aggregator {
     if (after_.key.empty()) return true;
     int compared = compare_keys(key, after_.key.data(), keys_.words());
     return compared > 0 || (compared == 0 && after_.is_included);
+  }
+
+  // Returns false if the key is not competitive.
+  bool count(const uint64_t* key, uint64_t documents) {
+    if (!competes(key)) return false;
+    const uint32_t bucket = table_.find_or_add(key);
+    if (bucket == counts_.size()) counts_.push_back(0);
+    counts_[bucket] += documents;
+    // The first pruning comes as soon as the page is full, so that the next documents have a bound.
+    if (counts_.size() >= 2 * (greatest_.empty() ? size_ : std::max(size_, kMinPrune)) || ++unpruned_ == kMaxUnpruned)
+      prune();
+    return true;
   }
 
   // Sorts the buckets and keeps the first `size_`.
@@ -108,40 +128,24 @@ class CompositeAggregator final : public Aggregator {
     if (kept == size_) greatest_.assign(keys.end() - static_cast<std::ptrdiff_t>(keys_.words()), keys.end());
   }
 
-  void remember(uint32_t doc) {
-    if (matched_.size() <= segment_) matched_.resize(context_.snapshot.segment_count());
-    BitSet& matched = matched_[segment_];
-    uint32_t max_doc = context_.snapshot.segment(segment_).max_doc();
-    if (matched.word_count() == 0) {
-      reserve_memory(context_, max_doc / 8);
-      matched = BitSet(max_doc);
-    }
-    matched.set(doc);
-  }
-
   // Passes the documents of the remaining buckets to the sub-aggregations.
   void collect_again() {
-    std::vector<uint32_t> docs(kBatch), matched, buckets;
-    for (size_t segment = 0; segment < matched_.size(); ++segment) {
-      const BitSet& bits = matched_[segment];
-      if (bits.word_count() == 0) continue;
+    std::vector<uint32_t> matched, buckets;
+    auto begin = [this](size_t segment) {
       keys_.begin_segment(segment);
       sub_aggregators_.begin_segment(segment);
-      for (uint32_t word = 0; word < bits.word_count(); word += kBatch / 64) {
-        if (context_.deadline->expired()) return;
-        auto words = static_cast<uint32_t>(std::min<size_t>(kBatch / 64, bits.word_count() - word));
-        uint32_t count = list_bits(bits.words() + word, words, word * 64, docs.data());
-        matched.clear();
-        buckets.clear();
-        keys_.each_key({docs.data(), count}, greatest(), [&](size_t i, const uint64_t* key) {
-          uint32_t bucket = table_.find(key);
-          if (bucket == table_.size()) return;
-          matched.push_back(docs[i]);
-          buckets.push_back(bucket);
-        });
-        sub_aggregators_.collect(matched, buckets.data());
-      }
-    }
+    };
+    deferred_.replay(begin, [&](std::span<const uint32_t> docs) {
+      matched.clear();
+      buckets.clear();
+      keys_.each_key(docs, greatest(), [&](size_t i, const uint64_t* key) {
+        uint32_t bucket = table_.find(key);
+        if (bucket == table_.size()) return;
+        matched.push_back(docs[i]);
+        buckets.push_back(bucket);
+      });
+      sub_aggregators_.collect(matched, buckets.data());
+    });
   }
 
   const AggregationContext& context_;
@@ -152,8 +156,9 @@ class CompositeAggregator final : public Aggregator {
   std::vector<uint64_t> counts_;    // by number of the key
   std::vector<uint64_t> greatest_;  // the greatest key that can still be returned; empty: any
   SubAggregators sub_aggregators_;
+  uint64_t unpruned_ = 0;
   size_t segment_ = 0;
-  std::vector<BitSet> matched_;  // by segment: the documents for the second pass
+  DeferredDocs deferred_{context_};
 };
 
 }  // namespace

@@ -59,6 +59,16 @@ bool CompositeKeys::may_have_between(uint32_t first, uint32_t last, const uint64
   return (least == nullptr || high >= least[0]) && (greatest == nullptr || low <= greatest[0]);
 }
 
+const uint64_t* CompositeKeys::only_key(uint32_t first, uint32_t last) {
+  key_.assign(words_, 0);
+  for (const Part& part : parts_) {
+    const auto codes = part.source->bounds(first, last);
+    if (!codes || codes->first != codes->second) return nullptr;
+    part.put(codes->first, key_.data());
+  }
+  return key_.data();
+}
+
 std::span<const uint32_t> CompositeKeys::competitive(std::span<const uint32_t> docs, const uint64_t* greatest) {
   const Part& lead = parts_.front();
   if (greatest == nullptr || lead.word != 0) return docs;
@@ -69,6 +79,16 @@ std::span<const uint32_t> CompositeKeys::competitive(std::span<const uint32_t> d
     lead.put(code, &first_word);
     return first_word <= greatest[0];
   };
+  if (lead.source->is_dense()) {
+    const std::span<const uint64_t> codes = lead.source->all_codes();
+    competitive_.resize(docs.size());
+    size_t kept = 0;
+    for (size_t i = 0; i < docs.size(); ++i) {
+      competitive_[kept] = docs[i];
+      kept += competes(codes[i]) ? 1 : 0;
+    }
+    return {competitive_.data(), kept};
+  }
   for (size_t i = 0; i < docs.size(); ++i) {
     const auto codes = lead.source->codes(i);
     if (codes.empty() || std::any_of(codes.begin(), codes.end(), competes)) competitive_.push_back(docs[i]);

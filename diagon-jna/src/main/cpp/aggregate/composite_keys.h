@@ -34,11 +34,24 @@ class CompositeKeys {
   template <typename F>
   void each_key(std::span<const uint32_t> docs, const uint64_t* greatest, F&& add) {
     for (const Part& part : parts_) part.source->read(docs);
+    // Mostly a key is one word, and each document has one value of each source.
+    if (words_ == 1 && std::ranges::all_of(parts_, [](const Part& part) { return part.source->is_dense(); })) {
+      key_.assign(docs.size(), 0);
+      for (const Part& part : parts_) {
+        const std::span<const uint64_t> codes = part.source->all_codes();
+        for (size_t i = 0; i < docs.size(); ++i) part.put(codes[i], &key_[i]);
+      }
+      for (size_t i = 0; i < docs.size(); ++i) add(i, static_cast<const uint64_t*>(&key_[i]));
+      return;
+    }
     key_.assign(words_ * (parts_.size() + 1), 0);
     for (size_t i = 0; i < docs.size(); ++i) combine(0, i, greatest, add);
   }
   // Whether documents from `first` to `last` may have keys between two others. Null: no limit.
   bool may_have_between(uint32_t first, uint32_t last, const uint64_t* least, const uint64_t* greatest) const;
+  // Returns the key that all documents from `first` to `last` have, or null if that is not known. Valid until the next
+  // call of this or each_key.
+  const uint64_t* only_key(uint32_t first, uint32_t last);
   // Returns the documents whose first source allows a key up to `greatest`, so that the other sources read only these.
   // The result is valid until the next call.
   std::span<const uint32_t> competitive(std::span<const uint32_t> docs, const uint64_t* greatest);

@@ -30,6 +30,22 @@ class FixedBuckets {
     buckets_.push_back(static_cast<uint32_t>(bucket));
     if (docs_.size() >= kMostDocs) flush();
   }
+  // Adds each document to its slot, unless that is the width. Replaces add() and flush().
+  void add_all(std::span<const uint32_t> docs, const uint32_t* owners, const uint32_t* slots) {
+    const uint32_t last_owner = owners == nullptr || docs.empty() ? 0 : *std::max_element(owners, owners + docs.size());
+    if ((last_owner + uint64_t{1}) * width_ > counts_.size()) grow(last_owner);
+    docs_.resize(docs.size());
+    buckets_.resize(docs.size());
+    size_t kept = 0;
+    for (size_t i = 0; i < docs.size(); ++i) {
+      docs_[kept] = docs[i];
+      buckets_[kept] = owner_at(owners, i) * width_ + slots[i];
+      kept += slots[i] < width_ ? 1 : 0;
+    }
+    docs_.resize(kept);
+    for (size_t i = 0; i < kept; ++i) ++counts_[buckets_[i]];
+    flush();
+  }
   // Passes the documents of the batch to the sub-aggregations. Must be called at the end of each batch.
   void flush() {
     sub_aggregators_.collect(docs_, buckets_.data());

@@ -43,7 +43,7 @@ class GeoGridAggregator final : public Aggregator {
       if (i != last) add_document(docs[last], owner_at(owners, last));
       last = i;
       if (source_.is_string())
-        add_shape(column_->term(static_cast<uint32_t>(point)));
+        add_shape(column_->term(point));
       else if (!box_ || (!box_->empty() && box_->contains(point)))
         cells_.push_back(grid_.cell_of(point));
     };

@@ -76,7 +76,7 @@ class GeoMetricAggregator final : public Aggregator {
       make_room(metrics_, owner_at(owners, i), context_);
       Metric& metric = metrics_[owner_at(owners, i)];
       if (!source_.is_string()) return metric.add(decode_point(value));
-      const Extent box = StoredExtent::of(column_->term(static_cast<uint32_t>(value))).decoded();
+      const Extent box = StoredExtent::of(column_->term(value)).decoded();
       metric.add({box.south, box.west});
       metric.add({box.north, box.east});
     };

@@ -14,6 +14,7 @@
 #include "columns/code_kernels.h"
 #include "columns/sorted_values.h"
 #include "mapping/value_range.h"
+#include "query/scorers/window_scorer.h"
 
 namespace diagon {
 
@@ -77,14 +78,13 @@ class HistogramAggregator final : public Aggregator {
 
   bool try_collect_window(const DocWindow& window) override {
     if (counts_.empty() || (column_ != nullptr && column_->multi_valued())) return false;
-    if (column_ != nullptr && (calendar_intervals_ != nullptr || !divisor().narrow())) return false;
-    uint32_t values = column_ == nullptr ? 0 : count_codes_of_window(ValueWindow(*column_, window).docs());
+    const uint32_t values = column_ == nullptr ? 0 : count_window(ValueWindow(*column_, window).docs());
     add_missing(window.count - values);
     return true;
   }
 
   bool try_precompute_segment() override {
-    bool sorted = column_ == nullptr || (column_->sorted != nullptr && rounding_.ascends() && !source_.is_string());
+    bool sorted = column_ == nullptr || (column_->sorted && rounding_.ascends() && !source_.is_string());
     if (!sub_aggregators_.empty() || !sorted || counting_is_faster()) return false;
     if (column_ != nullptr) count_sorted(*column_->sorted);
     add_missing(max_doc_ - (column_ == nullptr ? 0 : column_->docs_with_value));
@@ -206,17 +206,20 @@ class HistogramAggregator final : public Aggregator {
   // Whether buckets have indexes, each document has at most one value, and documents without a value are not counted.
   bool has_places() const {
     return (fixed_intervals_ || calendar_intervals_ != nullptr) && column_ != nullptr && !column_->multi_valued() &&
-           (column_->present == nullptr || !source_.missing());
+           (column_->is_dense() || !source_.missing());
+  }
+  // Sets places_ for the documents that have a value, and returns these.
+  OwnedDocs find_places(OwnedDocs all) {
+    const OwnedDocs with = batch_.read(*column_, all);
+    places_.resize(with.docs.size());
+    with_places([&](auto place_of) {
+      for (size_t i = 0; i < places_.size(); ++i) places_[i] = static_cast<uint32_t>(place_of(batch_.codes[i]));
+    });
+    return with;
   }
   void collect_single(std::span<const uint32_t> docs, const uint32_t* owners) {
-    OwnedDocs with = with_values(*column_, {docs, owners}, matched_, owners_);
-    size_t size = with.docs.size();
-    places_.resize(size);
-    with_codes(*column_, [&](const auto* codes) {
-      with_places([&](auto place_of) {
-        for (size_t i = 0; i < size; ++i) places_[i] = static_cast<uint32_t>(place_of(codes[with.docs[i]]));
-      });
-    });
+    const OwnedDocs with = find_places({docs, owners});
+    const size_t size = with.docs.size();
     if (!counts_.empty()) {
       // Counts of owner 0 are kept in counts_, not in buckets_.
       for (size_t i = 0; i < size; ++i) {
@@ -232,20 +235,31 @@ class HistogramAggregator final : public Aggregator {
     sub_aggregators_.collect(with.docs, matched_buckets_.data());
   }
   // Counts the documents of the window, all of which have a value. Returns their number.
-  uint32_t count_codes_of_window(const DocWindow& window) {
-    std::array<uint32_t, kBatch + kCodePadding> slots;
-    Divisor by = divisor();
-    uint64_t shift = above_first();
-    with_codes(*column_, [&](const auto* codes) {
-      codes += window.from;
-      if constexpr (sizeof(*codes) == 8) {
-        code_kernels().divide_64(codes, window.words, window.size, by.narrow_division(shift), slots.data());
-      } else {
-        select_codes(codes, window.words, window.size, slots.data());
-        for (uint32_t i = 0; i < window.count; ++i)
-          slots[i] = static_cast<uint32_t>(by.divide_narrow(slots[i] + shift));
-      }
-    });
+  uint32_t count_window(const DocWindow& window) {
+    if (window.count == 0) return 0;
+    // In logs, neighbouring documents are mostly in one bucket.
+    const CodeBounds bounds = column_->zones->of_docs(window.from, window.from + window.size - 1);
+    const auto [first, last] =
+        with_places([&](auto place_of) { return std::pair(place_of(bounds.least), place_of(bounds.greatest)); });
+    if (first == last) {
+      counts_[first] += window.count;
+      return window.count;
+    }
+    alignas(64) std::array<uint32_t, kBatch + kCodePadding> slots;
+    if (column_->is_narrow()) {
+      select_codes(*column_, window, slots.data());
+      with_places([&](auto place_of) {
+        for (uint32_t i = 0; i < window.count; ++i) slots[i] = static_cast<uint32_t>(place_of(slots[i]));
+      });
+    } else if (calendar_intervals_ == nullptr && divisor().narrow()) {
+      alignas(64) std::array<uint64_t, kBatch> codes;
+      column_->codes.read(window.from, window.size, codes.data());
+      code_kernels().divide_64(codes.data(), window.words, window.size, divisor().narrow_division(above_first()),
+                               slots.data());
+    } else {
+      count({slots.data(), list_bits(window.words, window.word_count(), window.from, slots.data())});
+      return window.count;
+    }
     counts_.count(slots.data(), window.count, 0);
     return window.count;
   }
@@ -257,7 +271,7 @@ class HistogramAggregator final : public Aggregator {
     size_t last = SIZE_MAX;
     int64_t last_key = 0;
     auto add = [&](size_t i, int64_t ordinal) {
-      ValueRange range = range_of(column_->term(static_cast<uint32_t>(ordinal)));
+      ValueRange range = range_of(column_->term(ordinal));
       rounding_.each_key(range, [&](int64_t key) {
         if (last == i && key <= last_key) return;  // ranges are sorted by their lower bounds
         last = i;
@@ -282,45 +296,30 @@ class HistogramAggregator final : public Aggregator {
   }
 
   void count(std::span<const uint32_t> docs) {
-    add_missing(with_codes(*column_, [&](const auto* codes) {
-      return with_places(
-          [&](auto place_of) { return count_slots(docs, [&](uint32_t doc) { return place_of(codes[doc]); }); });
-    }));
-  }
-  // slot_of: maps a document with a value to its index in counts_. Returns the number of documents without a value.
-  template <typename F>
-  uint32_t count_slots(std::span<const uint32_t> docs, F&& slot_of) {
-    if (column_->present != nullptr)
-      return each_single_value(*column_, docs, [&](uint32_t doc) { ++counts_[slot_of(doc)]; });
-    // Computes the slots of a block before counting. Otherwise each store to memory would delay the computation of the
-    // next slot.
-    std::array<uint32_t, 256> slots;
-    for (size_t from = 0; from < docs.size(); from += slots.size()) {
-      size_t size = std::min(slots.size(), docs.size() - from);
-      for (size_t i = 0; i < size; ++i) slots[i] = static_cast<uint32_t>(slot_of(docs[from + i]));
-      counts_.count(slots.data(), static_cast<uint32_t>(size), 0);
-    }
-    return 0;
+    const auto values = static_cast<uint32_t>(find_places({docs, nullptr}).docs.size());
+    counts_.count(places_.data(), values, 0);
+    add_missing(docs.size() - values);
   }
 
   void count_sorted(const SortedValues& sorted) {
     auto base = static_cast<uint64_t>(column_->base);
-    for (uint64_t at = 0; at < sorted.size();) {
-      auto value = static_cast<int64_t>(base + sorted.code(at));
+    for (uint64_t at = 0, step = 1; at < sorted.codes.size();) {  // a bucket is about as large as the one before
+      const int64_t value = column_->value_of(sorted.codes[at]);
       int64_t key = 0;
       bool in = rounding_.key_of(value, key);
       uint64_t end;
       if (fixed_intervals_) {
         uint64_t next = static_cast<uint64_t>(fixed_intervals_->begin_of(key) + (fixed_intervals_->step() - 1)) - base;
-        end = sorted.first_above(at, next);
+        end = sorted.skip_while(at + 1, step, [next](uint64_t code) { return code <= next; });
       } else {
-        end = sorted.skip_while(at, [&](uint64_t code) {
+        end = sorted.skip_while(at + 1, step, [&](uint64_t code) {
           int64_t other = 0;
           rounding_.key_of(static_cast<int64_t>(base + code), other);
           return other == key;
         });
       }
       if (in) add_documents(key, end - at);
+      step = end - at;
       at = end;
     }
   }
@@ -342,7 +341,8 @@ class HistogramAggregator final : public Aggregator {
   const Column* column_ = nullptr;
   uint32_t max_doc_ = 0;
   std::vector<uint32_t> matched_, matched_buckets_;
-  std::vector<uint32_t> owners_, places_;  // of the current batch
+  BatchCodes<uint64_t> batch_;
+  std::vector<uint32_t> places_;  // of the current batch
 };
 
 }  // namespace diagon

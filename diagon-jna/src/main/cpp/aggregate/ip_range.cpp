@@ -30,8 +30,8 @@ class IpRangeAggregator final : public Aggregator {
     ordinals_.clear();
     for (const Bounds& bounds : bounds_) {
       if (column_ == nullptr) break;
-      ordinals_.emplace_back(column_->lower_bound(bounds.from),
-                             bounds.to.empty() ? column_->ordinal_count() : column_->lower_bound(bounds.to));
+      ordinals_.emplace_back(column_->terms.lower_bound(bounds.from),
+                             bounds.to.empty() ? column_->terms.size() : column_->terms.lower_bound(bounds.to));
     }
   }
 

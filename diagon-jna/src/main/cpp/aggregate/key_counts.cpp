@@ -11,13 +11,25 @@ namespace {
 
 // Up to this range numeric keys are always counted in an array.
 constexpr uint64_t kAlwaysDenseKeys = 1 << 16;
+// Reading the term of a document takes as long as scanning this many counts of global ordinals.
+constexpr uint64_t kTermsPerLookup = 256;
 
 }  // namespace
 
-BucketKeys::BucketKeys(const ValuesSource& source, const QueryContext& context) : kind_(source.kind()) {
+BucketKeys::BucketKeys(const ValuesSource& source, const QueryContext& context, uint64_t max_docs)
+    : source_(source), context_(context), kind_(source.kind()) {
   if (!source.is_string()) {
     missing_ = source.missing();
     find_range(source, context);
+    return;
+  }
+  uint64_t terms = 0;
+  for (size_t segment = 0; segment < context.snapshot.segment_count(); ++segment) {
+    if (const Column* column = source.column(segment)) terms += column->terms.size();
+  }
+  if (max_docs < terms / kTermsPerLookup) {
+    seen_.emplace();
+    if (source.missing_term()) missing_ = number(*source.missing_term());
     return;
   }
   ordinals_ = source.field() == nullptr ? &none_.emplace(std::vector<const Column*>(context.snapshot.segment_count()))
@@ -25,10 +37,22 @@ BucketKeys::BucketKeys(const ValuesSource& source, const QueryContext& context) 
   size_ = ordinals_->size() + uint64_t{1};
   if (!source.missing_term()) return;
   missing_term_ = *source.missing_term();
-  uint32_t place = ordinals_->lower_bound(missing_term_);
-  bool known = place < ordinals_->size() && ordinals_->term(place) == missing_term_;
+  uint32_t place = ordinals_->terms().lower_bound(missing_term_);
+  bool known = place < ordinals_->size() && ordinals_->terms().term(place) == missing_term_;
   missing_ = known ? place : ordinals_->size();
   missing_rank_ = 2 * int64_t{place};
+}
+
+void BucketKeys::begin_segment(size_t segment) {
+  column_ = source_.column(segment);
+  map_ = ordinals_ == nullptr ? nullptr : ordinals_->of_segment(segment);
+}
+
+int64_t BucketKeys::number(std::string_view term) {
+  const size_t before = seen_->memory_bytes();
+  const uint32_t key = seen_->intern(term);
+  if (seen_->memory_bytes() != before) context_.memory->reserve(seen_->memory_bytes() - before, "aggregation buckets");
+  return key;
 }
 
 void BucketKeys::find_range(const ValuesSource& source, const QueryContext& context) {
@@ -54,20 +78,21 @@ void BucketKeys::find_range(const ValuesSource& source, const QueryContext& cont
   size_ = spread + 1;
 }
 
-std::string_view BucketKeys::term(int64_t key) const {
-  return key == ordinals_->size() ? std::string_view(missing_term_) : ordinals_->term(static_cast<uint32_t>(key));
+std::string BucketKeys::term(int64_t key) const {
+  if (seen_) return std::string(seen_->term(static_cast<uint32_t>(key)));
+  return key == ordinals_->size() ? missing_term_ : ordinals_->terms().term(static_cast<uint32_t>(key));
 }
 
 void BucketKeys::write(int64_t key, v1::TermsPartial::Bucket& out) const {
   switch (kind_) {
-    case Column::Kind::kOrdinal: out.set_string_key(std::string(term(key))); break;
+    case Column::Kind::kOrdinal: out.set_string_key(term(key)); break;
     case Column::Kind::kDouble: out.set_double_key(from_sortable(key)); break;
     case Column::Kind::kUnsigned: out.set_unsigned_long_key(static_cast<uint64_t>(key)); break;
     case Column::Kind::kLong: out.set_long_key(key); break;
   }
 }
 
-KeyCounts::KeyCounts(const BucketKeys& keys, const QueryContext& context) : keys_(keys) {
+KeyCounts::KeyCounts(BucketKeys& keys, const QueryContext& context) : keys_(keys) {
   if (context.memory != nullptr) context.memory->reserve(SlotCounts::bytes(keys.size()), "aggregation buckets");
   counts_.resize(keys.size());
 }
@@ -76,53 +101,15 @@ void KeyCounts::add_missing(uint64_t documents) {
   if (keys_.missing()) counts_[static_cast<uint64_t>(*keys_.missing()) - first()] += static_cast<uint32_t>(documents);
 }
 
-// Calls f(i, docs[i]) for each document. Consecutive documents need no lookup in docs.
-template <typename F>
-static void each_index(std::span<const uint32_t> docs, F&& f) {
-  auto count = static_cast<uint32_t>(docs.size());
-  if (docs.back() - docs.front() == count - 1) {
-    for (uint32_t i = 0; i < count; ++i) f(i, docs.front() + i);
-  } else {
-    for (uint32_t i = 0; i < count; ++i) f(i, docs[i]);
-  }
-}
-
-template <typename T, typename Slot>
-void KeyCounts::count_codes(const Column& column, const T* codes, std::span<const uint32_t> docs, Slot&& slot) {
-  uint32_t without = 0;
-  if constexpr (sizeof(T) == 1) {
-    // With so few codes, neighbouring documents often have the same one. A single array would delay each increment
-    // until the one before is stored.
-    std::array<std::array<uint32_t, 256>, 4> counts{};
-    if (column.present == nullptr) {
-      each_index(docs, [&](uint32_t i, uint32_t doc) { ++counts[i % 4][codes[doc]]; });
-    } else {
-      each_index(docs, [&](uint32_t i, uint32_t doc) {
-        uint32_t has = column.has_value(doc) ? 1 : 0;
-        counts[i % 4][codes[doc]] += has;
-        without += 1 - has;
-      });
-    }
-    uint64_t max_code = static_cast<uint64_t>(column.max) - static_cast<uint64_t>(column.base);
-    for (uint64_t code = 0; code <= max_code; ++code)
-      counts_[slot(code)] += counts[0][code] + counts[1][code] + counts[2][code] + counts[3][code];
-  } else if (column.present == nullptr) {
-    each_index(docs, [&](uint32_t, uint32_t doc) { ++counts_[slot(codes[doc])]; });
-  } else {
-    each_index(docs, [&](uint32_t, uint32_t doc) {
-      uint32_t has = column.has_value(doc) ? 1 : 0;
-      counts_[slot(codes[doc])] += has;
-      without += 1 - has;
-    });
-  }
-  add_missing(without);
+void KeyCounts::count_codes(const Column& column, uint32_t* codes, uint32_t count) {
+  const uint32_t* map = keys_.map();
+  for (uint32_t i = 0; map != nullptr && i < count; ++i) codes[i] = map[codes[i]];
+  counts_.count(codes, count, map != nullptr ? 0 : static_cast<uint64_t>(column.base) - first());
 }
 
 void KeyCounts::count(const Column* column, std::span<const uint32_t> docs) {
   if (docs.empty()) return;
   if (column == nullptr) return add_missing(docs.size());
-  const uint32_t* map = keys_.map();
-  uint64_t shift = static_cast<uint64_t>(column->base) - first();
   if (column->multi_valued()) {
     uint32_t without = 0;
     size_t last = SIZE_MAX;
@@ -138,35 +125,10 @@ void KeyCounts::count(const Column* column, std::span<const uint32_t> docs) {
         [&](size_t) { ++without; });
     return add_missing(without);
   }
-  with_codes(*column, [&](const auto* codes) {
-    if (map != nullptr)
-      count_codes(*column, codes, docs, [map](uint64_t code) { return uint64_t{map[code]}; });
-    else
-      count_codes(*column, codes, docs, [shift](uint64_t code) { return code + shift; });
-  });
-}
-
-template <typename T>
-void KeyCounts::count_codes_of_window(const Column& column, const T* codes, const DocWindow& window) {
-  const uint32_t* map = keys_.map();
-  uint64_t shift = static_cast<uint64_t>(column.base) - first();
-  codes += window.from;
-  if constexpr (sizeof(T) == 1) {
-    auto values = static_cast<uint32_t>(static_cast<uint64_t>(column.max) - static_cast<uint64_t>(column.base)) + 1;
-    if (values <= kFewCodes) {
-      std::array<uint32_t, kFewCodes> counts{};
-      code_kernels().count_few(codes, window.words, window.size, values, counts.data());
-      for (uint32_t code = 0; code < values; ++code) counts_[map == nullptr ? code + shift : map[code]] += counts[code];
-      return;
-    }
-  }
-  std::array<uint32_t, kBatch + kCodePadding> chosen;
-  uint32_t count = select_codes(codes, window.words, window.size, chosen.data());
-  if (map != nullptr) {
-    for (uint32_t i = 0; i < count; ++i) chosen[i] = map[chosen[i]];
-    shift = 0;
-  }
-  counts_.count(chosen.data(), count, shift);
+  // Keys that fit into an array have narrow codes.
+  const auto values = static_cast<uint32_t>(batch_.read(*column, {docs, nullptr}).docs.size());
+  count_codes(*column, batch_.codes.data(), values);
+  add_missing(docs.size() - values);
 }
 
 bool KeyCounts::count_window(const Column* column, const DocWindow& window) {
@@ -174,12 +136,22 @@ bool KeyCounts::count_window(const Column* column, const DocWindow& window) {
     add_missing(window.count);
     return true;
   }
-  // Keys that fit into an array never have codes of 8 bytes.
-  if (column->multi_valued() || column->width == 8) return false;
-  ValueWindow with(*column, window);
-  with_codes(*column, [&](const auto* codes) {
-    if constexpr (sizeof(*codes) < 8) count_codes_of_window(*column, codes, with.docs());
-  });
+  if (column->multi_valued()) return false;
+  const ValueWindow with(*column, window);
+  alignas(64) std::array<uint32_t, kBatch + kCodePadding> codes;
+  if (column->max_code < kFewCodes) {
+    column->codes.read(window.from, window.size, codes.data());
+    alignas(64) std::array<uint8_t, kBatch> bytes;
+    std::copy_n(codes.begin(), window.size, bytes.begin());
+    std::array<uint32_t, kFewCodes> counts{};
+    const auto values = static_cast<uint32_t>(column->max_code) + 1;
+    code_kernels().count_few(bytes.data(), with.docs().words, window.size, values, counts.data());
+    for (uint32_t code = 0; code < values; ++code)
+      counts_[static_cast<uint64_t>(keys_.key_of(column->value_of(code))) - first()] += counts[code];
+  } else {
+    select_codes(*column, with.docs(), codes.data());
+    count_codes(*column, codes.data(), with.docs().count);
+  }
   add_missing(window.count - with.docs().count);
   return true;
 }
@@ -190,21 +162,12 @@ bool KeyCounts::count_segment(const Column* column, uint32_t max_doc) {
     return true;
   }
   if (column->kind != Column::Kind::kOrdinal) return false;
-  auto add = [&](auto&& count_of) {
-    const uint32_t* map = keys_.map();
-    SlotCounts& counts = counts_;
-    uint32_t ordinals = column->ordinal_count();
-    if (map == nullptr) {
-      for (uint32_t i = 0; i < ordinals; ++i) counts[i] += count_of(i);
-    } else {
-      for (uint32_t i = 0; i < ordinals; ++i) counts[map[i]] += count_of(i);
-    }
-  };
-  switch (column->counts_width) {
-    case 0: add([](uint32_t) { return 1u; }); break;
-    case 1: add([c = reinterpret_cast<const uint8_t*>(column->counts)](uint32_t i) { return uint32_t{c[i]}; }); break;
-    case 2: add([c = reinterpret_cast<const uint16_t*>(column->counts)](uint32_t i) { return uint32_t{c[i]}; }); break;
-    default: add([c = reinterpret_cast<const uint32_t*>(column->counts)](uint32_t i) { return c[i]; });
+  const uint32_t* map = keys_.map();
+  std::array<uint32_t, kBatch> counts;
+  for (uint64_t from = 0; from < column->terms.size(); from += kBatch) {
+    const size_t size = std::min<uint64_t>(kBatch, column->terms.size() - from);
+    column->terms.doc_freqs().read(from, size, counts.data());
+    for (size_t i = 0; i < size; ++i) counts_[map == nullptr ? from + i : map[from + i]] += counts[i];
   }
   add_missing(max_doc - column->docs_with_value);
   return true;

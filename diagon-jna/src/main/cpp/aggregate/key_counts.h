@@ -10,33 +10,39 @@
 #include "aggregate/slot_counts.h"
 #include "aggregate/values_source.h"
 #include "columns/global_ordinals.h"
+#include "segment/term_table.h"
 
 namespace diagon {
 
 // The bucket keys of a terms aggregation as integers that are the same in all segments: column values for numbers,
 // global ordinals for strings. If the text given as missing value is not a term of the field, it gets the key behind
 // the last ordinal.
+//
+// For few documents of a field with many terms, building global ordinals would take far longer than the aggregation.
+// Then the keys number the terms as they occur.
 class BucketKeys {
  public:
-  BucketKeys(const ValuesSource& source, const QueryContext& context);
+  // max_docs: the most documents whose keys are needed.
+  BucketKeys(const ValuesSource& source, const QueryContext& context, uint64_t max_docs);
 
   // All keys are in [first, first + size). size is 0 if the range is too large for an array.
   int64_t first() const noexcept { return first_; }
   uint64_t size() const noexcept { return size_; }
 
-  void begin_segment(size_t segment) { map_ = ordinals_ == nullptr ? nullptr : ordinals_->of_segment(segment); }
+  void begin_segment(size_t segment);
   // Maps the segment's ordinals to keys; null: column values are keys.
   const uint32_t* map() const noexcept { return map_; }
-  int64_t key_of(int64_t value) const noexcept { return map_ == nullptr ? value : map_[value]; }
+  int64_t key_of(int64_t value) { return seen_ ? number(column_->term(value)) : map_ == nullptr ? value : map_[value]; }
   // The key of documents without a value; empty: they are not counted.
   std::optional<int64_t> missing() const noexcept { return missing_; }
 
   // Orders two keys: the result is < 0, 0 or > 0.
   int compare(int64_t a, int64_t b) const noexcept {
+    if (seen_) return seen_->term(static_cast<uint32_t>(a)).compare(seen_->term(static_cast<uint32_t>(b)));
     int64_t left = rank(a), right = rank(b);
     return left < right ? -1 : left > right;
   }
-  std::string_view term(int64_t key) const;
+  std::string term(int64_t key) const;
   void write(int64_t key, v1::TermsPartial::Bucket& out) const;
 
  private:
@@ -44,9 +50,14 @@ class BucketKeys {
     if (ordinals_ == nullptr) return kind_ == Column::Kind::kUnsigned ? key ^ INT64_MIN : key;
     return key == ordinals_->size() ? missing_rank_ : 2 * key + 1;
   }
+  int64_t number(std::string_view term);
   void find_range(const ValuesSource& source, const QueryContext& context);
 
+  const ValuesSource& source_;
+  const QueryContext& context_;
   Column::Kind kind_;
+  const Column* column_ = nullptr;
+  std::optional<TermTable> seen_;
   const GlobalOrdinals* ordinals_ = nullptr;
   std::optional<GlobalOrdinals> none_;  // for an unmapped field
   const uint32_t* map_ = nullptr;
@@ -60,7 +71,7 @@ class BucketKeys {
 // Counts the documents of owner 0 by key in an array. For terms aggregations without sub-aggregations.
 class KeyCounts {
  public:
-  KeyCounts(const BucketKeys& keys, const QueryContext& context);
+  KeyCounts(BucketKeys& keys, const QueryContext& context);
 
   // column: of the segment that the keys are at; null if it has none.
   void count(const Column* column, std::span<const uint32_t> docs);
@@ -91,13 +102,11 @@ class KeyCounts {
  private:
   uint64_t first() const noexcept { return static_cast<uint64_t>(keys_.first()); }
   void add_missing(uint64_t documents);
-  template <typename T, typename Slot>
-  void count_codes(const Column& column, const T* codes, std::span<const uint32_t> docs, Slot&& slot);
+  // Replaces the codes by their slots.
+  void count_codes(const Column& column, uint32_t* codes, uint32_t count);
 
-  template <typename T>
-  void count_codes_of_window(const Column& column, const T* codes, const DocWindow& window);
-
-  const BucketKeys& keys_;
+  BucketKeys& keys_;
+  BatchCodes<uint32_t> batch_;
   SlotCounts counts_;  // by key - first
 };
 

@@ -57,19 +57,19 @@ struct CodeRange {
 };
 
 // ---- from values to codes. Each class has these members, and `ascends`: whether a greater value never has a lower
-// code. code_of returns false if the value has no code.
+// code. code_of returns false if the value has no code, which it never does with `has_all_codes`.
 
 class Ordinals {
  public:
-  static constexpr bool ascends = true;
+  static constexpr bool ascends = true, has_all_codes = true;
 
   Ordinals(const ValuesSource& source, const QueryContext& context)
       : ordinals_(source.field() == nullptr ? nullptr : &context.snapshot.ordinals(source.field()->name)),
         is_ip_(source.field() != nullptr && source.field()->type == v1::IP) {
     if (!source.missing_term()) return;
     missing_ = *source.missing_term();
-    missing_code_ = ordinals_ == nullptr ? 0 : ordinals_->lower_bound(missing_);
-    missing_is_new_ = missing_code_ == size() || ordinals_->term(missing_code_) != missing_;
+    missing_code_ = ordinals_ == nullptr ? 0 : ordinals_->terms().lower_bound(missing_);
+    missing_is_new_ = missing_code_ == size() || ordinals_->terms().term(missing_code_) != missing_;
   }
   uint64_t max_code() const { return std::max(size() + (missing_is_new_ ? 1 : 0), 1u) - 1; }
   void begin_segment(size_t segment) { map_ = ordinals_ == nullptr ? nullptr : ordinals_->of_segment(segment); }
@@ -93,14 +93,14 @@ class Ordinals {
       if (!address) throw Error(ErrorCode::kIllegalArgument, "'" + term + "' is not an IP string literal.");
       term = *address;
     }
-    uint32_t place = ordinals_->lower_bound(term);
+    uint32_t place = ordinals_->terms().lower_bound(term);
     if (place == ordinals_->size()) return {Place::kAboveAll, 0};
-    return {ordinals_->term(place) == term ? Place::kAt : Place::kBefore, place};
+    return {ordinals_->terms().term(place) == term ? Place::kAt : Place::kBefore, place};
   }
   void write(uint64_t code, v1::CompositeValue& out) const {
     if (missing_is_new_ && code == missing_code_) return out.set_string_value(missing_);
     out.set_string_value(
-        std::string(ordinals_->term(static_cast<uint32_t>(missing_is_new_ && code > missing_code_ ? code - 1 : code))));
+        ordinals_->terms().term(static_cast<uint32_t>(missing_is_new_ && code > missing_code_ ? code - 1 : code)));
   }
 
  private:
@@ -116,7 +116,7 @@ class Ordinals {
 
 class Numbers {
  public:
-  static constexpr bool ascends = true;
+  static constexpr bool ascends = true, has_all_codes = true;
 
   Numbers(const ValuesSource& source, const QueryContext& context)
       : kind_(source.kind()), is_boolean_(source.field() != nullptr && source.field()->type == v1::BOOLEAN) {
@@ -172,7 +172,7 @@ class Numbers {
 // Multiples of the interval, as sortable doubles.
 class KeyIntervals {
  public:
-  static constexpr bool ascends = true;
+  static constexpr bool ascends = true, has_all_codes = true;
 
   KeyIntervals(const ValuesSource& source, const QueryContext& context, double interval)
       : kind_(source.kind()), interval_(interval) {
@@ -204,11 +204,12 @@ class KeyIntervals {
 
 class Dates {
  public:
+  static constexpr bool has_all_codes = true;
   // With a time zone, a greater time may fall into an earlier interval when clocks are set back.
-  static constexpr bool ascends = false;
+  const bool ascends;
 
   Dates(const ValuesSource& source, const QueryContext& context, const v1::DateHistogramAggregation& spec)
-      : kind_(source.kind()), zone_(zone_of(spec)), rounding_(spec) {
+      : ascends(zone_of(spec).is_utc()), kind_(source.kind()), zone_(zone_of(spec)), rounding_(spec) {
     if (source.field() != nullptr && source.field()->type == v1::DATE && !spec.source().format().empty())
       format_.emplace(spec.source().format());
     auto range = value_bounds(source, context);
@@ -266,7 +267,7 @@ class Dates {
 
 class Cells {
  public:
-  static constexpr bool ascends = false;
+  static constexpr bool ascends = false, has_all_codes = false;
 
   explicit Cells(const v1::GeoGrid& grid) : cells_(grid) {
     if (!grid.tiles() || grid.precision() > kMaxZoom)
@@ -323,6 +324,13 @@ class CodeReader final : public KeySource {
   }
 
   void read(std::span<const uint32_t> docs) override {
+    if (Codes::has_all_codes && column_ != nullptr && column_->is_dense()) {
+      ends_.clear();
+      codes_.resize(docs.size());
+      column_->codes.gather(docs, codes_.data());
+      for (uint64_t& code : codes_) values_.code_of(column_->value_of(code), code);
+      return;
+    }
     codes_.clear();
     ends_.resize(docs.size());
     each_value(
@@ -339,22 +347,13 @@ class CodeReader final : public KeySource {
     if (column_ != nullptr && column_->multi_valued()) deduplicate();
   }
 
-  std::optional<std::pair<uint64_t, uint64_t>> bounds(uint32_t first, uint32_t last) const override {
-    if constexpr (!Codes::ascends) {
-      return std::nullopt;
-    } else {
-      if (column_ == nullptr || column_->zones == nullptr || column_->present != nullptr) return std::nullopt;
-      uint64_t least = UINT64_MAX, greatest = 0;
-      for (uint32_t zone = first / ZoneMap::kDocs; zone <= last / ZoneMap::kDocs; ++zone) {
-        least = std::min(least, column_->zones->least(zone));
-        greatest = std::max(greatest, column_->zones->greatest(zone));
-      }
-      auto base = static_cast<uint64_t>(column_->base);
-      std::pair<uint64_t, uint64_t> codes;
-      values_.code_of(static_cast<int64_t>(base + least), codes.first);
-      values_.code_of(static_cast<int64_t>(base + greatest), codes.second);
-      return codes;
-    }
+  std::optional<std::pair<uint64_t, uint64_t>> bounds(uint32_t first, uint32_t last) override {
+    if (!values_.ascends || column_ == nullptr || !column_->is_dense()) return std::nullopt;
+    const CodeBounds bounds = column_->zones->of_docs(first, last);
+    std::pair<uint64_t, uint64_t> codes;
+    values_.code_of(column_->value_of(bounds.least), codes.first);
+    values_.code_of(column_->value_of(bounds.greatest), codes.second);
+    return codes;
   }
 
   Place place_of(const v1::Value& value) const override { return values_.place_of(value); }
@@ -365,7 +364,7 @@ class CodeReader final : public KeySource {
     uint32_t begin = 0, kept = 0;
     for (uint32_t& end : ends_) {
       auto from = codes_.begin() + begin, to = codes_.begin() + end;
-      if (!Codes::ascends) std::sort(from, to);
+      if (!values_.ascends) std::sort(from, to);
       begin = end;
       to = std::unique(from, to);
       kept = static_cast<uint32_t>(std::copy(from, to, codes_.begin() + kept) - codes_.begin());

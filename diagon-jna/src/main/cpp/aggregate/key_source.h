@@ -35,12 +35,16 @@ class KeySource {
   virtual void read(std::span<const uint32_t> docs) = 0;
   // The distinct codes of docs[i], ascending.
   std::span<const uint64_t> codes(size_t i) const noexcept {
+    if (is_dense()) return {&codes_[i], 1};
     uint32_t begin = i == 0 ? 0 : ends_[i - 1];
     return {codes_.data() + begin, ends_[i] - begin};
   }
+  // Whether each document of the batch has one code. Then all_codes() has them.
+  bool is_dense() const noexcept { return ends_.empty(); }
+  std::span<const uint64_t> all_codes() const noexcept { return codes_; }
   // The lowest and the highest code of the documents from `first` to `last`. Nothing if that is not known, or if a
   // document may have no code.
-  virtual std::optional<std::pair<uint64_t, uint64_t>> bounds(uint32_t first, uint32_t last) const = 0;
+  virtual std::optional<std::pair<uint64_t, uint64_t>> bounds(uint32_t first, uint32_t last) = 0;
 
   virtual Place place_of(const v1::Value& value) const = 0;
   virtual void write(uint64_t code, v1::CompositeValue& out) const = 0;
@@ -49,7 +53,7 @@ class KeySource {
   uint64_t max_code_ = 0;
   std::optional<v1::ValueFormat> format_;
   std::vector<uint64_t> codes_;  // of the current batch
-  std::vector<uint32_t> ends_;   // by document of the batch: the end of its codes
+  std::vector<uint32_t> ends_;   // by document of the batch: the end of its codes; empty if it is dense
 };
 
 // aggregation: its type, for error messages.

@@ -38,16 +38,12 @@ class PercentilesAggregator final : public Aggregator {
     max_doc_ = context_.snapshot.segment(segment).max_doc();
   }
   bool try_precompute_segment() override {
-    if (column_ != nullptr && column_->sorted == nullptr) return false;
-    std::vector<double> values;
-    uint64_t size = column_ == nullptr ? 0 : column_->sorted->size();
+    if (column_ != nullptr && !column_->sorted) return false;
+    uint64_t size = column_ == nullptr ? 0 : column_->sorted->codes.size();
     for (uint64_t from = 0; from < size; from += kRun) {
-      values.clear();
-      for (uint64_t i = from; i < std::min(size, from + kRun); ++i) {
-        uint64_t value = static_cast<uint64_t>(column_->base) + column_->sorted->code(i);
-        values.push_back(source_.to_double(static_cast<int64_t>(value)));
-      }
-      digest_of(0).add_ascending(values);
+      codes_.resize(std::min(size - from, kRun));
+      column_->sorted->codes.read(from, codes_.size(), codes_.data());
+      take_codes();
     }
     if (source_.missing() && size < max_doc_) {
       TDigest& digest = digest_of(0);
@@ -56,21 +52,18 @@ class PercentilesAggregator final : public Aggregator {
     return true;
   }
   bool try_collect_window(const DocWindow& window) override {
-    if (!has_codes() || column_->width == 8) return false;
+    if (!has_codes() || !column_->is_narrow()) return false;
     std::array<uint32_t, kBatch + kCodePadding> codes;
     ValueWindow with(*column_, window);
-    with_codes(*column_, [&](const auto* all) {
-      if constexpr (sizeof(*all) < 8) select_codes(all + window.from, with.docs().words, window.size, codes.data());
-    });
+    select_codes(*column_, with.docs(), codes.data());
     codes_.insert(codes_.end(), codes.begin(), codes.begin() + with.docs().count);
     if (codes_.size() >= kRun) take_codes();
     return true;
   }
   void collect(std::span<const uint32_t> docs, const uint32_t* owners) override {
     if (owners == nullptr && has_codes()) {
-      with_codes(*column_, [&](const auto* codes) {
-        each_single_value(*column_, docs, [&](uint32_t doc) { codes_.push_back(codes[doc]); });
-      });
+      batch_.read(*column_, {docs, nullptr});
+      codes_.insert(codes_.end(), batch_.codes.begin(), batch_.codes.end());
       if (codes_.size() >= kRun) take_codes();
       return;
     }
@@ -116,8 +109,7 @@ class PercentilesAggregator final : public Aggregator {
     sort_codes(codes_);
     std::vector<double> values;
     values.reserve(codes_.size());
-    for (uint64_t code : codes_)
-      values.push_back(source_.to_double(static_cast<int64_t>(static_cast<uint64_t>(column_->base) + code)));
+    for (uint64_t code : codes_) values.push_back(source_.to_double(column_->value_of(code)));
     digest_of(0).add_ascending(values);
     codes_.clear();
   }
@@ -141,6 +133,7 @@ class PercentilesAggregator final : public Aggregator {
   const Column* column_ = nullptr;
   uint32_t max_doc_ = 0;
   std::vector<std::unique_ptr<TDigest>> digests_;
+  BatchCodes<uint64_t> batch_;
   std::vector<uint64_t> codes_;  // buffered values of the segment, for owner 0
 };
 

@@ -52,6 +52,10 @@ class RangeAggregator final : public Aggregator {
         bounds.to = static_cast<double>(parse_date_math(range.to_date(), format, zone, context.now_millis, false));
       bounds_.push_back(bounds);
     }
+    std::vector<Bounds> sorted = bounds_;
+    std::ranges::sort(sorted, {}, &Bounds::from);
+    are_disjoint_ = std::ranges::adjacent_find(
+                        sorted, [](const Bounds& a, const Bounds& b) { return !(a.to <= b.from); }) == sorted.end();
     buckets_.set_width(static_cast<uint32_t>(bounds_.size()));
   }
 
@@ -60,32 +64,24 @@ class RangeAggregator final : public Aggregator {
     max_doc_ = context_.snapshot.segment(segment).max_doc();
     buckets_.begin_segment(segment);
     code_ranges_.clear();
-    if (!buckets_.counts_only() || column_ == nullptr || column_->multi_valued() || source_.missing() || origin_)
+    if (column_ == nullptr || column_->multi_valued() || source_.missing() || origin_ ||
+        column_->max_code == UINT64_MAX)
       return;
-    if (static_cast<uint64_t>(column_->max) - static_cast<uint64_t>(column_->base) == UINT64_MAX) return;
     for (const Bounds& bounds : bounds_) code_ranges_.push_back({codes_below(bounds.from), codes_below(bounds.to)});
   }
 
   bool try_collect_window(const DocWindow& window) override {
-    if (code_ranges_.empty() || column_->width == 8) return false;
+    if (code_ranges_.empty() || !buckets_.counts_only() || !column_->is_narrow()) return false;
     std::array<uint32_t, kBatch + kCodePadding> codes;
     ValueWindow with(*column_, window);
-    with_codes(*column_, [&](const auto* all) {
-      if constexpr (sizeof(*all) < 8) select_codes(all + window.from, with.docs().words, window.size, codes.data());
-    });
+    select_codes(*column_, with.docs(), codes.data());
     count(std::span<const uint32_t>(codes.data(), with.docs().count));
     return true;
   }
 
   void collect(std::span<const uint32_t> docs, const uint32_t* owners) override {
-    if (owners == nullptr && !code_ranges_.empty()) {
-      std::array<uint64_t, kBatch> codes;
-      size_t size = 0;
-      with_codes(*column_, [&](const auto* all) {
-        each_single_value(*column_, docs, [&](uint32_t doc) { codes[size++] = all[doc]; });
-      });
-      return count(std::span<const uint64_t>(codes.data(), size));
-    }
+    if (!code_ranges_.empty() && column_->is_narrow() && collect_codes({docs, owners}, narrow_)) return;
+    if (!code_ranges_.empty() && !column_->is_narrow() && collect_codes({docs, owners}, wide_)) return;
     auto ranges = static_cast<uint32_t>(bounds_.size());
     last_doc_.assign(ranges, SIZE_MAX);
     auto add = [&](size_t i, int64_t encoded) {
@@ -104,7 +100,7 @@ class RangeAggregator final : public Aggregator {
   }
 
   bool try_precompute_segment() override {
-    if (!buckets_.counts_only() || origin_ || (column_ != nullptr && column_->sorted == nullptr)) return false;
+    if (!buckets_.counts_only() || origin_ || (column_ != nullptr && !column_->sorted)) return false;
     uint64_t* counts = buckets_.root_counts();
     uint64_t without = max_doc_ - (column_ == nullptr ? 0 : column_->docs_with_value);
     for (size_t r = 0; r < bounds_.size(); ++r) {
@@ -166,10 +162,33 @@ class RangeAggregator final : public Aggregator {
     }
   }
 
+  // Returns false if a document may be in several buckets that are not only counted.
+  template <typename Code>
+  bool collect_codes(OwnedDocs all, BatchCodes<Code>& batch) {
+    const bool only_counts = all.owners == nullptr && buckets_.counts_only();
+    if (!only_counts && !are_disjoint_) return false;
+    const OwnedDocs with = batch.read(*column_, all);
+    const std::span<const Code> codes = batch.codes;
+    if (only_counts) {
+      count(codes);
+      return true;
+    }
+    slots_.assign(codes.size(), static_cast<uint32_t>(code_ranges_.size()));
+    uint32_t* __restrict slots = slots_.data();
+    for (uint32_t r = 0; r < code_ranges_.size(); ++r) {
+      const CodeRange& range = code_ranges_[r];
+      if (range.from >= range.to) continue;
+      const auto from = static_cast<Code>(range.from), last = static_cast<Code>(range.to - 1 - range.from);
+      for (size_t i = 0; i < codes.size(); ++i) slots[i] = codes[i] - from <= last ? r : slots[i];
+    }
+    buckets_.add_all(with.docs, with.owners, slots);
+    return true;
+  }
+
   uint64_t values_below(double bound) const {
-    auto base = static_cast<uint64_t>(column_->base);
-    return column_->sorted->skip_while(
-        0, [&](uint64_t code) { return source_.to_double(static_cast<int64_t>(base + code)) < bound; });
+    const PackedLongs& codes = column_->sorted->codes;
+    return codes.partition_point(0, codes.size(),
+                                 [&](uint64_t code) { return source_.to_double(column_->value_of(code)) < bound; });
   }
 
   const AggregationContext& context_;
@@ -180,7 +199,11 @@ class RangeAggregator final : public Aggregator {
   std::vector<Bounds> bounds_;
   const Column* column_ = nullptr;
   uint32_t max_doc_ = 0;
-  std::vector<CodeRange> code_ranges_;  // set only if ranges are counted by code: single values and no sub-aggregations
+  std::vector<CodeRange> code_ranges_;  // only if documents have single values, and none is missing
+  bool are_disjoint_ = false;
+  BatchCodes<uint32_t> narrow_;
+  BatchCodes<uint64_t> wide_;
+  std::vector<uint32_t> slots_;
   std::vector<size_t> last_doc_;
 };
 

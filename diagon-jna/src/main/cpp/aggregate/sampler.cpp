@@ -25,7 +25,7 @@ class SamplerAggregator final : public Aggregator {
     buckets_.set_width(1);
     if (aggregation.sampler().has_source()) {
       values_.emplace(aggregation.sampler().source(), context, "diversified_sampler", Accepts::kKeys);
-      keys_.emplace(*values_, context);
+      keys_.emplace(*values_, context, context.max_matches);
       per_value_ = aggregation.sampler().max_docs_per_value();
     }
     if (context.query != nullptr && context.query->kind_case() != v1::Query::KIND_NOT_SET)
@@ -75,7 +75,7 @@ class SamplerAggregator final : public Aggregator {
     return std::tie(b.score, a.segment, a.doc) < std::tie(a.score, b.segment, b.doc);
   }
 
-  int64_t key_of(uint32_t doc) const {
+  int64_t key_of(uint32_t doc) {
     if (column_ != nullptr && column_->has_value(doc)) return keys_->key_of(column_->value_at(doc));
     return keys_ && keys_->missing() ? *keys_->missing() : values_ && values_->is_string() ? -1 : 0;
   }

@@ -28,18 +28,14 @@ double sum_of(const CodeTotals& codes, const Column& column, uint64_t count) noe
 }
 
 CodeTotals totals_of(const Column& column, const DocWindow& window) {
-  return with_codes(column, [&](const auto* codes) {
-    const CodeKernels& kernels = code_kernels();
-    codes += window.from;
-    if constexpr (sizeof(*codes) == 1)
-      return kernels.total_8(codes, window.words, window.size);
-    else if constexpr (sizeof(*codes) == 2)
-      return kernels.total_16(codes, window.words, window.size);
-    else if constexpr (sizeof(*codes) == 4)
-      return kernels.total_32(codes, window.words, window.size);
-    else
-      return kernels.total_64(codes, window.words, window.size);
-  });
+  if (column.is_narrow()) {
+    alignas(64) std::array<uint32_t, kBatch> codes;
+    column.codes.read(window.from, window.size, codes.data());
+    return code_kernels().total_32(codes.data(), window.words, window.size);
+  }
+  alignas(64) std::array<uint64_t, kBatch> codes;
+  column.codes.read(window.from, window.size, codes.data());
+  return code_kernels().total_64(codes.data(), window.words, window.size);
 }
 
 class StatsAggregator final : public Aggregator {
@@ -59,8 +55,8 @@ class StatsAggregator final : public Aggregator {
       return;
     }
     if (owners != nullptr && !extended_ && column_ != nullptr && column_->kind == Column::Kind::kLong &&
-        !column_->multi_valued() && (column_->present == nullptr || !source_.missing()))
-      return add_owned(with_values(*column_, {docs, owners}, docs_, owners_));
+        !column_->multi_valued() && (column_->is_dense() || !source_.missing()))
+      return column_->is_narrow() ? add_owned({docs, owners}, narrow_) : add_owned({docs, owners}, wide_);
     auto add = [&](size_t i, int64_t encoded) {
       double value = source_.to_double(encoded);
       uint32_t owner = owner_at(owners, i);
@@ -162,14 +158,11 @@ class StatsAggregator final : public Aggregator {
   bool is_double() const noexcept { return source_.kind() == Column::Kind::kDouble; }
   void add_all(std::span<const uint32_t> docs) {
     if (column_ == nullptr) return add_missing(docs.size());
-    uint32_t without = with_codes(*column_, [&](const auto* codes) {
-      CodeTotals sum;
-      uint32_t skipped = each_single_value(*column_, docs, [&](uint32_t doc) { sum.add(codes[doc]); });
-      uint64_t count = docs.size() - skipped;
-      add_codes(sum, count, is_double() ? sum_of_doubles(codes, docs) : sum_of(sum, *column_, count));
-      return skipped;
-    });
-    add_missing(without);
+    const uint64_t count = wide_.read(*column_, {docs, nullptr}).docs.size();
+    CodeTotals sum;
+    for (uint64_t code : wide_.codes) sum.add(code);
+    add_codes(sum, count, is_double() ? sum_of_doubles(wide_.codes) : sum_of(sum, *column_, count));
+    add_missing(docs.size() - count);
   }
   // For owner 0, if documents have at most one value.
   void add_squares(std::span<const uint32_t> docs) {
@@ -183,36 +176,31 @@ class StatsAggregator final : public Aggregator {
       if (missing) add(i, *missing);
     });
   }
-  template <typename T>
-  double sum_of_doubles(const T* codes, std::span<const uint32_t> docs) const {
+  double sum_of_doubles(std::span<const uint64_t> codes) const {
     // Four sums in parallel, because each addition has to wait for the one before.
     std::array<CompensatedSum, 4> sums;
-    uint32_t next = 0;
-    auto base = static_cast<uint64_t>(column_->base);
-    each_single_value(*column_, docs, [&](uint32_t doc) {
-      sums[next++ % 4].add(from_sortable(static_cast<int64_t>(base + codes[doc])));
-    });
+    for (size_t i = 0; i < codes.size(); ++i) sums[i % 4].add(from_sortable(column_->value_of(codes[i])));
     for (size_t i = 1; i < sums.size(); ++i) sums[0].add(sums[i].value);
     return sums[0].value;
   }
 
   // Adds integers, one per document, by owner.
-  void add_owned(OwnedDocs all) {
+  template <typename T>
+  void add_owned(OwnedDocs all, BatchCodes<T>& batch) {
+    all = batch.read(*column_, all);
     if (all.docs.empty()) return;
-    uint32_t last = *std::max_element(all.owners, all.owners + all.docs.size());
+    uint32_t last = 0;
+    for (size_t i = 0; i < all.docs.size(); ++i) last = std::max(last, all.owners[i]);
     if (last >= stats_.size()) grow(last);
-    with_codes(*column_, [&](const auto* codes) {
-      if (sizeof(*codes) <= 4 && last < all.docs.size() / 8) return add_totals(codes, all, last + 1);
-      auto base = static_cast<uint64_t>(column_->base);
-      for (size_t i = 0; i < all.docs.size(); ++i) {
-        auto value = static_cast<double>(static_cast<int64_t>(base + codes[all.docs[i]]));
-        Stats& stats = stats_[all.owners[i]];
-        ++stats.count;
-        stats.sum.add_finite(value);
-        stats.min = std::min(stats.min, value);
-        stats.max = std::max(stats.max, value);
-      }
-    });
+    if (column_->is_narrow() && last < all.docs.size() / 8) return add_totals(batch.codes.data(), all, last + 1);
+    for (size_t i = 0; i < all.docs.size(); ++i) {
+      const auto value = static_cast<double>(column_->value_of(batch.codes[i]));
+      Stats& stats = stats_[all.owners[i]];
+      ++stats.count;
+      stats.sum.add_finite(value);
+      stats.min = std::min(stats.min, value);
+      stats.max = std::max(stats.max, value);
+    }
   }
 
   // With few owners, codes are summed up per owner first and converted to values once.
@@ -220,7 +208,7 @@ class StatsAggregator final : public Aggregator {
   void add_totals(const T* codes, OwnedDocs all, uint32_t owners) {
     totals_.assign(owners, Totals{});
     for (size_t i = 0; i < all.docs.size(); ++i) {
-      auto code = static_cast<uint32_t>(codes[all.docs[i]]);
+      auto code = static_cast<uint32_t>(codes[i]);
       Totals& totals = totals_[all.owners[i]];
       ++totals.count;
       totals.sum += code;
@@ -248,8 +236,9 @@ class StatsAggregator final : public Aggregator {
   uint32_t max_doc_ = 0;
   std::vector<Stats> stats_;
   std::vector<CompensatedSum> squares_;
-  std::vector<uint32_t> docs_, owners_;  // documents of the batch with a value
-  std::vector<Totals> totals_;           // of the current batch, by owner
+  BatchCodes<uint32_t> narrow_;
+  BatchCodes<uint64_t> wide_;
+  std::vector<Totals> totals_;  // of the current batch, by owner
 };
 
 class ValueCountAggregator final : public Aggregator {

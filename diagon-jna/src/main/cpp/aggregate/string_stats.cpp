@@ -26,8 +26,7 @@ class StringStatsAggregator final : public Aggregator {
 
   void collect(std::span<const uint32_t> docs, const uint32_t* owners) override {
     each_value(
-        column_, docs,
-        [&](size_t i, int64_t ordinal) { add(owner_at(owners, i), column_->term(static_cast<uint32_t>(ordinal))); },
+        column_, docs, [&](size_t i, int64_t ordinal) { add(owner_at(owners, i), column_->term(ordinal)); },
         [&](size_t i) {
           if (source_.missing_term()) add(owner_at(owners, i), *source_.missing_term());
         });

@@ -1,118 +1,26 @@
-// Over 400 lines, because one class counts, selects and writes the buckets, and these steps share its state.
 #include <algorithm>
 #include <cmath>
 #include <memory>
 #include <optional>
-#include <set>
 #include <string>
 
 #include "aggregate/aggregator.h"
 #include "aggregate/background.h"
 #include "aggregate/bucket_order.h"
 #include "aggregate/bucket_ords.h"
+#include "aggregate/deferred_docs.h"
 #include "aggregate/duplicate_text.h"
 #include "aggregate/hyperloglog.h"
+#include "aggregate/include_exclude.h"
 #include "aggregate/key_counts.h"
 #include "aggregate/significance.h"
 #include "aggregate/values_source.h"
 #include "base/error.h"
 #include "base/hash.h"
-#include "mapping/number_encoding.h"
-#include "query/automata/regexp.h"
 #include "query/script/script.h"
-#include "values/ip.h"
-#include "values/number.h"
 
 namespace diagon {
 namespace {
-
-// The include and exclude parameters.
-class IncludeExclude {
- public:
-  IncludeExclude(const v1::Aggregation& aggregation, const ValuesSource& source, const QueryContext& context);
-
-  bool active() const noexcept { return active_; }
-  bool accepts(const std::string& key) const;
-  // Compares numbers as column values.
-  bool accepts(int64_t key) const;
-
- private:
-  // The partitions are those of OpenSearch.
-  static constexpr uint32_t kPartitionSeed = 31;
-  bool in_partition(int64_t hash) const noexcept {
-    int64_t rest = hash % int64_t{num_partitions_};
-    return rest + (rest < 0 ? int64_t{num_partitions_} : 0) == partition_;
-  }
-
-  bool active_ = false, has_include_ = false;
-  uint32_t partition_ = 0, num_partitions_ = 0;
-  std::set<std::string> include_, exclude_;
-  std::unique_ptr<Regexp> include_regexp_, exclude_regexp_;
-};
-
-std::string number_key(int64_t key) { return std::to_string(key); }
-
-void add(const v1::Value& value, const ValuesSource& source, std::set<std::string>& keys) {
-  const FieldDef* field = source.field();
-  if (source.is_string()) {
-    std::string text = text_of(value);
-    if (field != nullptr && field->type == v1::IP) {
-      auto address = parse_ip(text);
-      if (!address) throw Error(ErrorCode::kIllegalArgument, "'" + text + "' is not an IP string literal.");
-      text = *address;
-    }
-    keys.insert(text);
-  } else if (field != nullptr && field->type == v1::DATE) {
-    keys.insert(number_key(field->format->parse(text_of(value), ZoneRules(), false).value_or(INT64_MIN)));
-  } else if (field != nullptr && field->type == v1::BOOLEAN) {
-    keys.insert(number_key(text_of(value) == "true" || text_of(value) == "1" ? 1 : 0));
-  } else if (field != nullptr) {
-    keys.insert(number_key(encode_number(*field, number_of(value))));
-  }
-}
-
-std::unique_ptr<Regexp> compile_term_pattern(const std::string& pattern, const QueryContext& context) {
-  if (pattern.empty()) return nullptr;
-  RegexpOptions options;
-  options.memory = context.memory;
-  return std::make_unique<Regexp>(pattern, options);
-}
-
-IncludeExclude::IncludeExclude(const v1::Aggregation& aggregation, const ValuesSource& source,
-                               const QueryContext& context) {
-  const v1::TermsAggregation& spec = aggregation.terms();
-  bool is_text = source.is_string() && (source.field() == nullptr || source.field()->type != v1::IP);
-  active_ = !spec.include_regexp().empty() || !spec.exclude_regexp().empty() ||
-            spec.include_values_size() + spec.exclude_values_size() > 0 || spec.num_partitions() > 0 ||
-            spec.includes_nothing();
-  partition_ = spec.partition();
-  num_partitions_ = spec.num_partitions();
-  if (!is_text && !(spec.include_regexp().empty() && spec.exclude_regexp().empty())) {
-    throw Error(ErrorCode::kAggregationExecution,
-                "Aggregation [" + aggregation.name() +
-                    "] cannot support regular expression style include/exclude settings as they can only be "
-                    "applied to string fields. "
-                    "Use an array of values for include/exclude clauses");
-  }
-  has_include_ = spec.include_values_size() > 0 || spec.includes_nothing();
-  for (const auto& value : spec.include_values()) add(value, source, include_);
-  for (const auto& value : spec.exclude_values()) add(value, source, exclude_);
-  include_regexp_ = compile_term_pattern(spec.include_regexp(), context);
-  exclude_regexp_ = compile_term_pattern(spec.exclude_regexp(), context);
-}
-
-bool IncludeExclude::accepts(const std::string& key) const {
-  if (num_partitions_ != 0) return in_partition(static_cast<int32_t>(murmur3_32(key, kPartitionSeed)));
-  if (has_include_ && !include_.contains(key)) return false;
-  if (include_regexp_ && !include_regexp_->matches(key)) return false;
-  if (exclude_.contains(key)) return false;
-  return !exclude_regexp_ || !exclude_regexp_->matches(key);
-}
-
-bool IncludeExclude::accepts(int64_t key) const {
-  if (num_partitions_ != 0) return in_partition(static_cast<int64_t>(mix_bits(static_cast<uint64_t>(key))));
-  return accepts(number_key(key));
-}
 
 const char* aggregation_type(const v1::TermsAggregation& spec) {
   if (spec.significant_text()) return "significant_text";
@@ -127,7 +35,7 @@ class TermsAggregator final : public Aggregator {
         source_(spec_.source(), context, aggregation_type(spec_),
                 spec_.significant_text() ? Accepts::kTokens : Accepts::kKeys),
         filter_(aggregation, source_, context),
-        keys_(source_, context),
+        keys_(source_, context, spec_.has_significance() || wants_empty_buckets() ? UINT64_MAX : context.max_matches),
         buckets_(context),
         sub_aggregators_(aggregation.sub_aggregations(), context) {
     if (spec_.filter_duplicate_text() && source_.field() != nullptr && source_.field()->is_text())
@@ -135,6 +43,7 @@ class TermsAggregator final : public Aggregator {
     if (spec_.significance().has_script()) heuristic_.emplace(spec_.significance().script(), context);
     if (keys_.size() == 0) return;
     buckets_.use_range(keys_.first(), keys_.size());
+    if (context.is_top_level(aggregation) && pays_to_defer()) deferred_.emplace(context);
     if (!filter_.active()) return;
     reserve_memory(context, keys_.size());
     verdicts_.resize(keys_.size());
@@ -149,6 +58,7 @@ class TermsAggregator final : public Aggregator {
   }
 
   void collect(std::span<const uint32_t> docs, const uint32_t* owners) override {
+    for (size_t i = 0; deferred_ && i < docs.size(); ++i) deferred_->add(segment_, docs[i]);
     if (owners == nullptr && counts_only()) return key_counts().count(column_, docs);
     if (spec_.has_significance()) count_owners(docs, owners);
     if (has_single_keys()) return collect_single(docs, owners);
@@ -173,7 +83,7 @@ class TermsAggregator final : public Aggregator {
       if (duplicates_) {
         if (read != i) terms = &duplicates_->terms_of(segment_, docs[i], owner_at(owners, i));
         read = i;
-        if (!terms->contains(std::string(column_->term(static_cast<uint32_t>(value))))) return;
+        if (!terms->contains(column_->term(value))) return;
       }
       add(i, keys_.key_of(value));
     };
@@ -184,9 +94,12 @@ class TermsAggregator final : public Aggregator {
   }
 
   bool try_collect_window(const DocWindow& window) override {
+    if (deferred_) deferred_->add(segment_, window);
     return counts_only() && key_counts().count_window(column_, window);
   }
-  bool try_precompute_segment() override { return counts_only() && key_counts().count_segment(column_, max_doc_); }
+  bool try_precompute_segment() override {
+    return counts_only() && !deferred_ && key_counts().count_segment(column_, max_doc_);
+  }
 
   void result(uint32_t owner, v1::PartialAggregation& out) override {
     if (source_.format()) *out.mutable_format() = *source_.format();
@@ -201,6 +114,7 @@ class TermsAggregator final : public Aggregator {
       order_buckets(best, wanted, spec_, sub_aggregators_,
                     [this](int64_t a, int64_t b) { return keys_.compare(a, b); });
     }
+    if (deferred_ && owner == 0) collect_deferred(std::span(best).first(wanted));
     for (size_t i = 0; i < wanted; ++i) documents -= best[i].count;
     partial.set_sum_other_doc_count(documents);
     consume_buckets(context_, wanted);
@@ -223,27 +137,62 @@ class TermsAggregator final : public Aggregator {
   bool wants_empty_buckets() const { return spec_.min_doc_count() == 0 && spec_.shard_min_doc_count() == 0; }
   // Whether only counts are needed for owner 0, so that its buckets need no ordinals.
   bool counts_only() const {
-    return keys_.size() != 0 && sub_aggregators_.empty() && !wants_empty_buckets() && !spec_.has_significance();
+    return keys_.size() != 0 && (sub_aggregators_.empty() || deferred_) && !wants_empty_buckets() &&
+           !spec_.has_significance();
+  }
+
+  // Whether sub-aggregations should run only for the returned buckets, in a second pass, as in OpenSearch's
+  // breadth_first mode. That pass reads the keys again, so it pays only if most buckets are dropped.
+  bool pays_to_defer() const {
+    constexpr uint64_t kKeysPerBucket = 16;
+    auto is_known = [](const auto& order) { return order.path() == "_count" || order.path() == "_key"; };
+    return !sub_aggregators_.empty() && !sub_aggregators_.has_doc_counts() && !wants_empty_buckets() &&
+           !spec_.has_significance() && std::ranges::all_of(spec_.order(), is_known) &&
+           keys_.size() / kKeysPerBucket > spec_.shard_size();
+  }
+  // Numbers the buckets, and passes their documents to the sub-aggregations.
+  void collect_deferred(std::span<Candidate> buckets) {
+    reserve_memory(context_, keys_.size() * sizeof(uint32_t));
+    std::vector<uint32_t> by_key(keys_.size(), kNoBucket);
+    auto bucket_of = [&](int64_t key) -> uint32_t& {
+      return by_key[static_cast<uint64_t>(key) - static_cast<uint64_t>(keys_.first())];
+    };
+    for (uint32_t i = 0; i < buckets.size(); ++i) bucket_of(buckets[i].key) = buckets[i].bucket = i;
+    deferred_->replay([this](size_t segment) { begin_segment(segment); },
+                      [&](std::span<const uint32_t> docs) {
+                        matched_.clear();
+                        matched_buckets_.clear();
+                        auto add = [&](size_t i, int64_t key) {
+                          const uint32_t bucket = bucket_of(key);
+                          // A document counts once per key.
+                          if (bucket == kNoBucket ||
+                              (!matched_.empty() && matched_.back() == docs[i] && matched_buckets_.back() == bucket))
+                            return;
+                          matched_.push_back(docs[i]);
+                          matched_buckets_.push_back(bucket);
+                        };
+                        each_value(
+                            column_, docs, [&](size_t i, int64_t value) { add(i, keys_.key_of(value)); },
+                            [&](size_t i) {
+                              if (keys_.missing()) add(i, *keys_.missing());
+                            });
+                        sub_aggregators_.collect(matched_, matched_buckets_.data());
+                      });
   }
 
   // Whether each document has at most one key, keys fit into an array, and no document or key is left out.
   bool has_single_keys() const {
-    return column_ != nullptr && !column_->multi_valued() && keys_.size() != 0 && column_->width < 8 &&
-           !filter_.active() && !duplicates_ && (column_->present == nullptr || !keys_.missing());
+    return column_ != nullptr && !column_->multi_valued() && keys_.size() != 0 && !filter_.active() && !duplicates_ &&
+           (column_->is_dense() || !keys_.missing());
   }
   void collect_single(std::span<const uint32_t> docs, const uint32_t* owners) {
-    OwnedDocs with = with_values(*column_, {docs, owners}, matched_, owners_);
-    places_.resize(with.docs.size());
+    const OwnedDocs with = batch_.read(*column_, {docs, owners});
+    const uint32_t* map = keys_.map();
+    const auto shift =
+        static_cast<uint32_t>(static_cast<uint64_t>(column_->base) - static_cast<uint64_t>(keys_.first()));
+    for (uint32_t& code : batch_.codes) code = map == nullptr ? code + shift : map[code];
     matched_buckets_.resize(with.docs.size());
-    with_codes(*column_, [&](const auto* codes) {
-      const uint32_t* map = keys_.map();
-      auto shift = static_cast<uint32_t>(static_cast<uint64_t>(column_->base) - static_cast<uint64_t>(keys_.first()));
-      for (size_t i = 0; i < places_.size(); ++i) {
-        auto code = static_cast<uint32_t>(codes[with.docs[i]]);
-        places_[i] = map == nullptr ? code + shift : map[code];
-      }
-    });
-    buckets_.count_all(places_, with.owners, matched_buckets_.data());
+    buckets_.count_all(batch_.codes, with.owners, matched_buckets_.data());
     sub_aggregators_.collect(with.docs, matched_buckets_.data());
   }
 
@@ -254,10 +203,10 @@ class TermsAggregator final : public Aggregator {
 
   bool accepts(int64_t key) {
     if (!filter_.active()) return true;
-    if (verdicts_.empty()) return filter_.accepts(key);
+    if (verdicts_.empty()) return source_.is_string() ? filter_.accepts(keys_.term(key)) : filter_.accepts(key);
     uint8_t& verdict = verdicts_[static_cast<uint64_t>(key) - static_cast<uint64_t>(keys_.first())];
     if (verdict == 0) {
-      bool taken = source_.is_string() ? filter_.accepts(std::string(keys_.term(key))) : filter_.accepts(key);
+      bool taken = source_.is_string() ? filter_.accepts(keys_.term(key)) : filter_.accepts(key);
       verdict = taken ? 1 : 2;
     }
     return verdict == 1;
@@ -391,7 +340,8 @@ class TermsAggregator final : public Aggregator {
   std::vector<uint64_t> owner_counts_;  // documents of each owner, for significant_terms
   std::vector<uint8_t> verdicts_;       // by key: 0 not checked yet, 1 accepted, 2 rejected
   std::vector<uint32_t> matched_, matched_buckets_;
-  std::vector<uint32_t> owners_, places_;  // of the current batch
+  BatchCodes<uint32_t> batch_;
+  std::optional<DeferredDocs> deferred_;
 };
 
 }  // namespace

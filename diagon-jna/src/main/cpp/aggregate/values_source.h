@@ -65,31 +65,6 @@ class ValuesSource {
   std::optional<v1::ValueFormat> format_;
 };
 
-// For columns with at most one value per document. Calls f(doc) for each document with a value and returns the number
-// of those without.
-template <typename F>
-uint32_t each_single_value(const Column& column, std::span<const uint32_t> docs, F&& f) {
-  if (docs.empty()) return 0;
-  auto count = static_cast<uint32_t>(docs.size());
-  uint32_t first = docs.front();
-  if (column.present == nullptr) {
-    if (docs.back() - first == count - 1) {
-      for (uint32_t i = 0; i < count; ++i) f(first + i);
-    } else {
-      for (uint32_t doc : docs) f(doc);
-    }
-    return 0;
-  }
-  uint32_t without = 0;
-  for (uint32_t doc : docs) {
-    if (column.has_value(doc))
-      f(doc);
-    else
-      ++without;
-  }
-  return without;
-}
-
 // A batch of documents with the owner of each; owners = null: all are 0.
 struct OwnedDocs {
   std::span<const uint32_t> docs;
@@ -100,16 +75,36 @@ struct OwnedDocs {
 // if documents are left out.
 inline OwnedDocs with_values(const Column& column, OwnedDocs all, std::vector<uint32_t>& docs,
                              std::vector<uint32_t>& owners) {
-  if (column.present == nullptr) return all;
+  if (column.is_dense()) return all;
+  ColumnCursor cursor(column);
   size_t kept = 0;
   docs.resize(all.docs.size());
   owners.resize(all.owners == nullptr ? 0 : all.docs.size());
   for (size_t i = 0; i < all.docs.size(); ++i) {
     docs[kept] = all.docs[i];
     if (all.owners != nullptr) owners[kept] = all.owners[i];
-    kept += column.has_value(all.docs[i]) ? 1 : 0;
+    kept += cursor.has_value(all.docs[i]) ? 1 : 0;
   }
   return {{docs.data(), kept}, all.owners == nullptr ? nullptr : owners.data()};
 }
+
+// The codes of those documents of a batch that have a value, for columns with at most one value per document. T is
+// uint64_t, or uint32_t for narrow columns. Reuses its memory.
+template <typename T>
+class BatchCodes {
+ public:
+  // Returns these documents.
+  OwnedDocs read(const Column& column, OwnedDocs all) {
+    const OwnedDocs with = with_values(column, all, docs_, owners_);
+    codes.resize(with.docs.size());
+    column.codes.gather(with.docs, codes.data());
+    return with;
+  }
+
+  std::vector<T> codes;
+
+ private:
+  std::vector<uint32_t> docs_, owners_;
+};
 
 }  // namespace diagon

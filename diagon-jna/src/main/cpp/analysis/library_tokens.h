@@ -15,8 +15,8 @@ void add_text(const Analyzer& analyzer, std::string_view text, v1::TextRequest::
 // Replaces `out` by the tokens that the library has made of the text, or throws their failure.
 void decode_tokens(const v1::Tokens& tokens, std::string_view text, TokenStream& out);
 
-// The library's tokens for the texts of a batch of writes. They are computed before the write takes its locks, so that
-// several batches of one shard use several cores. The write asks the library itself for a text that is missing here.
+// The library's tokens for the texts of a batch of writes. One call of the library makes those of many texts. An
+// analyzer asks the library itself for a text that is missing here.
 class PreparedTokens {
  public:
   explicit PreparedTokens(std::shared_ptr<const AnalyzerRegistry> registry) : registry_(std::move(registry)) {}

@@ -29,7 +29,7 @@ uint64_t anonymous_bytes() noexcept {
   return (resident - mapped) * static_cast<uint64_t>(sysconf(_SC_PAGESIZE));
 }
 
-[[maybe_unused]] void check_process(size_t wanted) {
+void check_process(size_t wanted) {
   const uint64_t limit = process_limit.load(std::memory_order_relaxed);
   auto fits = [&] { return limit == 0 || (wanted <= limit && anonymous_bytes() <= limit - wanted); };
   bytes_until_check = is_guarded ? kCheckInterval : kUnguarded;  // so destructors may allocate after a refusal
@@ -48,6 +48,10 @@ AllocationGuard::~AllocationGuard() {
   if (!is_outermost_) return;
   is_guarded = false;
   bytes_until_check = kUnguarded;
+}
+
+void AllocationGuard::admit(size_t bytes) const {
+  if (bytes >= kCheckInterval) check_process(bytes);
 }
 
 void AllocationGuard::set_process_limit(uint64_t bytes) noexcept { process_limit = bytes; }

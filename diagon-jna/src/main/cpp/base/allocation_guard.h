@@ -22,6 +22,9 @@ class AllocationGuard {
   AllocationGuard(const AllocationGuard&) = delete;
   AllocationGuard& operator=(const AllocationGuard&) = delete;
 
+  // Throws std::bad_alloc unless the process has room for this many bytes, which the thread will allocate later.
+  void admit(size_t bytes) const;
+
   // bytes: of resident memory without mapped files. 0 means no limit, which is the default. Thread-safe.
   static void set_process_limit(uint64_t bytes) noexcept;
 

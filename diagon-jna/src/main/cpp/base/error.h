@@ -53,6 +53,14 @@ class Error final : public std::runtime_error {
   std::shared_ptr<const Error> cause_;
 };
 
+// The call would have to wait, for the disk or for the text library, and its thread is an event loop. It is no Error,
+// because lenient queries and ignore_malformed ignore those.
+struct WorkerThreadRequired final : std::exception {
+  const char* what() const noexcept override { return "the call would block an event loop"; }
+};
+
+[[noreturn]] inline void fail_corrupt(const std::string& reason) { throw Error(ErrorCode::kCorruptIndex, reason); }
+
 [[noreturn]] inline void reject_argument(const std::string& reason) {
   throw Error(ErrorCode::kIllegalArgument, reason);
 }

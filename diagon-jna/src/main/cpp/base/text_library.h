@@ -1,20 +1,14 @@
 #pragma once
 
 #include <cstdint>
-#include <exception>
 #include <string>
 #include <string_view>
 
+#include "base/error.h"
 #include "diagon/diagon.h"
 #include "diagon/v1/text.pb.h"
 
 namespace diagon {
-
-// The library refuses to analyze on this thread. It is no Error, because lenient queries and ignore_malformed ignore
-// those.
-struct WorkerThreadRequired final : std::exception {
-  const char* what() const noexcept override { return "text can not be analyzed on an event loop"; }
-};
 
 // The analyzers, date formats and regular expressions of the process that hosts the engine. Thread-safe.
 namespace text_library {

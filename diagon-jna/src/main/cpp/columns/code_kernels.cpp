@@ -35,10 +35,6 @@ HWY_INLINE hn::Mask<D> mask_of(D d, uint64_t bits) {
 
 HWY_INLINE hn::Vec<Codes> load(Codes d, const uint32_t* codes) { return hn::LoadU(d, codes); }
 HWY_INLINE hn::Vec<WideCodes> load(WideCodes d, const uint64_t* codes) { return hn::LoadU(d, codes); }
-template <typename T>
-HWY_INLINE hn::Vec<Codes> load(Codes d, const T* codes) {
-  return hn::PromoteTo(d, hn::LoadU(hn::Rebind<T, Codes>(), codes));
-}
 
 #if HWY_TARGET <= HWY_AVX3
 
@@ -58,8 +54,7 @@ HWY_INLINE uint32_t select_word(uint64_t word, uint32_t* HWY_RESTRICT out, F&& l
   return static_cast<uint32_t>(hwy::PopCount(word));
 }
 
-template <typename T>
-uint32_t select(const T* HWY_RESTRICT codes, const uint64_t* HWY_RESTRICT words, uint32_t count,
+uint32_t select(const uint32_t* HWY_RESTRICT codes, const uint64_t* HWY_RESTRICT words, uint32_t count,
                 uint32_t* HWY_RESTRICT out) {
   uint32_t found = 0, from = 0;
   for (; from + 64 <= count; from += 64) {
@@ -77,12 +72,8 @@ uint32_t select(const T* HWY_RESTRICT codes, const uint64_t* HWY_RESTRICT words,
 #else
 
 // Without AVX-512, vectors cannot be compressed.
-template <typename T>
-uint32_t select(const T* codes, const uint64_t* words, uint32_t count, uint32_t* out) {
-  const CodeKernels& scalar = scalar_code_kernels();
-  if constexpr (sizeof(T) == 1) return scalar.select_8(codes, words, count, out);
-  if constexpr (sizeof(T) == 2) return scalar.select_16(codes, words, count, out);
-  if constexpr (sizeof(T) == 4) return scalar.select_32(codes, words, count, out);
+uint32_t select(const uint32_t* codes, const uint64_t* words, uint32_t count, uint32_t* out) {
+  return scalar_code_kernels().select_32(codes, words, count, out);
 }
 
 #endif
@@ -184,15 +175,6 @@ void count_few(const uint8_t* codes, const uint64_t* words, uint32_t count, uint
   scalar_code_kernels().count_few(codes + whole, words + whole / 64, count - whole, values, counts);
 }
 
-template <typename T>
-CodeTotals total_rest(const T* codes, const uint64_t* words, uint32_t count) {
-  const CodeKernels& scalar = scalar_code_kernels();
-  if constexpr (sizeof(T) == 1) return scalar.total_8(codes, words, count);
-  if constexpr (sizeof(T) == 2) return scalar.total_16(codes, words, count);
-  if constexpr (sizeof(T) == 4) return scalar.total_32(codes, words, count);
-  if constexpr (sizeof(T) == 8) return scalar.total_64(codes, words, count);
-}
-
 // Processes whole words of codes, loaded into vectors of tag d. `sum` is the sum of the codes modulo the size of a
 // lane, and `upper` the sum of their upper halves. Together they give the exact sum.
 template <class D, typename T>
@@ -218,11 +200,10 @@ HWY_INLINE void total_words(D d, const T* HWY_RESTRICT codes, const uint64_t* HW
   all.most = std::max<uint64_t>(all.most, hn::GetLane(hn::MaxOfLanes(d, most)));
 }
 
-template <typename T>
-CodeTotals total(const T* codes, const uint64_t* words, uint32_t count) {
+CodeTotals total(const uint32_t* codes, const uint64_t* words, uint32_t count) {
   const Codes d;
   const uint32_t whole = count / 64 * 64;
-  CodeTotals all = total_rest(codes + whole, words + whole / 64, count - whole);
+  CodeTotals all = scalar_code_kernels().total_32(codes + whole, words + whole / 64, count - whole);
   hn::Vec<Codes> sum, upper;
   total_words(d, codes, words, whole, sum, upper, all);
   // `lower` is the sum of at most 2^15 halves, so it is less than 2^31.
@@ -234,7 +215,7 @@ CodeTotals total(const T* codes, const uint64_t* words, uint32_t count) {
 CodeTotals total_wide(const uint64_t* codes, const uint64_t* words, uint32_t count) {
   const WideCodes d;
   const uint32_t whole = count / 64 * 64;
-  CodeTotals all = total_rest(codes + whole, words + whole / 64, count - whole);
+  CodeTotals all = scalar_code_kernels().total_64(codes + whole, words + whole / 64, count - whole);
   hn::Vec<WideCodes> sum, upper;
   total_words(d, codes, words, whole, sum, upper, all);
   const auto lower = hn::Sub(sum, hn::ShiftLeft<32>(upper));
@@ -246,8 +227,7 @@ CodeTotals total_wide(const uint64_t* codes, const uint64_t* words, uint32_t cou
 }  // namespace
 
 const CodeKernels* codes() {
-  static constexpr CodeKernels kernels{select<uint8_t>, select<uint16_t>, select<uint32_t>, divide,    count_few,
-                                       total<uint8_t>,  total<uint16_t>,  total<uint32_t>,  total_wide};
+  static constexpr CodeKernels kernels{select, divide, count_few, total, total_wide};
   return &kernels;
 }
 

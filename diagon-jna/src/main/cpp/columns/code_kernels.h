@@ -32,8 +32,6 @@ struct CodeTotals {
 // bits from `count` on are 0.
 struct CodeKernels {
   // Writes the selected codes and returns their number. `out` has room for count + kCodePadding values.
-  uint32_t (*select_8)(const uint8_t* codes, const uint64_t* words, uint32_t count, uint32_t* out);
-  uint32_t (*select_16)(const uint16_t* codes, const uint64_t* words, uint32_t count, uint32_t* out);
   uint32_t (*select_32)(const uint32_t* codes, const uint64_t* words, uint32_t count, uint32_t* out);
   // Like select, and divides each code.
   uint32_t (*divide_64)(const uint64_t* codes, const uint64_t* words, uint32_t count, const Division& by,
@@ -41,8 +39,6 @@ struct CodeKernels {
   // Adds the number of codes with each value to `counts`, which has kFewCodes elements. All codes are less than
   // `values`.
   void (*count_few)(const uint8_t* codes, const uint64_t* words, uint32_t count, uint32_t values, uint32_t* counts);
-  CodeTotals (*total_8)(const uint8_t* codes, const uint64_t* words, uint32_t count);
-  CodeTotals (*total_16)(const uint16_t* codes, const uint64_t* words, uint32_t count);
   CodeTotals (*total_32)(const uint32_t* codes, const uint64_t* words, uint32_t count);
   CodeTotals (*total_64)(const uint64_t* codes, const uint64_t* words, uint32_t count);
 };
@@ -55,16 +51,5 @@ inline constexpr uint32_t kCodePadding = 16;
 const CodeKernels& code_kernels() noexcept;
 // The implementation without vectors. Tests compare the others with it.
 const CodeKernels& scalar_code_kernels() noexcept;
-
-// Select codes of any width up to 32 bits.
-inline uint32_t select_codes(const uint8_t* codes, const uint64_t* words, uint32_t count, uint32_t* out) {
-  return code_kernels().select_8(codes, words, count, out);
-}
-inline uint32_t select_codes(const uint16_t* codes, const uint64_t* words, uint32_t count, uint32_t* out) {
-  return code_kernels().select_16(codes, words, count, out);
-}
-inline uint32_t select_codes(const uint32_t* codes, const uint64_t* words, uint32_t count, uint32_t* out) {
-  return code_kernels().select_32(codes, words, count, out);
-}
 
 }  // namespace diagon

@@ -1,97 +1,153 @@
 #pragma once
 
+#include <array>
 #include <cstddef>
 #include <cstdint>
 #include <memory>
+#include <optional>
 #include <span>
 #include <string>
 #include <string_view>
 
+#include "base/lazy.h"
+#include "columns/sorted_values.h"
+#include "columns/zone_map.h"
+#include "encoding/packed_longs.h"
+#include "encoding/term_dictionary.h"
+
 namespace diagon {
 
-class SectionFile;
-class SortedValues;
-class ZoneMap;
+// An index of the values of a column, which a query builds on first use.
+class ColumnIndex {
+ public:
+  virtual ~ColumnIndex() = default;
+};
 
-// The doc values of one field in one segment, in place in the mapped file.
+// The doc values of one field in one segment, in place in the mapped file; see ColumnWriter. Immutable and thread-safe.
+// Reading it may throw what Section::need throws.
 //
-// A code is an unsigned integer of 1, 2, 4 or 8 bytes. The value is base + code, with 64-bit wrap-around. Its meaning
-// depends on the kind:
+// A value is base + code, with 64-bit wrap-around. Its meaning depends on the kind:
 //   kLong      an integer, a boolean (0 or 1), a date (milliseconds since the epoch) or a geo_point, see encode_point
 //   kUnsigned  an unsigned 64-bit integer
 //   kDouble    a sortable double, see from_sortable; also for float, half_float and scaled_float
-//   kOrdinal   the index of a keyword, ip or range in the sorted dictionary of this segment; base is 0
+//   kOrdinal   the ordinal of a keyword, ip or range in the dictionary of this segment; base is 0
 //
-// Without `offsets`, a document has at most one value. Its code is at index doc, and `present` says whether it has one
-// (null: all documents do). With `offsets`, document doc has the codes [offsets[doc], offsets[doc + 1]) in ascending
-// order. Ordinals of a document are distinct.
+// Unless the column is multi-valued, the code of a document is at the index doc, and any code if it has no value.
+// Otherwise its codes are at indexes_of(doc), in ascending order. Ordinals of a document are distinct.
 class Column {
  public:
   enum class Kind : uint8_t { kLong, kUnsigned, kDouble, kOrdinal };
+  struct Indexes {
+    uint64_t begin, end;
+  };
 
-  virtual ~Column() = default;
+  // Throws kCorruptIndex if the file does not have the column. The file must outlive this.
+  Column(const SectionFile& file, std::string_view field, uint32_t documents);
+  Column(const Column&) = delete;
 
-  Kind kind = Kind::kLong;
-  uint8_t width = 8;  // bytes per code: 1, 2, 4 or 8
-  int64_t base = 0;
-  const std::byte* codes = nullptr;
-  const uint64_t* present = nullptr;
-  const uint32_t* offsets = nullptr;
-  uint32_t max_doc = 0;
-  uint32_t docs_with_value = 0;
-  uint64_t value_count = 0;
-  // The lowest and the highest value in the order of the kind. Undefined if there are no values.
-  int64_t min = 0;
-  int64_t max = 0;
-  double sum = 0;  // of the values as numbers; 0 for ordinals
+  Kind kind;
+  int64_t base;
+  uint64_t max_code;  // no code is greater, even in a forged file
+  uint32_t max_doc;
+  uint32_t docs_with_value;
+  uint64_t value_count;
+  int64_t min, max;   // in the order of the kind
+  double sum;         // of the values as numbers; 0 for ordinals
+  const uint64_t id;  // unique in this process
 
-  bool multi_valued() const noexcept { return offsets != nullptr; }
-  bool has_value(uint32_t doc) const noexcept {
-    if (offsets != nullptr) return offsets[doc] != offsets[doc + 1];
-    return present == nullptr || ((present[doc >> 6] >> (doc & 63)) & 1) != 0;
+  PackedLongs codes;
+  TermDictionary terms;  // only kOrdinal
+  // Only if the column is not multi-valued. Only numbers are sorted.
+  std::optional<SortedValues> sorted;
+  std::optional<ZoneMap> zones;
+
+  bool multi_valued() const noexcept { return offsets_.size() != 0; }
+  // Whether every document has exactly one value, and the column is not multi-valued.
+  bool is_dense() const noexcept { return is_dense_; }
+  // Whether codes fit into 32 bits.
+  bool is_narrow() const noexcept { return max_code <= UINT32_MAX; }
+
+  bool has_value(uint32_t doc) const {
+    if (is_dense_) return true;
+    return multi_valued() ? offsets_[doc] < offsets_[doc + uint64_t{1}] : (present_[doc / 64] >> (doc % 64) & 1) != 0;
   }
-  uint64_t code_at(uint64_t index) const noexcept {
-    switch (width) {
-      case 1: return reinterpret_cast<const uint8_t*>(codes)[index];
-      case 2: return reinterpret_cast<const uint16_t*>(codes)[index];
-      case 4: return reinterpret_cast<const uint32_t*>(codes)[index];
-      default: return reinterpret_cast<const uint64_t*>(codes)[index];
+  // The bits of has_value for the documents from 64 * word on, if the column is not multi-valued. Those beyond max_doc
+  // may be set.
+  uint64_t present_word(uint32_t word) const { return is_dense_ ? UINT64_MAX : present_[word]; }
+  // Empty if the document has no value.
+  Indexes indexes_of(uint32_t doc) const {
+    if (!multi_valued()) return {doc, doc + uint64_t{has_value(doc)}};
+    const uint64_t begin = offsets_[doc];
+    return {begin, std::max(begin, offsets_[doc + uint64_t{1}])};
+  }
+  int64_t value_of(uint64_t code) const noexcept { return static_cast<int64_t>(static_cast<uint64_t>(base) + code); }
+  int64_t value_at(uint64_t index) const { return value_of(codes[index]); }
+  // The lowest value of a document that has one.
+  int64_t first_value(uint32_t doc) const {
+    return value_at(multi_valued() ? std::min(offsets_[doc], value_count - 1) : doc);
+  }
+  std::string term(int64_t ordinal) const { return terms.term(static_cast<uint32_t>(ordinal)); }
+
+  // Returns the hash of each term by ordinal, 8 bytes per term. They are computed on first use, and kept as long as the
+  // column. `hash` must always be the same.
+  const uint64_t* term_hashes(uint64_t (*hash)(std::string_view) noexcept) const;
+  // Returns the index, and creates it if there is none. It is kept as long as the column. `create` must always be the
+  // same.
+  const ColumnIndex& index(std::unique_ptr<const ColumnIndex> (*create)(const Column&)) const {
+    return index_.get([&] { return create(*this); });
+  }
+
+ private:
+  friend class ColumnCursor;
+
+  bool is_dense_;
+  PackedLongs present_, offsets_;
+  Lazy<ColumnIndex> hashes_, index_;
+};
+
+// Reads the values of documents that are mostly near each other.
+class ColumnCursor {
+ public:
+  explicit ColumnCursor(const Column& column) : column_(column), offsets_(column.offsets_), codes_(column.codes) {}
+
+  bool has_value(uint32_t doc) {
+    const Column::Indexes indexes = indexes_of(doc);
+    return indexes.begin != indexes.end;
+  }
+  Column::Indexes indexes_of(uint32_t doc) {
+    if (column_.multi_valued()) {
+      const uint64_t begin = offsets_[doc];
+      return {begin, std::max(begin, offsets_[doc + uint64_t{1}])};
     }
+    if (doc / 64 != word_) {
+      present_ = column_.present_word(doc / 64);
+      word_ = doc / 64;
+    }
+    return {doc, doc + (present_ >> (doc % 64) & 1)};
   }
-  int64_t value_at(uint64_t index) const noexcept {
-    return static_cast<int64_t>(static_cast<uint64_t>(base) + code_at(index));
+  uint64_t code_at(uint64_t index) { return codes_[index]; }
+  // Calls f(value) for each value of the document, ascending. Returns whether it has one.
+  template <typename F>
+  bool each_value(uint32_t doc, F&& f) {
+    const auto [begin, end] = indexes_of(doc);
+    for (uint64_t at = begin; at < end; ++at) f(column_.value_of(codes_[at]));
+    return begin != end;
   }
 
-  // Only set if no document has several values. `sorted` has the values of a numeric column in ascending order, `zones`
-  // the minimum and maximum of blocks of documents.
-  const SortedValues* sorted = nullptr;
-  const ZoneMap* zones = nullptr;
-
-  // ---- kOrdinal only ----
-  // The number of documents for each ordinal, as integers of counts_width bytes. If counts_width is 0, each ordinal has
-  // one document.
-  const std::byte* counts = nullptr;
-  uint8_t counts_width = 0;
-  virtual uint32_t ordinal_count() const { return 0; }
-  // Valid as long as the column.
-  virtual std::string_view term(uint32_t /*ordinal*/) const { return {}; }
-  // Returns the first ordinal whose term is >= term, or ordinal_count().
-  virtual uint32_t lower_bound(std::string_view /*term*/) const { return 0; }
+ private:
+  const Column& column_;
+  PackedLongs::Cursor offsets_, codes_;
+  uint32_t word_ = UINT32_MAX;
+  uint64_t present_ = 0;
 };
 
 // Map doubles to integers of the same order, and back. -0.0 is less than 0.0, and NaN greater than infinity.
 int64_t to_sortable(double value) noexcept;
-double from_sortable(int64_t bits) noexcept;
+inline double from_sortable(int64_t bits) noexcept { return std::bit_cast<double>(bits ^ ((bits >> 63) & INT64_MAX)); }
 
-// Calls f with a typed pointer to the codes, so that the compiler creates a loop for each width.
-template <typename F>
-auto with_codes(const Column& column, F&& f) {
-  switch (column.width) {
-    case 1: return f(reinterpret_cast<const uint8_t*>(column.codes));
-    case 2: return f(reinterpret_cast<const uint16_t*>(column.codes));
-    case 4: return f(reinterpret_cast<const uint32_t*>(column.codes));
-    default: return f(reinterpret_cast<const uint64_t*>(column.codes));
-  }
+// Maps a value to an unsigned integer of the same order.
+inline uint64_t in_unsigned_order(Column::Kind kind, int64_t value) noexcept {
+  return static_cast<uint64_t>(value) ^ (kind == Column::Kind::kUnsigned ? 0 : uint64_t{1} << 63);
 }
 
 // Calls value(i, v) for every value v of docs[i], ascending, and none(i) if docs[i] has no value.
@@ -99,47 +155,19 @@ template <typename V, typename N>
 void each_value(const Column* column, std::span<const uint32_t> docs, V&& value, N&& none) {
   if (column == nullptr) {
     for (size_t i = 0; i < docs.size(); ++i) none(i);
-    return;
-  }
-  with_codes(*column, [&](const auto* codes) {
-    auto base = static_cast<uint64_t>(column->base);
-    auto decode = [&](uint64_t at) { return static_cast<int64_t>(base + codes[at]); };
-    if (column->offsets != nullptr) {
-      for (size_t i = 0; i < docs.size(); ++i) {
-        uint32_t begin = column->offsets[docs[i]], end = column->offsets[docs[i] + 1];
-        if (begin == end) none(i);
-        for (uint32_t at = begin; at < end; ++at) value(i, decode(at));
-      }
-    } else if (column->present != nullptr) {
-      for (size_t i = 0; i < docs.size(); ++i) {
-        if (column->has_value(docs[i]))
-          value(i, decode(docs[i]));
-        else
-          none(i);
-      }
-    } else {
-      for (size_t i = 0; i < docs.size(); ++i) value(i, decode(docs[i]));
+  } else if (column->is_dense()) {
+    std::array<uint64_t, 512> codes;
+    for (size_t from = 0; from < docs.size(); from += codes.size()) {
+      const size_t count = std::min(codes.size(), docs.size() - from);
+      column->codes.gather(docs.subspan(from, count), codes.data());
+      for (size_t i = 0; i < count; ++i) value(from + i, column->value_of(codes[i]));
     }
-  });
+  } else {
+    ColumnCursor cursor(*column);
+    for (size_t i = 0; i < docs.size(); ++i) {
+      if (!cursor.each_value(docs[i], [&](int64_t each) { value(i, each); })) none(i);
+    }
+  }
 }
-
-// Opens what ColumnWriter wrote. Returns null if the file does not have the column. The file must outlive the result.
-std::unique_ptr<const Column> open_column(const SectionFile& file, const std::string& field, uint32_t max_doc);
-
-// Checks what open_column does not: that terms ascend, and the values of each document. Throws kCorruptIndex if not.
-void verify_column(const Column& column, const std::string& field);
-
-// Returns the hash of each term by ordinal, 8 bytes per term. The hashes are computed on first use, and kept as long as
-// the column. The column must come from open_column. Thread-safe.
-const uint64_t* term_hashes(const Column& column, uint64_t (*hash)(std::string_view) noexcept);
-
-// An index of the values of a column, which a query builds on first use.
-class ColumnIndex {
- public:
-  virtual ~ColumnIndex() = default;
-};
-// Returns the index of a column, and creates it if there is none. It is kept as long as the column. The column must
-// come from open_column, and `create` must always be the same. Thread-safe.
-const ColumnIndex& index_of(const Column& column, std::unique_ptr<const ColumnIndex> (*create)(const Column&));
 
 }  // namespace diagon

@@ -1,133 +1,104 @@
 #include "columns/column_writer.h"
 
 #include <algorithm>
-#include <cstring>
-
-#include "columns/compensated_sum.h"
-#include "columns/sorted_values.h"
-#include "columns/zone_map.h"
 
 namespace diagon {
-namespace {
 
-template <typename T>
-std::string encode(const std::vector<std::pair<uint32_t, int64_t>>& values, int64_t base, bool by_doc,
-                   uint32_t max_doc) {
-  std::vector<T> codes(by_doc ? max_doc : values.size());
-  for (size_t i = 0; i < values.size(); ++i) {
-    codes[by_doc ? values[i].first : i] =
-        static_cast<T>(static_cast<uint64_t>(values[i].second) - static_cast<uint64_t>(base));
-  }
-  return {reinterpret_cast<const char*>(codes.data()), codes.size() * sizeof(T)};
+ColumnWriter::ColumnWriter(Column::Kind kind, bool multi_valued, SectionWriter& out, Sorts sorts)
+    : kind_(kind), multi_valued_(multi_valued), out_(out), codes_(out.spool()), offsets_(out.spool()) {
+  if (sorts == Sorts::kYes && kind != Column::Kind::kOrdinal && !multi_valued) sorted_.emplace();
 }
 
-// Encodes the numbers in 1, 2 or 4 bytes each, depending on the largest one.
-std::string narrow(const std::vector<uint32_t>& numbers) {
-  uint32_t most = *std::max_element(numbers.begin(), numbers.end());
-  size_t width = most <= UINT8_MAX ? 1 : most <= UINT16_MAX ? 2 : 4;
-  std::string bytes(numbers.size() * width, 0);
-  for (size_t i = 0; i < numbers.size(); ++i) std::memcpy(bytes.data() + i * width, &numbers[i], width);
-  return bytes;
-}
-
-}  // namespace
-
-double ColumnWriter::sum() const {
-  if (kind_ == Column::Kind::kOrdinal) return 0;
-  if (kind_ == Column::Kind::kDouble) {
-    CompensatedSum sum;
-    for (const auto& [doc, value] : values_) sum.add(from_sortable(value));
-    return sum.value;
-  }
-  // There are at most 2^32 documents with 2^31 values each, so the sum fits.
-  __int128 sum = 0;
-  for (const auto& [doc, value] : values_)
-    sum += kind_ == Column::Kind::kUnsigned ? static_cast<__int128>(static_cast<uint64_t>(value)) : value;
-  return static_cast<double>(sum);
-}
-
-void ColumnWriter::write_dictionary(const std::string& prefix, const std::vector<std::string_view>& dictionary,
-                                    SectionWriter& out) const {
-  std::string bytes;
-  std::vector<uint32_t> offsets{0};
-  for (std::string_view term : dictionary) {
-    bytes += term;
-    offsets.push_back(static_cast<uint32_t>(bytes.size()));
-  }
-  out.add(prefix + "dict", bytes);
-  out.add_array(prefix + "dict_offsets", offsets);
-  std::vector<uint32_t> counts(dictionary.size());
-  for (const auto& [doc, ordinal] : values_) ++counts[static_cast<size_t>(ordinal)];
-  if (counts.size() < values_.size()) out.add(prefix + "counts", narrow(counts));
-}
-
-void ColumnWriter::finish(std::string_view field, uint32_t max_doc, const std::vector<std::string_view>& dictionary,
-                          SectionWriter& out) {
-  if (values_.empty()) return;
-  bool is_unsigned = kind_ == Column::Kind::kUnsigned;
-  auto less = [is_unsigned](int64_t a, int64_t b) {
-    return is_unsigned ? static_cast<uint64_t>(a) < static_cast<uint64_t>(b) : a < b;
-  };
-  auto before = [&](const auto& a, const auto& b) {
-    return a.first != b.first ? a.first < b.first : less(a.second, b.second);
-  };
-  if (!std::is_sorted(values_.begin(), values_.end(), before)) std::sort(values_.begin(), values_.end(), before);
-  if (kind_ == Column::Kind::kOrdinal) values_.erase(std::unique(values_.begin(), values_.end()), values_.end());
-
-  ColumnMeta meta{};
-  meta.kind = static_cast<uint8_t>(kind_);
-  meta.value_count = values_.size();
-  meta.min = meta.max = values_[0].second;
-  for (size_t i = 0; i < values_.size(); ++i) {
-    if (i == 0 || values_[i].first != values_[i - 1].first)
-      ++meta.docs_with_value;
-    else
-      meta.multi_valued = 1;
-    if (less(values_[i].second, meta.min)) meta.min = values_[i].second;
-    if (less(meta.max, values_[i].second)) meta.max = values_[i].second;
-  }
-  meta.sum = sum();
-  meta.base = kind_ == Column::Kind::kOrdinal ? 0 : meta.min;
-  uint64_t spread = static_cast<uint64_t>(meta.max) - static_cast<uint64_t>(meta.base);
-  bool by_doc = meta.multi_valued == 0;
-  std::string codes;
-  if (spread <= UINT8_MAX) {
-    meta.width = 1;
-    codes = encode<uint8_t>(values_, meta.base, by_doc, max_doc);
-  } else if (spread <= UINT16_MAX) {
-    meta.width = 2;
-    codes = encode<uint16_t>(values_, meta.base, by_doc, max_doc);
-  } else if (spread <= UINT32_MAX) {
-    meta.width = 4;
-    codes = encode<uint32_t>(values_, meta.base, by_doc, max_doc);
+// The documents before `doc` that have no value yet get none.
+void ColumnWriter::skip_to(uint32_t doc, uint64_t filler) {
+  if (multi_valued_) {
+    offsets_.add_many(values_, doc - next_doc_);
   } else {
-    meta.width = 8;
-    codes = encode<uint64_t>(values_, meta.base, by_doc, max_doc);
+    codes_.add_many(filler, doc - next_doc_);
+    ascends_ = false;
   }
+}
 
-  std::string prefix = "c/" + std::string(field) + "/";
-  out.add(prefix + "meta", {reinterpret_cast<const char*>(&meta), sizeof(meta)});
-  out.add(prefix + "codes", codes);
-  if (meta.multi_valued != 0) {
-    std::vector<uint32_t> offsets(max_doc + 1);
-    for (const auto& [doc, value] : values_) ++offsets[doc + 1];
-    for (uint32_t doc = 0; doc < max_doc; ++doc) offsets[doc + 1] += offsets[doc];
-    out.add_array(prefix + "offsets", offsets);
-  } else if (meta.docs_with_value != max_doc) {
-    std::vector<uint64_t> present((max_doc + 63) / 64);
-    for (const auto& [doc, value] : values_) present[doc >> 6] |= uint64_t{1} << (doc & 63);
-    out.add_array(prefix + "present", present);
+void ColumnWriter::add(uint32_t doc, int64_t value) {
+  const uint64_t stored = in_unsigned_order(kind_, value);
+  if (doc > next_doc_) skip_to(doc, values_ == 0 ? stored : last_);
+  if (doc >= next_doc_) {
+    ++docs_;
+    next_doc_ = doc + 1;
+    if (multi_valued_) offsets_.add(values_);
   }
-  if (meta.multi_valued == 0) out.add(prefix + "zones", write_zones(values_, meta.base, meta.width, max_doc));
-  if (kind_ == Column::Kind::kOrdinal) {
-    write_dictionary(prefix, dictionary, out);
-  } else if (meta.multi_valued == 0) {
-    std::vector<uint64_t> sorted(values_.size());
-    std::transform(values_.begin(), values_.end(), sorted.begin(), [&meta](const auto& value) {
-      return static_cast<uint64_t>(value.second) - static_cast<uint64_t>(meta.base);
-    });
-    write_sorted_values(sorted, prefix, out);
+  codes_.add(stored);
+  ++values_;
+  least_ = std::min(least_, stored);
+  greatest_ = std::max(greatest_, stored);
+  ascends_ &= stored >= last_;
+  last_ = stored;
+  if (kind_ == Column::Kind::kDouble)
+    real_sum_.add(from_sortable(value));
+  else
+    whole_sum_ += kind_ == Column::Kind::kUnsigned ? static_cast<__int128>(stored) : value;
+  if (multi_valued_) return;
+  if (doc / 64 > present_.size()) {
+    present_.add(std::exchange(present_word_, 0));
+    present_.add_many(0, doc / 64 - present_.size());
   }
+  present_word_ |= uint64_t{1} << (doc % 64);
+  zones_.add(doc, stored);
+  if (sorted_) sorted_->add(stored);
+}
+
+void ColumnWriter::finish(std::string_view field, uint32_t max_doc) {
+  if (values_ == 0) return;
+  if (values_ > kMaxColumnValues) throw Error(ErrorCode::kIllegalState, "a field has too many values in a segment");
+  if (max_doc > next_doc_) skip_to(max_doc, last_);
+  const std::string prefix = "c/" + std::string(field) + "/";
+  auto value_of = [this](uint64_t stored) {
+    return static_cast<int64_t>(in_unsigned_order(kind_, static_cast<int64_t>(stored)));
+  };
+  codes_.finish(prefix + "codes", out_);
+  if (multi_valued_) {
+    offsets_.add(values_);
+    offsets_.finish(prefix + "offsets", out_);
+  } else {
+    present_.add(present_word_);
+    present_.add_many(0, (max_doc + uint64_t{63}) / 64 - present_.size());
+    if (docs_ != max_doc) present_.finish(prefix + "present", out_);
+    const uint64_t base = kind_ == Column::Kind::kOrdinal ? in_unsigned_order(kind_, 0) : least_;
+    zones_.finish(prefix + "zones", max_doc, base, greatest_ - base, out_);
+    if (sorted_ && !ascends_) sorted_->finish(prefix + "sorted", out_);
+  }
+  const double sum = kind_ == Column::Kind::kDouble    ? real_sum_.value
+                     : kind_ == Column::Kind::kOrdinal ? 0
+                                                       : static_cast<double>(whole_sum_);
+  out_.add_value(prefix + "meta",
+                 ColumnMeta{value_of(least_), value_of(greatest_), sum, values_, docs_, static_cast<uint8_t>(kind_),
+                            multi_valued_, ascends_ && !multi_valued_, 0});
+}
+
+bool sort_doc_values(Column::Kind kind, std::vector<DocValue>& values) {
+  if (std::ranges::adjacent_find(values, std::greater_equal{}, &DocValue::doc) == values.end()) return false;
+  auto key = [kind](const DocValue& each) { return std::pair(each.doc, in_unsigned_order(kind, each.value)); };
+  if (!std::ranges::is_sorted(values, {}, key)) std::ranges::sort(values, {}, key);
+  if (kind == Column::Kind::kOrdinal) values.erase(std::ranges::unique(values, {}, key).begin(), values.end());
+  return std::ranges::adjacent_find(values, {}, &DocValue::doc) != values.end();
+}
+
+ColumnInMemory::ColumnInMemory(Column::Kind kind, std::vector<DocValue> values, std::span<const std::string_view> terms,
+                               uint32_t max_doc, ColumnWriter::Sorts sorts) {
+  if (values.empty()) return;
+  SectionWriter out;
+  ColumnWriter writer(kind, sort_doc_values(kind, values), out, sorts);
+  std::vector<uint32_t> doc_freqs(terms.size());
+  for (const auto& [doc, value] : values) {
+    writer.add(doc, value);
+    if (kind == Column::Kind::kOrdinal) ++doc_freqs[static_cast<size_t>(value)];
+  }
+  writer.finish("", max_doc);
+  TermDictionaryWriter dictionary(out, TermDictionaryWriter::Compression::kNever);
+  for (size_t i = 0; i < terms.size(); ++i) dictionary.add(terms[i], doc_freqs[i]);
+  dictionary.finish(dictionary_prefix(""));
+  file = SectionFile::of_written(out);
+  column = std::make_unique<const Column>(*file, "", max_doc);
 }
 
 }  // namespace diagon

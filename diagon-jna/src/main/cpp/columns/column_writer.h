@@ -1,73 +1,93 @@
 #pragma once
 
 #include <cstdint>
+#include <memory>
+#include <span>
 #include <string>
 #include <string_view>
-#include <utility>
 #include <vector>
 
 #include "columns/column.h"
+#include "columns/compensated_sum.h"
 #include "store/section_file.h"
 
 namespace diagon {
 
-// The doc values of a field. They consist of these sections "c/<field>/…" of a segment file:
+// The doc values of a field. They consist of these sections "c/<field>/…" of a segment file. All but the last are
+// PackedLongs, so equal neighbours and blocks without values take no space.
 //
-//   meta           ColumnMeta
-//   codes          unsigned integers of `width` bytes. A value is base + code, modulo 2^64. If no document has several
-//                  values, there is one code per document, 0 for those without a value. Otherwise there is one code per
-//                  value, ordered by document and ascending within a document
-//   present        u64 words with one bit per document: whether it has a value. Missing if all documents have one, and
-//                  if `multi_valued`
-//   offsets        only if `multi_valued`. u32: where the codes of each document begin, and the end of the last one
-//   dict           only ordinals: the terms in ascending order, one after the other
-//   dict_offsets   only ordinals. u32: where each term begins, and the end of the last one
-//   counts         only ordinals: the number of documents of each term, as integers of 1, 2 or 4 bytes, depending on
-//                  the highest one. Missing if every term has one document
-//   zones          not if `multi_valued`, see columns/zone_map.h
-//   sorted_blocks  only numbers, not if `multi_valued`, see columns/sorted_values.h
-//   sorted         the same
+//   codes    the values, see in_unsigned_order. Unless `multi_valued`, there is one for each document, and a document
+//            without a value repeats that of a neighbour. Otherwise they are ordered by document and by value
+//   present  words of 64 bits: whether each document has a value. Missing if all have one, and if `multi_valued`
+//   offsets  only if `multi_valued`: where the values of each document begin, and the end of the last one
+//   zones    not if `multi_valued`, see columns/zone_map.h
+//   sorted   the values in ascending order. Only numbers, and not if `multi_valued` or `ascends`
+//   meta     ColumnMeta
 //
-// Codes have whole bytes, although packed bits would take half the space. Vector instructions compare a range in place,
-// and reading a document's value is one load. Codes are about 3 % of an index with its sources. The sorted values are
-// packed, because they are rarely read one by one.
+// The terms of ordinals are in the dictionary of the field, see encoding/term_dictionary.h.
 struct ColumnMeta {
-  int64_t base;
   int64_t min;
   int64_t max;
   double sum;  // sum of the values as numbers, rounded once; 0 for ordinals
   uint64_t value_count;
   uint32_t docs_with_value;
   uint8_t kind;
-  uint8_t width;
   uint8_t multi_valued;
+  uint8_t ascends;  // every document has a value, and none is less than the one before
   uint8_t unused;
 };
+inline constexpr uint64_t kMaxColumnValues = uint64_t{1} << 36;
 
-// Collects the values of a field and writes its column. Documents ascend; the values of one document may have any
-// order.
+// Writes a column as its values arrive. It needs memory for a bit of each document, and for the sorted values.
 class ColumnWriter {
  public:
-  explicit ColumnWriter(Column::Kind kind) : kind_(kind) {}
+  // Sorting takes longer than the rest of the writer. A column that one request reads once is not worth it.
+  enum class Sorts { kYes, kNo };
 
-  void add(uint32_t doc, int64_t value) { values_.emplace_back(doc, value); }
-  bool empty() const noexcept { return values_.empty(); }
-  size_t size() const noexcept { return values_.size(); }
+  ColumnWriter(Column::Kind kind, bool multi_valued, SectionWriter& out, Sorts sorts = Sorts::kYes);
 
-  // For kOrdinal, the values are indexes in `dictionary`, which is in ascending order.
-  void finish(std::string_view field, uint32_t max_doc, const std::vector<std::string_view>& dictionary,
-              SectionWriter& out);
-
-  // After finish(), ordered by document and value.
-  const std::vector<std::pair<uint32_t, int64_t>>& values() const noexcept { return values_; }
+  // Documents ascend, and so do the values of each.
+  void add(uint32_t doc, int64_t value);
+  // Writes nothing if there is no value.
+  void finish(std::string_view field, uint32_t max_doc);
 
  private:
-  double sum() const;
-  void write_dictionary(const std::string& prefix, const std::vector<std::string_view>& dictionary,
-                        SectionWriter& out) const;
+  void skip_to(uint32_t doc, uint64_t filler);
 
-  Column::Kind kind_;
-  std::vector<std::pair<uint32_t, int64_t>> values_;
+  const Column::Kind kind_;
+  const bool multi_valued_;
+  SectionWriter& out_;
+  PackedLongsWriter codes_, present_, offsets_;
+  ZoneWriter zones_;
+  std::optional<SortedValuesWriter> sorted_;
+  uint64_t least_ = UINT64_MAX, greatest_ = 0, last_ = 0, values_ = 0;
+  uint64_t present_word_ = 0;
+  uint32_t next_doc_ = 0, docs_ = 0;
+  bool ascends_ = true;
+  __int128 whole_sum_ = 0;
+  CompensatedSum real_sum_;
+};
+
+struct DocValue {
+  uint32_t doc;
+  int64_t value;
+};
+
+// Sorts the values by document and value, and drops repeated ordinals of a document. Returns whether a document has
+// several values.
+bool sort_doc_values(Column::Kind kind, std::vector<DocValue>& values);
+
+// A column that is not part of a segment.
+struct ColumnInMemory {
+  ColumnInMemory() = default;
+  // The values may have any order. For kOrdinal they are indexes in `terms`, which ascend.
+  ColumnInMemory(Column::Kind kind, std::vector<DocValue> values, std::span<const std::string_view> terms,
+                 uint32_t max_doc, ColumnWriter::Sorts sorts = ColumnWriter::Sorts::kYes);
+
+  uint64_t bytes() const noexcept { return file == nullptr ? 0 : file->bytes().size(); }
+
+  std::shared_ptr<const SectionFile> file;
+  std::unique_ptr<const Column> column;  // null if there is no value
 };
 
 }  // namespace diagon

@@ -13,58 +13,82 @@
 
 namespace diagon {
 
-// Numbers the distinct terms of the ordinal columns of several segments, in ascending order. Immutable. The columns
-// must outlive it.
+// Numbers the distinct terms of the ordinal columns of several segments, in ascending order. It may also have terms
+// that none of them has any more. Immutable.
 class GlobalOrdinals {
  public:
   // Takes one column per segment, or null if a segment does not have the field. If only one segment has it, its
-  // ordinals are the global ones.
-  explicit GlobalOrdinals(const std::vector<const Column*>& columns);
+  // ordinals are the global ones, and its column must outlive this.
+  //
+  // `earlier` may be null. Otherwise only its own terms and those of new columns are read. If these have no new terms,
+  // the maps of the other columns are shared with it.
+  explicit GlobalOrdinals(const std::vector<const Column*>& columns, const GlobalOrdinals* earlier = nullptr);
 
-  uint32_t size() const noexcept { return size_; }
-  std::string_view term(uint32_t global) const {
-    return single_ != nullptr ? single_->term(global)
-                              : columns_[places_[global].segment]->term(places_[global].ordinal);
-  }
-  // Returns the first global ordinal whose term is >= term, or size().
-  uint32_t lower_bound(std::string_view term) const;
+  uint32_t size() const noexcept { return terms_.size(); }
+  const TermDictionary& terms() const noexcept { return terms_; }
   // Maps the ordinals of a segment to global ordinals. Null if they are the same.
   const uint32_t* of_segment(size_t segment) const noexcept {
-    return maps_[segment].empty() ? nullptr : maps_[segment].data();
+    const Map* map = maps_[segment].get();
+    return map == nullptr || map->ordinals.empty() ? nullptr : map->ordinals.data();
   }
+  // Whether it is valid without its columns.
+  bool owns_terms() const noexcept { return file_ != nullptr; }
 
  private:
-  struct Place {
-    uint32_t segment;
-    uint32_t ordinal;
+  struct Map {
+    Map(uint64_t column_id, std::vector<uint32_t> global);
+
+    uint64_t column;
+    std::vector<uint32_t> ordinals;  // empty if they are the global ones
+    TrackedMemory held{MemoryCategory::kOrdinals};
   };
 
-  void merge();
+  // Reads the terms of `earlier`, and of the columns that have no map of it yet.
+  void merge(const std::vector<const Column*>& columns, const GlobalOrdinals* earlier);
 
-  std::vector<const Column*> columns_;
-  const Column* single_ = nullptr;
-  uint32_t size_ = 0;
-  std::vector<Place> places_;                // one segment that has the term, by global ordinal
-  std::vector<std::vector<uint32_t>> maps_;  // by segment; empty if its ordinals are the global ones
+  std::shared_ptr<const SectionFile> file_;
+  TermDictionary terms_;
+  std::vector<std::shared_ptr<const Map>> maps_;  // by segment
   TrackedMemory held_{MemoryCategory::kOrdinals};
 };
 
+// The latest global ordinals of each field of a shard, from which the next snapshot derives its own. Thread-safe.
+class RecentOrdinals {
+ public:
+  std::shared_ptr<const GlobalOrdinals> build(std::string_view field, const std::vector<const Column*>& columns);
+  // Call for each new snapshot. Drops the ordinals that no search has needed for a long time.
+  void count_snapshot();
+
+ private:
+  struct Entry {
+    std::shared_ptr<const GlobalOrdinals> ordinals;
+    uint32_t age;  // in snapshots
+  };
+
+  std::mutex mutex_;
+  std::map<std::string, Entry, std::less<>> fields_;
+};
+
 // The global ordinals of one snapshot, by field. They are built on first use, and kept as long as the snapshot. They
-// need at most 12 bytes per term and segment. Thread-safe.
+// need 4 bytes per term and segment, and a copy of the terms. Thread-safe.
 class GlobalOrdinalsCache {
  public:
+  explicit GlobalOrdinalsCache(std::shared_ptr<RecentOrdinals> recent = nullptr) : recent_(std::move(recent)) {}
+
   template <typename F>
   const GlobalOrdinals& get(std::string_view field, F&& columns_of) const {
     std::lock_guard lock(mutex_);
     auto found = fields_.find(field);
-    if (found == fields_.end())
-      found = fields_.emplace(std::string(field), std::make_unique<GlobalOrdinals>(columns_of(field))).first;
-    return *found->second;
+    if (found != fields_.end()) return *found->second;
+    const std::vector<const Column*> columns = columns_of(field);
+    auto built = recent_ == nullptr ? std::make_shared<const GlobalOrdinals>(columns) : recent_->build(field, columns);
+    return *fields_.emplace(field, std::move(built)).first->second;
   }
 
  private:
+  const std::shared_ptr<RecentOrdinals> recent_;
   mutable std::mutex mutex_;
-  mutable std::map<std::string, std::unique_ptr<const GlobalOrdinals>, std::less<>> fields_;
+  mutable std::map<std::string, std::shared_ptr<const GlobalOrdinals>, std::less<>> fields_;
 };
 
 }  // namespace diagon

@@ -12,10 +12,9 @@ void each(const T* codes, const uint64_t* words, uint32_t count, F&& f) {
   }
 }
 
-template <typename T>
-uint32_t select(const T* codes, const uint64_t* words, uint32_t count, uint32_t* out) {
+uint32_t select(const uint32_t* codes, const uint64_t* words, uint32_t count, uint32_t* out) {
   uint32_t found = 0;
-  each(codes, words, count, [&](T code) { out[found++] = code; });
+  each(codes, words, count, [&](uint32_t code) { out[found++] = code; });
   return found;
 }
 
@@ -41,8 +40,7 @@ CodeTotals total(const T* codes, const uint64_t* words, uint32_t count) {
 }  // namespace
 
 const CodeKernels& scalar_code_kernels() noexcept {
-  static constexpr CodeKernels all{select<uint8_t>, select<uint16_t>, select<uint32_t>, divide,         count_few,
-                                   total<uint8_t>,  total<uint16_t>,  total<uint32_t>,  total<uint64_t>};
+  static constexpr CodeKernels all{select, divide, count_few, total<uint32_t>, total<uint64_t>};
   return all;
 }
 

@@ -1,34 +1,13 @@
 #include "columns/sorted_values.h"
 
 #include <array>
-#include <bit>
-
-#include "base/error.h"
+#include <functional>
 
 namespace diagon {
-namespace {
-
-constexpr size_t kPaddingBytes = 8;
-// Wider values may span more than eight bytes.
-constexpr uint32_t kMaxCodeBits = 56;
-
-void append_bits(std::span<const uint64_t> codes, uint32_t bits, std::string& bytes) {
-  unsigned __int128 pending = 0;
-  uint32_t filled = 0;
-  for (uint64_t code : codes) {
-    pending |= static_cast<unsigned __int128>(code - codes[0]) << filled;
-    for (filled += bits; filled >= 8; filled -= 8) {
-      bytes += static_cast<char>(pending);
-      pending >>= 8;
-    }
-  }
-  if (filled > 0) bytes += static_cast<char>(pending);
-}
-
-}  // namespace
 
 // Radix sort with digits of 11 bits, so that the counters fit into the L1 cache.
 void sort_codes(std::vector<uint64_t>& codes) {
+  if (std::ranges::is_sorted(codes)) return;
   if (codes.size() < 1024) {
     std::sort(codes.begin(), codes.end());
     return;
@@ -51,81 +30,42 @@ void sort_codes(std::vector<uint64_t>& codes) {
   }
 }
 
-SortedValues::SortedValues(const SectionFile& file, const std::string& prefix, uint64_t size, uint64_t greatest)
-    : blocks_(file.array<SortedBlock>(prefix + "sorted_blocks")), bytes_(file.section(prefix + "sorted")), size_(size) {
-  bool fits = blocks_.size() == (size + kBlock - 1) / kBlock && bytes_.size() >= kPaddingBytes;
-  for (uint64_t b = 0; fits && b < blocks_.size(); ++b) {
-    uint64_t values = std::min(kBlock, size - b * kBlock), bits = blocks_[b].bits;
-    fits = (bits <= kMaxCodeBits || bits == 64) && blocks_[b].begin <= bytes_.size() - kPaddingBytes &&
-           (values * bits + 7) / 8 <= bytes_.size() - kPaddingBytes - blocks_[b].begin;
-  }
-  if (!fits || !ascends_to(greatest))
-    throw Error(ErrorCode::kCorruptIndex, "sorted values are inconsistent [" + prefix + "]");
+void SortedValuesWriter::end_run() {
+  sort_codes(pending_);
+  PackedLongsWriter run;
+  for (uint64_t value : pending_) run.add(value);
+  SectionWriter out;
+  run.finish("", out);
+  runs_.emplace_back(files_.emplace_back(SectionFile::of_written(out))->section(""), pending_.size());
+  pending_.clear();
 }
 
-bool SortedValues::ascends_to(uint64_t greatest) const {
-  uint64_t last = 0;
-  bool ascends = true;
-  for (uint64_t b = 0; b < blocks_.size(); ++b) {
-    uint64_t values = std::min(kBlock, size_ - b * kBlock);
-    for (uint64_t i = 0; i < values; ++i) {
-      uint64_t next = blocks_[b].first + above_first(blocks_[b], i);
-      ascends &= next >= last && next >= blocks_[b].first;
-      last = next;
-    }
+void SortedValuesWriter::finish(std::string_view name, SectionWriter& out) {
+  PackedLongsWriter writer(out.spool());
+  if (runs_.empty()) {
+    sort_codes(pending_);
+    for (uint64_t value : pending_) writer.add(value);
+    return writer.finish(name, out);
   }
-  return ascends && last <= greatest;
-}
-
-uint64_t SortedValues::first_above(uint64_t from, uint64_t most) const {
-  if (from >= size_ || code(from) > most) return from;
-  uint64_t b = last_block(from, [most](uint64_t each) { return each <= most; });
-  const SortedBlock& block = blocks_[b];
-  uint64_t first_place = b * kBlock, begin = std::max(from, first_place) - first_place + 1;
-  uint64_t end = std::min(kBlock, size_ - first_place), wanted = most - block.first;
-  // The result is between `begin` and `end`, because the code at begin - 1 is not greater than `most`.
-  uint64_t spread = b + 1 < blocks_.size() ? blocks_[b + 1].first - block.first : above_first(block, end - 1);
-  if (wanted >= spread) return first_place + end;
-  auto guess =
-      static_cast<uint64_t>(static_cast<double>(wanted) / static_cast<double>(spread) * static_cast<double>(end));
-  guess = std::clamp(guess, begin, end);
-  for (uint64_t step = 1; guess < end && above_first(block, guess) <= wanted; step *= 2) {
-    begin = guess + 1;
-    guess = std::min(end, guess + step);
-  }
-  end = guess;
-  for (uint64_t step = 1, low = end; low > begin; step *= 2) {
-    low = std::max(begin, low > step ? low - step : 0);
-    if (above_first(block, low) <= wanted) {
-      begin = low + 1;
-      break;
-    }
-    end = low;
-  }
-  while (begin < end) {
-    uint64_t middle = begin + (end - begin) / 2;
-    if (above_first(block, middle) <= wanted)
-      begin = middle + 1;
+  if (!pending_.empty()) end_run();
+  std::vector<PackedLongs::Cursor> cursors(runs_.begin(), runs_.end());
+  std::vector<uint64_t> places(runs_.size());
+  std::vector<std::pair<uint64_t, size_t>> heap;  // the next value of each run
+  for (size_t run = 0; run < runs_.size(); ++run) heap.emplace_back(cursors[run][0], run);
+  std::ranges::make_heap(heap, std::greater{});
+  while (!heap.empty()) {
+    std::ranges::pop_heap(heap, std::greater{});
+    auto& [value, run] = heap.back();
+    const uint64_t others = heap.size() == 1 ? UINT64_MAX : heap.front().first;
+    do {
+      writer.add(value);
+    } while (++places[run] < runs_[run].size() && (value = cursors[run][places[run]]) <= others);
+    if (places[run] == runs_[run].size())
+      heap.pop_back();
     else
-      end = middle;
+      std::ranges::push_heap(heap, std::greater{});
   }
-  return first_place + begin;
-}
-
-void write_sorted_values(std::vector<uint64_t>& codes, const std::string& prefix, SectionWriter& out) {
-  sort_codes(codes);
-  std::vector<SortedBlock> blocks;
-  std::string bytes;
-  for (size_t from = 0; from < codes.size(); from += SortedValues::kBlock) {
-    std::span<const uint64_t> block(codes.data() + from, std::min<size_t>(SortedValues::kBlock, codes.size() - from));
-    auto bits = static_cast<uint32_t>(std::bit_width(block.back() - block.front()));
-    if (bits > kMaxCodeBits) bits = 64;
-    blocks.push_back({block.front(), bytes.size(), bits});
-    append_bits(block, bits, bytes);
-  }
-  bytes.append(kPaddingBytes, 0);
-  out.add_array(prefix + "sorted_blocks", blocks);
-  out.add(prefix + "sorted", bytes);
+  writer.finish(name, out);
 }
 
 }  // namespace diagon

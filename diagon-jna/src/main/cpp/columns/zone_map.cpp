@@ -1,63 +1,51 @@
 #include "columns/zone_map.h"
 
-#include <algorithm>
-#include <cstring>
-
-#include "base/error.h"
+#include <array>
 
 namespace diagon {
 namespace {
 
+constexpr uint32_t kZonesPerGroup = ZoneMap::kGroupDocs / ZoneMap::kDocs;
+
 uint32_t zones_of(uint32_t max_doc) { return (max_doc + ZoneMap::kDocs - 1) / ZoneMap::kDocs; }
-
-template <typename T, typename Accept>
-uint32_t find(const char* codes, uint64_t first, uint32_t zone, uint32_t size, Accept&& accept) {
-  const T* at = reinterpret_cast<const T*>(codes) + first;
-  while (zone < size && !accept(uint64_t{at[zone]})) ++zone;
-  return zone;
-}
-
-template <typename Accept>
-uint32_t find_first(const char* codes, uint8_t width, uint64_t first, uint32_t zone, uint32_t size, Accept&& accept) {
-  switch (width) {
-    case 1: return find<uint8_t>(codes, first, zone, size, accept);
-    case 2: return find<uint16_t>(codes, first, zone, size, accept);
-    case 4: return find<uint32_t>(codes, first, zone, size, accept);
-    default: return find<uint64_t>(codes, first, zone, size, accept);
-  }
-}
+uint32_t groups_of(uint32_t zones) { return (zones + kZonesPerGroup - 1) / kZonesPerGroup; }
 
 }  // namespace
 
-ZoneMap::ZoneMap(const SectionFile& file, const std::string& prefix, uint8_t width, uint32_t max_doc)
-    : codes_(file.section(prefix + "zones").data()), width_(width), size_(zones_of(max_doc)) {
-  if (file.section(prefix + "zones").size() != uint64_t{2} * size_ * width_)
-    throw Error(ErrorCode::kCorruptIndex, "zone map is inconsistent [" + prefix + "]");
+ZoneMap::ZoneMap(Section section, uint32_t max_doc, uint64_t max_code)
+    : max_doc_(max_doc), zones_(zones_of(max_doc)), max_code_(max_code) {
+  if (section.size() != 0) bounds_ = PackedLongs(section, 2 * uint64_t{zones_ + groups_of(zones_)}, max_code);
 }
 
-uint32_t ZoneMap::next_at_most(uint32_t zone, uint64_t code) const noexcept {
-  return find_first(codes_, width_, 0, zone, size_, [code](uint64_t least) { return least <= code; });
+void ZoneMap::read_zones(uint32_t first, uint32_t count, CodeBounds* out) const {
+  if (bounds_.size() == 0) return void(std::fill_n(out, count, CodeBounds{0, max_code_}));
+  std::array<uint64_t, kMaxRead> least, greatest;
+  bounds_.read(first, count, least.data());
+  bounds_.read(bounds_.size() / 2 + first, count, greatest.data());
+  for (uint32_t i = 0; i < count; ++i) out[i] = {least[i], greatest[i]};
 }
 
-uint32_t ZoneMap::next_at_least(uint32_t zone, uint64_t code) const noexcept {
-  return find_first(codes_, width_, size_, zone, size_, [code](uint64_t greatest) { return greatest >= code; });
-}
-
-std::string write_zones(const std::vector<std::pair<uint32_t, int64_t>>& values, int64_t base, uint8_t width,
-                        uint32_t max_doc) {
-  uint32_t zones = zones_of(max_doc);
-  std::vector<uint64_t> ends(size_t{2} * zones);
-  std::fill_n(ends.begin(), zones, UINT64_MAX);
-  for (const auto& [doc, value] : values) {
-    uint64_t code = static_cast<uint64_t>(value) - static_cast<uint64_t>(base);
-    uint64_t& least = ends[doc / ZoneMap::kDocs];
-    uint64_t& greatest = ends[size_t{zones} + doc / ZoneMap::kDocs];
-    least = std::min(least, code);
-    greatest = std::max(greatest, code);
+CodeBounds ZoneMap::of_docs(uint32_t first, uint32_t last) const {
+  constexpr uint32_t kFewZones = 4;
+  if (first == 0 && last + 1 == max_doc_) return {0, max_code_};
+  CodeBounds all;
+  if (last / kDocs - first / kDocs < kFewZones) {
+    for (uint32_t each = first / kDocs; each <= last / kDocs; ++each) all.add(zone(each));
+  } else {
+    for (uint32_t each = first / kGroupDocs; each <= last / kGroupDocs; ++each) all.add(group(each));
   }
-  std::string bytes(ends.size() * width, 0);
-  for (size_t i = 0; i < ends.size(); ++i) std::memcpy(bytes.data() + i * width, &ends[i], width);
-  return bytes;
+  return all;
+}
+
+void ZoneWriter::finish(std::string_view name, uint32_t max_doc, uint64_t base, uint64_t max_code, SectionWriter& out) {
+  const uint32_t zones = zones_of(max_doc);
+  if (zones == 1 || max_code == 0) return;
+  zones_.resize(zones + groups_of(zones));
+  for (uint32_t zone = 0; zone < zones; ++zone) zones_[zones + zone / kZonesPerGroup].add(zones_[zone]);
+  PackedLongsWriter writer;
+  for (const CodeBounds& each : zones_) writer.add(each.least > each.greatest ? max_code : each.least - base);
+  for (const CodeBounds& each : zones_) writer.add(each.least > each.greatest ? 0 : each.greatest - base);
+  writer.finish(name, out);
 }
 
 }  // namespace diagon

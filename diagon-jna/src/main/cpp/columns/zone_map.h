@@ -1,50 +1,70 @@
 #pragma once
 
+#include <algorithm>
 #include <cstdint>
-#include <string>
-#include <utility>
+#include <string_view>
 #include <vector>
 
-#include "store/section_file.h"
+#include "encoding/packed_longs.h"
 
 namespace diagon {
 
-// The minimum and maximum code of each zone of kDocs documents, which lets searches skip zones without matches. Only
-// for single-valued columns.
-//
-// The section "zones" has the minimum of each zone, then the maximum of each zone, as wide as the codes of the column.
-// In a zone without values, the minimum is the largest code of that width, and the maximum is 0.
-class ZoneMap {
- public:
-  static constexpr uint32_t kDocs = 128;
+// The lowest and the highest of some codes. If there are none, the lowest is greater than the highest.
+struct CodeBounds {
+  uint64_t least = UINT64_MAX, greatest = 0;
 
-  // Throws kCorruptIndex if the section has the wrong size.
-  ZoneMap(const SectionFile& file, const std::string& prefix, uint8_t width, uint32_t max_doc);
-
-  uint32_t size() const noexcept { return size_; }
-  uint64_t least(uint32_t zone) const noexcept { return code_at(zone); }
-  uint64_t greatest(uint32_t zone) const noexcept { return code_at(uint64_t{size_} + zone); }
-  // Return the first zone, from `zone` on, that has a code <= `code` or >= `code`, or size() if there is none.
-  uint32_t next_at_most(uint32_t zone, uint64_t code) const noexcept;
-  uint32_t next_at_least(uint32_t zone, uint64_t code) const noexcept;
-
- private:
-  uint64_t code_at(uint64_t index) const noexcept {
-    switch (width_) {
-      case 1: return reinterpret_cast<const uint8_t*>(codes_)[index];
-      case 2: return reinterpret_cast<const uint16_t*>(codes_)[index];
-      case 4: return reinterpret_cast<const uint32_t*>(codes_)[index];
-      default: return reinterpret_cast<const uint64_t*>(codes_)[index];
-    }
+  void add(const CodeBounds& other) noexcept {
+    least = std::min(least, other.least);
+    greatest = std::max(greatest, other.greatest);
   }
-
-  const char* codes_;
-  uint8_t width_;
-  uint32_t size_;
+  bool overlaps(const CodeBounds& other) const noexcept { return least <= other.greatest && other.least <= greatest; }
+  bool contains(const CodeBounds& other) const noexcept { return least <= other.least && other.greatest <= greatest; }
 };
 
-// `values` are pairs of document and value, ordered by document.
-std::string write_zones(const std::vector<std::pair<uint32_t, int64_t>>& values, int64_t base, uint8_t width,
-                        uint32_t max_doc);
+// The bounds of the codes in each zone of kDocs documents, and in each group of kGroupDocs. They let searches skip
+// documents. Only for single-valued columns.
+//
+// The section is one PackedLongs: the minimum of each zone and each group, then their maximums. A zone without values
+// has the greatest code of the column as its minimum, and 0 as its maximum. The section is missing if the column has
+// one zone or one code.
+class ZoneMap {
+ public:
+  static constexpr uint32_t kDocs = 128, kGroupDocs = 4096;
+  // The zones that kGroupDocs neighbouring documents touch.
+  static constexpr uint32_t kMaxRead = kGroupDocs / kDocs + 1;
+
+  ZoneMap(Section section, uint32_t max_doc, uint64_t max_code);
+
+  CodeBounds zone(uint32_t number) const { return at(number); }
+  CodeBounds group(uint32_t number) const { return at(uint64_t{zones_} + number); }
+  // Writes those of `count` zones, at most kMaxRead, from `first` on.
+  void read_zones(uint32_t first, uint32_t count, CodeBounds* out) const;
+  // Returns bounds for the documents from `first` to `last`. They may be wider than necessary.
+  CodeBounds of_docs(uint32_t first, uint32_t last) const;
+
+ private:
+  CodeBounds at(uint64_t index) const {
+    if (bounds_.size() == 0) return {0, max_code_};
+    return {bounds_[index], bounds_[bounds_.size() / 2 + index]};
+  }
+
+  uint32_t max_doc_, zones_;
+  uint64_t max_code_;
+  PackedLongs bounds_;
+};
+
+class ZoneWriter {
+ public:
+  // Documents ascend.
+  void add(uint32_t doc, uint64_t value) {
+    if (doc / ZoneMap::kDocs >= zones_.size()) zones_.resize(doc / ZoneMap::kDocs + 1);
+    zones_.back().add({value, value});
+  }
+  // A code is a value less `base`.
+  void finish(std::string_view name, uint32_t max_doc, uint64_t base, uint64_t max_code, SectionWriter& out);
+
+ private:
+  std::vector<CodeBounds> zones_;
+};
 
 }  // namespace diagon

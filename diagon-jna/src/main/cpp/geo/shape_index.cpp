@@ -3,23 +3,19 @@
 namespace diagon {
 
 const ShapeIndex& ShapeIndex::of(const Column& column) {
-  return static_cast<const ShapeIndex&>(index_of(
-      column,
+  return static_cast<const ShapeIndex&>(column.index(
       [](const Column& source) -> std::unique_ptr<const ColumnIndex> { return std::make_unique<ShapeIndex>(source); }));
 }
 
 ShapeIndex::ShapeIndex(const Column& column) {
-  uint32_t count = column.ordinal_count();
+  uint32_t count = column.terms.size();
   blocks_.resize((count + kBlock - 1) / kBlock);
-  for (uint32_t ordinal = 0; ordinal < count; ++ordinal)
-    blocks_[ordinal / kBlock].add(StoredExtent::of(column.term(ordinal)));
+  for (TermIterator shapes(column.terms); shapes.next();)
+    blocks_[shapes.ordinal() / kBlock].add(StoredExtent::of(shapes.term()));
   auto each = [&column](auto&& f) {
-    for (uint32_t doc = 0; doc < column.max_doc; ++doc) {
-      if (!column.has_value(doc)) continue;
-      uint64_t begin = column.multi_valued() ? column.offsets[doc] : doc,
-               end = column.multi_valued() ? column.offsets[doc + 1] : doc + uint64_t{1};
-      for (uint64_t at = begin; at < end; ++at) f(doc, static_cast<uint32_t>(column.code_at(at)));
-    }
+    ColumnCursor cursor(column);
+    for (uint32_t doc = 0; doc < column.max_doc; ++doc)
+      cursor.each_value(doc, [&](int64_t ordinal) { f(doc, static_cast<uint32_t>(ordinal)); });
   };
   std::vector<uint32_t> begins(count + size_t{2});
   each([&begins](uint32_t, uint32_t ordinal) { ++begins[ordinal + 2]; });

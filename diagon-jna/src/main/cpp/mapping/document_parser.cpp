@@ -67,11 +67,18 @@ class DocumentWalker {
 
  private:
   // A repeated name is an error, because it is not clear which value counts.
-  void reject_duplicate_names(const simdjson::dom::object& value) const {
-    std::vector<std::string_view> names;
-    names.reserve(value.size());
-    for (auto [key, child] : value) names.push_back(key);
-    std::sort(names.begin(), names.end());
+  void reject_duplicate_names(const simdjson::dom::object& value) {
+    std::vector<std::string_view>& names = names_;
+    names.clear();
+    uint64_t seen = 0, repeated_bits = 0;  // of a cheap hash, which mostly shows that all names differ
+    for (auto [key, child] : value) {
+      const uint64_t bit = uint64_t{1} << (key.empty() ? 0 : (key.size() * 5 + key.front() + key.back() * 3u) % 64);
+      repeated_bits |= seen & bit;
+      seen |= bit;
+      names.push_back(key);
+    }
+    if (repeated_bits == 0) return;
+    std::ranges::sort(names, {}, [](std::string_view name) { return std::pair(name.size(), name); });
     auto repeated = std::adjacent_find(names.begin(), names.end());
     if (repeated == names.end()) return;
     throw failed_to_parse(ErrorCode::kJsonParse, "Duplicate field '" + std::string(*repeated) + "'");
@@ -387,6 +394,7 @@ class DocumentWalker {
   }
 
   void single(const FieldDef& field, const element& value) {
+    if (options_.only_field != nullptr && options_.only_field != &field) return;
     if (field.join != nullptr) {
       join(field, value);
       return;
@@ -421,6 +429,7 @@ class DocumentWalker {
   FieldSink& sink_;
   ValueParser values_;
   MissingFields missing_;
+  std::vector<std::string_view> names_;  // of one object
   size_t nested_documents_ = 0;
   size_t timestamps_ = 0;  // values in the timestamp field
   bool has_join_value_ = false;

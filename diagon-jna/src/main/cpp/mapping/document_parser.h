@@ -55,8 +55,9 @@ struct ParseOptions {
   bool leave_unmapped = false;
   // Skips all values but those for FieldDef::library_analyzer, and passes these to FieldSink::text.
   bool only_library_texts = false;
-  bool has_routing = false;            // the children of a join field need it
-  QueryIndexer index_query = nullptr;  // null: percolator fields are not indexed
+  const FieldDef* only_field = nullptr;  // skips the values of all other fields; null: none
+  bool has_routing = false;              // the children of a join field need it
+  QueryIndexer index_query = nullptr;    // null: percolator fields are not indexed
   // With index_query: the queries of percolator fields, in the order of the document.
   const google::protobuf::RepeatedPtrField<v1::PercolatorQuery>* percolator_queries = nullptr;
 };

@@ -219,6 +219,11 @@ FieldDef* Schema::add_field(const v1::FieldMapping& mapping, const std::string& 
     field.freqs = options != "docs";
     field.positions = options.empty() || options == "positions" || options == "offsets";
     field.offsets = options == "offsets";
+    // A nested document has no source of its own, and a filtered source may lack the text.
+    field.positions_in_source = field.type == v1::MATCH_ONLY_TEXT && nested == nullptr &&
+                                !mapping_.has_source_filter() &&
+                                (!mapping_.has_source_enabled() || mapping_.source_enabled());
+    if (field.positions_in_source) field.freqs = field.positions = false;
     auto vectors = mapping.other_parameters().find("term_vector");  // JSON
     field.term_vectors =
         vectors != mapping.other_parameters().end() && vectors->second.starts_with("\"with_positions_offsets");

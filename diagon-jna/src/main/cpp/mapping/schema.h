@@ -67,6 +67,7 @@ struct FieldDef {
   bool norms = false;
   bool freqs = false;
   bool positions = false;
+  bool positions_in_source = false;  // match_only_text: phrases analyze the source again
   bool offsets = false;       // text: in the postings, according to the mapping. Highlighting then accepts long texts.
   bool term_vectors = false;  // text: with positions and offsets, according to the mapping
   bool ignore_malformed = false;

@@ -2,12 +2,15 @@
 
 #include <cstdint>
 
+#include "encoding/packing.h"
+
 namespace diagon {
 
-inline constexpr uint32_t kPostingsBlock = 128;
+inline constexpr uint32_t kPostingsBlock = kPackedBlock;
 inline constexpr uint32_t kBlocksPerGroup = 32;
 inline constexpr uint32_t kPositionBlock = kPostingsBlock;
-inline constexpr uint32_t kTermsPerBlock = 16;
+// Readers may read this many words beyond packed values. The sections of postings end with as many zeros.
+inline constexpr uint32_t kPaddingWords = 8;
 // The maximum number of 64-bit words of a block that is a bit set: 50 % more than gaps of 32 bits need.
 inline constexpr uint32_t kMaxBitWords = 96;
 // Vector kernels may read this many values beyond the end of an array.
@@ -16,48 +19,39 @@ inline constexpr uint32_t kKernelPadding = 16;
 inline constexpr uint32_t kFewPositions = 4;
 inline constexpr uint32_t kNoPosition = UINT32_MAX;
 
-// The inverted index of a field. It consists of these sections "i/<field>/…" of a segment file:
+// The inverted index of a field. Its terms and their document frequencies are in the dictionary of the field, see
+// encoding/term_dictionary.h. It consists of these sections "i/<field>/…" of a segment file:
 //
 //   stats            FieldStats
-//   terms            the term dictionary
-//   term_blocks      a TermBlock for each block of terms
-//   lists            the postings lists, one for each term, in the order of the terms
+//   list_starts      PackedLongs by ordinal: the offset of the term's list. If the field has no frequencies and the
+//   term
+//                    is in one document, it is that document
+//   lists            the postings lists, in the order of the terms
 //   blocks           u32: the block headers of long lists
-//   docs             u32: the documents and frequencies of long lists, and two words of padding
+//   docs             u32: the documents and frequencies of long lists
 //   position_blocks  u32 for each block of positions of long lists: the lowest kPositionBitsBits bits are the width of
 //                    its values, the others a quarter of its offset in the positions of the list
-//   positions        u32: the positions of long lists, and two words of padding
+//   positions        u32: the positions of long lists
 //   norms            one byte per document: the encoded field length, see postings/norm.h
 //
 // A VInt is a variable-length integer with seven bits per byte, the lowest first. The highest bit of a byte says that
 // another one follows. A gap is the difference to the previous document of the list, less 1; the document before the
 // first one is -1.
 //
-// Term dictionary. Terms are in ascending order of bytes, in blocks of kTermsPerBlock. The last block may be shorter.
+// If the field has frequencies, a list begins with a VInt: its number of occurrences less its number of documents.
 //
-//   first term of a block   VInt length, bytes, VInt size of its postings list in bytes
-//   other terms             u8, [VInt], [VInt], bytes of the suffix, VInt size of its postings list in bytes
+// A short list has less than kPostingsBlock documents, and is stored as a whole. Without frequencies it is a u8 with
+// the bits per gap, and the packed gaps. Otherwise it has:
 //
-// The upper half of the u8 is the length of the prefix shared with the previous term, the lower half the length of the
-// suffix. 15 means that a VInt with the length less 15 follows, first for the prefix, then for the suffix.
-//
-// Postings list. Every list begins with its statistics:
-//
-//   without frequencies     VInt number of documents
-//   all frequencies are 1   VInt number of documents << 1 | 1
-//   otherwise               VInt number of documents << 1, VInt number of occurrences less number of documents
-//
-// A short list has less than kPostingsBlock documents, and is stored as a whole:
-//
-//   for each document       VInt gap, if there are no frequencies or all are 1
+//   for each document       VInt gap, if all frequencies are 1
 //                           VInt gap << 1 | 1, if this frequency is 1
 //                           VInt gap << 1, VInt frequency less 2, otherwise
 //   for each position       VInt difference to the previous position of the same document
 //
 // A long list is stored in blocks of kPostingsBlock documents. The last block may be shorter. kBlocksPerGroup blocks
-// form a group. The list itself only has five VInts:
+// form a group. A term in every document has no list, unless the field has impacts. Any other list has five VInts:
 //
-//   impacts per block       even, from kMinImpacts to kMaxImpacts
+//   impacts per block       even, from kMinImpacts to kMaxImpacts; 0 if the field has neither frequencies nor norms
 //   offset of its headers   in the section blocks
 //   offset of its data      in the section docs
 //   first position block    index in the section position_blocks; 0 without positions
@@ -68,7 +62,7 @@ inline constexpr uint32_t kNoPosition = UINT32_MAX;
 //   u32             n times: the last document of the block
 //   BlockReference  n times
 //   Impact          n times the impacts per block
-//   Impact          g times kGroupImpacts
+//   Impact          g times kGroupImpacts, if there are impacts
 //   u32             n times, only with positions: the number of positions in the previous blocks
 //
 // The data of a block is its documents, followed by its frequencies less 1 if the field has frequencies. Full blocks
@@ -82,18 +76,14 @@ struct FieldStats {
   uint64_t sum_total_term_freq;
   uint64_t sum_doc_freq;
   uint32_t doc_count;
-  uint32_t term_count;
   uint8_t has_freqs;
   uint8_t has_positions;
   uint8_t has_norms;
   uint8_t has_features;
   uint8_t repeats_positions;
-  uint8_t unused[3];
-};
+  uint8_t unused[7];
 
-struct TermBlock {
-  uint32_t terms;  // offset of the block in the section terms
-  uint32_t list;   // offset of the first term's list in the section lists
+  bool has_impacts() const noexcept { return has_freqs != 0 || has_norms != 0; }
 };
 
 struct BlockReference {
@@ -119,6 +109,6 @@ inline constexpr uint32_t kMinImpacts = 4, kMaxImpacts = 16, kGroupImpacts = 8;
 
 inline constexpr uint32_t kPositionBitsBits = 6;
 
-static_assert(sizeof(FieldStats) == 32 && sizeof(TermBlock) == 8 && sizeof(BlockReference) == 8 && sizeof(Impact) == 2);
+static_assert(sizeof(FieldStats) == 32 && sizeof(BlockReference) == 8 && sizeof(Impact) == 2);
 
 }  // namespace diagon

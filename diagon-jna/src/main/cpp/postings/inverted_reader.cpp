@@ -1,27 +1,17 @@
-#include "postings/postings.h"
+#include "postings/inverted_reader.h"
 
 #include <algorithm>
 #include <bit>
 
 #include "base/error.h"
+#include "encoding/packing.h"
 #include "postings/format.h"
-#include "postings/packing.h"
-#include "postings/term_dictionary.h"
-#include "store/section_file.h"
 
 namespace diagon {
 namespace {
 
-// How much room a list has in the sections that it points into, from its own data on.
-struct ListLimits {
-  uint32_t max_doc = 0;
-  uint64_t words = 0;
-  uint64_t position_blocks = 0;
-  uint64_t position_words = 0;
-};
-
-constexpr uint64_t kPadding = 2;  // words that readers may read beyond packed values
 constexpr uint32_t kMaxBits = 32;
+constexpr uint64_t kMaxVintBytes = 10, kMaxVint32Bytes = 5;
 
 // `base` is the previous document, or -1.
 bool ascend(uint32_t base, const uint32_t* docs, uint32_t count, uint32_t max_doc) {
@@ -41,231 +31,225 @@ uint64_t sum(const uint32_t* freqs, uint32_t count) {
   return bits <= INT32_MAX ? total : 0;
 }
 
-uint64_t packed_words(uint32_t count, uint32_t bits) {
-  return count == kPostingsBlock ? interleaved_words(bits) : (uint64_t{count} * bits + 31) / 32;
-}
+uint64_t packed_words(uint32_t count, uint32_t bits) { return (uint64_t{count} * bits + 31) / 32; }
 
-bool is_consistent_short(const PostingsList& list, uint32_t max_doc) {
-  uint32_t docs[kPostingsBlock], freqs[kPostingsBlock];
-  const uint8_t* positions = list.unpack_short(docs, freqs);
-  return ascend(UINT32_MAX, docs, list.doc_freq, max_doc) && sum(freqs, list.doc_freq) == list.total_term_freq &&
-         (!list.has_positions || list.total_term_freq <= static_cast<uint64_t>(list.bytes_end - positions));
-}
+const uint8_t* unsigned_bytes(const char* bytes) { return reinterpret_cast<const uint8_t*>(bytes); }
 
-// Checks that the data of a block is within `words` words, and that a bit set has one bit per document.
-bool has_valid_data(const PostingsList& list, uint32_t block, uint64_t words) {
-  const BlockReference& reference = list.references[block];
-  uint32_t size = list.block_size(block);
-  if (reference.bit_words > kMaxBitWords || reference.freq_bits > kMaxBits ||
-      (reference.bit_words == 0 && reference.doc_bits > kMaxBits))
-    return false;
-  uint64_t needed =
-      reference.bit_words != 0 ? uint64_t{2} * reference.bit_words : packed_words(size, reference.doc_bits);
-  if (list.has_freqs) needed += packed_words(size, reference.freq_bits);
-  if (reference.word + needed + kPadding > words) return false;
-  uint32_t bits = 0;
-  for (uint32_t i = 0; i < reference.bit_words; ++i)
-    bits += static_cast<uint32_t>(std::popcount(list.bit_word(block, i)));
-  return reference.bit_words == 0 || bits == size;
-}
-
-bool has_valid_positions(const PostingsList& list, const ListLimits& limits) {
-  if (list.total_term_freq > UINT32_MAX) return false;
-  uint64_t blocks = (list.total_term_freq + kPositionBlock - 1) / kPositionBlock;
-  if (blocks > limits.position_blocks) return false;
-  for (uint64_t b = 0; b < blocks; ++b) {
-    uint32_t bits = list.position_blocks[b] & ((1u << kPositionBitsBits) - 1);
-    uint64_t begin = uint64_t{4} * (list.position_blocks[b] >> kPositionBitsBits);
-    auto count = static_cast<uint32_t>(std::min<uint64_t>(kPositionBlock, list.total_term_freq - b * kPositionBlock));
-    if (bits > kMaxBits || begin + packed_words(count, bits) + kPadding > limits.position_words) return false;
-  }
-  return true;
-}
-
-// Checks what readers rely on: documents ascend and are less than max_doc, frequencies add up, and the data is within
-// the limits. Decodes all documents and frequencies. Positions are not decoded, since any value is safe. The headers of
-// the list are within their section.
-bool is_consistent(const PostingsList& list, const ListLimits& limits) {
-  if (list.doc_freq == 0) return false;
-  if (list.is_short()) return is_consistent_short(list, limits.max_doc);
-  uint32_t docs[kPostingsBlock], freqs[kPostingsBlock + kKernelPadding];
-  uint64_t total = 0;
-  for (uint32_t block = 0; block < list.block_count; ++block) {
-    if (!has_valid_data(list, block, limits.words)) return false;
-    uint32_t size = list.block_size(block);
-    list.unpack_docs(block, docs);
-    list.unpack_freqs(block, freqs);
-    if (!ascend(list.base_of(block), docs, size, limits.max_doc) || docs[size - 1] != list.last_docs[block])
-      return false;
-    if (list.has_positions && list.first_positions[block] != total) return false;
-    uint64_t more = sum(freqs, size);
-    if (more == 0) return false;
-    total += more;
-  }
-  return total == list.total_term_freq && (!list.has_positions || has_valid_positions(list, limits));
-}
-
-struct Sections {
-  TermDictionary terms;
-  std::string_view lists;
-  std::span<const uint32_t> headers;
-  std::span<const uint32_t> words;
-  std::span<const uint32_t> position_blocks;
-  std::span<const uint32_t> position_words;
-  bool has_freqs = false;
-  bool has_positions = false;
-
-  // Reads the statistics at the beginning of a list, and moves `at` behind them.
-  TermPostings head(uint32_t list, const uint8_t*& at) const {
-    at = reinterpret_cast<const uint8_t*>(lists.data()) + std::min<size_t>(list, lists.size());
-    TermPostings head;
-    head.list = list;
-    uint64_t first = read_vint(at, end());
-    head.doc_freq = static_cast<uint32_t>(has_freqs ? first >> 1 : first);
-    head.total_term_freq = head.doc_freq + (has_freqs && (first & 1) == 0 ? read_vint(at, end()) : 0);
-    return head;
-  }
-  const uint8_t* end() const { return reinterpret_cast<const uint8_t*>(lists.data()) + lists.size(); }
-  TermPostings postings(uint32_t list) const {
-    const uint8_t* at;
-    return head(list, at);
-  }
-  PostingsList list(const TermPostings& term) const;
-  bool is_consistent(const TermPostings& term, uint32_t max_doc) const;
-};
-
-PostingsList Sections::list(const TermPostings& term) const {
-  const uint8_t* at;
-  head(term.list, at);
-  PostingsList list;
-  list.doc_freq = term.doc_freq;
-  list.total_term_freq = term.total_term_freq;
-  list.has_freqs = has_freqs;
-  list.has_positions = has_positions;
-  if (list.is_short()) {
-    list.bytes = at;
-    list.bytes_end = end();
-    return list;
-  }
-  uint64_t impacts = read_vint(at, end());
-  uint64_t header = read_vint(at, end()), word = read_vint(at, end()), position_block = read_vint(at, end()),
-           position_word = read_vint(at, end());
-  list.block_count = (list.doc_freq + kPostingsBlock - 1) / kPostingsBlock;
-  uint32_t n = list.block_count, groups = list.group_count();
-  uint64_t size = uint64_t{n} * (3 + impacts / 2 + (has_positions ? 1 : 0)) + uint64_t{groups} * kGroupImpacts / 2;
-  if (impacts < kMinImpacts || impacts > kMaxImpacts || impacts % 2 != 0 || header + size > headers.size() ||
-      word >= words.size() || position_block > position_blocks.size() || position_word >= position_words.size()) {
-    throw Error(ErrorCode::kCorruptIndex, "a postings list points beyond the end of its file");
-  }
-  const uint32_t* next = headers.data() + header;
-  list.last_docs = next;
-  list.references = reinterpret_cast<const BlockReference*>(next += n);
-  list.block_impacts = static_cast<uint32_t>(impacts);
-  list.impacts = reinterpret_cast<const Impact*>(next += 2 * n);
-  list.group_impacts = reinterpret_cast<const Impact*>(next += list.block_impacts / 2 * n);
-  list.first_positions = next + kGroupImpacts / 2 * groups;
-  list.words = words.data() + word;
-  list.position_blocks = position_blocks.data() + position_block;
-  list.position_words = position_words.data() + position_word;
-  return list;
-}
-
-bool Sections::is_consistent(const TermPostings& term, uint32_t max_doc) const {
-  if (term.doc_freq > max_doc) return false;
-  PostingsList found = list(term);
-  ListLimits limits{.max_doc = max_doc};
-  if (!found.is_short()) {
-    limits.words = static_cast<uint64_t>(words.data() + words.size() - found.words);
-    limits.position_blocks =
-        static_cast<uint64_t>(position_blocks.data() + position_blocks.size() - found.position_blocks);
-    limits.position_words = static_cast<uint64_t>(position_words.data() + position_words.size() - found.position_words);
-  }
-  return diagon::is_consistent(found, limits);
+// Verifies `count` words of a section, `offset` words after `first`.
+void need_words(const Section& section, const uint32_t* first, uint64_t offset, uint64_t count) {
+  section.read(static_cast<uint64_t>(reinterpret_cast<const char*>(first) - section.data()) + 4 * offset, 4 * count);
 }
 
 class Terms final : public TermCursor {
  public:
-  explicit Terms(const Sections& sections) : sections_(sections), walk_(sections.terms) {}
+  explicit Terms(const InvertedReader& field) : field_(field), walk_(field.dictionary()) {}
   bool next() override { return walk_.next(); }
   bool seek_ceil(std::string_view term) override { return walk_.seek_ceil(term); }
   size_t shared() const override { return walk_.shared(); }
   std::string_view term() const override { return walk_.term(); }
-  TermPostings postings() const override { return sections_.postings(walk_.list()); }
+  TermPostings postings() const override { return field_.at(walk_.ordinal()); }
 
  private:
-  const Sections& sections_;
+  const InvertedReader& field_;
   TermIterator walk_;
-};
-
-class Field final : public InvertedField {
- public:
-  Field(const SectionFile& file, const std::string& prefix, uint32_t max_doc) : prefix_(prefix), max_doc_(max_doc) {
-    auto stats = file.array<FieldStats>(prefix + "stats");
-    sections_.terms.bytes = file.section(prefix + "terms");
-    sections_.terms.blocks = file.array<TermBlock>(prefix + "term_blocks");
-    sections_.lists = file.section(prefix + "lists");
-    sections_.headers = file.array<uint32_t>(prefix + "blocks");
-    sections_.words = file.array<uint32_t>(prefix + "docs");
-    sections_.position_blocks = file.array<uint32_t>(prefix + "position_blocks");
-    sections_.position_words = file.array<uint32_t>(prefix + "positions");
-    std::string_view norm_bytes = file.section(prefix + "norms");
-    if (stats.size() != 1 ||
-        sections_.terms.blocks.size() != (stats[0].term_count + uint64_t{kTermsPerBlock} - 1) / kTermsPerBlock ||
-        (stats[0].has_norms != 0 && norm_bytes.size() != max_doc)) {
-      fail();
-    }
-    doc_count = stats[0].doc_count;
-    sum_total_term_freq = stats[0].sum_total_term_freq;
-    sum_doc_freq = stats[0].sum_doc_freq;
-    sections_.terms.count = stats[0].term_count;
-    has_freqs = sections_.has_freqs = stats[0].has_freqs != 0;
-    has_positions = sections_.has_positions = stats[0].has_positions != 0;
-    has_features = stats[0].has_features != 0;
-    repeats_positions = stats[0].repeats_positions != 0;
-    norms = stats[0].has_norms != 0 ? reinterpret_cast<const uint8_t*>(norm_bytes.data()) : nullptr;
-  }
-
-  std::optional<TermPostings> find(std::string_view term) const override {
-    auto list = sections_.terms.find(term);
-    return list ? std::optional(sections_.postings(*list)) : std::nullopt;
-  }
-  std::unique_ptr<TermCursor> terms() const override { return std::make_unique<Terms>(sections_); }
-  PostingsList list(const TermPostings& term) const override { return sections_.list(term); }
-  uint64_t count_terms() const override { return sections_.terms.count; }
-  void verify() const override {
-    TermIterator walk(sections_.terms);
-    std::string previous;
-    uint64_t postings = 0, occurrences = 0;
-    uint32_t most = 0;
-    for (uint64_t count = 0; walk.next(); ++count) {
-      TermPostings term = sections_.postings(walk.list());
-      if ((count != 0 && walk.term() <= previous) || !sections_.is_consistent(term, max_doc_)) fail();
-      previous = walk.term();
-      most = std::max(most, term.doc_freq);
-      postings += term.doc_freq;
-      occurrences += term.total_term_freq;
-    }
-    if (postings != sum_doc_freq || occurrences != sum_total_term_freq || doc_count < most || doc_count > max_doc_)
-      fail();
-  }
-
- private:
-  [[noreturn]] void fail() const {
-    throw Error(ErrorCode::kCorruptIndex, "inverted index is inconsistent [" + prefix_ + "]");
-  }
-
-  std::string prefix_;
-  uint32_t max_doc_;
-  Sections sections_;
 };
 
 }  // namespace
 
-std::unique_ptr<const InvertedField> open_inverted(const SectionFile& file, const std::string& field,
-                                                   uint32_t max_doc) {
-  std::string prefix = "i/" + field + "/";
-  if (!file.has(prefix + "stats")) return nullptr;
-  return std::make_unique<Field>(file, prefix, max_doc);
+InvertedReader::InvertedReader(const SectionFile& file, std::string_view field, uint32_t max_doc)
+    : prefix_("i/" + std::string(field) + "/"),
+      max_doc_(max_doc),
+      is_trusted_(file.section(prefix_ + "stats").is_trusted()),
+      dictionary_(file, dictionary_prefix(field), max_doc),
+      list_starts_(file.section(prefix_ + "list_starts"), dictionary_.size()),
+      lists_(file.section(prefix_ + "lists")),
+      headers_(file.section(prefix_ + "blocks")),
+      words_(file.section(prefix_ + "docs")),
+      position_blocks_(file.section(prefix_ + "position_blocks")),
+      position_words_(file.section(prefix_ + "positions")) {
+  const auto& stats = file.value<FieldStats>(prefix_ + "stats");
+  doc_count = stats.doc_count;
+  sum_total_term_freq = stats.sum_total_term_freq;
+  sum_doc_freq = stats.sum_doc_freq;
+  has_freqs = stats.has_freqs != 0;
+  has_positions = stats.has_positions != 0;
+  has_features = stats.has_features != 0;
+  has_impacts_ = stats.has_impacts();
+  repeats_positions = stats.repeats_positions != 0;
+  if (doc_count == 0 || doc_count > max_doc || ((has_positions || has_features) && !has_freqs)) fail();
+  if (stats.has_norms != 0) norms = unsigned_bytes(file.section(prefix_ + "norms").read(0, max_doc).data());
+}
+
+void InvertedReader::fail() const { fail_corrupt("inverted index is inconsistent [" + prefix_ + "]"); }
+
+std::optional<TermPostings> InvertedReader::find(std::string_view term) const {
+  const auto ordinal = dictionary_.find(term);
+  return ordinal ? std::optional(at(*ordinal)) : std::nullopt;
+}
+
+std::unique_ptr<TermCursor> InvertedReader::terms() const { return std::make_unique<Terms>(*this); }
+
+std::string_view InvertedReader::list_bytes(uint64_t offset, uint64_t most) const {
+  return lists_.read(offset, std::min(most, lists_.size() - offset));
+}
+
+TermPostings InvertedReader::at(uint32_t ordinal) const {
+  const auto doc_freq = static_cast<uint32_t>(dictionary_.doc_freqs()[ordinal]);
+  TermPostings term{doc_freq, doc_freq, list_starts_[ordinal], ordinal};
+  if (doc_freq == 0 || doc_freq > doc_count) fail();
+  if (!has_freqs) return term;
+  const std::string_view head = list_bytes(term.list, kMaxVintBytes);
+  const uint8_t *begin = unsigned_bytes(head.data()), *next = begin;
+  term.total_term_freq += read_vint(next, begin + head.size());
+  term.list += static_cast<uint64_t>(next - begin);
+  return term;
+}
+
+PostingsList InvertedReader::list(const TermPostings& term, Reads reads) const {
+  PostingsList list;
+  list.doc_freq = term.doc_freq;
+  list.total_term_freq = term.total_term_freq;
+  list.has_freqs = has_freqs;
+  list.has_positions = has_positions && (reads == Reads::kPositions || list.is_short());
+  if (!has_freqs && term.doc_freq == 1) {
+    if (term.list >= max_doc_) fail();
+    list.only_doc = static_cast<uint32_t>(term.list);
+    return list;
+  }
+  if (!has_impacts_ && !list.is_short() && term.doc_freq == max_doc_) {
+    read_full(list);
+    return list;
+  }
+  const uint64_t numbers = 2 * uint64_t{term.doc_freq} + (has_positions ? term.total_term_freq : 0);
+  const std::string_view bytes =
+      list_bytes(term.list, list.is_short() ? numbers * kMaxVint32Bytes + 8 : 5 * kMaxVintBytes);
+  const uint8_t *begin = unsigned_bytes(bytes.data()), *end = begin + bytes.size();
+  if (list.is_short()) {
+    list.bytes = begin;
+    list.bytes_end = end;
+  } else {
+    read_long(list, begin, end, reads);
+  }
+  if (!is_trusted_) check_once(term.ordinal, list);
+  return list;
+}
+
+void InvertedReader::read_long(PostingsList& list, const uint8_t* at, const uint8_t* end, Reads reads) const {
+  const uint64_t impacts = read_vint(at, end);
+  auto words_at = [&](const Section& section) {
+    const uint64_t word = read_vint(at, end);
+    if (word > section.size() / sizeof(uint32_t)) fail();
+    return reinterpret_cast<const uint32_t*>(section.data()) + word;
+  };
+  if (has_impacts_ ? impacts < kMinImpacts || impacts > kMaxImpacts || impacts % 2 != 0 : impacts != 0) fail();
+  const uint32_t n = list.block_count = (list.doc_freq + kPostingsBlock - 1) / kPostingsBlock;
+  const uint32_t group_words = has_impacts_ ? kGroupImpacts / 2 * list.group_count() : 0;
+  const uint32_t* next = list.last_docs = words_at(headers_);
+  if (uint64_t{n} * (3 + impacts / 2 + (has_positions ? 1 : 0)) + group_words >
+      static_cast<uint64_t>(headers_.data() + headers_.size() - reinterpret_cast<const char*>(next)) / sizeof(uint32_t))
+    fail();
+  list.references = reinterpret_cast<const BlockReference*>(next += n);
+  list.block_impacts = static_cast<uint32_t>(impacts);
+  list.impacts = reinterpret_cast<const Impact*>(next += 2 * n);
+  list.group_impacts = reinterpret_cast<const Impact*>(next += list.block_impacts / 2 * n);
+  list.first_positions = next + group_words;
+  list.words = words_at(words_);
+  if (reads != Reads::kPositions) return;
+  list.position_blocks = words_at(position_blocks_);
+  list.position_words = words_at(position_words_);
+}
+
+// Its gaps take no bits, so the blocks need only their headers.
+void InvertedReader::read_full(PostingsList& list) const {
+  const uint32_t n = list.block_count = (max_doc_ + kPostingsBlock - 1) / kPostingsBlock;
+  const std::vector<uint32_t>& headers = full_headers_.get([&] {
+    auto made = std::make_unique<std::vector<uint32_t>>(size_t{3} * n + kPaddingWords);
+    for (uint32_t block = 0; block < n; ++block) (*made)[block] = std::min((block + 1) * kPostingsBlock, max_doc_) - 1;
+    return made;
+  });
+  list.last_docs = headers.data();
+  list.words = headers.data() + n;
+  list.references = reinterpret_cast<const BlockReference*>(list.words);
+}
+
+void InvertedReader::check_once(uint32_t ordinal, const PostingsList& list) const {
+  using Flags = std::unique_ptr<std::atomic<uint8_t>[]>;
+  std::atomic<uint8_t>& flags = checked_.get([this] {
+    return std::make_unique<Flags>(std::make_unique<std::atomic<uint8_t>[]>(dictionary_.size() / 4 + 1));
+  })[ordinal / 4];
+  const auto docs = static_cast<uint8_t>(1 << ordinal % 4 * 2), positions = static_cast<uint8_t>(docs << 1);
+  if ((flags & docs) == 0) {
+    if (!(list.is_short() ? is_consistent_short(list) : is_consistent_long(list))) fail();
+    flags |= docs;
+  }
+  if (list.has_positions && !list.is_short() && (flags & positions) == 0) {
+    if (!has_valid_positions(list)) fail();
+    flags |= positions;
+  }
+}
+
+bool InvertedReader::is_consistent_short(const PostingsList& list) const {
+  // The gaps of a list without frequencies are read in words of eight bytes.
+  if (!has_freqs && (list.bytes == list.bytes_end || list.bytes[0] > kMaxBits ||
+                     1 + list.doc_freq * list.bytes[0] / 8 + 8 > list.bytes_end - list.bytes))
+    return false;
+  uint32_t docs[kPostingsBlock], freqs[kPostingsBlock];
+  const uint8_t* positions = list.unpack_short(docs, freqs);
+  return ascend(UINT32_MAX, docs, list.doc_freq, max_doc_) && sum(freqs, list.doc_freq) == list.total_term_freq &&
+         (!has_positions || list.total_term_freq <= static_cast<uint64_t>(list.bytes_end - positions));
+}
+
+// Checks what readers rely on: documents ascend and are less than max_doc, frequencies add up, and the data is within
+// its section.
+bool InvertedReader::is_consistent_long(const PostingsList& list) const {
+  need_words(headers_, list.last_docs, 0,
+             static_cast<uint64_t>(list.first_positions - list.last_docs) + (has_positions ? list.block_count : 0));
+  need_words(words_, list.words, 0, list.references[list.block_count - 1].word);  // starts all reads at once
+  uint32_t docs[kPostingsBlock], freqs[kPostingsBlock + kKernelPadding];
+  uint64_t total = 0;
+  for (uint32_t block = 0; block < list.block_count; ++block) {
+    const BlockReference& reference = list.references[block];
+    const uint32_t size = list.block_size(block);
+    if (reference.bit_words > kMaxBitWords || reference.freq_bits > kMaxBits || reference.doc_bits > kMaxBits)
+      return false;
+    const uint64_t words =
+        (reference.bit_words != 0 ? 2 * reference.bit_words : packed_words(size, reference.doc_bits)) +
+        (has_freqs ? packed_words(size, reference.freq_bits) : 0);
+    need_words(words_, list.words, reference.word, words + kPaddingWords);
+    uint32_t bits = 0;
+    for (uint32_t i = 0; i < reference.bit_words; ++i)
+      bits += static_cast<uint32_t>(std::popcount(list.bit_word(block, i)));
+    if (reference.bit_words != 0 && bits != size) return false;
+    list.unpack_docs(block, docs);
+    list.unpack_freqs(block, freqs);
+    const uint64_t more = sum(freqs, size);
+    if (!ascend(list.base_of(block), docs, size, max_doc_) || docs[size - 1] != list.last_docs[block] || more == 0 ||
+        (has_positions && list.first_positions[block] != total))
+      return false;
+    total += more;
+  }
+  return total == list.total_term_freq;
+}
+
+// Positions are not decoded, since any value is safe.
+bool InvertedReader::has_valid_positions(const PostingsList& list) const {
+  if (list.total_term_freq > UINT32_MAX) return false;
+  const uint64_t blocks = (list.total_term_freq + kPositionBlock - 1) / kPositionBlock;
+  need_words(position_blocks_, list.position_blocks, 0, blocks);
+  auto begin_of = [&](uint64_t block) { return uint64_t{4} * (list.position_blocks[block] >> kPositionBitsBits); };
+  need_words(position_words_, list.position_words, 0, begin_of(blocks - 1));  // starts all reads at once
+  for (uint64_t block = 0; block < blocks; ++block) {
+    const uint32_t bits = list.position_blocks[block] & ((1u << kPositionBitsBits) - 1);
+    const auto count =
+        static_cast<uint32_t>(std::min<uint64_t>(kPositionBlock, list.total_term_freq - block * kPositionBlock));
+    if (bits > kMaxBits) return false;
+    need_words(position_words_, list.position_words, begin_of(block), packed_words(count, bits) + kPaddingWords);
+  }
+  return true;
+}
+
+void InvertedReader::verify() const {
+  for (uint32_t ordinal = 0; ordinal < dictionary_.size(); ++ordinal) list(at(ordinal), Reads::kPositions);
 }
 
 }  // namespace diagon

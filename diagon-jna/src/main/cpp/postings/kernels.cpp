@@ -51,13 +51,6 @@ HWY_INLINE void each_row(const uint32_t* HWY_RESTRICT words, F&& f) {
 }
 
 template <int kBits>
-HWY_NOINLINE void unpack_of(const uint32_t* HWY_RESTRICT words, uint32_t add, uint32_t* HWY_RESTRICT values) {
-  const Four d;
-  const auto more = hn::Set(d, add);
-  each_row<kBits>(words, [&](int row, FourOf v) HWY_ATTR { hn::StoreU(hn::Add(v, more), d, values + 4 * row); });
-}
-
-template <int kBits>
 HWY_NOINLINE void unpack_docs_of(const uint32_t* HWY_RESTRICT words, uint32_t base, uint32_t* HWY_RESTRICT docs) {
   const Four d;
   const auto one = hn::Set(d, 1);
@@ -75,11 +68,6 @@ HWY_NOINLINE void unpack_docs_of(const uint32_t* HWY_RESTRICT words, uint32_t ba
 #define DIAGON_WIDTHS(f)                                                                                              \
   f<0>, f<1>, f<2>, f<3>, f<4>, f<5>, f<6>, f<7>, f<8>, f<9>, f<10>, f<11>, f<12>, f<13>, f<14>, f<15>, f<16>, f<17>, \
       f<18>, f<19>, f<20>, f<21>, f<22>, f<23>, f<24>, f<25>, f<26>, f<27>, f<28>, f<29>, f<30>, f<31>, f<32>
-
-void unpack(const uint32_t* words, uint32_t bits, uint32_t add, uint32_t* values) {
-  static constexpr decltype(&unpack_of<0>) by_width[] = {DIAGON_WIDTHS(unpack_of)};
-  by_width[bits](words, add, values);
-}
 
 void unpack_docs(const uint32_t* words, uint32_t bits, uint32_t base, uint32_t* docs) {
   static constexpr decltype(&unpack_docs_of<0>) by_width[] = {DIAGON_WIDTHS(unpack_docs_of)};
@@ -353,15 +341,12 @@ uint32_t intersect_positions(uint32_t* HWY_RESTRICT positions, uint32_t count, c
 }
 
 const Kernels* all() {
-  static constexpr Kernels kernels{unpack,
-                                   unpack_docs,
+  static constexpr Kernels kernels{unpack_docs,
                                    at_least,
                                    score,
                                    deposit,
                                    list_bits,
                                    keep_above,
-                                   in_range<uint8_t>,
-                                   in_range<uint16_t>,
                                    in_range<uint32_t>,
                                    in_range<uint64_t>,
                                    extract,

@@ -9,8 +9,6 @@ namespace diagon {
 // The inner loops over blocks of postings and over columns. kernels() returns the implementation for the widest vectors
 // of this CPU. A block of postings has kPostingsBlock values.
 struct Kernels {
-  // Unpacks values written by pack_interleaved, and adds `add` to each.
-  void (*unpack)(const uint32_t* words, uint32_t bits, uint32_t add, uint32_t* values);
   // Unpacks the gaps between documents, each less 1, and adds them up: docs[i] = docs[i - 1] + value + 1. The document
   // before the first is `base`.
   void (*unpack_docs)(const uint32_t* words, uint32_t bits, uint32_t base, uint32_t* docs);
@@ -28,8 +26,6 @@ struct Kernels {
   // Clears each bit i of words[0, count) unless values[i] > least.
   void (*keep_above)(const double* values, double least, uint32_t count, uint64_t* words);
   // Sets bit i of `words` if codes[i] - first <= span, in unsigned arithmetic of the width of the codes.
-  void (*in_range_8)(const uint8_t* codes, uint8_t first, uint8_t span, uint32_t count, uint64_t* words);
-  void (*in_range_16)(const uint16_t* codes, uint16_t first, uint16_t span, uint32_t count, uint64_t* words);
   void (*in_range_32)(const uint32_t* codes, uint32_t first, uint32_t span, uint32_t count, uint64_t* words);
   void (*in_range_64)(const uint64_t* codes, uint64_t first, uint64_t span, uint32_t count, uint64_t* words);
   // The inverse of deposit, like the PEXT instruction: for the i-th set bit of words[0, count), sets bit first + i of

@@ -2,8 +2,8 @@
 
 #include <algorithm>
 
+#include "encoding/packing.h"
 #include "postings/kernels.h"
-#include "postings/packing.h"
 
 namespace diagon {
 
@@ -40,6 +40,17 @@ uint32_t PostingsList::find_block(uint32_t from, uint32_t doc) const noexcept {
 const uint8_t* PostingsList::unpack_short(uint32_t* docs, uint32_t* freqs) const noexcept {
   const uint8_t* at = bytes;
   uint32_t doc = UINT32_MAX;
+  if (!has_freqs) {
+    std::fill_n(freqs, doc_freq, 1u);
+    docs[0] = only_doc;
+    for (uint32_t i = 0; doc_freq > 1 && i < doc_freq; ++i) {
+      const uint32_t bits = bytes[0], bit = i * bits;
+      uint64_t word;
+      std::memcpy(&word, bytes + 1 + bit / 8, sizeof(word));
+      docs[i] = doc += static_cast<uint32_t>(word >> bit % 8 & ((uint64_t{1} << bits) - 1)) + 1;
+    }
+    return bytes_end;
+  }
   if (total_term_freq != doc_freq) {
     for (uint32_t i = 0; i < doc_freq; ++i) {
       const uint64_t gap = read_vint(at, bytes_end);
@@ -88,7 +99,7 @@ void PostingsList::unpack_freqs(uint32_t block, uint32_t* freqs) const noexcept 
   uint32_t bits = references[block].freq_bits;
   const uint32_t* data = freq_data_of(block);
   if (size == kPostingsBlock) {
-    kernels().unpack(data, bits, 1, freqs);
+    unpack_interleaved(data, bits, 1, UINT32_MAX, freqs);
   } else {
     for (uint32_t i = 0; i < size; ++i) freqs[i] = packed_value(data, bits, i) + 1;
   }
@@ -98,7 +109,7 @@ void PostingsList::unpack_positions(uint64_t block, uint32_t* differences) const
   uint32_t bits = position_blocks[block] & ((1u << kPositionBitsBits) - 1);
   const uint32_t* data = position_words + size_t{4} * (position_blocks[block] >> kPositionBitsBits);
   if (uint64_t before = block * kPositionBlock; total_term_freq - before >= kPositionBlock) {
-    kernels().unpack(data, bits, 0, differences);
+    unpack_interleaved(data, bits, 0, UINT32_MAX, differences);
   } else {
     for (uint32_t i = 0; i < total_term_freq - before; ++i) differences[i] = packed_value(data, bits, i);
   }

@@ -13,17 +13,18 @@ struct PostingsList {
   uint32_t doc_freq = 0;
   uint64_t total_term_freq = 0;
   bool has_freqs = false;
-  bool has_positions = false;
+  bool has_positions = false;  // and they were asked for
 
   // Only short lists: the encoded list after its statistics.
   const uint8_t* bytes = nullptr;
   const uint8_t* bytes_end = nullptr;
+  uint32_t only_doc = 0;  // of a list with one document and no frequencies, which has no bytes
 
   // Only long lists.
   uint32_t block_count = 0;
   const uint32_t* last_docs = nullptr;
   const BlockReference* references = nullptr;
-  uint32_t block_impacts = 0;  // impacts per block
+  uint32_t block_impacts = 0;  // impacts per block; 0 if the field has neither frequencies nor norms
   const Impact* impacts = nullptr;
   const Impact* group_impacts = nullptr;
   const uint32_t* first_positions = nullptr;

@@ -4,8 +4,8 @@
 #include <bit>
 #include <cstring>
 
+#include "encoding/packing.h"
 #include "postings/kernels.h"
-#include "postings/packing.h"
 
 namespace diagon {
 

@@ -1,6 +1,6 @@
 #include "postings/postings.h"
 
-#include "postings/packing.h"
+#include "encoding/packing.h"
 
 namespace diagon {
 

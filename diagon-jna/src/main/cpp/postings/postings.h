@@ -15,15 +15,14 @@
 
 namespace diagon {
 
-class SectionFile;
-
 inline constexpr uint32_t kNoMoreDocs = UINT32_MAX;
 
 // The statistics of a term, and the offset of its postings list. Cheap to copy.
 struct TermPostings {
   uint32_t doc_freq = 0;
   uint64_t total_term_freq = 0;
-  uint32_t list = 0;  // offset of the list
+  uint64_t list = 0;  // where the list is
+  uint32_t ordinal = 0;
   // The counts of the hidden documents, which the list also contains.
   uint32_t hidden_docs = 0;
   uint64_t hidden_freq = 0;
@@ -59,7 +58,7 @@ class PostingsCursor {
   }
   // Returns 1 if the field has no frequencies.
   uint32_t freq() const { return freqs_loaded_ ? freqs_[index_] : list_.freq_at(block_, index_); }
-  // Replaces `positions` by the positions of the current document, in ascending order. The field must have positions.
+  // Replaces `positions` by the positions of the current document, in ascending order. The list must have positions.
   void positions(std::vector<uint32_t>& positions);
 
   // ---- by block ----
@@ -159,11 +158,11 @@ class InvertedField {
   virtual std::optional<TermPostings> find(std::string_view term) const = 0;
   virtual std::unique_ptr<TermCursor> terms() const = 0;
   virtual uint64_t count_terms() const = 0;
-  virtual PostingsList list(const TermPostings& term) const = 0;
-  // Reads all terms and lists except positions. Throws kCorruptIndex if they are inconsistent.
-  virtual void verify() const = 0;
-  std::unique_ptr<PostingsCursor> postings(const TermPostings& term) const {
-    return std::make_unique<PostingsCursor>(list(term));
+  // Positions are read and verified only for those who ask for them.
+  enum class Reads { kDocs, kPositions };
+  virtual PostingsList list(const TermPostings& term, Reads reads = Reads::kDocs) const = 0;
+  std::unique_ptr<PostingsCursor> postings(const TermPostings& term, Reads reads = Reads::kDocs) const {
+    return std::make_unique<PostingsCursor>(list(term, reads));
   }
 
   struct DocLength {
@@ -178,8 +177,5 @@ class InvertedField {
   mutable std::vector<DocLength> lengths_;
   mutable TrackedMemory lengths_memory_{MemoryCategory::kOrdinals};
 };
-
-// Opens what InvertedWriter wrote. Returns null if the file does not have the field. The file must outlive the result.
-std::unique_ptr<const InvertedField> open_inverted(const SectionFile& file, const std::string& field, uint32_t max_doc);
 
 }  // namespace diagon

@@ -1,15 +1,11 @@
 #include <algorithm>
 #include <bit>
 
+#include "encoding/packing.h"
 #include "postings/kernels.h"
-#include "postings/packing.h"
 
 namespace diagon {
 namespace {
-
-void unpack(const uint32_t* words, uint32_t bits, uint32_t add, uint32_t* values) {
-  for (uint32_t i = 0; i < kPostingsBlock; ++i) values[i] = interleaved_value(words, bits, i) + add;
-}
 
 void unpack_docs(const uint32_t* words, uint32_t bits, uint32_t base, uint32_t* docs) {
   for (uint32_t i = 0; i < kPostingsBlock; ++i) docs[i] = base += interleaved_value(words, bits, i) + 1;
@@ -126,15 +122,12 @@ uint32_t intersect_positions(uint32_t* positions, uint32_t count, const uint32_t
 }  // namespace
 
 const Kernels& scalar_kernels() noexcept {
-  static constexpr Kernels all{unpack,
-                               unpack_docs,
+  static constexpr Kernels all{unpack_docs,
                                at_least,
                                score,
                                deposit,
                                list_bits,
                                keep_above,
-                               in_range<uint8_t>,
-                               in_range<uint16_t>,
                                in_range<uint32_t>,
                                in_range<uint64_t>,
                                extract,

@@ -20,9 +20,9 @@ class ParentIds {
       : column_(snapshot.segment(segment).column(field.name)),
         global_(snapshot.ordinals(field.name).of_segment(segment)) {}
 
-  uint32_t of(uint32_t doc) const noexcept {
+  uint32_t of(uint32_t doc) const {
     if (column_ == nullptr || !column_->has_value(doc)) return kNone;
-    uint64_t ordinal = column_->code_at(column_->multi_valued() ? column_->offsets[doc] : doc);
+    const int64_t ordinal = column_->first_value(doc);
     return global_ == nullptr ? static_cast<uint32_t>(ordinal) : global_[ordinal];
   }
 

@@ -3,7 +3,6 @@
 #include <algorithm>
 #include <unordered_set>
 
-#include "columns/global_ordinals.h"
 #include "query/scorer.h"
 #include "search/fetcher.h"
 
@@ -31,44 +30,30 @@ CollapsingCollector::CollapsingCollector(std::vector<std::unique_ptr<FieldCompar
       snapshot_(snapshot),
       field_(find_field(snapshot.schema(), field)) {}
 
-CollapsingCollector::Group CollapsingCollector::Values::of(uint32_t doc) const {
-  if (column == nullptr || !column->has_value(doc)) return std::nullopt;
-  uint64_t at = doc;
-  if (column->multi_valued()) {
-    at = column->offsets[doc];
-    if (column->offsets[doc + 1] - at > 1)
-      throw Error(ErrorCode::kIllegalArgument,
-                  "failed to collapse " + std::to_string(doc) + ", the collapse field must be single valued");
-  }
-  int64_t value = column->value_at(at);
-  return global == nullptr ? value : int64_t{global[value]};
-}
-
-CollapsingCollector::Values CollapsingCollector::values(size_t segment) const {
-  return {snapshot_.segment(segment).column(field_->name),
-          field_->is_numeric() ? nullptr : snapshot_.ordinals(field_->name).of_segment(segment)};
-}
-
-CollapsingCollector::Group CollapsingCollector::group_of(uint32_t doc) const {
-  size_t segment = segment_of(snapshot_, doc);
-  return values(segment).of(doc - snapshot_.base_of(segment));
+CollapsingCollector::Group CollapsingCollector::group_of(const Column* column, uint32_t doc) {
+  const auto [begin, end] = column == nullptr ? Column::Indexes{} : column->indexes_of(doc);
+  if (end - begin > 1)
+    reject_argument("failed to collapse " + std::to_string(doc) + ", the collapse field must be single valued");
+  return begin == end ? Group() : column->value_at(begin);
 }
 
 v1::SortValue CollapsingCollector::value_of(uint32_t doc) const {
+  const size_t segment = segment_of(snapshot_, doc);
+  const Column* column = snapshot_.segment(segment).column(field_->name);
+  const Group group = group_of(column, doc - snapshot_.base_of(segment));
   v1::SortValue value;
-  Group group = group_of(doc);
   if (!group)
     value.set_null_value(true);
-  else if (field_->is_numeric())
-    set_number(field_->column_kind(), *group, value);
+  else if (column->kind != Column::Kind::kOrdinal)
+    set_number(column->kind, *group, value);
   else
-    value.set_string_value(std::string(snapshot_.ordinals(field_->name).term(static_cast<uint32_t>(*group))));
+    value.set_string_value(column->term(*group));
   return value;
 }
 
 void CollapsingCollector::begin_segment(size_t segment, uint32_t base) {
   TopFieldCollector::begin_segment(segment, base);
-  values_ = values(segment);
+  column_ = snapshot_.segment(segment).column(field_->name);
   places_.clear();
   worst_.clear();
 }
@@ -82,7 +67,7 @@ void CollapsingCollector::collect(std::span<const uint32_t> docs, const double* 
     // With equal keys the earlier document wins.
     if (!worst_.empty() && compare_batch(i, worst_.data()) >= 0) continue;
     if (!after_keys_.empty() && compare_batch(i, after_keys_.data()) <= 0) continue;
-    auto [place, added] = places_.try_emplace(values_.of(docs[i]), hits.heap.size());
+    auto [place, added] = places_.try_emplace(group_of(column_, docs[i]), hits.heap.size());
     if (added) {
       hits.heap.push_back({0, 0, hits.heap.size()});
       hits.slots.resize(hits.slots.size() + fields);
@@ -114,14 +99,14 @@ void CollapsingCollector::keep_best() {
     Entry& entry = hits.heap[i];
     slots.insert(slots.end(), keys_at(hits, entry.slot), keys_at(hits, entry.slot) + fields);
     entry.slot = i;
-    places_[values_.of(entry.doc)] = i;
+    places_[group_of(column_, entry.doc)] = i;
   }
   hits.slots = std::move(slots);
 }
 
 void CollapsingCollector::remove_duplicates(std::vector<FieldDoc>& hits) const {
-  std::unordered_set<Group> seen;
-  std::erase_if(hits, [&](const FieldDoc& hit) { return !seen.insert(group_of(hit.doc)).second; });
+  std::unordered_set<std::string> seen;
+  std::erase_if(hits, [&](const FieldDoc& hit) { return !seen.insert(value_of(hit.doc).SerializeAsString()).second; });
 }
 
 }  // namespace diagon

@@ -19,32 +19,23 @@ class CollapsingCollector final : public TopFieldCollector {
                       const std::string& field);
 
   void begin_segment(size_t segment, uint32_t base) override;
-  // Fails with kIllegalState if a document has several values in the field.
+  bool prefers_later_docs(uint32_t) const override { return false; }
+  // Fails with kIllegalArgument if a document has several values in the field.
   void collect(std::span<const uint32_t> docs, const double* scores, const uint32_t* owners) override;
   // The value that the group of a document has.
   v1::SortValue value_of(uint32_t doc) const;
 
  private:
-  using Group = std::optional<int64_t>;  // a global ordinal or a number
+  using Group = std::optional<int64_t>;  // an ordinal of the segment or a number
 
-  // The field in one segment.
-  struct Values {
-    const Column* column;
-    const uint32_t* global;  // null: ordinals are global, or the field is a number
-
-    Group of(uint32_t doc) const;
-  };
-
-  Values values(size_t segment) const;
-  // doc: in the shard.
-  Group group_of(uint32_t doc) const;
+  static Group group_of(const Column* column, uint32_t doc);
   const int64_t* last_keys() const override { return worst_.empty() ? nullptr : worst_.data(); }
   void remove_duplicates(std::vector<FieldDoc>& hits) const override;
   void keep_best();
 
   const Snapshot& snapshot_;
   const FieldDef* field_;
-  Values values_{};
+  const Column* column_ = nullptr;
   std::unordered_map<Group, size_t> places_;  // the place of each group of the segment in Hits::heap, which is no heap
   std::vector<int64_t> worst_;                // see last_keys
 };

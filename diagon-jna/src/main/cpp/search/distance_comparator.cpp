@@ -54,16 +54,15 @@ class DistanceComparator final : public FieldComparator {
         for (const GeoPoint& origin : order_.origins_)
           distances.push_back(distance_meters(origin, decode_point(point)) / order_.unit_);
       };
+      std::optional<ColumnCursor> values;
+      if (column_ != nullptr) values.emplace(*column_);
       for (size_t i = 0; i < docs.size(); ++i) {
         distances.clear();
         if (nested_ != nullptr) {
           nested_->read(docs[i], points);
           std::for_each(points.begin(), points.end(), add);
-        } else if (column_ != nullptr && column_->has_value(docs[i])) {
-          bool multi = column_->multi_valued();
-          uint64_t begin = multi ? column_->offsets[docs[i]] : docs[i],
-                   end = multi ? column_->offsets[docs[i] + 1] : begin + 1;
-          for (uint64_t at = begin; at < end; ++at) add(column_->value_at(at));
+        } else if (values) {
+          values->each_value(docs[i], add);
         }
         out[i] = key(order_.pick(distances));
       }

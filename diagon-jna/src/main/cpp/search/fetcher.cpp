@@ -119,15 +119,13 @@ void FieldValueFetcher::add(const SegmentReader& reader, uint32_t doc, v1::Fetch
     v1::FieldValues& values = *out.add_fields();
     values.set_field(field.name);
     *values.mutable_format() = field.format;
-    uint64_t begin = column->multi_valued() ? column->offsets[doc] : doc,
-             end = column->multi_valued() ? column->offsets[doc + 1] : doc + 1;
-    for (uint64_t i = begin; i < end; ++i) {
+    for (auto [i, end] = column->indexes_of(doc); i < end; ++i) {
       if (column->kind != Column::Kind::kOrdinal) {
         set_number(column->kind, column->value_at(i), *values.add_values());
         continue;
       }
-      std::string_view term = column->term(static_cast<uint32_t>(column->value_at(i)));
-      if (term.starts_with(path)) values.add_values()->set_string_value(std::string(term.substr(path.size())));
+      const std::string term = column->term(column->value_at(i));
+      if (term.starts_with(path)) values.add_values()->set_string_value(term.substr(path.size()));
     }
     if (column->kind == Column::Kind::kUnsigned) {  // OpenSearch lists them in the order of signed numbers
       auto& all = *values.mutable_values();

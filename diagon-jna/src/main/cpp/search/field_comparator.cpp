@@ -59,6 +59,7 @@ class DocComparator final : public FieldComparator {
   int compare(const v1::SortValue& a, const v1::SortValue& b) const override {
     return compare_values(a.long_value(), b.long_value(), descending_);
   }
+  bool has_bounds() const override { return true; }
   v1::ValueFormat format() const override {
     v1::ValueFormat format;
     format.set_kind(v1::ValueFormat::LONG);
@@ -78,9 +79,9 @@ class DocComparator final : public FieldComparator {
           value.kind_case() == v1::SortValue::kDoubleValue ? to_long(value.double_value()) : value.long_value();
       return descending_ ? ~number : number;
     }
-    uint32_t next_competitive(uint32_t from, int64_t bound, uint32_t limit, uint32_t& end) const override {
-      end = limit;
-      return descending_ || offset_ + from < bound ? from : limit;
+    KeyBounds bounds(uint32_t first, uint32_t last) const override {
+      return descending_ ? KeyBounds{~(offset_ + last), ~(offset_ + first)}
+                         : KeyBounds{offset_ + first, offset_ + last};
     }
 
    private:
@@ -93,29 +94,7 @@ class DocComparator final : public FieldComparator {
   int64_t offset_;
 };
 
-// next(zone): the first competitive zone from `zone` on.
-template <typename Next>
-uint32_t next_zone(uint32_t from, uint32_t limit, uint32_t& end, Next&& next) {
-  // Joins neighbouring competitive zones into one range, but not too many: hits may raise the bound in the meantime.
-  constexpr uint32_t kMostZones = 16;
-  uint32_t zone = from / ZoneMap::kDocs, found = next(zone), last = found;
-  auto begin_of = [limit](uint64_t each) {
-    return static_cast<uint32_t>(std::min<uint64_t>(each * ZoneMap::kDocs, limit));
-  };
-  while (last + 1 - found < kMostZones && begin_of(last + 1) < limit && next(last + 1) == last + 1) ++last;
-  end = begin_of(last + uint64_t{1});
-  return found == zone ? from : begin_of(found);
-}
-
 }  // namespace
-
-uint32_t next_zone_at_most(const ZoneMap& zones, uint64_t code, uint32_t from, uint32_t limit, uint32_t& end) {
-  return next_zone(from, limit, end, [&](uint32_t zone) { return zones.next_at_most(zone, code); });
-}
-
-uint32_t next_zone_at_least(const ZoneMap& zones, uint64_t code, uint32_t from, uint32_t limit, uint32_t& end) {
-  return next_zone(from, limit, end, [&](uint32_t zone) { return zones.next_at_least(zone, code); });
-}
 
 std::unique_ptr<FieldComparator> score_comparator(bool descending) {
   return std::make_unique<ScoreComparator>(descending);

@@ -31,6 +31,22 @@ inline void set_number(Column::Kind kind, int64_t value, v1::SortValue& out) {
     out.set_long_value(value);
 }
 
+struct KeyBounds {
+  int64_t least = INT64_MIN, greatest = INT64_MAX;
+};
+
+// SegmentSortKeys::bounds for a column, which may be null. key_of(code) ascends or descends.
+template <typename F>
+KeyBounds bounds_in_column(const Column* column, uint32_t first, uint32_t last, int64_t missing_key, F&& key_of) {
+  if (column == nullptr) return {missing_key, missing_key};
+  if (!column->zones) return {};
+  const CodeBounds codes = column->zones->of_docs(first, last);
+  if (codes.least > codes.greatest) return {missing_key, missing_key};
+  const int64_t one = key_of(codes.least), other = key_of(codes.greatest),
+                third = column->is_dense() ? one : missing_key;
+  return {std::min({one, other, third}), std::max({one, other, third})};
+}
+
 // Maps the documents of one segment to integer sort keys. Lower keys sort first. Keys are comparable within the segment
 // only.
 class SegmentSortKeys {
@@ -45,17 +61,9 @@ class SegmentSortKeys {
   virtual void value(int64_t key, v1::SortValue& out) const = 0;
   // The key of a search_after value. If no document has that value, the key lies between those of its neighbours.
   virtual int64_t key_of(const v1::SortValue& value) const = 0;
-  // The first document >= from that may have a key < bound, or limit if there is none. Sets `end` to the end of the
-  // range for which this holds. The default skips nothing.
-  virtual uint32_t next_competitive(uint32_t from, int64_t /*bound*/, uint32_t limit, uint32_t& end) const {
-    end = limit;
-    return from;
-  }
+  // Bounds for the keys of the documents from `first` to `last`. They may be wider than necessary.
+  virtual KeyBounds bounds(uint32_t /*first*/, uint32_t /*last*/) const { return {}; }
 };
-
-// next_competitive for a column with a zone map, if the competitive codes are those <= code, or those >= code.
-uint32_t next_zone_at_most(const ZoneMap& zones, uint64_t code, uint32_t from, uint32_t limit, uint32_t& end);
-uint32_t next_zone_at_least(const ZoneMap& zones, uint64_t code, uint32_t from, uint32_t limit, uint32_t& end);
 
 // Orders documents by one field of a sort.
 class FieldComparator {
@@ -66,6 +74,8 @@ class FieldComparator {
   // Orders two values: the result is < 0, 0 or > 0.
   virtual int compare(const v1::SortValue& a, const v1::SortValue& b) const = 0;
   virtual bool needs_scores() const { return false; }
+  // Whether the keys of segments may have bounds. Then segment() is cheap.
+  virtual bool has_bounds() const { return false; }
   virtual v1::ValueFormat format() const { return {}; }
 };
 

@@ -68,7 +68,7 @@ class JoinedHits final : public InnerHitsFetcher {
       uint32_t parent = ParentIds(inner_.snapshot, parent_id_, hit.segment).of(hit.doc);
       if (parent == ParentIds::kNone || scorer == nullptr || scorer->seek(hit.doc) != hit.doc) continue;
       owners.emplace(parent, hit.owner);
-      ids.emplace_back(inner_.snapshot.ordinals(parent_id_.name).term(parent));
+      ids.emplace_back(inner_.snapshot.ordinals(parent_id_.name).terms().term(parent));
     }
     if (owners.empty()) return;
     BoolClauses clauses;

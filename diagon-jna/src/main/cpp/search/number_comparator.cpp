@@ -41,10 +41,6 @@ struct NumberOrder {
   int64_t key(int64_t value) const { return descending ? ~ordered(kind, value) : ordered(kind, value); }
   int64_t value(int64_t key) const { return ordered(kind, descending ? ~key : key); }
 
-  int64_t pick(const Column& column, uint32_t doc) const {
-    uint32_t begin = column.offsets[doc];
-    return pick(column.offsets[doc + 1] - begin, [&](size_t i) { return column.value_at(begin + i); });
-  }
   // value(i): the values in ascending order, at least one.
   template <typename Value>
   int64_t pick(size_t count, Value&& value) const {
@@ -141,34 +137,25 @@ class NumberKeys final : public SegmentSortKeys {
                   [&](int64_t a, int64_t b) { return ordered(order_.kind, a) < ordered(order_.kind, b); });
         out[i] = values.empty() ? missing : order_.key(order_.pick(values.size(), [&](size_t v) { return values[v]; }));
       }
-    } else if (column_->multi_valued()) {
+    } else if (column_->is_dense()) {
+      column_->codes.gather(docs, reinterpret_cast<uint64_t*>(out));
+      const int64_t flip = order_.key(0), base = column_->base;  // a key is its value with some bits flipped
       for (size_t i = 0; i < docs.size(); ++i)
-        out[i] = column_->has_value(docs[i]) ? order_.key(order_.pick(*column_, docs[i])) : missing;
+        out[i] = static_cast<int64_t>(static_cast<uint64_t>(base) + static_cast<uint64_t>(out[i])) ^ flip;
     } else {
-      with_codes(*column_, [&](const auto* codes) {
-        auto base = static_cast<uint64_t>(column_->base);
-        for (size_t i = 0; i < docs.size(); ++i) {
-          out[i] = column_->has_value(docs[i]) ? order_.key(static_cast<int64_t>(base + codes[docs[i]])) : missing;
-        }
-      });
+      ColumnCursor cursor(*column_);
+      for (size_t i = 0; i < docs.size(); ++i) {
+        const Column::Indexes at = cursor.indexes_of(docs[i]);
+        auto value = [&](size_t v) { return column_->value_of(cursor.code_at(at.begin + v)); };
+        out[i] = at.begin == at.end ? missing : order_.key(order_.pick(at.end - at.begin, value));
+      }
     }
   }
 
-  uint32_t next_competitive(uint32_t from, int64_t bound, uint32_t limit, uint32_t& end) const override {
-    bool missing_may = column_ != nullptr && column_->present != nullptr && order_.key(order_.missing) < bound;
-    if (column_ == nullptr || nested_ != nullptr || conversion_ != nullptr || column_->zones == nullptr || missing_may)
-      return SegmentSortKeys::next_competitive(from, bound, limit, end);
-    end = limit;
-    // Code 0 is the column's minimum. That is the lowest key in ascending order, and the highest in descending order.
-    int64_t base = ordered(order_.kind, column_->base);
-    if (!order_.descending) {
-      if (bound <= base) return limit;
-      return next_zone_at_most(*column_->zones, static_cast<uint64_t>(bound) - static_cast<uint64_t>(base) - 1, from,
-                               limit, end);
-    }
-    if (~bound < base) return from;
-    uint64_t below = static_cast<uint64_t>(~bound) - static_cast<uint64_t>(base);
-    return below == UINT64_MAX ? limit : next_zone_at_least(*column_->zones, below + 1, from, limit, end);
+  KeyBounds bounds(uint32_t first, uint32_t last) const override {
+    if (nested_ != nullptr || conversion_ != nullptr) return {};
+    return bounds_in_column(column_, first, last, order_.key(order_.missing),
+                            [this](uint64_t code) { return order_.key(column_->value_of(code)); });
   }
 
   void value(int64_t key, v1::SortValue& out) const override {
@@ -214,10 +201,7 @@ class NumberKeys final : public SegmentSortKeys {
       nested_->read(doc, out);
     } else {
       out.clear();
-      bool several = column_->multi_valued();
-      uint64_t from = several ? column_->offsets[doc] : doc;
-      uint64_t to = several ? column_->offsets[doc + 1] : from + (column_->has_value(doc) ? 1 : 0);
-      for (; from < to; ++from) out.push_back(column_->value_at(from));
+      for (auto [from, to] = column_->indexes_of(doc); from < to; ++from) out.push_back(column_->value_at(from));
     }
     if (conversion_ == nullptr) return;
     for (int64_t& value : out) value = (*conversion_)(value);
@@ -278,6 +262,7 @@ class NumberComparator final : public FieldComparator {
       default: return compare_values(a.long_value(), b.long_value(), order_.descending);
     }
   }
+  bool has_bounds() const override { return !values_.is_nested(); }
   v1::ValueFormat format() const override { return field_.value_format(); }
 
  private:

@@ -93,14 +93,14 @@ ShardSearcher::ShardSearcher(const QueryContext& context, const v1::ShardSearchR
     scores_needed_ = report_scores_ || top_fields_->needs_scores();
   }
   scores_needed_ |= request.has_min_score();
-  if (request.aggregations_size() > 0)
-    aggregator_ = std::make_unique<ShardAggregator>(request.aggregations(), context, make_top_hits);
 
   Compiler compiler(context, scores_needed_);
   auto compile_query = [&] {
     return request.has_query() ? compiler.compile(request.query(), 1) : match_all_weight(context.snapshot, 1);
   };
   weight_ = compile_query();
+  if (request.aggregations_size() > 0)
+    aggregator_ = std::make_unique<ShardAggregator>(request.aggregations(), context, make_top_hits, max_matches());
   if (request.has_post_filter()) {
     auto filter = compiler.compile_filter(request.post_filter(), Compiler::Boosts::kKeep);
     const bool needs_one_pass = aggregator_ != nullptr && (request.has_min_score() || request.profile());
@@ -138,31 +138,39 @@ ShardSearcher::CollectMode ShardSearcher::choose_mode() const {
   return by_score() && weight_->can_prune() ? CollectMode::kTopScores : CollectMode::kAll;
 }
 
+uint64_t ShardSearcher::max_matches() const {
+  uint64_t sum = 0;
+  for (size_t i = 0; i < context_.snapshot.segment_count(); ++i)
+    sum += std::min<uint64_t>(weight_->max_count(i), context_.snapshot.segment(i).max_doc());
+  return sum;
+}
+
 bool ShardSearcher::aggregate_separately() {
   if (aggregator_ == nullptr) return true;
-  bool in_time = true;
-  const Weight& aggregated = unfiltered_ != nullptr ? *unfiltered_ : *weight_;
-  if (matches_all_docs(aggregated)) {
-    for (size_t s = 0; s < context_.snapshot.segment_count() && in_time; ++s) in_time = aggregator_->collect_segment(s);
-  } else if (unfiltered_ != nullptr) {
-    in_time = aggregate_matches(aggregated);
+  if (unfiltered_ != nullptr) {
+    const bool in_time = aggregate_matches(*unfiltered_);
     total_ = 0;
-  } else if (all_matches_are_hits() &&
-             (request_.size() == 0 || (by_score() && weight_->can_prune() && weight_->cheap_to_count()))) {
-    in_time = aggregate_matches(aggregated);
-    total_is_known_ = true;
-  } else {
-    aggregating_ = aggregator_.get();
+    return in_time;
   }
-  return in_time;
+  const bool hits_skip = by_score() ? weight_->can_prune() : can_skip_by_sort();
+  if (all_matches_are_hits() &&
+      (request_.size() == 0 || can_count_from_index() || (hits_skip && weight_->cheap_to_count()))) {
+    total_is_known_ = true;
+    return aggregate_matches(*weight_);
+  }
+  aggregating_ = aggregator_.get();
+  return true;
+}
+
+bool ShardSearcher::counts_separately() const {
+  return can_count_from_index() ||
+         (weight_->cheap_to_count() && !has_few_matches(*weight_, context_, request_.track_total_hits_up_to()));
 }
 
 bool ShardSearcher::collect_top_scores() {
-  uint64_t up_to = request_.track_total_hits_up_to();
-  bool separately =
-      can_count_from_index() || (weight_->cheap_to_count() && !has_few_matches(*weight_, context_, up_to));
+  const bool separately = counts_separately();
   return (total_is_known_ || !separately || count_matches()) &&
-         collect_competitive(!total_is_known_ && !separately && up_to != 0);
+         collect_competitive(!total_is_known_ && !separately && request_.track_total_hits_up_to() != 0);
 }
 
 std::vector<ScoreDoc> ShardSearcher::top_docs() {

@@ -36,8 +36,6 @@ class ShardSearcher {
   bool can_count_from_index() const;
   // Whether every match is a hit: there is no post_filter, min_score or terminate_after.
   bool all_matches_are_hits() const;
-  // Whether the query matches every document. Aggregations can then read whole segments.
-  bool matches_all_docs(const Weight& weight) const;
   // Counts matches in a separate pass, up to track_total_hits. Returns false after a timeout.
   bool count_matches();
   // Counts the live matches in [from, to) without bit sets, for queries with few matches.
@@ -47,9 +45,19 @@ class ShardSearcher {
   // track_total_hits is reached.
   bool collect_competitive(bool counting);
   bool collect_all();
+  // These collect the matches of a segment, and return false if the search is complete or has timed out.
+  bool collect_forwards(size_t segment, Scorer& scorer, bool skips);
+  bool collect_backwards(size_t segment, std::unique_ptr<Scorer> scorer);
+  // Whether the count needs no more matches, so that documents may be skipped.
+  bool has_counted_enough() const noexcept { return total_is_known_ || total_ > request_.track_total_hits_up_to(); }
+  // Whether counting in a pass of its own is cheaper than while hits are collected.
+  bool counts_separately() const;
+  // The most documents that the query may match.
+  uint64_t max_matches() const;
   // Runs the aggregations in a pass of their own, if they need all matches but the top hits do not. Returns false after
   // a timeout.
   bool aggregate_separately();
+  // Adds the matches to total_.
   bool aggregate_matches(const Weight& weight);
   // Whether documents that do not sort among the top hits may be skipped, once enough matches are counted.
   bool can_skip_by_sort() const;

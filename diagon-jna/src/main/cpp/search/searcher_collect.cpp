@@ -1,6 +1,7 @@
 #include <algorithm>
 #include <array>
 #include <bit>
+#include <numeric>
 
 #include "query/scorers/batch.h"
 #include "query/scorers/window_scorer.h"
@@ -46,14 +47,6 @@ bool ShardSearcher::can_count_from_index() const {
 
 bool ShardSearcher::all_matches_are_hits() const {
   return post_filter_ == nullptr && !request_.has_min_score() && request_.terminate_after() == 0;
-}
-
-bool ShardSearcher::matches_all_docs(const Weight& weight) const {
-  if (!all_matches_are_hits()) return false;
-  for (size_t i = 0; i < context_.snapshot.segment_count(); ++i) {
-    if (weight.count(i) != context_.snapshot.segment(i).max_doc()) return false;
-  }
-  return true;
 }
 
 bool ShardSearcher::count_matches() {
@@ -111,6 +104,11 @@ bool ShardSearcher::aggregate_matches(const Weight& weight) {
   for (size_t s = 0; s < context_.snapshot.segment_count(); ++s) {
     const SegmentReader& reader = context_.snapshot.segment(s);
     const BitSet* live = reader.live_docs();
+    if (weight.count(s) == reader.max_doc()) {  // aggregations can then read what the segment knows
+      total_ += reader.live_doc_count();
+      if (!aggregator_->collect_segment(s)) return false;
+      continue;
+    }
     auto scorer = weight.scorer(s);
     if (scorer == nullptr) continue;
     aggregator_->begin_segment(s);
@@ -148,8 +146,11 @@ bool ShardSearcher::collect_competitive(bool counting) {
   std::array<uint32_t, kBatch> docs;
   std::array<double, kBatch> scores;
   uint32_t width = kFirstWindow;
-  for (size_t s = 0; s < context_.snapshot.segment_count(); ++s) {
-    if (top_scores_->full() && !counting && weight_->max_score() <= top_scores_->min_competitive_score()) break;
+  const float max_score = weight_->max_score();
+  auto is_complete = [&] {
+    return top_scores_->full() && !counting && max_score <= top_scores_->min_competitive_score();
+  };
+  for (size_t s = 0; s < context_.snapshot.segment_count() && !is_complete(); ++s) {
     const SegmentReader& reader = context_.snapshot.segment(s);
     auto scorer = weight_->scorer(s);
     if (scorer == nullptr) continue;
@@ -158,6 +159,7 @@ bool ShardSearcher::collect_competitive(bool counting) {
       if (context_.deadline->expired()) return false;
       uint32_t end = std::min(window + kDocsPerDeadlineCheck, reader.max_doc());
       for (uint32_t from = window; from < end;) {
+        if (is_complete()) return true;
         if (top_scores_->full() && !counting) scorer->set_min_competitive_score(top_scores_->min_competitive_score());
         // Windows are small until there is a minimum competitive score, unless all matches are counted.
         uint32_t limit = counting || top_scores_->full() || end - from <= width ? end : from + width;
@@ -177,56 +179,110 @@ bool ShardSearcher::collect_competitive(bool counting) {
 }
 
 bool ShardSearcher::can_skip_by_sort() const {
-  return top_fields_ != nullptr && aggregating_ == nullptr && all_matches_are_hits() && !report_scores_ &&
-         request_.size() > 0;
+  if (top_fields_ == nullptr || !all_matches_are_hits() || request_.size() == 0) return false;
+  return request_.sort().empty() ? weight_->can_prune() : !report_scores_ && top_fields_->has_bounds();
 }
 
 bool ShardSearcher::collect_all() {
-  bool skips = can_skip_by_sort();
-  if (skips && (request_.track_total_hits_up_to() == 0 || can_count_from_index())) {
-    count_matches();
+  const bool skips = can_skip_by_sort() && aggregating_ == nullptr;
+  if (skips && !total_is_known_ && (request_.track_total_hits_up_to() == 0 || counts_separately())) {
+    if (!count_matches()) return false;
     total_is_known_ = true;
   }
-  std::array<uint32_t, kBatch> docs;
-  std::array<double, kBatch> score_buffer;
-  double* scores = scores_needed_ ? score_buffer.data() : nullptr;
-  for (size_t s = 0; s < context_.snapshot.segment_count(); ++s) {
-    const SegmentReader& reader = context_.snapshot.segment(s);
-    auto scorer = weight_->scorer(s);
-    if (scorer == nullptr) continue;
-    if (post_filter_ != nullptr) post_matches_ = post_filter_->scorer(s);
-    if (aggregating_ != nullptr) aggregating_->begin_segment(s);
+  std::vector<size_t> order(context_.snapshot.segment_count());
+  std::iota(order.begin(), order.end(), 0);
+  for (size_t s : skips ? top_fields_->order_segments(context_.snapshot) : order) {
+    const uint32_t max_doc = context_.snapshot.segment(s).max_doc();
+    if (max_doc == 0 || weight_->max_count(s) == 0) continue;
     if (top_fields_ != nullptr) top_fields_->begin_segment(s, context_.snapshot.base_of(s));
-    // With deleted documents, a bit set is faster: it is intersected with the live documents. Without them, listing
-    // matches is faster.
-    bool use_bit_sets = scores == nullptr && !skips && reader.live_docs() != nullptr &&
-                        scorer->cost() >= reader.max_doc() / kSparseRatio;
+    const bool may_skip = skips && has_counted_enough();
     bool more = true;
-    uint32_t next_check = 0;
-    for (uint32_t from = 0; more && from < reader.max_doc();) {
-      if (from >= next_check) {
-        if (context_.deadline->expired()) more = false;
-        next_check = from + kDocsPerDeadlineCheck;
-        if (!more) break;
-      }
-      uint32_t end = reader.max_doc();
-      if (skips && (total_is_known_ || total_ > request_.track_total_hits_up_to())) {
-        uint32_t next = top_fields_->next_competitive(from, reader.max_doc(), end);
-        total_is_lower_bound_ |= !total_is_known_ && (next != from || end != reader.max_doc());
-        from = next;
-        if (from >= reader.max_doc()) break;
-      }
-      uint32_t count;
-      if (use_bit_sets) {
-        count = next_live_batch(*scorer, reader.live_docs(), from, end, docs.data());
-      } else {
-        count = scorer->next_batch(from, end, docs.data(), scores);
-        count = drop_deleted(reader.live_docs(), docs.data(), scores, count);
-      }
-      if (count != 0) more = collect_batch(s, docs.data(), scores, count);
+    if (may_skip && !top_fields_->may_compete(0, max_doc - 1)) {
+      total_is_lower_bound_ |= !total_is_known_;
+    } else if (auto scorer = weight_->scorer(s)) {
+      if (post_filter_ != nullptr) post_matches_ = post_filter_->scorer(s);
+      if (aggregating_ != nullptr) aggregating_->begin_segment(s);
+      // Few matches are read sooner than the zones around them.
+      const bool is_dense = scorer->cost() >= max_doc / (2 * ZoneMap::kDocs) || request_.sort().empty();
+      more = may_skip && is_dense && !scores_needed_ && top_fields_->prefers_later_docs(max_doc)
+                 ? collect_backwards(s, std::move(scorer))
+                 : collect_forwards(s, *scorer, skips && is_dense);
     }
     if (top_fields_ != nullptr) top_fields_->end_segment();
     if (!more) return false;
+  }
+  return true;
+}
+
+bool ShardSearcher::collect_forwards(size_t segment, Scorer& scorer, bool skips) {
+  const SegmentReader& reader = context_.snapshot.segment(segment);
+  const uint32_t max_doc = reader.max_doc();
+  std::array<uint32_t, kBatch> docs;
+  std::array<double, kBatch> score_buffer;
+  double* scores = scores_needed_ ? score_buffer.data() : nullptr;
+  // With deleted documents, a bit set is faster: it is intersected with the live documents. Without them, listing
+  // matches is faster.
+  const bool use_bit_sets =
+      scores == nullptr && !skips && reader.live_docs() != nullptr && scorer.cost() >= max_doc / kSparseRatio;
+  for (uint32_t from = 0, next_check = 0; from < max_doc;) {
+    if (from >= next_check) {
+      if (context_.deadline->expired()) return false;
+      next_check = from + kDocsPerDeadlineCheck;
+    }
+    uint32_t end = max_doc;
+    if (skips && has_counted_enough()) {
+      total_is_lower_bound_ |= !total_is_known_;
+      if (!request_.sort().empty())
+        from = top_fields_->next_competitive(from, max_doc, end);
+      else if (const auto score = top_fields_->min_competitive_score())
+        scorer.set_min_competitive_score(*score);
+      if (from >= max_doc) break;
+    }
+    uint32_t count;
+    if (use_bit_sets) {
+      count = next_live_batch(scorer, reader.live_docs(), from, end, docs.data());
+    } else {
+      count = scorer.next_batch(from, end, docs.data(), scores);
+      count = drop_deleted(reader.live_docs(), docs.data(), scores, count);
+    }
+    if (count != 0 && !collect_batch(segment, docs.data(), scores, count)) return false;
+  }
+  return true;
+}
+
+// Scorers only move forwards. So each range of documents gets a new one, which fills a bit set, and the zones of that
+// are collected from the last one on. Ranges grow fast, because some scorers are slow to create.
+bool ShardSearcher::collect_backwards(size_t segment, std::unique_ptr<Scorer> scorer) {
+  constexpr uint32_t kGroup = ZoneMap::kGroupDocs, kZoneWords = ZoneMap::kDocs / 64, kGrowth = 8;
+  const SegmentReader& reader = context_.snapshot.segment(segment);
+  const BitSet* live = reader.live_docs();
+  total_is_lower_bound_ |= !total_is_known_;
+  std::vector<uint64_t> words;
+  uint64_t groups = 1;
+  for (uint32_t end = reader.max_doc(), begin; end > 0; end = begin) {
+    begin = (end - 1) / kGroup * kGroup;
+    if (!top_fields_->may_compete(begin, end - 1)) continue;
+    for (uint64_t left = groups; --left > 0 && begin > 0 && top_fields_->may_compete(begin - kGroup, begin - 1);)
+      begin -= kGroup;
+    groups *= kGrowth;
+    if (scorer == nullptr && (scorer = weight_->scorer(segment)) == nullptr) return true;
+    words.assign(size_t{(end - begin + kGroup - 1) / kGroup} * kGroup / 64, 0);
+    for (uint32_t from = begin; from < end; from += kGroup) {
+      if ((from - begin) % kDocsPerDeadlineCheck == 0 && context_.deadline->expired()) return false;
+      scorer->into_bit_set(from, std::min(from + kGroup, end), words.data() + (from - begin) / 64);
+    }
+    scorer = nullptr;
+    for (uint32_t zone = (end - begin + ZoneMap::kDocs - 1) / ZoneMap::kDocs; zone-- > 0;) {
+      const uint32_t first = begin + zone * ZoneMap::kDocs;
+      const uint64_t* bits = words.data() + zone * kZoneWords;
+      if (count_bits(bits, kZoneWords) == 0 ||
+          !top_fields_->may_compete(first, std::min(first + ZoneMap::kDocs, end) - 1))
+        continue;
+      std::array<uint32_t, ZoneMap::kDocs> docs;
+      const uint32_t count =
+          drop_deleted(live, docs.data(), nullptr, list_few_bits(bits, kZoneWords, first, docs.data()));
+      top_fields_->collect({docs.data(), count}, nullptr);
+    }
   }
   return true;
 }

@@ -10,9 +10,7 @@ void NestedValues::read(uint32_t doc, std::vector<int64_t>& out) const {
   for (uint32_t children = 0; at < end && children < max_children_; ++at) {
     if ((matches_ != nullptr && !matches_->get(at)) || !column_.has_value(at)) continue;
     ++children;
-    uint64_t from = column_.multi_valued() ? column_.offsets[at] : at,
-             to = column_.multi_valued() ? column_.offsets[at + 1] : from + 1;
-    for (; from < to; ++from) out.push_back(column_.value_at(from));
+    for (auto [from, to] = column_.indexes_of(at); from < to; ++from) out.push_back(column_.value_at(from));
   }
 }
 

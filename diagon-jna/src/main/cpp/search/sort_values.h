@@ -36,6 +36,7 @@ class SortValues {
   // Fails with kQueryShard if the path of the nested documents is not mapped.
   SortValues(const QueryContext& context, const v1::SortField& sort, const FieldDef& field);
 
+  bool is_nested() const noexcept { return is_nested_; }
   // Null if the segment has no values.
   const Column* column(size_t segment) const;
   // Null if the column has the values of the documents themselves.

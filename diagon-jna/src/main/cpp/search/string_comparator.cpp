@@ -51,35 +51,25 @@ class StringKeys final : public SegmentSortKeys {
   }
 
   void keys(std::span<const uint32_t> docs, const double*, int64_t* out) const override {
-    std::vector<int64_t> values;
-    for (size_t i = 0; i < docs.size(); ++i) {
-      if (column_ != nullptr && nested_ != nullptr) {
+    if (column_ != nullptr && nested_ != nullptr) {
+      std::vector<int64_t> values;
+      for (size_t i = 0; i < docs.size(); ++i) {
         nested_->read(docs[i], values);
         auto [low, high] = std::minmax_element(values.begin(), values.end());
-        out[i] = values.empty() ? missing_ : order_.key(4 * (order_.use_max ? *high : *low) + 3);
-        continue;
+        out[i] = values.empty() ? missing_ : key_of_ordinal(order_.use_max ? *high : *low);
       }
-      if (column_ == nullptr || !column_->has_value(docs[i])) {
-        out[i] = missing_;
-        continue;
-      }
-      uint64_t at = docs[i];
-      if (column_->multi_valued()) at = order_.use_max ? column_->offsets[docs[i] + 1] - 1 : column_->offsets[docs[i]];
-      out[i] = order_.key(4 * column_->value_at(at) + 3);
+      return;
     }
+    size_t last = SIZE_MAX;
+    auto add = [&](size_t i, int64_t ordinal) {
+      if (std::exchange(last, i) != i || order_.use_max) out[i] = key_of_ordinal(ordinal);
+    };
+    each_value(column_, docs, add, [&](size_t i) { out[i] = missing_; });
   }
-  uint32_t next_competitive(uint32_t from, int64_t bound, uint32_t limit, uint32_t& end) const override {
-    bool missing_may = column_ != nullptr && column_->present != nullptr && missing_ < bound;
-    if (column_ == nullptr || nested_ != nullptr || column_->zones == nullptr || missing_may)
-      return SegmentSortKeys::next_competitive(from, bound, limit, end);
-    end = limit;
-    if (!order_.descending) {  // 4 * ordinal + 3 < bound
-      if (bound < 4) return limit;
-      return next_zone_at_most(*column_->zones, static_cast<uint64_t>(bound) / 4 - 1, from, limit, end);
-    }
-    // 4 * ordinal + 3 > ~bound
-    if (~bound < 3) return from;
-    return next_zone_at_least(*column_->zones, (static_cast<uint64_t>(~bound) + 1) / 4, from, limit, end);
+  KeyBounds bounds(uint32_t first, uint32_t last) const override {
+    if (nested_ != nullptr) return {};
+    return bounds_in_column(column_, first, last, missing_,
+                            [this](uint64_t code) { return key_of_ordinal(column_->value_of(code)); });
   }
   void value(int64_t key, v1::SortValue& out) const override {
     if (key == missing_) {
@@ -89,7 +79,7 @@ class StringKeys final : public SegmentSortKeys {
         out.set_null_value(true);
       return;
     }
-    out.set_string_value(std::string(column_->term(static_cast<uint32_t>((order_.descending ? ~key : key) / 4))));
+    out.set_string_value(column_->term((order_.descending ? ~key : key) / 4));
   }
   int64_t key_of(const v1::SortValue& value) const override {
     if (value.kind_case() != v1::SortValue::kStringValue) return order_.null_key();
@@ -100,11 +90,11 @@ class StringKeys final : public SegmentSortKeys {
   }
 
  private:
+  int64_t key_of_ordinal(int64_t ordinal) const { return order_.key(4 * ordinal + 3); }
   int64_t key_of_text(const std::string& text) const {
-    int64_t at = column_ == nullptr ? 0 : column_->lower_bound(text);
-    bool exact =
-        column_ != nullptr && at < column_->ordinal_count() && column_->term(static_cast<uint32_t>(at)) == text;
-    if (exact) return order_.key(4 * at + 3);
+    int64_t at = column_ == nullptr ? 0 : column_->terms.lower_bound(text);
+    bool exact = column_ != nullptr && at < column_->terms.size() && column_->term(at) == text;
+    if (exact) return key_of_ordinal(at);
     int against = order_.missing ? text.compare(*order_.missing) : 0;
     return order_.key(4 * at + (against < 0 ? 0 : against == 0 ? 1 : 2));
   }
@@ -135,6 +125,7 @@ class StringComparator final : public FieldComparator {
     return std::make_unique<StringKeys>(values_.column(index), values_.nested(index), order_, ip_);
   }
   int compare(const v1::SortValue& a, const v1::SortValue& b) const override { return order_.compare(a, b); }
+  bool has_bounds() const override { return !values_.is_nested(); }
   v1::ValueFormat format() const override { return format_; }
 
  private:

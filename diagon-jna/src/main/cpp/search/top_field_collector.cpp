@@ -1,6 +1,7 @@
 #include "search/top_field_collector.h"
 
 #include <algorithm>
+#include <numeric>
 
 #include "query/scorer.h"
 
@@ -22,6 +23,7 @@ bool TopFieldCollector::needs_scores() const {
 
 void TopFieldCollector::begin_segment(size_t segment, uint32_t base) {
   base_ = base;
+  collected_end_ = 0;
   segment_keys_.clear();
   after_keys_.clear();
   for (size_t i = 0; i < comparators_.size(); ++i) {
@@ -41,20 +43,78 @@ TopFieldCollector::Hits& TopFieldCollector::open(uint32_t owner) {
   return hits;
 }
 
-uint32_t TopFieldCollector::next_competitive(uint32_t from, uint32_t limit, uint32_t& end) const {
-  end = limit;
-  const Hits& hits = owners_[0];
-  int64_t max_key = hits.max_first_key;
-  if (const int64_t* keys = last_keys()) {
-    int64_t last = keys[0];
-    // With equal keys the earlier document wins, unless another field decides.
-    if (comparators_.size() == 1) {
-      if (last == INT64_MIN) return limit;
-      --last;
-    }
-    max_key = std::min(max_key, last);
+std::vector<size_t> TopFieldCollector::order_segments(const Snapshot& snapshot) const {
+  std::vector<size_t> order(snapshot.segment_count());
+  std::iota(order.begin(), order.end(), 0);
+  if (order.size() < 2 || !has_bounds()) return order;
+  std::vector<std::optional<v1::SortValue>> best(order.size());  // empty: it is not known, or the lowest key
+  for (size_t segment : order) {
+    const uint32_t max_doc = snapshot.segment(segment).max_doc();
+    const auto keys = comparators_[0]->segment(segment);
+    const int64_t key = max_doc == 0 ? INT64_MIN : keys->bounds(0, max_doc - 1).least;
+    if (key != INT64_MIN) keys->value(key, best[segment].emplace());
   }
-  return max_key == INT64_MAX ? from : segment_keys_[0]->next_competitive(from, max_key + 1, limit, end);
+  std::ranges::stable_sort(order, [&](size_t a, size_t b) {
+    return best[a] && best[b] ? comparators_[0]->compare(*best[a], *best[b]) < 0 : !best[a] && best[b];
+  });
+  return order;
+}
+
+bool TopFieldCollector::may_compete(uint32_t first, uint32_t last) const {
+  const KeyBounds keys = segment_keys_[0]->bounds(first, last);
+  // With equal keys the earlier document wins, unless another field decides.
+  const bool is_only_key = comparators_.size() == 1;
+  auto loses_to = [&](int64_t key, bool is_later) {
+    return keys.least > key || (keys.least == key && is_only_key && is_later);
+  };
+  if (!after_keys_.empty() && (keys.greatest < after_keys_[0] || (keys.greatest == after_keys_[0] && is_only_key)))
+    return false;
+  const Hits& hits = owners_[0];
+  if (hits.earlier.size() >= size_ && loses_to(hits.max_first_key, base_ + first > hits.earlier.back().doc))
+    return false;
+  const int64_t* worst = last_keys();
+  return worst == nullptr || !loses_to(worst[0], first >= collected_end_);
+}
+
+uint32_t TopFieldCollector::next_competitive(uint32_t from, uint32_t limit, uint32_t& end) const {
+  // A range has a few zones, but not too many: its hits may exclude the next ones.
+  constexpr uint32_t kMaxRange = 8 * ZoneMap::kDocs;
+  auto end_of = [limit](uint32_t doc, uint32_t size) { return std::min((doc / size + 1) * size, limit); };
+  auto zone_competes = [&](uint32_t doc) { return may_compete(doc, end_of(doc, ZoneMap::kDocs) - 1); };
+  while (from < limit) {
+    const uint32_t group_end = end_of(from, ZoneMap::kGroupDocs);
+    if (!may_compete(from, group_end - 1)) from = group_end;
+    while (from < group_end && !zone_competes(from)) from = end_of(from, ZoneMap::kDocs);
+    if (from == group_end) continue;
+    end = end_of(from, ZoneMap::kDocs);
+    while (end < group_end && end - from < kMaxRange && zone_competes(end)) end = end_of(end, ZoneMap::kDocs);
+    return from;
+  }
+  return end = limit;
+}
+
+// Random keys pass this test rarely, and a few late documents do not fail it.
+bool TopFieldCollector::prefers_later_docs(uint32_t max_doc) const {
+  constexpr uint32_t kSamples = 5;
+  if (max_doc < kSamples * ZoneMap::kDocs) return false;
+  std::array<int64_t, kSamples> best;
+  for (uint32_t i = 0; i < kSamples; ++i) {
+    const auto doc = static_cast<uint32_t>(uint64_t{max_doc - 1} * i / (kSamples - 1));
+    best[i] = segment_keys_[0]->bounds(doc, doc).least;
+  }
+  return std::ranges::adjacent_find(best, std::less_equal{}) == best.end();
+}
+
+std::optional<float> TopFieldCollector::min_competitive_score() const {
+  const Hits& hits = owners_[0];
+  std::optional<float> score;
+  if (hits.earlier.size() >= size_) score = hits.earlier.back().score;
+  if (const int64_t* worst = last_keys()) {
+    v1::SortValue value;
+    segment_keys_[0]->value(worst[0], value);
+    score = std::max(score.value_or(value.score()), value.score());
+  }
+  return score;
 }
 
 bool TopFieldCollector::before(const Hits& hits, const Entry& a, const Entry& b) const noexcept {
@@ -67,6 +127,7 @@ bool TopFieldCollector::before(const Hits& hits, const Entry& a, const Entry& b)
 }
 
 void TopFieldCollector::read_batch(std::span<const uint32_t> docs, const double* scores) {
+  if (!docs.empty()) collected_end_ = std::max(collected_end_, docs.back() + 1);
   batch_.resize(comparators_.size() * kBatch);
   for (size_t f = 0; f < comparators_.size(); ++f) segment_keys_[f]->keys(docs, scores, batch_.data() + f * kBatch);
 }
@@ -93,7 +154,8 @@ void TopFieldCollector::collect_step(std::span<const uint32_t> docs, const doubl
     std::vector<Entry>& heap = hits->heap;
     bool full = heap.size() == size_;
     // With equal keys the earlier document wins.
-    if (full && compare_batch(i, keys_at(*hits, heap.front().slot)) >= 0) continue;
+    const int against_worst = full ? compare_batch(i, keys_at(*hits, heap.front().slot)) : -1;
+    if (against_worst > 0 || (against_worst == 0 && docs[i] >= heap.front().doc)) continue;
     if (!after_keys_.empty() && compare_batch(i, after_keys_.data()) <= 0) continue;
     auto order = [&](const Entry& a, const Entry& b) { return before(*hits, a, b); };
     Entry entry{docs[i], scores == nullptr ? 0 : static_cast<float>(scores[i]), heap.size()};

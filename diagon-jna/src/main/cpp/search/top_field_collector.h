@@ -27,9 +27,23 @@ class TopFieldCollector {
 
   bool needs_scores() const;
   virtual void begin_segment(size_t segment, uint32_t base);
-  // The first document >= from that may enter the top hits of owner 0, or limit if there is none. Sets `end` to the end
-  // of the range for which this holds.
+
+  // The following are about the top hits of owner 0.
+  // Whether documents can be skipped by the bounds of their keys.
+  bool has_bounds() const { return comparators_[0]->has_bounds(); }
+  // Returns the segments, those with the best possible hit first.
+  std::vector<size_t> order_segments(const Snapshot& snapshot) const;
+  // Whether a document from `first` to `last` may be among the top hits.
+  bool may_compete(uint32_t first, uint32_t last) const;
+  // Returns the first document >= from that may compete, or limit if there is none. Sets `end` to the end of a range of
+  // such documents.
   uint32_t next_competitive(uint32_t from, uint32_t limit, uint32_t& end) const;
+  // Whether later documents of the segment sort before earlier ones, as the newest logs do. Then collect() takes
+  // batches in any order.
+  virtual bool prefers_later_docs(uint32_t max_doc) const;
+  // If hits are sorted by descending score alone: a later document needs a higher score than this.
+  std::optional<float> min_competitive_score() const;
+
   // Collects docs[i] for owners[i]; null: all for owner 0. scores may be null.
   virtual void collect(std::span<const uint32_t> docs, const double* scores, const uint32_t* owners = nullptr);
   virtual void end_segment();
@@ -93,6 +107,7 @@ class TopFieldCollector {
   size_t hit_count_ = 0;
 
   uint32_t base_ = 0;
+  uint32_t collected_end_ = 0;  // all documents of the segment that were collected are before this one
   std::vector<std::unique_ptr<SegmentSortKeys>> segment_keys_;
   std::vector<int64_t> after_keys_;
   std::vector<uint32_t> opened_;  // the owners with hits in the current segment

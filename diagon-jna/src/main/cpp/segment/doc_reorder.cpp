@@ -8,7 +8,7 @@
 #include <string>
 
 #include "base/memory.h"
-#include "segment/merge_state.h"
+#include "segment/doc_map.h"
 
 namespace diagon {
 namespace {
@@ -25,31 +25,36 @@ struct ForwardIndex {
   uint32_t term_count = 0;
 };
 
+// Calls f(the field in each input, the inputs that have the term, its documents) for the terms of fields with
+// frequencies.
 template <typename F>
 void each_term(const std::vector<Segment>& inputs, F&& f) {
-  std::set<std::string> fields;
-  for (const Segment& input : inputs) {
-    for (const auto& [name, field] : input.core()->fields().all_inverted()) {
-      if (field->has_freqs) fields.insert(name);
+  std::set<std::string_view> names;
+  for (const SegmentFields* input : fields_of(inputs)) {
+    for (std::string_view name : input->inverted_names()) {
+      if (input->inverted(name)->has_freqs) names.insert(name);
     }
   }
-  const FieldInputs field_inputs = fields_of(inputs);
-  for (const std::string& field : fields) {
-    for (MergedTerms terms(field_inputs, field); terms.next();) {
+  for (std::string_view name : names) {
+    std::vector<const InvertedReader*> fields;
+    std::vector<const TermDictionary*> dictionaries;
+    for (const SegmentFields* input : fields_of(inputs)) {
+      const InvertedReader* field = fields.emplace_back(input->inverted(name));
+      dictionaries.push_back(field == nullptr ? nullptr : &field->dictionary());
+    }
+    for (MergedTerms terms(dictionaries); terms.next();) {
       uint32_t doc_freq = 0;
-      for (const auto& source : terms.sources()) {
-        if (source.has_term) doc_freq += source.terms->postings().doc_freq;
-      }
-      f(terms, doc_freq);
+      for (const auto& [input, ordinal] : terms.sources()) doc_freq += fields[input]->at(ordinal).doc_freq;
+      f(fields, terms.sources(), doc_freq);
     }
   }
 }
 
 ForwardIndex forward_index(const std::vector<Segment>& inputs, const DocMap& doc_map) {
   // Terms in more than half of the documents do not distinguish them.
-  const uint32_t most = doc_map.max_doc / 2;
+  const uint32_t most = doc_map.max_doc() / 2;
   std::vector<uint64_t> by_doc_freq(33);  // total postings of the terms, by the logarithm of their document frequency
-  each_term(inputs, [&](const MergedTerms&, uint32_t doc_freq) {
+  each_term(inputs, [&](const auto&, const auto&, uint32_t doc_freq) {
     if (doc_freq <= most) by_doc_freq[static_cast<size_t>(std::bit_width(doc_freq))] += doc_freq;
   });
   uint64_t total = 0;
@@ -60,20 +65,19 @@ ForwardIndex forward_index(const std::vector<Segment>& inputs, const DocMap& doc
   };
   std::vector<uint32_t> docs;
   std::vector<size_t> ends;
-  each_term(inputs, [&](const MergedTerms& terms, uint32_t doc_freq) {
+  each_term(inputs, [&](const auto& fields, const auto& sources, uint32_t doc_freq) {
     if (!used(doc_freq)) return;
-    for (const auto& source : terms.sources()) {
-      if (!source.has_term) continue;
-      auto postings = source.field->postings(source.terms->postings());
+    for (const auto& [input, ordinal] : sources) {
+      auto postings = fields[input]->postings(fields[input]->at(ordinal));
       for (uint32_t doc = postings->next(); doc != kNoMoreDocs; doc = postings->next()) {
-        if (uint32_t target = doc_map.old_to_new[source.input][doc]; target != UINT32_MAX) docs.push_back(target);
+        if (uint32_t target = doc_map.new_doc(input, doc); target != DocMap::kDeleted) docs.push_back(target);
       }
     }
     ends.push_back(docs.size());
   });
   ForwardIndex forward;
   forward.term_count = static_cast<uint32_t>(ends.size());
-  forward.begins.resize(doc_map.max_doc + size_t{2});
+  forward.begins.resize(doc_map.max_doc() + size_t{2});
   for (uint32_t doc : docs) ++forward.begins[doc + 2];
   std::partial_sum(forward.begins.begin(), forward.begins.end(), forward.begins.begin());
   forward.terms.resize(docs.size());
@@ -182,9 +186,9 @@ void reorder_by_terms(const std::vector<Segment>& inputs, DocMap& doc_map) {
   TrackedMemory held(MemoryCategory::kMerges);
   held.set(kPostings * 2 * sizeof(uint32_t));
   ForwardIndex forward = forward_index(inputs, doc_map);
-  std::vector<uint32_t> docs = Bisection(forward, doc_map.max_doc).run(), old_to_new(docs.size());
+  std::vector<uint32_t> docs = Bisection(forward, doc_map.max_doc()).run(), old_to_new(docs.size());
   for (uint32_t place = 0; place < docs.size(); ++place) old_to_new[docs[place]] = place;
-  permute(old_to_new, doc_map);
+  doc_map.permute(old_to_new);
 }
 
 }  // namespace diagon

@@ -2,7 +2,7 @@
 
 #include <vector>
 
-#include "segment/merge_state.h"
+#include "segment/doc_map.h"
 #include "segment/segment.h"
 
 namespace diagon {

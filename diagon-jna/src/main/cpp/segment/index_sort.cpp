@@ -3,15 +3,14 @@
 #include <algorithm>
 #include <numeric>
 
-#include "segment/merge_state.h"
+#include "segment/doc_map.h"
 
 namespace diagon {
 
 SortKeys::SortKeys(const v1::IndexSortField& field, size_t docs) : field_(field), keys_(docs), present_(docs) {}
 
 void SortKeys::add(size_t at, Column::Kind kind, int64_t value) {
-  auto key = static_cast<uint64_t>(value);
-  if (kind != Column::Kind::kUnsigned) key ^= uint64_t{1} << 63;
+  const uint64_t key = in_unsigned_order(kind, value);
   bool better = !present_[at] || (field_.greatest() ? key > keys_[at] : key < keys_[at]);
   if (better) keys_[at] = key;
   present_[at] = true;
@@ -43,19 +42,25 @@ std::vector<uint32_t> order_by_keys(const std::vector<std::vector<uint64_t>>& ke
 void sort_doc_map(const IndexSort& sort, const std::vector<Segment>& inputs, DocMap& doc_map) {
   std::vector<std::vector<uint64_t>> keys;
   for (const auto& field : sort) {
-    SortKeys values(field, doc_map.max_doc);
-    MergedDictionary dictionary(field.field(), fields_of(inputs), doc_map);
-    for (size_t i = 0; i < inputs.size(); ++i) {
-      const Column* column = inputs[i].column(field.field());
-      if (column == nullptr) continue;
-      for_each_value(*column, doc_map.old_to_new[i], [&](uint32_t doc, uint64_t at) {
-        bool ordinal = column->kind == Column::Kind::kOrdinal;
-        values.add(doc, column->kind, ordinal ? dictionary.ranks[i][column->code_at(at)] : column->value_at(at));
-      });
+    SortKeys values(field, doc_map.max_doc());
+    std::vector<const Column*> columns;
+    for (const Segment& input : inputs) columns.push_back(input.column(field.field()));
+    const GlobalOrdinals ordinals(columns);
+    for (size_t input = 0; input < inputs.size(); ++input) {
+      if (columns[input] == nullptr) continue;
+      const uint32_t* global = ordinals.of_segment(input);
+      ColumnCursor cursor(*columns[input]);
+      for (uint32_t doc = 0; doc < inputs[input].max_doc(); ++doc) {
+        const uint32_t target = doc_map.new_doc(input, doc);
+        if (target == DocMap::kDeleted) continue;
+        cursor.each_value(doc, [&](int64_t value) {
+          values.add(target, columns[input]->kind, global == nullptr ? value : global[value]);
+        });
+      }
     }
     keys.push_back(values.finish());
   }
-  permute(order_by_keys(keys), doc_map);
+  doc_map.permute(order_by_keys(keys));
 }
 
 }  // namespace diagon

@@ -5,7 +5,7 @@
 
 #include "columns/column.h"
 #include "diagon/v1/shard.pb.h"
-#include "segment/merge_state.h"
+#include "segment/doc_map.h"
 #include "segment/segment.h"
 
 namespace diagon {

@@ -1,162 +1,100 @@
 #include "segment/merger.h"
 
-#include <zdict.h>
-
 #include <algorithm>
 #include <map>
-#include <set>
 #include <string>
 
 #include "base/memory.h"
-#include "columns/column_writer.h"
-#include "postings/inverted_writer.h"
 #include "segment/doc_reorder.h"
-#include "segment/merge_state.h"
+#include "segment/field_merger.h"
+#include "segment/term_table.h"
 
 namespace diagon {
 namespace {
 
-constexpr size_t kSegmentsPerTier = 10;
-// Smaller segments count as this size.
-constexpr uint64_t kFloorBytes = 2 * 1024 * 1024;
+// The memory for the ranks of ids or the ordinals of a field, for norms and the filter of ids. Moved documents also
+// need their numbers and sort keys.
+constexpr uint64_t kBytesPerDocument = 6, kBytesPerMovedDocument = 40;
 
-constexpr uint64_t kMinSourceBytes = 2 * 1024 * 1024;  // a dictionary for less costs more than it saves
-constexpr size_t kDictionaryBytes = 32 * 1024;
-constexpr size_t kSampleBytes = 1024 * 1024;
-constexpr size_t kMaxSampleOfDocument = 4 * 1024;  // the beginning of a document, where fields have their names
-
-// Calls take(doc, freq, positions) for each live document of a term in one input, in the order of the input. `doc` is
-// the number in the merged segment.
-template <typename F>
-void for_each_posting(const MergedTerms::Source& source, const DocMap& doc_map, bool with_positions, F&& take) {
-  std::vector<uint32_t> positions;
-  auto postings = source.field->postings(source.terms->postings());
-  const std::vector<uint32_t>& old_to_new = doc_map.old_to_new[source.input];
-  for (uint32_t doc = postings->next(); doc != kNoMoreDocs; doc = postings->next()) {
-    uint32_t target = old_to_new[doc];
-    if (target == UINT32_MAX) continue;
-    positions.clear();
-    if (with_positions && source.field->has_positions) postings->positions(positions);
-    uint32_t freq = postings->freq();
-    positions.resize(freq);
-    take(target, freq, positions.data());
-  }
-}
-
-// Sorts the postings of one term by document.
-class PostingsSorter {
- public:
-  void add(uint32_t doc, uint32_t freq, const uint32_t* positions, bool with_positions) {
-    entries_.push_back({doc, freq, positions_.size()});
-    if (with_positions) positions_.insert(positions_.end(), positions, positions + freq);
-  }
-
-  // Writes the postings in ascending order of documents, and clears them.
-  void write(InvertedWriter& writer) {
-    std::sort(entries_.begin(), entries_.end(), [](const Entry& a, const Entry& b) { return a.doc < b.doc; });
-    for (const Entry& entry : entries_) writer.add_posting(entry.doc, entry.freq, positions_.data() + entry.begin);
-    entries_.clear();
-    positions_.clear();
-  }
-
- private:
-  struct Entry {
-    uint32_t doc, freq;
-    size_t begin;  // in positions_
+void merge_ids(const std::vector<Segment>& inputs, const DocMap& doc_map, SectionWriter& out) {
+  struct Run {
+    uint32_t input;
+    IdReader::Ranks ranks;
   };
-  std::vector<Entry> entries_;
-  std::vector<uint32_t> positions_;
-};
-
-void merge_inverted(const std::string& field, const FieldInputs& inputs, const DocMap& doc_map, SectionWriter& out) {
-  bool freqs = false, positions = false, norms = false, features = false;
-  for (const SegmentFields* input : inputs) {
-    if (const InvertedField* source = input->inverted(field)) {
-      freqs |= source->has_freqs;
-      positions |= source->has_positions;
-      norms |= source->norms != nullptr;
-      features |= source->has_features;
+  std::vector<const TermDictionary*> stems;
+  std::vector<PackedLongs::Cursor> counters, docs;
+  uint64_t max_stems = 0;
+  for (const Segment& input : inputs) {
+    const IdReader& ids = input.core()->stored().ids();
+    max_stems += stems.emplace_back(&ids.stems())->size();
+    counters.emplace_back(ids.counters());
+    docs.emplace_back(ids.docs());
+  }
+  IdWriter writer(out, doc_map.max_doc(), max_stems);
+  std::vector<Run> runs;
+  auto head = [&counters](const Run& run) { return counters[run.input][run.ranks.begin]; };
+  for (MergedTerms terms(stems); terms.next(); writer.end_stem(terms.term())) {
+    for (const auto& [input, stem] : terms.sources())
+      runs.push_back({input, inputs[input].core()->stored().ids().ranks_of(stem)});
+    // The counters of the inputs mostly follow each other, so that a run is copied in few steps.
+    while (std::erase_if(runs, [](const Run& run) { return run.ranks.begin == run.ranks.end; }), !runs.empty()) {
+      std::swap(runs.front(), *std::ranges::min_element(runs, {}, head));
+      const uint64_t others =
+          runs.size() == 1 ? UINT64_MAX : head(*std::ranges::min_element(runs.begin() + 1, runs.end(), {}, head));
+      for (Run& run = runs.front(); run.ranks.begin < run.ranks.end && head(run) <= others; ++run.ranks.begin) {
+        const uint32_t target = doc_map.new_doc(run.input, static_cast<uint32_t>(docs[run.input][run.ranks.begin]));
+        if (target != DocMap::kDeleted) writer.add(head(run), target);
+      }
     }
   }
-  std::vector<uint8_t> lengths(norms ? doc_map.max_doc : 0);
-  for (size_t i = 0; i < inputs.size(); ++i) {
-    const InvertedField* source = inputs[i]->inverted(field);
-    if (source == nullptr || source->norms == nullptr) continue;
-    for (uint32_t doc = 0; doc < inputs[i]->max_doc(); ++doc) {
-      if (uint32_t target = doc_map.old_to_new[i][doc]; target != UINT32_MAX) lengths[target] = source->norms[doc];
+  writer.finish();
+}
+
+void merge_stored(const std::vector<Segment>& inputs, const DocMap& doc_map, RecordOptions options,
+                  SectionWriter& out) {
+  struct Input {
+    const StoredFieldsReader& stored;
+    PackedLongs::Cursor doc_shapes;
+    RecordCursor records;
+    std::vector<uint32_t> shapes;  // the index of each in `uses`
+    bool is_copied = false;
+  };
+  std::vector<Input> from;
+  std::vector<std::pair<const RecordReader*, uint32_t>> samples;
+  std::vector<StoredFieldsWriter::ShapeUse> uses;
+  TermTable distinct;
+  uint64_t bytes = 0;
+  for (const Segment& input : inputs) {
+    const StoredFieldsReader& stored = input.core()->stored();
+    from.push_back(
+        {stored, PackedLongs::Cursor(stored.doc_shapes()), {stored.records(), RecordCursor::Cache::kBypass}, {}});
+    for (size_t shape = 0; shape < stored.shape_count(); ++shape) {
+      if (from.back().shapes.emplace_back(distinct.intern(stored.shape(shape))) == uses.size())
+        uses.push_back({stored.shape(shape), 0});
     }
+    samples.emplace_back(&stored.records(), input.max_doc());
+    bytes += stored.records().meta().bytes;
   }
-  InvertedWriter writer(out, freqs, positions, std::move(lengths), features);
-  PostingsSorter moved;
-  for (MergedTerms terms(inputs, field); terms.next();) {
-    writer.begin_term(terms.term());
-    for (const auto& source : terms.sources()) {
-      if (!source.has_term) continue;
-      for_each_posting(source, doc_map, positions, [&](uint32_t doc, uint32_t freq, const uint32_t* at) {
-        if (doc_map.ascending)
-          writer.add_posting(doc, freq, at);
-        else
-          moved.add(doc, freq, at, positions);
-      });
-    }
-    moved.write(writer);
-    writer.end_term();
-  }
-  writer.finish(field);
-}
-
-void merge_column(const std::string& field, const FieldInputs& inputs, const DocMap& doc_map, SectionWriter& out) {
-  const Column* first = nullptr;
-  for (const SegmentFields* input : inputs) {
-    if (first == nullptr) first = input->column(field);
-  }
-  if (first == nullptr) return;
-  MergedDictionary dictionary(field, inputs, doc_map);
-  ColumnWriter writer(first->kind);
-  for (size_t i = 0; i < inputs.size(); ++i) {
-    const Column* source = inputs[i]->column(field);
-    if (source == nullptr || source->kind != first->kind) continue;
-    for_each_value(*source, doc_map.old_to_new[i], [&](uint32_t doc, uint64_t at) {
-      bool ordinal = source->kind == Column::Kind::kOrdinal;
-      writer.add(doc, ordinal ? dictionary.ranks[i][source->code_at(at)] : source->value_at(at));
-    });
-  }
-  writer.finish(field, doc_map.max_doc, dictionary.terms, out);
-}
-
-void merge_vectors(const std::string& field, const FieldInputs& inputs, const DocMap& doc_map, SectionWriter& out) {
-  std::vector<const VectorField*> sources;
-  std::vector<InputGraph> graphs(inputs.size());
-  std::optional<VectorType> type;
-  for (size_t i = 0; i < inputs.size(); ++i) {
-    const VectorField* source = sources.emplace_back(inputs[i]->vectors(field));
-    if (source == nullptr) continue;
-    if (type && *type != source->type())
-      throw Error(ErrorCode::kCorruptIndex, "segments have different kinds of vectors [" + field + "]");
-    type = source->type();
-    graphs[i] = {source->graph(), std::vector<uint32_t>(source->graph().count, Graph::kNoLink)};
-  }
-  std::vector<DocumentVector> vectors;
-  for (uint32_t doc = 0; doc < doc_map.max_doc; ++doc) {
-    const auto [input, old_doc] = doc_map.new_to_old[doc];
-    const auto ordinal = sources[input] == nullptr ? std::nullopt : sources[input]->ordinal(old_doc);
-    if (!ordinal) continue;
-    if (graphs[input].graph.count > 0) graphs[input].old_to_new[*ordinal] = static_cast<uint32_t>(vectors.size());
-    vectors.push_back({doc, sources[input]->values(*ordinal)});
-  }
-  write_vectors(field, *type, vectors, doc_map.max_doc, graphs, out);
-}
-
-void merge_fields(const FieldInputs& inputs, const DocMap& doc_map, SectionWriter& out) {
-  std::set<std::string> inverted, columns, vectors;
-  for (const SegmentFields* input : inputs) {
-    for (const auto& [name, field] : input->all_inverted()) inverted.insert(name);
-    for (const auto& [name, column] : input->all_columns()) columns.insert(name);
-    for (const auto& [name, field] : input->all_vectors()) vectors.insert(name);
-  }
-  for (const auto& name : inverted) merge_inverted(name, inputs, doc_map, out);
-  for (const auto& name : columns) merge_column(name, inputs, doc_map, out);
-  for (const auto& name : vectors) merge_vectors(name, inputs, doc_map, out);
+  doc_map.for_each(
+      [&](uint32_t, uint32_t input, uint32_t doc) { ++uses[from[input].shapes[from[input].doc_shapes[doc]]].docs; });
+  StoredFieldsWriter stored(out, uses, doc_map.max_doc());
+  if (options.dictionary.empty()) options.dictionary = train_dictionary(samples);
+  RecordWriter records(out, options, bytes);
+  auto is_dropped = [&](uint32_t shape) { return stored.is_whole(shape) && !uses[shape].shape.empty(); };
+  doc_map.for_each([&](uint32_t, uint32_t number, uint32_t doc) {
+    Input& input = from[number];
+    if (doc == 0 && doc_map.is_ascending() && doc_map.keeps_all(number) &&
+        std::ranges::none_of(input.shapes, is_dropped))
+      input.is_copied = records.try_copy(input.stored.records());
+    const uint32_t shape = input.shapes[input.doc_shapes[doc]];
+    stored.add(shape, input.stored.numbers(doc));
+    if (is_dropped(shape))
+      records.add(input.stored.source(doc));
+    else if (!input.is_copied)
+      records.add(input.records.record(doc));
+  });
+  records.finish();
+  stored.finish();
 }
 
 void merge_nested(const std::vector<Segment>& inputs, const DocMap& doc_map, SectionWriter& out) {
@@ -177,101 +115,30 @@ void merge_nested(const std::vector<Segment>& inputs, const DocMap& doc_map, Sec
       fields.push_back(documents.back() == nullptr ? &kNoFields : &documents.back()->fields);
     }
     std::vector<uint32_t> parents;
-    nested_map = nested_doc_map(documents, *outer, parents);
+    nested_map = DocMap(documents, *outer, parents);
     if (parents.empty()) continue;
     begin_nested_documents(written++, path, parents, out);
     merge_fields(fields, nested_map, out);
   }
 }
 
-// The memory of the document map, of stored fields and norms, and of the column that is being merged. Document ids need
-// more, and the size of documents does not matter.
-constexpr uint64_t kBytesPerDocument = 96;
-
-void merge_stored(const std::vector<Segment>& inputs, const DocMap& doc_map, int level, SectionWriter& out) {
-  StoredFieldsWriter stored(out, level, train_dictionary(inputs));
-  std::vector<SourceCursor> sources;
-  for (const Segment& input : inputs) sources.emplace_back(input.core()->stored());
-  for (const auto& [input, doc] : doc_map.new_to_old) {
-    const StoredFieldsReader& from = inputs[input].core()->stored();
-    stored.add(from.id(doc), from.routing(doc), from.seq_no(doc), from.version(doc), from.term(doc),
-               sources[input].source(doc));
-  }
-  stored.finish(nullptr);
-}
-
 }  // namespace
 
-std::vector<size_t> choose_merge(const std::vector<Segment>& segments, uint64_t max_merged_bytes) {
-  struct Candidate {
-    size_t index;
-    uint64_t bytes;
-  };
-  std::vector<Candidate> candidates;
-  for (size_t i = 0; i < segments.size(); ++i) {
-    uint64_t bytes = segments[i].core()->file().bytes().size();
-    uint64_t live = segments[i].max_doc() == 0 ? 0 : bytes * segments[i].live_doc_count() / segments[i].max_doc();
-    if (live * 2 < max_merged_bytes) candidates.push_back({i, std::max(live, kFloorBytes)});
-  }
-  std::sort(candidates.begin(), candidates.end(),
-            [](const Candidate& a, const Candidate& b) { return a.bytes < b.bytes; });
-  // A full tier: ten segments that are small enough together, the largest at most ten times the smallest.
-  for (size_t first = 0; first + kSegmentsPerTier <= candidates.size(); ++first) {
-    uint64_t total = 0;
-    for (size_t i = first; i < first + kSegmentsPerTier; ++i) total += candidates[i].bytes;
-    if (candidates[first + kSegmentsPerTier - 1].bytes > candidates[first].bytes * kSegmentsPerTier ||
-        total > max_merged_bytes)
-      continue;
-    std::vector<size_t> chosen;
-    for (size_t i = first; i < first + kSegmentsPerTier; ++i) chosen.push_back(candidates[i].index);
-    std::sort(chosen.begin(), chosen.end());
-    return chosen;
-  }
-  return {};
-}
-
-std::string train_dictionary(const std::vector<Segment>& inputs) {
-  uint64_t bytes = 0, docs = 0;
-  for (const Segment& input : inputs) {
-    bytes += input.core()->stored().source_bytes();
-    docs += input.max_doc();
-  }
-  if (bytes < kMinSourceBytes) return {};
-  // Documents at equal distances, just enough to fill the sample.
-  uint64_t average = std::min<uint64_t>(std::max<uint64_t>(bytes / docs, 1), kMaxSampleOfDocument);
-  auto step = static_cast<uint32_t>(std::max<uint64_t>(docs * average / kSampleBytes, 1));
-  std::string sample;
-  std::vector<size_t> sizes;
-  for (const Segment& input : inputs) {
-    SourceCursor sources(input.core()->stored());
-    for (uint32_t doc = 0; doc < input.max_doc() && sample.size() < kSampleBytes; doc += step) {
-      std::string_view source = sources.source(doc).substr(0, kMaxSampleOfDocument);
-      if (source.empty()) continue;
-      sample += source;
-      sizes.push_back(source.size());
-    }
-  }
-  std::string dictionary(kDictionaryBytes, '\0');
-  size_t size = ZDICT_trainFromBuffer(dictionary.data(), dictionary.size(), sample.data(), sizes.data(),
-                                      static_cast<unsigned>(sizes.size()));
-  if (ZDICT_isError(size)) return {};  // there are too few samples, or they have too little in common
-  dictionary.resize(size);
-  return dictionary;
-}
-
 DocMap merge_segments(const std::vector<Segment>& inputs, const MergeOptions& options, SectionWriter& out) {
-  // Otherwise the merged file would have damaged data and a valid checksum.
+  // Otherwise the merged file would have damaged data and valid checksums.
   for (const Segment& input : inputs) input.core()->file().verify();
-  DocMap doc_map = live_doc_map(inputs);
+  DocMap doc_map(inputs);
   TrackedMemory held(MemoryCategory::kMerges);
-  held.set(doc_map.new_to_old.size() * kBytesPerDocument);
+  held.set(doc_map.max_doc() * (options.sort.empty() && !options.reorder ? kBytesPerDocument : kBytesPerMovedDocument));
   if (!options.sort.empty())
     sort_doc_map(options.sort, inputs, doc_map);
   else if (options.reorder)
     reorder_by_terms(inputs, doc_map);
-  merge_stored(inputs, doc_map, options.compression_level, out);
+  merge_stored(inputs, doc_map, options.records, out);
+  merge_ids(inputs, doc_map, out);
   merge_fields(fields_of(inputs), doc_map, out);
   merge_nested(inputs, doc_map, out);
+  SegmentCore::write_size(doc_map.max_doc(), out);
   return doc_map;
 }
 

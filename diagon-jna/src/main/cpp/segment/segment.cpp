@@ -10,19 +10,26 @@ namespace diagon {
 SegmentCore::SegmentCore(std::string name, std::shared_ptr<const SectionFile> file)
     : name_(std::move(name)),
       file_(std::move(file)),
-      stored_(std::make_unique<StoredFieldsReader>(*file_)),
-      fields_(*file_, stored_->max_doc()),
-      nested_(open_nested_documents(*file_)) {}
+      fields_(file_, file_->value<uint32_t>("docs")),
+      nested_(open_nested_documents(*file_, max_doc())) {
+  // A document takes some space, so a small file cannot ask for much memory.
+  constexpr uint64_t kMaxDocsPerByte = 64;
+  if (max_doc() > std::min<uint64_t>(kMaxDocs, file_->bytes().size() * kMaxDocsPerByte))
+    fail_corrupt("segment has too many documents [" + name_ + "]");
+}
+
+void SegmentCore::write_size(uint32_t max_doc, SectionWriter& out) {
+  out.set_prefix("");
+  out.add_value("docs", max_doc);
+}
 
 void SegmentCore::verify() const {
+  file_->verify();
+  stored();
   fields_.verify();
   for (const NestedDocuments& documents : nested_) {
+    documents.parents();
     documents.fields.verify();
-    const NestedDocuments* outer = find_outer(nested_, documents.path);
-    uint32_t parents = outer == nullptr ? max_doc() : outer->fields.max_doc();
-    if (!std::is_sorted(documents.parents.begin(), documents.parents.end()) ||
-        (!documents.parents.empty() && documents.parents.back() >= parents))
-      throw Error(ErrorCode::kCorruptIndex, "nested documents have no valid parents [" + documents.path + "]");
   }
 }
 
@@ -34,36 +41,29 @@ const NestedDocuments* SegmentCore::nested(std::string_view path) const {
 
 std::vector<const VectorField*> SegmentCore::vectors() const {
   std::vector<const VectorField*> all;
-  for (const auto& [name, field] : fields_.all_vectors()) all.push_back(field.get());
-  for (const NestedDocuments& documents : nested_) {
-    for (const auto& [name, field] : documents.fields.all_vectors()) all.push_back(field.get());
-  }
+  auto add = [&all](const SegmentFields& fields) {
+    for (std::string_view name : fields.vector_names()) all.push_back(fields.vectors(name));
+  };
+  add(fields_);
+  for (const NestedDocuments& documents : nested_) add(documents.fields);
   return all;
 }
 
 Segment::Segment(std::shared_ptr<const SegmentCore> core, std::shared_ptr<const BitSet> live)
     : core_(std::move(core)), live_(std::move(live)), live_count_(live_ ? live_->count() : core_->max_doc()) {}
 
-std::optional<uint32_t> Segment::find_id(std::string_view id) const {
-  uint32_t doc = core_->stored().find(id);
-  if (doc == core_->max_doc()) return std::nullopt;
-  return doc;
-}
+std::optional<uint32_t> Segment::find_id(std::string_view id) const { return core_->stored().ids().find(IdKey(id)); }
 
-std::optional<uint32_t> Segment::find_live(std::string_view id) const {
-  auto doc = find_id(id);
+std::optional<uint32_t> Segment::find_live(const IdKey& id) const {
+  auto doc = core_->stored().ids().find(id);
   if (doc && live_ != nullptr && !live_->get(*doc)) return std::nullopt;
   return doc;
 }
 
 StoredDocument Segment::document(uint32_t doc, bool with_source) const {
   const StoredFieldsReader& stored = core_->stored();
-  StoredDocument document;
-  document.id = stored.id(doc);
-  document.routing = stored.routing(doc);
-  document.version = stored.version(doc);
-  document.seq_no = stored.seq_no(doc);
-  document.primary_term = stored.term(doc);
+  const auto [seq_no, version, primary_term] = stored.numbers(doc);
+  StoredDocument document{stored.ids().id(doc), stored.routing(doc), {}, {}, version, seq_no, primary_term};
   if (with_source) {
     document.source = stored.source(doc);
     split_stored_fields(document.source, document.stored_fields);
@@ -96,9 +96,7 @@ const GlobalOrdinals& ordinals_of(const GlobalOrdinalsCache& cache, const Segmen
 }  // namespace
 
 NestedSegment::NestedSegment(const NestedDocuments* documents, const SegmentReader& outer)
-    : parents_(documents == nullptr ? std::span<const uint32_t>() : documents->parents),
-      fields_(documents == nullptr ? &kNoFields : &documents->fields),
-      outer_(outer) {}
+    : documents_(documents), fields_(documents == nullptr ? &kNoFields : &documents->fields), outer_(outer) {}
 
 NestedSnapshot::NestedSnapshot(const std::string& path, const std::vector<Segment>& segments, const Snapshot& outer)
     : outer_(outer) {
@@ -112,12 +110,13 @@ const GlobalOrdinals& NestedSnapshot::ordinals(std::string_view field) const {
 }
 
 ShardSnapshot::ShardSnapshot(uint64_t generation, std::vector<Segment> segments, std::shared_ptr<const Schema> schema,
-                             ShardName name)
+                             ShardName name, std::shared_ptr<RecentOrdinals> recent)
     : generation_(generation),
       segments_(std::move(segments)),
       bases_(bases_of(segments_)),
       schema_(std::move(schema)),
-      name_(std::move(name)) {
+      name_(std::move(name)),
+      ordinals_(std::move(recent)) {
   for (const auto& [path, definition] : schema_->nested())  // in ascending order, so outer paths come first
     nested_.try_emplace(path, path, segments_, *nested(definition.outer == nullptr ? "" : definition.outer->path));
 }

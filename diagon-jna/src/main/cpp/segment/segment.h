@@ -22,20 +22,33 @@ namespace diagon {
 // The immutable part of a segment: its open file. All snapshots share it.
 class SegmentCore {
  public:
-  // `name` is unique in the shard, and also names the file.
+  // `name` is unique in the shard, and also names the file. Reads only the end of the file. Any later method may throw
+  // kCorruptIndex.
   SegmentCore(std::string name, std::shared_ptr<const SectionFile> file);
+  // Writes the last section of a segment: "docs", a u32 with its number of documents.
+  static void write_size(uint32_t max_doc, SectionWriter& out);
 
-  // Checks what the constructor does not. Throws kCorruptIndex if readers cannot rely on the data, even if the checksum
-  // is right.
+  // Verifies all checksums, and checks what readers check at their first use.
   void verify() const;
 
   const std::string& name() const noexcept { return name_; }
   const SectionFile& file() const noexcept { return *file_; }
   uint32_t max_doc() const noexcept { return fields_.max_doc(); }
+  // The deletions of the segment in the last commit that has it. Only commits, one at a time, use them.
+  struct CommittedDeletions {
+    uint64_t generation = 0;  // of the .live file; 0 if there is none
+    uint32_t count = 0;
+  };
   // Whether a commit has the segment, so that its file is synced.
   bool committed() const noexcept { return committed_; }
-  void mark_committed() const noexcept { committed_ = true; }
-  const StoredFieldsReader& stored() const noexcept { return *stored_; }
+  const CommittedDeletions& committed_deletions() const noexcept { return committed_deletions_; }
+  void mark_committed(CommittedDeletions deletions) const noexcept {
+    committed_deletions_ = deletions;
+    committed_ = true;
+  }
+  const StoredFieldsReader& stored() const {
+    return stored_.get([this] { return std::make_unique<StoredFieldsReader>(*file_, fields_); });
+  }
   const SegmentFields& fields() const noexcept { return fields_; }
   // In ascending order of paths.
   const std::vector<NestedDocuments>& nested() const noexcept { return nested_; }
@@ -47,10 +60,11 @@ class SegmentCore {
  private:
   std::string name_;
   std::shared_ptr<const SectionFile> file_;
-  std::unique_ptr<StoredFieldsReader> stored_;
   SegmentFields fields_;
+  Lazy<StoredFieldsReader> stored_;
   std::vector<NestedDocuments> nested_;
   mutable std::atomic<bool> committed_{false};
+  mutable CommittedDeletions committed_deletions_;
 };
 
 // A segment with the deletions of one point in time.
@@ -71,8 +85,8 @@ class Segment final : public SegmentReader {
   const VectorField* vectors(std::string_view field) const override { return core_->fields().vectors(field); }
   void load_fielddata(const std::string& field) const override { core_->fields().load_fielddata(field, *this); }
   std::optional<uint32_t> find_id(std::string_view id) const override;
-  std::optional<uint32_t> find_live(std::string_view id) const;
-  std::string id_of(uint32_t doc) const override { return std::string(core_->stored().id(doc)); }
+  std::optional<uint32_t> find_live(const IdKey& id) const;
+  std::string id_of(uint32_t doc) const override { return core_->stored().ids().id(doc); }
   int64_t seq_no_of(uint32_t doc) const override { return core_->stored().seq_no(doc); }
   StoredDocument document(uint32_t doc, bool with_source) const override;
 
@@ -98,13 +112,15 @@ class NestedSegment final : public SegmentReader {
   void load_fielddata(const std::string& field) const override { fields_->load_fielddata(field, *this); }
   std::optional<uint32_t> find_id(std::string_view) const override { return std::nullopt; }
   // Of the parent.
-  std::string id_of(uint32_t doc) const override { return outer_.id_of(parents_[doc]); }
-  int64_t seq_no_of(uint32_t doc) const override { return outer_.seq_no_of(parents_[doc]); }
-  StoredDocument document(uint32_t doc, bool source) const override { return outer_.document(parents_[doc], source); }
-  std::span<const uint32_t> parents() const override { return parents_; }
+  std::string id_of(uint32_t doc) const override { return outer_.id_of(parents()[doc]); }
+  int64_t seq_no_of(uint32_t doc) const override { return outer_.seq_no_of(parents()[doc]); }
+  StoredDocument document(uint32_t doc, bool source) const override { return outer_.document(parents()[doc], source); }
+  std::span<const uint32_t> parents() const override {
+    return documents_ == nullptr ? std::span<const uint32_t>() : documents_->parents();
+  }
 
  private:
-  std::span<const uint32_t> parents_;
+  const NestedDocuments* documents_;
   const SegmentFields* fields_;
   const SegmentReader& outer_;
 };
@@ -133,7 +149,7 @@ class NestedSnapshot final : public Snapshot {
 class ShardSnapshot final : public Snapshot {
  public:
   ShardSnapshot(uint64_t generation, std::vector<Segment> segments, std::shared_ptr<const Schema> schema,
-                ShardName name = {});
+                ShardName name = {}, std::shared_ptr<RecentOrdinals> recent = nullptr);
   ShardSnapshot(const ShardSnapshot&) = delete;
 
   uint64_t generation() const override { return generation_; }

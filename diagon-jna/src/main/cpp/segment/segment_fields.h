@@ -8,8 +8,9 @@
 #include <string_view>
 #include <vector>
 
+#include "base/lazy.h"
 #include "columns/column.h"
-#include "postings/postings.h"
+#include "postings/inverted_reader.h"
 #include "store/section_file.h"
 #include "vectors/vector_field.h"
 
@@ -18,45 +19,47 @@ namespace diagon {
 class SegmentReader;
 
 // The inverted indexes, columns and vectors of documents that are numbered from 0: those of a segment, or the nested
-// documents at one path. Immutable.
+// documents at one path. Each is opened at its first use, which may throw kCorruptIndex. Thread-safe.
 class SegmentFields {
  public:
   SegmentFields() = default;  // there are no documents
-  // The mapped file must outlive this. The fields of a remote file are loaded and verified at their first use, and are
-  // missing in all_inverted(), all_columns() and all_vectors().
-  SegmentFields(const SectionFile& file, uint32_t max_doc);
+  SegmentFields(std::shared_ptr<const SectionFile> file, uint32_t max_doc);
 
-  // Checks what the constructor does not, see SegmentCore.
+  // Opens all fields, and checks what their readers check at their first use.
   void verify() const;
 
   uint32_t max_doc() const noexcept { return max_doc_; }
   // Null if no document has the field.
-  const InvertedField* inverted(std::string_view field) const;
-  const Column* column(std::string_view field) const;
+  const InvertedReader* inverted(std::string_view field) const;
+  const Column* stored_column(std::string_view field) const;
+  const Column* column(std::string_view field) const;  // also fielddata
   const VectorField* vectors(std::string_view field) const;
   // From now on column() has the terms of a text field, from its postings, or the _id or _seq_no of the reader's
-  // documents. They stay in memory as long as the segment. Thread-safe.
+  // documents. They stay in memory as long as the segment.
   void load_fielddata(const std::string& field, const SegmentReader& reader) const;
   // The memory of each text field that was loaded.
   std::map<std::string, uint64_t> fielddata_bytes() const;
-  const std::map<std::string, std::unique_ptr<const InvertedField>, std::less<>>& all_inverted() const noexcept {
-    return inverted_;
-  }
-  const std::map<std::string, std::unique_ptr<const Column>, std::less<>>& all_columns() const noexcept {
-    return columns_;
-  }
-  const std::map<std::string, std::unique_ptr<const VectorField>, std::less<>>& all_vectors() const noexcept {
-    return vectors_;
-  }
+  // In ascending order.
+  const std::vector<std::string_view>& inverted_names() const noexcept { return inverted_.names; }
+  const std::vector<std::string_view>& column_names() const noexcept { return columns_.names; }
+  const std::vector<std::string_view>& vector_names() const noexcept { return vectors_.names; }
 
  private:
-  uint32_t max_doc_ = 0;
-  std::map<std::string, std::unique_ptr<const InvertedField>, std::less<>> inverted_;
-  std::map<std::string, std::unique_ptr<const Column>, std::less<>> columns_;
-  std::map<std::string, std::unique_ptr<const VectorField>, std::less<>> vectors_;
-  struct Remote;
-  std::shared_ptr<Remote> remote_;  // null unless the file is remote
+  template <typename T>
+  struct Fields {
+    std::vector<std::string_view> names;
+    std::vector<Lazy<T>> opened;
+  };
   struct Fielddata;
+
+  template <typename T>
+  const T* find(const Fields<T>& fields, std::string_view name) const;
+
+  std::shared_ptr<const SectionFile> file_;
+  uint32_t max_doc_ = 0;
+  Fields<InvertedReader> inverted_;
+  Fields<Column> columns_;
+  Fields<VectorField> vectors_;
   std::shared_ptr<Fielddata> fielddata_;
 };
 
@@ -69,17 +72,28 @@ inline const SegmentFields kNoFields;
 //   path      the path
 //   parents   u32: the parent of each nested document, ascending. It is a nested document of the innermost nested path
 //             around this one, or else a document of the segment
-//   i/…, c/…, v/…  the fields, as those of the segment
-struct NestedDocuments {
+//   d/…, i/…, c/…, v/…  the fields, as those of the segment
+class NestedDocuments {
+ public:
+  // parent_count: the documents that may be parents.
+  NestedDocuments(std::string its_path, std::shared_ptr<const SectionFile> file, uint32_t parent_count);
+
+  // The first call reads and checks all of them.
+  std::span<const uint32_t> parents() const;
+
   std::string path;
-  std::span<const uint32_t> parents;
   SegmentFields fields;
+
+ private:
+  Section parents_;
+  uint32_t parent_count_;
+  std::unique_ptr<std::atomic<bool>> are_parents_checked_;
 };
 
 // Writes the sections of the nested documents, except their fields. Fields that are written next belong to them.
 void begin_nested_documents(size_t number, const std::string& path, const std::vector<uint32_t>& parents,
                             SectionWriter& out);
-std::vector<NestedDocuments> open_nested_documents(const SectionFile& file);
+std::vector<NestedDocuments> open_nested_documents(const SectionFile& file, uint32_t max_doc);
 
 // Whether the path is that of an object or a field in the object `outer`.
 bool is_inside(std::string_view path, std::string_view outer) noexcept;

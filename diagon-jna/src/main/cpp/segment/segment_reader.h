@@ -18,6 +18,9 @@ class GlobalOrdinals;
 class VectorField;  // vectors/vector_field.h
 class Schema;       // mapping/schema.h
 
+// The most documents of a shard, and the most nested ones at a path, as in Lucene.
+inline constexpr uint32_t kMaxDocs = INT32_MAX - 128;
+
 // A document with its stored fields.
 struct StoredDocument {
   std::string id;

@@ -1,209 +1,72 @@
 #include "segment/write_buffer.h"
 
 #include <algorithm>
+#include <tuple>
 
-#include "base/allocation_guard.h"
-#include "base/error.h"
-#include "mapping/source_filter.h"
-#include "segment/parsed_document.h"
 #include "segment/segment_fields.h"
 #include "segment/stored_fields.h"
 
 namespace diagon {
-namespace {
-
-// Segments written by a refresh are soon merged, and the merge compresses better.
-constexpr int kFastCompression = 1;
-
-// The maximum memory for the terms of one document. The buffer can only be flushed between documents.
-constexpr size_t kMaxDocumentMemory = size_t{256} << 20;
-
-[[noreturn]] void fail_second_value(const FieldDef& field) {
-  throw Error(ErrorCode::kIllegalArgument,
-              "DocValuesField \"" + field.name +
-                  "\" appears more than once in this document (only one value is allowed per field)");
-}
-
-}  // namespace
-
-WriteBuffer::WriteBuffer() : parsed_(std::make_unique<ParsedDocument>()) {}
-WriteBuffer::~WriteBuffer() = default;
-
-// copy_to and multi-fields multiply the values of a document, so its size does not bound their memory.
-bool WriteBuffer::parse(const Schema& schema, const StoredDocument& document, const ParseOptions& options,
-                        v1::IndexMapping& missing) {
-  try {
-    std::optional<AllocationGuard> guard;
-    if (!options.acknowledged) guard.emplace();
-    parsed_->clear();
-    parser_.parse(schema, document.id, document.source, options, *parsed_, missing);
-    if (missing.properties_size() > 0) return false;
-    parsed_->add_completions(options.acknowledged);
-    return true;
-  } catch (const std::bad_alloc&) {
-    if (options.acknowledged) throw;
-    parsed_ = std::make_unique<ParsedDocument>();
-    throw Error(ErrorCode::kCircuitBreaking, kMemoryExhausted);
-  }
-}
 
 bool WriteBuffer::add(const Schema& schema, StoredDocument document, const ParseOptions& options,
                       v1::IndexMapping& missing) {
-  if (!parse(schema, document, options, missing)) return false;
-  uint32_t doc = doc_count();
-  try {
-    index(schema, doc, document.routing, options.acknowledged);
-  } catch (...) {  // the fields already have some of its values, so it becomes a deleted document
-    end_document();
-    documents_.emplace_back();
-    removed_.push_back(doc);
-    throw;
-  }
-  if (schema.stored_paths()) document.stored_fields = filter_source(document.source, *schema.stored_paths(), "", true);
-  if (schema.mapping().has_source_enabled() && !schema.mapping().source_enabled()) document.source = {};
-  if (schema.mapping().has_source_filter())
-    document.source = filter_source(document.source, schema.mapping().source_filter());
-  remove(document.id);
-  uint32_t number = ids_.intern(document.id);
-  if (number == newest_.size()) newest_.emplace_back();
-  newest_[number] = doc;
-  memory_ += sizeof(StoredDocument) + document.id.size() * 2 + document.routing.size() + document.source.size() +
-             document.stored_fields.size() + 64;
-  documents_.push_back(std::move(document));
+  parsed_.clear();
+  if (!parsed_.add(schema, document, options, missing)) return false;
+  index(parsed_, 0);
+  store(std::move(document));
   return true;
 }
 
-FieldBuffer& WriteBuffer::buffer_of(const FieldDef& field, Place place) {
-  FieldBuffer*& known = place.fields->by_number[field.number];
-  if (known == nullptr) {
-    auto& owner = place.fields->by_name[field.name];
-    if (!owner) owner = std::make_unique<FieldBuffer>(field);
-    known = owner.get();
-  }
-  return touch(*known, place.doc);
-}
-
-FieldBuffer& WriteBuffer::touch(FieldBuffer& buffer, uint32_t doc) {
-  if (buffer.is_open() && buffer.doc() == doc) return buffer;
-  if (buffer.is_open()) {
-    buffer.end();
-  } else {
-    memory_ -= buffer.memory_bytes();
-    touched_.push_back(&buffer);
-  }
-  buffer.begin(doc);
-  return buffer;
-}
-
-void WriteBuffer::add_text(const FieldDef& field, std::string_view value, Place place) {
-  TokenStream& tokens = parsed_->tokens;
-  field.analyzer->analyze(value, tokens);
-  if (tokens.kept_bytes() > kMaxTermBytes) {
-    for (size_t i = 0; i < tokens.size(); ++i) {
-      if (tokens[i].text.size() > kMaxTermBytes) fail_immense_term(field);
-    }
-  }
-  FieldBuffer& buffer = buffer_of(field, place);
-  if (!field.analyzer->is_native()) buffer.check_tokens(tokens);
-  size_t before = buffer.memory_bytes();
-  buffer.add_tokens(tokens, field.position_increment_gap);
-  text_memory_ += buffer.memory_bytes() - before;
-  if (text_memory_ > kMaxDocumentMemory) {
-    throw Error(ErrorCode::kIllegalArgument,
-                "the texts of a document take more than [" + std::to_string(kMaxDocumentMemory) + "] bytes of memory");
-  }
-}
-
 void WriteBuffer::follow_mapping(const Schema& schema) {
+  const size_t numbers = schema.fields().size() + ParsedDocuments::kMetadataFields;
   if (mapping_version_ == schema.mapping().version() && !by_nested_.empty() &&
-      by_nested_[0]->by_number.size() == schema.fields().size())
+      by_nested_[0]->by_number.size() == numbers)
     return;
   mapping_version_ = schema.mapping().version();
   by_nested_.assign(schema.nested().size() + 1, &fields_[""]);
   for (const auto& [path, nested] : schema.nested()) by_nested_[nested.number] = &fields_[path];
-  for (Fields* fields : by_nested_) fields->by_number.assign(schema.fields().size(), nullptr);
+  for (Fields* fields : by_nested_) fields->by_number.assign(numbers, nullptr);
 }
 
-// Numbers the nested documents of the current document.
-void WriteBuffer::add_nested_documents(uint32_t doc) {
-  places_.assign(1, {by_nested_[0], doc});
-  for (size_t i = 1; i < parsed_->documents.size(); ++i) {
-    const auto& document = parsed_->documents[i];
-    Fields* fields = by_nested_[document.nested->number];
+void WriteBuffer::index(const ParsedDocuments& documents, size_t number) {
+  const ParsedDocuments::Document& document = documents[number];
+  follow_mapping(*document.schema);
+  places_.assign(1, {by_nested_[0], static_cast<uint32_t>(sources_.size())});
+  for (const auto& [definition, parent] : documents.nested(document.nested)) {
+    Fields* fields = by_nested_[definition->number];
     places_.push_back({fields, static_cast<uint32_t>(fields->parents.size())});
-    fields->parents.push_back(places_[document.parent].doc);
+    fields->parents.push_back(places_[parent].doc);
     memory_ += sizeof(uint32_t);
   }
-}
-
-void WriteBuffer::index(const Schema& schema, uint32_t doc, const std::string& routing, bool acknowledged) {
-  follow_mapping(schema);
-  text_memory_ = 0;
-  ParsedDocument& parsed = *parsed_;
-  add_nested_documents(doc);
-  for (size_t i = 0; i < parsed.text_count; ++i) {
-    const auto& [field, document, value] = parsed.texts[i];
-    if (!field->indexed) continue;
-    try {
-      add_text(*field, value, places_[document]);
-    } catch (const Error& error) {
-      if (!acknowledged || error.code() == ErrorCode::kCircuitBreaking)
-        throw Error(error.code(), "failed to analyze field [" + field->name + "]: " + error.what());
-      parsed.ignored_fields.push_back(field);
+  for (const ParsedDocuments::Value& value : documents.values(document.values)) {
+    const auto [fields, doc] = places_[value.document];
+    FieldBuffer*& buffer = fields->by_number[value.field->number + ParsedDocuments::kMetadataFields];
+    if (buffer == nullptr) {
+      auto& owner = fields->by_name[value.field->name];
+      if (owner == nullptr) owner = std::make_unique<FieldBuffer>(*value.field);
+      buffer = owner.get();
     }
-    if (!field->norms || !buffer_of(*field, places_[document]).has_tokens())
-      parsed.named_fields.push_back({field, document});
-  }
-  for (size_t i = 0; i < parsed.term_count; ++i) {
-    const auto& [field, document, value] = parsed.terms[i];
-    if (field->vector) {
-      if (!buffer_of(*field, places_[document]).add_vector(value) && !acknowledged) fail_second_value(*field);
-      parsed.named_fields.push_back({field, document});
-      continue;
-    }
-    if (!field->has_terms() && !field->has_column()) {
-      if (field->stored) parsed.named_fields.push_back({field, document});
-      continue;
-    }
-    FieldBuffer& buffer = buffer_of(*field, places_[document]);
-    if (field->type == v1::GEO_SHAPE && buffer.has_value()) {
-      if (acknowledged) continue;
-      fail_second_value(*field);
-    }
-    buffer.add_term(value, field->has_terms(), field->has_column());
-    if (!field->has_column() && !field->is_hidden()) parsed.named_fields.push_back({field, document});
-  }
-  for (const auto& [field, document, value] : parsed.numbers) {
-    if (field->has_column()) buffer_of(*field, places_[document]).add_number(value);
-  }
-  for (const auto& [field, document, name, frequency] : parsed.features) {
-    buffer_of(*field, places_[document]).add_feature(name, frequency);
-    parsed.named_fields.push_back({field, document});
-  }
-  for (const auto& [field, document] : parsed.named_fields) add_field_name("_field_names", *field, places_[document]);
-  for (const FieldDef* field : parsed.ignored_fields) add_field_name("_ignored", *field, places_[0]);
-  if (!routing.empty()) metadata("_routing", places_[0]).add_term(routing, true, false);
-  if (parsed.documents_for > 1) metadata("_doc_count", places_[0]).add_number(parsed.documents_for);
-  end_document();
-}
-
-void WriteBuffer::end_document() {
-  for (FieldBuffer* buffer : touched_) {
-    buffer->end();
+    memory_ -= buffer->memory_bytes();
+    buffer->add(doc, value, documents);
     memory_ += buffer->memory_bytes();
   }
-  touched_.clear();
+  const std::string_view shape = documents.bytes(document.shape);
+  const bool repeats_shape = !sources_.empty() && shapes_.term(sources_.back().shape) == shape;
+  memory_ -= shapes_.memory_bytes();
+  records_ += documents.bytes(document.record);
+  sources_.push_back({repeats_shape ? sources_.back().shape : shapes_.intern(shape), records_.size()});
+  memory_ += shapes_.memory_bytes() + document.record.size + sizeof(CutSource);
 }
 
-FieldBuffer& WriteBuffer::metadata(const char* name, Place place) {
-  static const FieldDef plain{};
-  auto& owner = place.fields->by_name[name];
-  if (!owner) owner = std::make_unique<FieldBuffer>(plain);
-  return touch(*owner, place.doc);
-}
-
-void WriteBuffer::add_field_name(const char* list, const FieldDef& field, Place place) {
-  metadata(list, place).add_term(field.name, true, false);
+void WriteBuffer::store(StoredDocument document) {
+  constexpr size_t kIdEntryBytes = 64;
+  const uint32_t number = ids_.intern(document.id);
+  if (number == newest_.size()) newest_.push_back(UINT32_MAX);
+  if (newest_[number] != UINT32_MAX) removed_.push_back(newest_[number]);
+  newest_[number] = doc_count();
+  memory_ += sizeof(StoredDocument) + document.id.size() * 2 + document.routing.size() + document.source.size() +
+             document.stored_fields.size() + kIdEntryBytes;
+  documents_.push_back(std::move(document));
 }
 
 const StoredDocument* WriteBuffer::find(std::string_view id) const {
@@ -212,11 +75,11 @@ const StoredDocument* WriteBuffer::find(std::string_view id) const {
   return &documents_[newest_[number]];
 }
 
-void WriteBuffer::remove(std::string_view id) {
+bool WriteBuffer::remove(std::string_view id) {
   uint32_t number = ids_.find(id);
-  if (number == TermTable::kNone || newest_[number] == UINT32_MAX) return;
-  removed_.push_back(newest_[number]);
-  newest_[number] = UINT32_MAX;
+  if (number == TermTable::kNone || newest_[number] == UINT32_MAX) return false;
+  removed_.push_back(std::exchange(newest_[number], UINT32_MAX));
+  return true;
 }
 
 std::vector<uint32_t> WriteBuffer::sort_documents(const IndexSort& sort) const {
@@ -231,29 +94,74 @@ std::vector<uint32_t> WriteBuffer::sort_documents(const IndexSort& sort) const {
   return order_by_keys(keys);
 }
 
-BitSet WriteBuffer::write_segment(const IndexSort& sort, SectionWriter& out) const {
-  uint32_t max_doc = doc_count();
+std::vector<uint32_t> WriteBuffer::write_segment(const IndexSort& sort, const RecordOptions& records,
+                                                 SectionWriter& out) const {
   const std::vector<uint32_t> old_to_new = sort_documents(sort);
-  BitSet live(max_doc, true);
-  for (uint32_t doc : removed_) live.clear(old_to_new.empty() ? doc : old_to_new[doc]);
-  std::vector<uint32_t> documents(max_doc);
-  for (uint32_t doc = 0; doc < max_doc; ++doc) documents[old_to_new.empty() ? doc : old_to_new[doc]] = doc;
-  StoredFieldsWriter stored(out, kFastCompression, {});
-  for (uint32_t doc : documents) {
-    const StoredDocument& document = documents_[doc];
-    stored.add(document.id, document.routing, document.seq_no, document.version, document.primary_term,
-               join_stored_fields(document.source, document.stored_fields));
+  write_stored(old_to_new, records, out);
+  write_ids(old_to_new, out);
+  if (auto root = fields_.find(""); root != fields_.end()) {
+    for (const auto& [name, field] : root->second.by_name) field->write(name, doc_count(), old_to_new, out);
   }
-  stored.finish(&live);
-  for (const auto& [name, field] : fields_.at("").by_name) field->write(name, max_doc, old_to_new, out);
   write_nested(old_to_new, out);
-  return live;
+  SegmentCore::write_size(doc_count(), out);
+  return old_to_new;
+}
+
+void WriteBuffer::write_ids(const std::vector<uint32_t>& old_to_new, SectionWriter& out) const {
+  struct Id {
+    uint32_t stem, doc;
+    uint64_t counter;
+  };
+  TermTable stems;
+  std::vector<Id> ids;
+  for (const StoredDocument& document : documents_) {
+    const IdKey key(document.id);
+    ids.push_back({stems.intern(key.stem), static_cast<uint32_t>(ids.size()), key.counter});
+  }
+  const std::vector<uint32_t> order = stems.sorted();
+  std::vector<uint32_t> ranks(order.size());
+  for (uint32_t rank = 0; rank < order.size(); ++rank) ranks[order[rank]] = rank;
+  for (Id& id : ids) id.stem = ranks[id.stem];
+  auto key = [](const Id& id) { return std::tuple(id.stem, id.counter, ~id.doc); };
+  if (!std::ranges::is_sorted(ids, {}, key)) std::ranges::sort(ids, {}, key);
+  IdWriter writer(out, doc_count(), order.size());
+  for (size_t i = 0; i < ids.size(); ++i) {
+    writer.add(ids[i].counter, old_to_new.empty() ? ids[i].doc : old_to_new[ids[i].doc]);
+    if (i + 1 == ids.size() || ids[i + 1].stem != ids[i].stem) writer.end_stem(stems.term(order[ids[i].stem]));
+  }
+  writer.finish();
+}
+
+void WriteBuffer::write_stored(const std::vector<uint32_t>& old_to_new, const RecordOptions& options,
+                               SectionWriter& out) const {
+  std::vector<StoredFieldsWriter::ShapeUse> shapes;
+  for (uint32_t shape = 0; shape < shapes_.size(); ++shape) shapes.push_back({shapes_.term(shape), 0});
+  for (const CutSource& source : sources_) ++shapes[source.shape].docs;
+  StoredFieldsWriter stored(out, shapes, doc_count());
+  std::vector<uint32_t> new_to_old(doc_count());
+  uint64_t bytes = records_.size();
+  for (uint32_t doc = 0; doc < doc_count(); ++doc) {
+    new_to_old[old_to_new.empty() ? doc : old_to_new[doc]] = doc;
+    if (stored.is_whole(sources_[doc].shape)) bytes += documents_[doc].source.size();
+  }
+  RecordWriter records(out, options, bytes);
+  for (uint32_t doc : new_to_old) {
+    const StoredDocument& document = documents_[doc];
+    const size_t begin = doc == 0 ? 0 : sources_[doc - 1].record_end;
+    stored.add(sources_[doc].shape, {document.seq_no, document.version, document.primary_term});
+    if (stored.is_whole(sources_[doc].shape))
+      records.add(join_stored_fields(document.source, document.stored_fields));
+    else
+      records.add(std::string_view(records_).substr(begin, sources_[doc].record_end - begin));
+  }
+  records.finish();
+  stored.finish();
 }
 
 std::unique_ptr<const ShardSnapshot> WriteBuffer::snapshot(std::shared_ptr<const Schema> schema) const {
   SectionWriter out;
-  write_segment({}, out);
-  auto core = std::make_shared<const SegmentCore>("", SectionFile::of_bytes(out.finish(), "documents in memory"));
+  write_segment({}, {}, out);
+  auto core = std::make_shared<const SegmentCore>("", SectionFile::of_written(out));
   return std::make_unique<const ShardSnapshot>(0, std::vector<Segment>{Segment(core, nullptr)}, std::move(schema));
 }
 
@@ -277,16 +185,6 @@ void WriteBuffer::write_nested(const std::vector<uint32_t>& old_to_new, SectionW
     for (const auto& [name, field] : fields.by_name)
       field->write(name, static_cast<uint32_t>(parents.size()), order, out);
   }
-}
-
-void WriteBuffer::clear() {
-  documents_.clear();
-  ids_ = TermTable();
-  newest_.clear();
-  removed_.clear();
-  fields_.clear();
-  by_nested_.clear();
-  memory_ = 0;
 }
 
 }  // namespace diagon

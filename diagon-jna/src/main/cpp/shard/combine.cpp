@@ -18,8 +18,8 @@ std::shared_ptr<const BitSet> routed_documents(const Segment& segment, const v1:
   const StoredFieldsReader& stored = segment.core()->stored();
   const int64_t slots = request.routing_shards();
   for (uint32_t doc = 0; slots > 0 && doc < segment.max_doc(); ++doc) {
-    std::string_view routing = stored.routing(doc).empty() ? stored.id(doc) : stored.routing(doc);
-    int64_t slot = (routing_hash(routing) % slots + slots) % slots;
+    const std::string routing = stored.routing(doc);
+    int64_t slot = (routing_hash(routing.empty() ? stored.ids().id(doc) : routing) % slots + slots) % slots;
     if (slot < request.first_slot() || slot >= request.end_slot()) live->clear(doc);
   }
   return live;
@@ -64,6 +64,10 @@ void combine(const v1::CombineRequest& request) {
                                      live->count() == live->size() ? nullptr : live);
     }
   }
+  uint64_t docs = 0;
+  for (const Segment& segment : combined.segments) docs += segment.max_doc();
+  if (docs > kMaxDocs)
+    reject_argument("number of documents in the shard cannot exceed [" + std::to_string(kMaxDocs) + "]");
   write_commit(request.directory(), combined);
 }
 

@@ -41,27 +41,44 @@ bool has_valid_numbers(const Commit& commit) {
   if (commit.checkpoint < -1 || commit.checkpoint > commit.max_seq_no || commit.max_seq_no > kMaxOperations ||
       commit.next_segment > kMaxSegments)
     return false;
+  uint64_t docs = 0;
   for (const Segment& segment : commit.segments) {
     if (segment.core()->name() >= segment_name(commit.next_segment)) return false;
+    docs += segment.max_doc();
   }
-  return true;
+  return docs < UINT32_MAX;  // a replica may have more deleted documents than its primary
 }
 
-Segment read_segment(const std::string& directory, const SectionFile& commit, const std::string& name, bool remote) {
-  auto live_generation = commit.array<uint64_t>("segment/" + name);
-  auto map = remote ? SectionFile::map_remote : SectionFile::map;
-  auto core = std::make_shared<const SegmentCore>(name, map(segment_path(directory, name)));
-  core->verify();
-  core->mark_committed();
+struct SegmentEntry {
+  uint64_t live_generation, live_docs, position;
+};
+
+std::vector<std::pair<std::string, SegmentEntry>> segment_entries(const SectionFile& commit) {
+  std::vector<std::pair<std::string, SegmentEntry>> entries;
+  for (std::string_view name : commit.children("segment/"))
+    entries.emplace_back(name, commit.value<SegmentEntry>("segment/" + std::string(name)));
+  std::ranges::stable_sort(entries, {}, [](const auto& entry) { return entry.second.position; });
+  return entries;
+}
+
+enum class Reading { kLazy, kRemote, kVerify };
+
+Segment read_segment(const std::string& directory, const std::string& name, uint64_t live_generation, Reading reading) {
+  const std::string path = segment_path(directory, name);
+  auto core = std::make_shared<const SegmentCore>(
+      name, reading == Reading::kRemote ? SectionFile::map_remote(path) : SectionFile::map(path));
+  if (reading == Reading::kVerify) core->verify();
   std::shared_ptr<const BitSet> live;
-  if (live_generation.size() == 1 && live_generation[0] != 0) {
-    auto file = SectionFile::map(directory + "/" + live_file(name, live_generation[0]));
+  if (live_generation != 0) {
+    auto file = SectionFile::map(directory + "/" + live_file(name, live_generation));
     live = std::make_shared<const BitSet>(read_live(*file, *core));
   }
-  return {std::move(core), std::move(live)};
+  Segment segment(core, std::move(live));
+  core->mark_committed({live_generation, segment.max_doc() - segment.live_doc_count()});
+  return segment;
 }
 
-Commit read(const std::string& directory, bool required, bool remote, std::vector<std::string>* dropped) {
+Commit read(const std::string& directory, bool required, Reading reading, std::vector<std::string>* dropped) {
   Commit commit;
   std::string path = directory + "/" + kCommitFile;
   if (!file_exists(path)) {
@@ -69,25 +86,25 @@ Commit read(const std::string& directory, bool required, bool remote, std::vecto
     return commit;
   }
   auto file = SectionFile::map(path);
+  file->verify();
   auto head = file->array<int64_t>("head");
   if (head.size() != 4) throw Error(ErrorCode::kCorruptIndex, "commit is malformed [" + path + "]");
   commit.generation = static_cast<uint64_t>(head[0]);
   commit.next_segment = static_cast<uint64_t>(head[1]);
   commit.checkpoint = head[2];
   commit.max_seq_no = head[3];
-  for (const std::string& name : file->children("segment/")) {
+  for (const auto& [name, entry] : segment_entries(*file)) {
     try {
-      commit.segments.push_back(read_segment(directory, *file, name, remote));
+      commit.segments.push_back(read_segment(directory, name, entry.live_generation, reading));
     } catch (const Error& error) {
       if (dropped == nullptr || error.code() != ErrorCode::kCorruptIndex) throw;
-      auto docs = file->has("docs/" + name) ? file->array<uint64_t>("docs/" + name) : std::span<const uint64_t>();
-      dropped->push_back((docs.size() == 1 ? "[" + std::to_string(docs[0]) + "]" : "the") + " documents of segment [" +
-                         name + "]: " + error.what());
+      dropped->push_back("[" + std::to_string(entry.live_docs) + "] documents of segment [" + name +
+                         "]: " + error.what());
     }
   }
   auto tombstones = file->array<Tombstone>("tombstones");
   auto id_ends = file->array<uint64_t>("tombstone_id_ends");
-  std::string_view ids = file->section("tombstone_ids");
+  std::string_view ids = file->section("tombstone_ids").read();
   if (tombstones.size() != id_ends.size() || !has_valid_numbers(commit))
     throw Error(ErrorCode::kCorruptIndex, "commit is malformed [" + path + "]");
   for (size_t i = 0, begin = 0; i < tombstones.size(); begin = id_ends[i++]) {
@@ -101,14 +118,15 @@ std::set<std::string> files_of(const Commit& commit) {
   for (const Segment& segment : commit.segments) {
     const std::string& name = segment.core()->name();
     files.insert(segment_file(name));
-    if (segment.live_docs() != nullptr) files.insert(live_file(name, commit.generation));
+    if (const uint64_t generation = segment.core()->committed_deletions().generation)
+      files.insert(live_file(name, generation));
   }
   return files;
 }
 
-void remove_others(const std::string& directory, const std::set<std::string>& files,
-                   const std::vector<std::string_view>& endings) {
-  for (const std::string& name : list_directory(directory)) {
+void remove_others(const std::string& directory, const std::vector<std::string>& listed,
+                   const std::set<std::string>& files, const std::vector<std::string_view>& endings) {
+  for (const std::string& name : listed) {
     bool ours =
         std::any_of(endings.begin(), endings.end(), [&](std::string_view ending) { return name.ends_with(ending); });
     if (ours && !files.contains(name)) remove_file(directory + "/" + name);
@@ -123,32 +141,36 @@ uint64_t segment_number(const std::string& name) { return std::stoull(name.subst
 std::string segment_path(const std::string& directory, const std::string& name) {
   return directory + "/" + segment_file(name);
 }
-std::string merging_path(const std::string& directory, const std::string& name) {
-  return directory + "/" + name + ".merging";
+std::string unfinished_path(const std::string& directory, const std::string& name) {
+  return directory + "/" + name + ".tmp";
 }
 
 Commit read_commit(const std::string& directory, bool required, bool remote, std::vector<std::string>* dropped) {
-  Commit commit = read(directory, required, remote, dropped);
+  Commit commit = read(directory, required,
+                       remote               ? Reading::kRemote
+                       : dropped != nullptr ? Reading::kVerify
+                                            : Reading::kLazy,
+                       dropped);
   if (dropped == nullptr || dropped->empty())
-    remove_others(directory, files_of(commit), {".seg", ".live", ".tmp", ".merging"});
+    remove_others(directory, list_directory(directory), files_of(commit), {".seg", ".live", ".tmp"});
   return commit;
 }
 
 std::vector<std::string> commit_files(const std::string& directory) {
   auto file = SectionFile::map(directory + "/" + kCommitFile);
   std::vector<std::string> files{kCommitFile};
-  for (const std::string& name : file->children("segment/")) {
+  for (const auto& [name, entry] : segment_entries(*file)) {
     files.push_back(segment_file(name));
-    auto live_generation = file->array<uint64_t>("segment/" + name);
-    if (live_generation.size() == 1 && live_generation[0] != 0) files.push_back(live_file(name, live_generation[0]));
+    if (entry.live_generation != 0) files.push_back(live_file(name, entry.live_generation));
   }
   return files;
 }
 
-void remove_unused(const std::string& directory, const Commit& commit, const std::vector<Segment>& segments) {
+void remove_unused(const std::string& directory, const std::vector<std::string>& listed, const Commit& commit,
+                   const std::vector<Segment>& segments) {
   std::set<std::string> files = files_of(commit);
   for (const Segment& segment : segments) files.insert(segment_file(segment.core()->name()));
-  remove_others(directory, files, {".seg", ".live"});
+  remove_others(directory, listed, files, {".seg", ".live"});
 }
 
 void write_commit(const std::string& directory, const Commit& commit) {
@@ -156,20 +178,22 @@ void write_commit(const std::string& directory, const Commit& commit) {
   std::vector<int64_t> head{static_cast<int64_t>(commit.generation), static_cast<int64_t>(commit.next_segment),
                             commit.checkpoint, commit.max_seq_no};
   out.add_array("head", head);
+  std::vector<SegmentCore::CommittedDeletions> deletions;
   for (const Segment& segment : commit.segments) {
     const std::string& name = segment.core()->name();
     if (!segment.core()->committed()) sync_file(segment_path(directory, name));
-    uint64_t live_generation = 0;
-    if (const BitSet* live = segment.live_docs()) {
-      live_generation = commit.generation;
+    auto& [generation, count] = deletions.emplace_back(segment.core()->committed_deletions());
+    if (const uint32_t deleted = segment.max_doc() - segment.live_doc_count(); deleted != count) {  // it only grows
+      generation = commit.generation;
+      count = deleted;
+      const BitSet& live = *segment.live_docs();
       SectionWriter bits;
-      bits.add("live", {reinterpret_cast<const char*>(live->words()), live->word_count() * sizeof(uint64_t)});
-      std::string path = directory + "/" + live_file(name, live_generation);
+      bits.add("live", {reinterpret_cast<const char*>(live.words()), live.word_count() * sizeof(uint64_t)});
+      const std::string path = directory + "/" + live_file(name, generation);
       write_file(path, bits.finish());
       sync_file(path);
     }
-    out.add_array("segment/" + name, std::vector<uint64_t>{live_generation});
-    out.add_array("docs/" + name, std::vector<uint64_t>{segment.live_doc_count()});
+    out.add_value("segment/" + name, SegmentEntry{generation, segment.live_doc_count(), deletions.size() - 1});
   }
   std::vector<Tombstone> tombstones;
   std::vector<uint64_t> id_ends;
@@ -184,10 +208,11 @@ void write_commit(const std::string& directory, const Commit& commit) {
   out.add("tombstone_ids", ids);
   sync_directory(directory);  // makes the names of the new files durable
   replace_file(directory, kCommitFile, out.finish());
-  for (const Segment& segment : commit.segments) segment.core()->mark_committed();
+  for (size_t i = 0; i < deletions.size(); ++i) commit.segments[i].core()->mark_committed(deletions[i]);
 }
 
-// Opening a section file verifies its checksum.
-void verify_commit(const std::string& directory, bool required) { read(directory, required, false, nullptr); }
+void verify_commit(const std::string& directory, bool required) {
+  read(directory, required, Reading::kVerify, nullptr);
+}
 
 }  // namespace diagon

@@ -26,20 +26,20 @@ struct Tombstone {
 //
 //   commit                    the last commit point
 //   <name>.seg                a segment; written once. Names are "s" and an ascending number of ten digits
-//   <name>.<generation>.live  the live documents of a segment in the commit of this generation. Missing if all are live
-//   <name>.merging, *.tmp     unfinished files
+//   <name>.<generation>.live  the live documents of a segment since the commit of this generation. Missing if all are
+//   live
+//   *.tmp                     unfinished files
 //
 // A refresh writes a segment without fsync. A commit makes everything durable in this order: it syncs the segments that
-// the previous commit did not have, writes and syncs the live documents, syncs the directory, and finally replaces
-// `commit` atomically (temporary file, fsync, rename, fsync of the directory). A crash at any point leaves either the
-// old commit or the new one, with all of its files complete. Opening a shard removes every file that the commit does
-// not name.
+// the previous commit did not have, writes and syncs the live documents that have changed, syncs the directory, and
+// finally replaces `commit` atomically (temporary file, fsync, rename, fsync of the directory). A crash at any point
+// leaves either the old commit or the new one, with all of its files complete. Opening a shard removes every file that
+// the commit does not name.
 //
 // The sections of `commit`:
 //
 //   head                 i64: generation, number of the next segment, checkpoint, highest sequence number
-//   segment/<name>       u64: generation of the .live file; 0 if there is none
-//   docs/<name>          u64: live documents of the segment, to tell what is lost with it; may be missing
+//   segment/<name>       u64: generation of the .live file, or 0; live documents; position among the segments
 //   tombstones           a Tombstone for each deleted id
 //   tombstone_id_ends    u64: the end of each id in tombstone_ids
 //   tombstone_ids        the ids, one after the other
@@ -49,15 +49,19 @@ struct Tombstone {
 // The sections of a segment:
 //
 //   s/…            stored fields, see segment/stored_fields.h
+//   d/<field>/…    the terms of a field, see encoding/term_dictionary.h
 //   i/<field>/…    the inverted index of a field, see postings/format.h
 //   c/<field>/…    the doc values of a field, see columns/column_writer.h
+//   v/<field>/…    the vectors of a field, see vectors/vector_field.h
+//   n/<number>/…   nested documents, see segment/segment_fields.h
+//   docs           u32: the number of documents
 //
 // The name of a field may contain '/'. The part of a section name after the last '/' never does. The documents of a
 // segment are in the order of their arrival, unless the index is sorted (index.sort.*) or a forced merge has reordered
 // them (index.reorder).
 //
-// Opening a shard verifies the checksums of all files, and also that their content is consistent. Searches therefore
-// never read out of bounds, even if a file was made up with a valid checksum.
+// Opening a shard reads only the end of each segment. Pages are verified when they are first read. Readers clamp or
+// check what they use as an index, so they never read out of bounds, even if a file was made up with valid checksums.
 struct Commit {
   uint64_t generation = 0;
   uint64_t next_segment = 0;
@@ -70,13 +74,14 @@ struct Commit {
 std::string segment_name(uint64_t number);
 uint64_t segment_number(const std::string& name);
 std::string segment_path(const std::string& directory, const std::string& name);
-// The file that a merge writes until it is finished.
-std::string merging_path(const std::string& directory, const std::string& name);
+// The file that a refresh or a merge writes until it is finished.
+std::string unfinished_path(const std::string& directory, const std::string& name);
 
 // Reads the commit point of a directory, and removes the files that it does not name. Returns an empty commit if there
 // is none and `required` is false. Throws kCorruptIndex if the commit point, or a file that it names, is missing or
 // damaged. The segments of a remote commit are sparse files, see SectionFile::map_remote.
-// With `dropped`, a damaged segment is left out and described there instead. Its files stay until the next commit.
+// With `dropped`, all segments are verified, and a damaged one is left out and described there instead. Its files stay
+// until the next commit.
 Commit read_commit(const std::string& directory, bool required, bool remote = false,
                    std::vector<std::string>* dropped = nullptr);
 
@@ -86,8 +91,9 @@ std::vector<std::string> commit_files(const std::string& directory);
 // Makes the commit durable. A crash at any point leaves either the old commit or the new one.
 void write_commit(const std::string& directory, const Commit& commit);
 
-// Removes the files of segments that are neither in the last commit nor in `segments`.
-void remove_unused(const std::string& directory, const Commit& commit, const std::vector<Segment>& segments);
+// Removes those of the listed files of segments that are neither in the last commit nor in `segments`.
+void remove_unused(const std::string& directory, const std::vector<std::string>& listed, const Commit& commit,
+                   const std::vector<Segment>& segments);
 
 // Reads every file of the last commit and verifies its checksum and its content.
 void verify_commit(const std::string& directory, bool required);

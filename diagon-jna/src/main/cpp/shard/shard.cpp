@@ -17,17 +17,20 @@ int64_t wall_millis() {
   return duration_cast<milliseconds>(system_clock::now().time_since_epoch()).count();
 }
 
+bool is_empty(const Segment& segment) { return segment.live_doc_count() == 0; }
+
 }  // namespace
 
 Shard::Shard(std::string directory, const v1::ShardConfig& config)
     : directory_(std::move(directory)),
       name_{config.index_name(), config.shard_number()},
-      merge_options_{config.compression_level() == 0 ? 3 : config.compression_level(),
+      merge_options_{{config.compression_level() == 0 ? RecordOptions().level : config.compression_level(), {}},
                      {config.index_sort().begin(), config.index_sort().end()},
                      config.reorder()},
+      merge_limits_{config.max_merged_segment_bytes() == 0 ? MergeLimits().bytes : config.max_merged_segment_bytes()},
       throttle_merges_(config.throttle_merges()),
       max_buffer_bytes_(config.max_buffer_bytes() == 0 ? 64u << 20 : config.max_buffer_bytes()),
-      max_merged_bytes_(config.max_merged_segment_bytes() == 0 ? uint64_t{5} << 30 : config.max_merged_segment_bytes()),
+      max_docs_(config.max_docs() == 0 ? kMaxDocs : std::min(config.max_docs(), kMaxDocs)),
       schema_(schema_of(config)) {
   create_directories(directory_);
   Commit commit = read_commit(directory_, config.committed(), config.remote(),
@@ -40,11 +43,11 @@ Shard::Shard(std::string directory, const v1::ShardConfig& config)
   checkpoint_ = commit.checkpoint;
   committed_ = commit.checkpoint;
   max_seq_no_ = commit.max_seq_no;
-  publish_snapshot_locked();
+  publish_current_locked();
 }
 
 void Shard::apply_mapping(const v1::IndexMapping& mapping) {
-  std::lock_guard lock(write_mutex_);
+  std::lock_guard lock(state_mutex_);
   const bool is_newer = mapping.version() > schema_->mapping().version();
   if (!is_newer && !mapping.has_settings()) return;
   v1::IndexMapping next = is_newer ? mapping : schema_->mapping();
@@ -55,7 +58,7 @@ void Shard::apply_mapping(const v1::IndexMapping& mapping) {
 
 void Shard::apply_analysis(const v1::AnalysisSettings& analysis) {
   auto analyzers = std::make_shared<const AnalyzerRegistry>(analysis, name_.index);
-  std::lock_guard lock(write_mutex_);
+  std::lock_guard lock(state_mutex_);
   replace_schema_locked(std::make_shared<const Schema>(schema_->mapping(), std::move(analyzers)));
 }
 
@@ -63,7 +66,8 @@ void Shard::apply_analysis(const v1::AnalysisSettings& analysis) {
 void Shard::replace_schema_locked(std::shared_ptr<const Schema> schema) {
   std::lock_guard publish(snapshot_mutex_);
   schema_ = std::move(schema);
-  snapshot_ = std::make_shared<const ShardSnapshot>(++generation_, snapshot_->segments(), schema_, name_);
+  snapshot_ =
+      std::make_shared<const ShardSnapshot>(++generation_, snapshot_->segments(), schema_, name_, recent_ordinals_);
 }
 
 std::shared_ptr<const ShardSnapshot> Shard::snapshot() const {
@@ -76,22 +80,23 @@ std::shared_ptr<const Schema> Shard::schema() const {
   return schema_;
 }
 
-void Shard::check_open() const {
+void Shard::check_open_locked() const {
   if (closed_) throw Error(ErrorCode::kShardNotFound, "shard is closed");
 }
 
 void Shard::close() {
-  merge_rate_.stop();  // fails a merge that is waiting to write
-  std::scoped_lock all(merge_mutex_, commit_mutex_, write_mutex_);
+  for (RunningMerge& merge : merges_) merge.rate.stop();  // fails a merge that is waiting to write
+  const std::lock_guard merging(merge_mutex_);
+  const std::lock_guard committing(commit_mutex_), refreshing(refresh_mutex_), writing(write_mutex_),
+      state(state_mutex_);
   closed_ = true;
 }
 
-bool Shard::refresh() {
-  std::lock_guard lock(write_mutex_);
-  return refresh_locked();
+std::string Shard::next_segment_name() {
+  const std::lock_guard lock(state_mutex_);
+  check_open_locked();
+  return segment_name(next_segment_++);
 }
-
-std::string Shard::next_segment_name_locked() { return segment_name(next_segment_++); }
 
 // Returns a copy of the segments. From now on, nobody changes their live documents.
 std::vector<Segment> Shard::copy_segments_locked() {
@@ -99,70 +104,150 @@ std::vector<Segment> Shard::copy_segments_locked() {
   return segments_;
 }
 
-bool Shard::refresh_locked() {
-  check_open();
-  if (buffer_.doc_count() == 0 && !unpublished_deletions_) return false;
-  if (buffer_.live_count() > 0) {
-    std::string name = next_segment_name_locked(), path = segment_path(directory_, name);
-    FileWriter file(path);
-    SectionWriter sections(file);
-    BitSet live = buffer_.write_segment(merge_options_.sort, sections);
-    sections.finish();
-    file.close();
-    auto core = std::make_shared<const SegmentCore>(name, SectionFile::map(path));
-    bool whole = live.count() == live.size();
-    segments_.emplace_back(std::move(core), whole ? nullptr : std::make_shared<const BitSet>(std::move(live)));
+void Shard::segments_changed_locked() {
+  mutable_live_docs_.clear();
+  counter_limit_.reset();
+  segment_docs_ = frozen_ ? frozen_->buffer->documents.doc_count() : 0;
+  for (const Segment& segment : segments_) segment_docs_ += segment.max_doc();
+}
+
+RecordOptions Shard::record_options(const std::vector<Segment>& segments) const {
+  RecordOptions options = merge_options_.records;
+  for (size_t i = 0; i < segments.size() && options.dictionary.empty(); ++i)
+    options.dictionary = RecordReader::dictionary_of(segments[i].core()->file());
+  return options;
+}
+
+bool Shard::is_buffer_full(size_t max_bytes) const noexcept {
+  constexpr size_t kWorthASegment = 256 * 1024;
+  return buffer_bytes_ > max_bytes || (buffer_bytes_ > kWorthASegment && native_memory::write_buffers_are_full());
+}
+
+void Shard::refresh_if_full(size_t max_bytes) {
+  if (!is_buffer_full(max_bytes)) return;
+  const std::lock_guard refreshing(refresh_mutex_);
+  if (is_buffer_full(max_bytes)) refresh_exclusively(nullptr);
+}
+
+bool Shard::refresh() {
+  const std::lock_guard refreshing(refresh_mutex_);
+  return refresh_exclusively(nullptr);
+}
+
+bool Shard::refresh_exclusively(Commit* commit) {
+  const bool is_retry = frozen_.has_value();  // its file could not be written
+  if (is_retry) write_frozen();
+  std::shared_ptr<const ShardSnapshot> replaced;
+  {
+    const std::lock_guard writing(write_mutex_), state(state_mutex_);
+    check_open_locked();
+    if (commit != nullptr) {
+      const int64_t oldest = wall_millis() - kTombstoneMillis;
+      std::erase_if(tombstones_, [&](const auto& entry) {
+        return entry.second.millis < oldest && entry.second.seq_no <= checkpoint_;
+      });
+      commit->checkpoint = checkpoint_;
+      commit->max_seq_no = max_seq_no_;
+      commit->tombstones = tombstones_;
+      uncommitted_ = false;
+    }
+    if (buffer_->documents.doc_count() == 0) {
+      if (unpublished_deletions_) replaced = publish_current_locked();
+      if (commit != nullptr) commit->segments = copy_segments_locked();
+      return is_retry || replaced != nullptr;
+    }
+    const size_t removed = buffer_->documents.removed().size();
+    frozen_ = {std::exchange(buffer_, std::make_unique<Buffer>()), removed, copy_segments_locked()};
+    buffer_bytes_ = 0;
+    unpublished_deletions_ = false;
+    segments_changed_locked();
   }
-  buffer_.clear();
-  update_buffer_size_locked();
-  publish_snapshot_locked();
+  std::vector<Segment> published = write_frozen();
+  if (commit != nullptr) commit->segments = std::move(published);
   return true;
 }
 
-void Shard::update_buffer_size_locked() {
-  buffer_docs_ = buffer_.live_count();
-  buffer_bytes_ = buffer_.memory_bytes();
-  buffer_memory_.set(buffer_bytes_);
+// Returns the segments that it has made searchable.
+std::vector<Segment> Shard::write_frozen() {
+  const WriteBuffer& documents = frozen_->buffer->documents;
+  const std::string name = next_segment_name(), path = unfinished_path(directory_, name);
+  std::shared_ptr<const SegmentCore> core;
+  std::vector<uint32_t> old_to_new;
+  if (frozen_->removed < documents.doc_count()) {
+    FileWriter file(path);
+    SectionWriter sections(file);
+    old_to_new = documents.write_segment(merge_options_.sort, record_options(frozen_->segments), sections);
+    sections.finish();
+    file.close();
+    core = std::make_shared<const SegmentCore>(name, SectionFile::map_written(path, segment_path(directory_, name)));
+  }
+  auto without_removed = [&](size_t count) {
+    auto live = count == 0 ? nullptr : std::make_shared<BitSet>(core->max_doc(), true);
+    for (uint32_t doc : std::span(documents.removed()).first(count))
+      live->clear(old_to_new.empty() ? doc : old_to_new[doc]);
+    return Segment(core, std::move(live));
+  };
+  std::optional<Frozen> finished;  // freed after the lock
+  std::shared_ptr<const ShardSnapshot> replaced;
+  const std::lock_guard lock(state_mutex_);
+  if (core != nullptr) {
+    rename_file(path, segment_path(directory_, name));
+    segments_.push_back(without_removed(documents.removed().size()));
+    frozen_->segments.push_back(without_removed(frozen_->removed));
+  }
+  finished.swap(frozen_);
+  segments_changed_locked();
+  // The documents that replace those deleted in the meantime are in the new buffer. So these deletions have to wait.
+  replaced = unpublished_deletions_ ? publish_locked(finished->segments) : publish_current_locked();
+  return snapshot_->segments();
 }
 
-void Shard::publish_snapshot_locked() {
-  std::erase_if(segments_, [](const Segment& segment) { return segment.live_doc_count() == 0; });
+std::shared_ptr<const ShardSnapshot> Shard::publish_current_locked() {
+  std::erase_if(segments_, is_empty);
+  segments_changed_locked();
   unpublished_deletions_ = false;
-  auto segments = copy_segments_locked();
-  std::lock_guard lock(snapshot_mutex_);
-  snapshot_ = std::make_shared<const ShardSnapshot>(++generation_, std::move(segments), schema_, name_);
+  return publish_locked(segments_);
+}
+
+std::shared_ptr<const ShardSnapshot> Shard::publish_locked(std::vector<Segment> segments) {
+  std::erase_if(segments, is_empty);
+  recent_ordinals_->count_snapshot();
+  auto next =
+      std::make_shared<const ShardSnapshot>(++generation_, std::move(segments), schema_, name_, recent_ordinals_);
+  const std::lock_guard lock(snapshot_mutex_);
+  return std::exchange(snapshot_, std::move(next));
 }
 
 int64_t Shard::flush() {
-  std::lock_guard one(commit_mutex_);
+  const std::lock_guard committing(commit_mutex_);
+  std::unique_lock state(state_mutex_);
+  check_open_locked();
+  if (!uncommitted_ && checkpoint_ == committed_ && commit_generation_ > 0) return committed_;
+  state.unlock();
   Commit commit;
-  {
-    std::lock_guard lock(write_mutex_);
-    refresh_locked();
-    if (!uncommitted_ && checkpoint_ == committed_ && commit_generation_ > 0) return committed_;
-    int64_t oldest = wall_millis() - kTombstoneMillis;
-    std::erase_if(tombstones_, [&](const auto& entry) {
-      return entry.second.millis < oldest && entry.second.seq_no <= checkpoint_;
-    });
-    commit.generation = commit_generation_ + 1;
-    commit.next_segment = next_segment_;
-    commit.checkpoint = checkpoint_;
-    commit.max_seq_no = max_seq_no_;
-    commit.segments = copy_segments_locked();
-    commit.tombstones = tombstones_;
-    uncommitted_ = false;
-  }
   try {
+    {
+      const std::lock_guard refreshing(refresh_mutex_);
+      refresh_exclusively(&commit);
+    }
+    commit.generation = commit_generation_ + 1;
+    state.lock();
+    commit.next_segment = next_segment_;
+    state.unlock();
     write_commit(directory_, commit);
   } catch (...) {
-    std::lock_guard lock(write_mutex_);
+    state.lock();
     uncommitted_ = true;
     throw;
   }
-  std::lock_guard lock(write_mutex_);
   commit_generation_ = commit.generation;
   committed_ = commit.checkpoint;
-  remove_unused(directory_, commit, segments_);
+  // A segment gets its final name and joins segments_ under one lock. So a listed file that is not there now is unused.
+  const std::vector<std::string> listed = list_directory(directory_);
+  state.lock();
+  const std::vector<Segment> current = copy_segments_locked();
+  state.unlock();
+  remove_unused(directory_, listed, commit, current);
   return committed_;
 }
 
@@ -175,13 +260,13 @@ static uint64_t live_nested_docs(const Segment& segment) {
   const std::vector<NestedDocuments>& all = segment.core()->nested();
   uint64_t count = 0;
   for (const NestedDocuments& nested : all) {
-    count += nested.parents.size();
+    count += nested.fields.max_doc();
     if (segment.live_docs() == nullptr) continue;
     std::vector<const NestedDocuments*> around;
     for (auto* outer = find_outer(all, nested.path); outer != nullptr; outer = find_outer(all, outer->path))
       around.push_back(outer);
-    for (uint32_t doc : nested.parents) {
-      for (const NestedDocuments* outer : around) doc = outer->parents[doc];
+    for (uint32_t doc : nested.parents()) {
+      for (const NestedDocuments* outer : around) doc = outer->parents()[doc];
       count -= segment.live_docs()->get(doc) ? 0 : 1;
     }
   }
@@ -203,7 +288,7 @@ v1::EngineStats Shard::stats() const {
     }
     for (const VectorField* field : segment.core()->vectors()) {
       stats.set_vectors(stats.vectors() + field->count());
-      stats.set_vector_graphs(stats.vector_graphs() + (field->graph().links != nullptr));
+      stats.set_vector_graphs(stats.vector_graphs() + field->has_graph());
       stats.set_vector_index_bytes(stats.vector_index_bytes() + field->index_bytes());
     }
     v1::SegmentStats& one = *stats.add_searchable_segments();
@@ -224,25 +309,32 @@ v1::EngineStats Shard::stats() const {
   write(fielddata, stats.mutable_fielddata());
   write(completion, stats.mutable_completion());
   stats.mutable_dropped_segments()->Add(dropped_segments_.begin(), dropped_segments_.end());
-  stats.set_merged_docs(merged_docs_);
-  stats.set_merged_bytes(merged_bytes_);
-  stats.set_merging_docs(merging_docs_);
-  stats.set_merging_bytes(merging_bytes_);
-  stats.set_merge_throttled_nanos(merge_rate_.waited_nanos());
-  stats.set_merge_bytes_per_second(static_cast<uint64_t>(merge_rate_.bytes_per_second()));
+  stats.set_merge_throttled_nanos(merges_[0].rate.waited_nanos());
+  stats.set_merge_bytes_per_second(static_cast<uint64_t>(merges_[0].rate.bytes_per_second()));
   stats.set_docs(docs);
   stats.set_deleted_docs(deleted);
   stats.set_segments(searchable->segment_count());
   stats.set_store_bytes(mapped);
-  stats.set_buffer_docs(buffer_docs_);
-  stats.set_buffer_bytes(buffer_bytes_);
-  stats.set_memory_bytes(buffer_bytes_);
   stats.set_mapped_bytes(mapped);
   stats.set_max_seq_no(max_seq_no_);
   stats.set_committed_seq_no(committed_);
   stats.set_reader_generation(searchable->generation());
   stats.set_commit_generation(commit_generation_);
-  stats.set_pending_merges(choose_merge(searchable->segments(), max_merged_bytes_).empty() ? 0 : 1);
+  const std::lock_guard lock(state_mutex_);
+  stats.set_buffer_docs(buffer_->documents.live_count() + (frozen_ ? frozen_->buffer->documents.live_count() : 0));
+  stats.set_buffer_bytes(buffer_bytes_ + (frozen_ ? frozen_->buffer->memory.bytes() : 0));
+  stats.set_memory_bytes(stats.buffer_bytes());
+  stats.set_merged_docs(merged_docs_);
+  stats.set_merged_bytes(merged_bytes_);
+  const std::vector<SegmentSize> sizes = sizes_locked();
+  for (const SegmentSize& size : sizes) {
+    stats.set_merging_docs(stats.merging_docs() + (size.is_merging ? size.docs : 0));
+    stats.set_merging_bytes(stats.merging_bytes() + (size.is_merging ? size.bytes : 0));
+  }
+  for (const MergeRange& merge : due_merges(sizes, merge_limits_)) {
+    stats.set_pending_merges(stats.pending_merges() + 1);
+    stats.set_waiting_segments(stats.waiting_segments() + static_cast<uint32_t>(merge.end - merge.begin));
+  }
   return stats;
 }
 

@@ -1,31 +1,37 @@
 #pragma once
 
+#include <array>
 #include <atomic>
 #include <cstdint>
 #include <map>
 #include <memory>
 #include <mutex>
+#include <optional>
 #include <set>
+#include <shared_mutex>
 #include <string>
 #include <string_view>
 #include <unordered_map>
 #include <vector>
 
-#include "analysis/library_tokens.h"
 #include "base/memory.h"
 #include "diagon/v1/shard.pb.h"
 #include "diagon/v1/write.pb.h"
-#include "segment/index_sort.h"
 #include "segment/merger.h"
 #include "segment/segment.h"
 #include "segment/write_buffer.h"
 #include "shard/commit.h"
+#include "shard/merge_policy.h"
+#include "shard/prepared_batch.h"
 #include "store/rate_limiter.h"
 
 namespace diagon {
 
-// One shard on disk. Thread-safe. Writes, refreshes and the beginning and end of merges and commits exclude each other.
-// Searches use snapshots, so they never wait for any of these.
+// One shard on disk. Thread-safe.
+//
+// Documents are parsed without a lock, and added to the buffer one at a time. A refresh freezes the buffer, and writes
+// its segment while writes go on in a new one. Gets wait only for the lookup of an id. Searches use snapshots, so they
+// never wait.
 class Shard {
  public:
   Shard(std::string directory, const v1::ShardConfig& config);
@@ -33,15 +39,16 @@ class Shard {
   void apply_mapping(const v1::IndexMapping& mapping);
   // Replaces the analyzers. Documents that are in the index keep their terms.
   void apply_analysis(const v1::AnalysisSettings& analysis);
-  // Asks the text library for the tokens of the documents. Takes no lock.
-  std::shared_ptr<const PreparedTokens> prepare(const v1::WriteBatch& batch) const;
-  // Without index_query, percolator fields are not indexed. Without tokens, it prepares them first.
+  // Parses the documents for a later write. It also writes a full buffer, so that the write does not have to.
+  std::shared_ptr<PreparedBatch> prepare(v1::WriteBatch batch, QueryIndexer index_query = nullptr);
+  // Without index_query, percolator fields are not indexed. `prepared` may be null.
   v1::WriteBatchResult write(v1::WriteBatch batch, QueryIndexer index_query = nullptr,
-                             std::shared_ptr<const PreparedTokens> tokens = nullptr);
+                             PreparedBatch* prepared = nullptr);
   v1::GetResponse get(const v1::GetRequest& request);
   bool refresh();
   // Commits all operations. Returns the sequence number up to which every operation is in the commit.
   int64_t flush();
+  // Runs one merge that is due. A second call may run a much smaller one beside it. Returns whether there was one.
   bool merge();
   void force_merge(size_t max_segments, bool only_expunge_deletes);
   std::shared_ptr<const ShardSnapshot> snapshot() const;
@@ -54,79 +61,118 @@ class Shard {
  private:
   // What is known of a document id.
   struct DocVersion {
-    bool exists = false;   // as a live document
-    bool known = false;    // exists, or was deleted recently
-    int64_t seq_no = -2;   // UNASSIGNED
-    int64_t version = -1;  // NOT_FOUND
-    int64_t primary_term = 0;
+    bool exists = false;            // as a live document
+    bool known = false;             // exists, or was deleted recently
+    DocNumbers numbers{-2, -1, 0};  // UNASSIGNED and NOT_FOUND
+  };
+  struct Buffer {
+    WriteBuffer documents;
+    TrackedMemory memory{MemoryCategory::kWriteBuffers};
+  };
+  // A buffer whose segment is being written, and the shard as of the moment at which it was frozen.
+  struct Frozen {
+    std::unique_ptr<Buffer> buffer;
+    size_t removed;  // documents of the buffer
+    std::vector<Segment> segments;
+  };
+  struct SegmentDoc {
+    size_t segment;
+    uint32_t doc;
+  };
+  struct RunningMerge {
+    std::vector<const SegmentCore*> inputs;  // empty: none is running
+    uint64_t bytes = 0;                      // of their live documents
+    RateLimiter rate;
+  };
+  // The documents of one write.
+  struct Parsing {
+    PreparedBatch* prepared;
+    QueryIndexer index_query;
+    ParsedDocuments own;
   };
 
-  DocVersion find_version(std::string_view id) const;
-  void check_version(const v1::WriteOperation& operation, const DocVersion& current) const;
-  // Returns false if the mapping lacks fields of the document. Moves the source out of the operation.
-  bool apply(v1::WriteOperation& operation, const v1::WriteBatch& batch, QueryIndexer index_query,
-             v1::WriteResult& result, v1::IndexMapping& missing);
-  void remove_from_segments(std::string_view id);
-  void mark_processed(int64_t seq_no);
-  bool refresh_locked();
-  void refresh_if_full_locked();
-  void update_buffer_size_locked();
-  void publish_snapshot_locked();
+  // ---- shard_write.cpp ----
+  // Returns false if the mapping lacks fields of the document.
+  bool apply(v1::WriteOperation& operation, const v1::WriteBatch& batch, Parsing& parsing, v1::WriteResult& result,
+             v1::IndexMapping& missing);
+  const StoredDocument* find_buffered_locked(std::string_view id) const;
+  std::optional<SegmentDoc> find_in_segments_locked(const IdKey& id) const;
+  DocVersion find_version_locked(std::string_view id) const;
+  void remove_locked(std::string_view id);
+  void mark_processed_locked(int64_t seq_no);
+  void answer(const v1::GetRequest::Document& wanted, bool realtime, v1::GetResponse::Document& answer) const;
+
+  // ---- shard.cpp ----
+  bool is_buffer_full(size_t max_bytes) const noexcept;
+  void refresh_if_full(size_t max_bytes);
+  // These two need refresh_mutex_. With a commit, it gets the state of the shard that the refresh makes searchable.
+  bool refresh_exclusively(Commit* commit);
+  std::vector<Segment> write_frozen();
+  // Return the snapshot that they replace. Its last reference may unmap files, so the caller drops it after its locks.
+  std::shared_ptr<const ShardSnapshot> publish_locked(std::vector<Segment> segments);
+  std::shared_ptr<const ShardSnapshot> publish_current_locked();
   void replace_schema_locked(std::shared_ptr<const Schema> schema);
+  void segments_changed_locked();
   std::vector<Segment> copy_segments_locked();
-  std::string next_segment_name_locked();
-  void check_open() const;
+  RecordOptions record_options(const std::vector<Segment>& segments) const;
+  std::string next_segment_name();
+  void check_open_locked() const;
+
+  // ---- shard_merge.cpp ----
+  std::vector<SegmentSize> sizes_locked() const;
   bool merge_next(bool throttled);
-  bool merge_into_one(const std::vector<Segment>& inputs, bool reorder);
+  void run_merge(RunningMerge& running, const std::vector<Segment>& inputs, const std::vector<Segment>& all,
+                 bool reorder);
   void replace_inputs_locked(const std::vector<Segment>& inputs, const DocMap& doc_map,
                              std::shared_ptr<const SegmentCore> core);
-  std::optional<StoredDocument> find_document(const v1::GetRequest::Document& wanted, bool realtime,
-                                              std::unique_lock<std::mutex>& lock) const;
 
   const std::string directory_;
   const ShardName name_;
   const MergeOptions merge_options_;
+  const MergeLimits merge_limits_;
   const bool throttle_merges_;
   const size_t max_buffer_bytes_;
-  const uint64_t max_merged_bytes_;
+  const uint64_t max_docs_;
 
-  mutable std::mutex write_mutex_;
-  WriteBuffer buffer_;
+  // The locks, in the order in which they are taken.
+  std::shared_mutex merge_mutex_;      // shared by background merges; a forced one runs alone
+  mutable std::mutex commit_mutex_;    // one commit at a time
+  std::mutex refresh_mutex_;           // one refresh at a time
+  std::mutex write_mutex_;             // one operation at a time; guards the fields of buffer_
+  mutable std::mutex state_mutex_;     // guards the stored documents of the buffers, and the members down to closed_
+  mutable std::mutex snapshot_mutex_;  // guards schema_ and snapshot_
+
+  std::unique_ptr<Buffer> buffer_ = std::make_unique<Buffer>();
+  std::optional<Frozen> frozen_;
   std::vector<Segment> segments_;  // with all deletions
+  uint64_t segment_docs_ = 0;      // also deleted and frozen ones
   // The live documents of segments that no snapshot and no merge shares, so that they can be changed in place. Cleared
   // whenever segments_ is copied.
   std::unordered_map<const SegmentCore*, std::shared_ptr<BitSet>> mutable_live_docs_;
-  // The inputs of all merges, those of the running one, and the size of buffer_. Atomic, so that statistics do not
-  // wait.
-  std::atomic<uint64_t> merged_docs_{0}, merged_bytes_{0}, merging_docs_{0}, merging_bytes_{0};
-  std::atomic<uint64_t> buffer_docs_{0};
-  std::atomic<uint64_t> buffer_bytes_{0};
-  TrackedMemory buffer_memory_{MemoryCategory::kWriteBuffers};
-  bool unpublished_deletions_ = false;  // segments_ has deletions that searches do not see yet
+  // No segment has an id with this stem and a counter of at least this limit. New generated ids need no other lookup.
+  mutable std::optional<std::pair<std::string, uint64_t>> counter_limit_;
+  bool unpublished_deletions_ = false;  // segments_ or frozen_ has deletions that searches must not see yet
   std::map<std::string, Tombstone, std::less<>> tombstones_;
-  std::atomic<int64_t> max_seq_no_{-1};
   int64_t checkpoint_ = -1;
   std::set<int64_t> processed_ahead_;  // processed operations above the checkpoint
   uint64_t next_segment_ = 0;
-  std::atomic<uint64_t> commit_generation_{0};
-  std::atomic<int64_t> committed_{-1};
   bool uncommitted_ = false;
-  std::vector<std::string> dropped_segments_;  // see ShardConfig.drop_damaged_segments
+  std::array<RunningMerge, 2> merges_;
+  uint64_t merged_docs_ = 0, merged_bytes_ = 0;  // the inputs of all finished merges
   uint64_t generation_ = 0;
-
   bool closed_ = false;
 
-  // Locked before write_mutex_.
-  std::mutex merge_mutex_;           // one merge at a time
-  RateLimiter merge_rate_;           // of the current merge
-  mutable std::mutex commit_mutex_;  // one commit at a time
-
-  mutable std::mutex snapshot_mutex_;
+  std::atomic<uint64_t> buffer_bytes_{0};
+  std::atomic<int64_t> max_seq_no_{-1};
+  std::atomic<uint64_t> commit_generation_{0};
+  std::atomic<int64_t> committed_{-1};
+  std::vector<std::string> dropped_segments_;  // see ShardConfig.drop_damaged_segments
+  const std::shared_ptr<RecentOrdinals> recent_ordinals_ = std::make_shared<RecentOrdinals>();
   std::shared_ptr<const Schema> schema_;
   std::shared_ptr<const ShardSnapshot> snapshot_;
 };
 
 // Writes a document into the response of a get, or the failure of its version check.
-void answer_get(const v1::GetRequest::Document& wanted, const StoredDocument& found, v1::GetResponse::Document& answer);
+void answer_get(const v1::GetRequest::Document& wanted, StoredDocument found, v1::GetResponse::Document& answer);
 
 }  // namespace diagon

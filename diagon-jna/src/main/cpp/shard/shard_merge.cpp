@@ -7,130 +7,136 @@
 namespace diagon {
 namespace {
 
-std::vector<Segment>::iterator find_segment(std::vector<Segment>& segments, const std::string& name) {
-  return std::find_if(segments.begin(), segments.end(),
-                      [&](const Segment& segment) { return segment.core()->name() == name; });
+// A merge runs beside another one only if that has this many times its bytes.
+constexpr uint64_t kSmallMergeRatio = 8;
+
+std::vector<Segment> segments_in(const std::vector<Segment>& all, const MergeRange& range) {
+  return {all.begin() + static_cast<ptrdiff_t>(range.begin), all.begin() + static_cast<ptrdiff_t>(range.end)};
 }
 
 }  // namespace
 
-bool Shard::merge() { return merge_next(throttle_merges_); }
+std::vector<SegmentSize> Shard::sizes_locked() const {
+  std::vector<SegmentSize> sizes;
+  for (const Segment& segment : segments_) {
+    auto has_it = [&](const RunningMerge& merge) { return std::ranges::count(merge.inputs, segment.core().get()) > 0; };
+    sizes.push_back({segment.core()->file().bytes().size(), segment.max_doc(), segment.live_doc_count(),
+                     std::ranges::any_of(merges_, has_it)});
+  }
+  return sizes;
+}
+
+bool Shard::merge() {
+  const std::shared_lock background(merge_mutex_, std::try_to_lock);
+  return background.owns_lock() && merge_next(throttle_merges_);
+}
 
 bool Shard::merge_next(bool throttled) {
-  std::lock_guard one(merge_mutex_);
-  std::vector<Segment> inputs, others;
-  {
-    std::lock_guard lock(write_mutex_);
-    others = copy_segments_locked();
-    std::vector<size_t> chosen = choose_merge(others, max_merged_bytes_);
-    for (size_t i : chosen) inputs.push_back(others[i]);
-    for (auto i = chosen.rbegin(); i != chosen.rend(); ++i)
-      others.erase(others.begin() + static_cast<std::ptrdiff_t>(*i));
-  }
-  if (throttled)
-    merge_rate_.adapt(!choose_merge(others, max_merged_bytes_).empty());
+  std::unique_lock lock(state_mutex_);
+  check_open_locked();
+  const std::vector<MergeRange> due = due_merges(sizes_locked(), merge_limits_);
+  auto& [first, second] = merges_;
+  // Only the first merge is throttled: small merges keep the number of segments low, and are soon over.
+  RunningMerge& running = first.inputs.empty() ? first : second;
+  if (due.empty() || !running.inputs.empty() || (&running == &second && due[0].bytes > first.bytes / kSmallMergeRatio))
+    return false;
+  const std::vector<Segment> all = copy_segments_locked(), inputs = segments_in(all, due[0]);
+  for (const Segment& input : inputs) running.inputs.push_back(input.core().get());
+  running.bytes = due[0].bytes;
+  if (throttled && &running == &first)
+    running.rate.adapt(due.size() > 1);
   else
-    merge_rate_.remove_limit();
-  return merge_into_one(inputs, false);
+    running.rate.remove_limit();
+  lock.unlock();
+  run_merge(running, inputs, all, false);
+  return true;
 }
 
 void Shard::force_merge(size_t max_segments, bool only_expunge_deletes) {
-  merge_rate_.remove_limit();  // the caller waits, maybe for a merge that is already running
+  merges_[0].rate.remove_limit();  // the caller waits, maybe for a merge that is already running
+  const std::lock_guard alone(merge_mutex_);
+  refresh();
   if (max_segments == 0 && !only_expunge_deletes) {
-    refresh();
     while (merge_next(false)) {
     }
     return;
   }
-  std::lock_guard one(merge_mutex_);
-  std::vector<Segment> inputs;
-  {
-    std::lock_guard lock(write_mutex_);
-    refresh_locked();
-    inputs = copy_segments_locked();
+  std::unique_lock lock(state_mutex_);
+  const MergeLimits limits{std::max(merge_limits_.bytes, MergeLimits().bytes), merge_limits_.docs};
+  const std::vector<MergeRange> merges =
+      forced_merges(sizes_locked(), only_expunge_deletes ? SIZE_MAX : max_segments, limits);
+  const std::vector<Segment> all = copy_segments_locked();
+  merges_[0].rate.remove_limit();
+  for (const MergeRange& merge : merges) {
+    const std::vector<Segment> inputs = segments_in(all, merge);
+    for (const Segment& input : inputs) merges_[0].inputs.push_back(input.core().get());
+    merges_[0].bytes = merge.bytes;
+    lock.unlock();
+    run_merge(merges_[0], inputs, all, merge_options_.reorder);
+    lock.lock();
   }
-  if (only_expunge_deletes) {
-    std::erase_if(inputs, [](const Segment& segment) { return segment.live_docs() == nullptr; });
-  } else {
-    bool clean = std::all_of(inputs.begin(), inputs.end(), [](const Segment& s) { return s.live_docs() == nullptr; });
-    if (inputs.size() <= max_segments && clean) return;
-    if (inputs.size() > max_segments && max_segments > 1) {  // merge the smallest ones into one
-      std::sort(inputs.begin(), inputs.end(),
-                [](const Segment& a, const Segment& b) { return a.live_doc_count() < b.live_doc_count(); });
-      inputs.erase(inputs.end() - static_cast<std::ptrdiff_t>(max_segments) + 1, inputs.end());
-    }
-  }
-  merge_rate_.remove_limit();  // a background merge may have set a limit in the meantime
-  merge_into_one(inputs, merge_options_.reorder);
+  lock.unlock();
 }
 
-bool Shard::merge_into_one(const std::vector<Segment>& inputs, bool reorder) {
-  if (inputs.empty()) return false;
-  std::string name;
-  {
-    std::lock_guard lock(write_mutex_);
-    check_open();
-    name = next_segment_name_locked();
-  }
-  struct Running {
-    Shard& shard;
-    ~Running() { shard.merging_docs_ = shard.merging_bytes_ = 0; }
-  } running{*this};
-  for (const Segment& input : inputs) {
-    merging_docs_ += input.max_doc();
-    merging_bytes_ += input.core()->file().bytes().size();
-  }
-  std::string path = merging_path(directory_, name);
-  MergeOptions options = merge_options_;
-  options.reorder = reorder;
-  FileWriter file(path, &merge_rate_);
+void Shard::run_merge(RunningMerge& running, const std::vector<Segment>& inputs, const std::vector<Segment>& all,
+                      bool reorder) {
+  struct End {
+    std::mutex& mutex;
+    RunningMerge& merge;
+    ~End() {
+      const std::lock_guard lock(mutex);
+      merge.inputs.clear();
+    }
+  } end{state_mutex_, running};
+  const std::string name = next_segment_name(), path = unfinished_path(directory_, name);
+  FileWriter file(path, &running.rate);
   SectionWriter sections(file);
-  DocMap doc_map = merge_segments(inputs, options, sections);
+  const DocMap doc_map = merge_segments(inputs, {record_options(all), merge_options_.sort, reorder}, sections);
   sections.finish();
   file.close();
+  std::shared_ptr<const ShardSnapshot> replaced;
   try {
-    auto core = std::make_shared<const SegmentCore>(name, SectionFile::map(path));
-    std::lock_guard lock(write_mutex_);
+    auto core =
+        std::make_shared<const SegmentCore>(name, SectionFile::map_written(path, segment_path(directory_, name)));
+    const std::lock_guard lock(state_mutex_);
     rename_file(path, segment_path(directory_, name));
     replace_inputs_locked(inputs, doc_map, std::move(core));
+    // Searches must not see deletions before the documents that replace the deleted ones.
+    if (!unpublished_deletions_ && !frozen_) replaced = publish_current_locked();
   } catch (...) {
     remove_file(path);
     throw;
   }
-  merged_docs_ += merging_docs_;
-  merged_bytes_ += merging_bytes_;
-  return true;
 }
 
 void Shard::replace_inputs_locked(const std::vector<Segment>& inputs, const DocMap& doc_map,
                                   std::shared_ptr<const SegmentCore> core) {
-  // Apply the deletions that arrived during the merge.
   auto live = std::make_shared<BitSet>(core->max_doc(), true);
-  size_t position = segments_.size();
+  std::optional<ptrdiff_t> position;
   for (size_t i = 0; i < inputs.size(); ++i) {
-    auto now = find_segment(segments_, inputs[i].core()->name());
-    if (now != segments_.end()) position = std::min(position, static_cast<size_t>(now - segments_.begin()));
-    for (uint32_t doc = 0; doc < inputs[i].max_doc(); ++doc) {
-      uint32_t target = doc_map.old_to_new[i][doc];
-      if (target == UINT32_MAX) continue;
-      bool alive = now != segments_.end() && (now->live_docs() == nullptr || now->live_docs()->get(doc));
-      if (!alive) live->clear(target);
+    const Segment& input = inputs[i];
+    merged_docs_ += input.max_doc();
+    merged_bytes_ += input.core()->file().bytes().size();
+    // Apply the deletions that arrived during the merge. An input is gone if all its documents are deleted.
+    const auto now = std::ranges::find(segments_, input.core(), &Segment::core);
+    const bool is_gone = now == segments_.end(),
+               has_changed = is_gone || now->live_doc_count() != input.live_doc_count();
+    for (uint32_t word = 0; has_changed && word < (input.max_doc() + 63) / 64; ++word) {
+      const uint64_t before = input.live_docs() == nullptr ? UINT64_MAX : input.live_docs()->words()[word];
+      for (uint64_t lost = before & ~(is_gone ? 0 : now->live_docs()->words()[word]); lost != 0; lost &= lost - 1) {
+        const uint32_t doc = word * 64 + static_cast<uint32_t>(std::countr_zero(lost));
+        if (doc < input.max_doc()) live->clear(doc_map.new_doc(i, doc));
+      }
     }
+    if (is_gone) continue;
+    if (!position) position = now - segments_.begin();
+    segments_.erase(now);
   }
-  mutable_live_docs_.clear();
-  std::vector<Segment> kept;
-  for (size_t i = 0; i <= segments_.size(); ++i) {
-    if (i == position && live->count() > 0) kept.emplace_back(core, live->count() == live->size() ? nullptr : live);
-    if (i == segments_.size()) break;
-    const std::string& name = segments_[i].core()->name();
-    bool merged_now =
-        std::any_of(inputs.begin(), inputs.end(), [&](const Segment& input) { return input.core()->name() == name; });
-    if (!merged_now) kept.push_back(segments_[i]);
-  }
-  segments_ = std::move(kept);
+  const uint32_t count = live->count();
+  if (count > 0)
+    segments_.emplace(segments_.begin() + *position, std::move(core), count == live->size() ? nullptr : live);
+  segments_changed_locked();
   uncommitted_ = true;
-  // If deletions wait for a refresh, searches must not see them before the documents that replace the deleted ones.
-  if (!unpublished_deletions_) publish_snapshot_locked();
 }
 
 }  // namespace diagon

@@ -6,19 +6,15 @@
 #include <unistd.h>
 #include <xxhash.h>
 
-#include <atomic>
+#include <algorithm>
 #include <cerrno>
 #include <cstring>
-#include <set>
-
-#include "base/error.h"
 
 namespace diagon {
 namespace {
 
-constexpr size_t kFooter = 32;
-
-std::atomic<SectionFile::Loader> block_loader{nullptr};
+// A file up to this size is verified when it is opened, because one read fetches all of it.
+constexpr size_t kSmallFileBytes = 256 * 1024;
 
 template <typename T>
 void append_value(std::string& out, T value) {
@@ -34,22 +30,27 @@ T read(std::string_view bytes, size_t at) {
 
 }  // namespace
 
-// The xxh3 of all bytes written so far.
-struct SectionWriter::Checksum {
-  Checksum() { XXH3_64bits_reset(&state); }
-  XXH3_state_t state;
-};
-
-SectionWriter::SectionWriter(FileWriter* file) : file_(file), checksum_(std::make_unique<Checksum>()) {}
-SectionWriter::~SectionWriter() = default;
-
-void SectionWriter::append(std::string_view bytes) {
-  XXH3_64bits_update(&checksum_->state, bytes.data(), bytes.size());
-  size_ += bytes.size();
+void SectionWriter::write(std::string_view bytes) {
   if (file_ != nullptr)
     file_->write(bytes);
   else
     bytes_ += bytes;
+}
+
+void SectionWriter::end_page(std::string_view page) {
+  append_value(checksums_, Pages::checksum(page));
+  write(page);
+}
+
+void SectionWriter::append(std::string_view bytes) {
+  size_ += bytes.size();
+  while (page_.size() + bytes.size() >= Pages::kBytes) {
+    const std::string_view taken = bytes.substr(0, Pages::kBytes - page_.size());
+    end_page(page_.empty() ? taken : page_ += taken);
+    page_.clear();
+    bytes.remove_prefix(taken.size());
+  }
+  page_ += bytes;
 }
 
 void SectionWriter::begin(std::string_view name) {
@@ -81,27 +82,49 @@ void SectionWriter::add(std::string_view name, Spool& spool) {
 Spool SectionWriter::spool() const { return file_ == nullptr ? Spool() : Spool(file_->path()); }
 
 std::string SectionWriter::finish() {
-  uint64_t offset = size_, directory = directory_.size();
+  const uint64_t offset = size_;
   append(directory_);
-  std::string footer;
-  append_value(footer, offset);
-  append_value(footer, directory);
-  append_value(footer, static_cast<uint64_t>(XXH3_64bits_digest(&checksum_->state)));
-  append_value(footer, kSectionFileVersion);
-  append_value(footer, kSectionFileMagic);
-  append(footer);
+  if (!page_.empty()) end_page(page_);
+  std::string end = std::move(checksums_);
+  append_value(end, offset);
+  append_value(end, uint64_t{directory_.size()});
+  append_value(end, uint64_t{XXH3_64bits(end.data(), end.size())});
+  append_value(end, kSectionFileVersion);
+  append_value(end, kSectionFileMagic);
+  write(end);
   return std::move(bytes_);
 }
 
 std::shared_ptr<const SectionFile> SectionFile::of_bytes(std::string bytes, const std::string& what) {
+  return of_bytes(std::move(bytes), what, false);
+}
+
+std::shared_ptr<const SectionFile> SectionFile::of_written(SectionWriter& writer) {
+  return of_bytes(writer.finish(), "memory", true);
+}
+
+std::shared_ptr<const SectionFile> SectionFile::map(const std::string& path) {
+  return map(path, path, Pages::Storage::kMapped, false);
+}
+
+std::shared_ptr<const SectionFile> SectionFile::map_remote(const std::string& path) {
+  return map(path, path, Pages::Storage::kRemote, false);
+}
+
+std::shared_ptr<const SectionFile> SectionFile::map_written(const std::string& path, const std::string& what) {
+  return map(path, what, Pages::Storage::kMapped, true);
+}
+
+std::shared_ptr<const SectionFile> SectionFile::of_bytes(std::string bytes, const std::string& what, bool is_trusted) {
   std::shared_ptr<SectionFile> file(new SectionFile);
   file->owned_ = std::move(bytes);
   file->bytes_ = file->owned_;
-  file->open(what);
+  file->open(what, Pages::Storage::kMemory, is_trusted);
   return file;
 }
 
-std::shared_ptr<SectionFile> SectionFile::map_unopened(const std::string& path) {
+std::shared_ptr<const SectionFile> SectionFile::map(const std::string& path, const std::string& what,
+                                                    Pages::Storage storage, bool is_trusted) {
   int descriptor = ::open(path.c_str(), O_RDONLY | O_CLOEXEC);
   if (descriptor < 0)
     throw Error(errno == ENOENT ? ErrorCode::kCorruptIndex : ErrorCode::kIo,
@@ -112,119 +135,100 @@ std::shared_ptr<SectionFile> SectionFile::map_unopened(const std::string& path) 
     mapping = ::mmap(nullptr, static_cast<size_t>(status.st_size), PROT_READ, MAP_SHARED, descriptor, 0);
   }
   ::close(descriptor);
-  if (mapping == MAP_FAILED) throw Error(ErrorCode::kCorruptIndex, "cannot map file [" + path + "]");
+  if (mapping == MAP_FAILED) fail_corrupt("cannot map file [" + path + "]");
   std::shared_ptr<SectionFile> file(new SectionFile);
   file->mapping_ = mapping;
-  file->mapping_size_ = static_cast<size_t>(status.st_size);
-  file->bytes_ = {static_cast<const char*>(mapping), file->mapping_size_};
+  file->bytes_ = {static_cast<const char*>(mapping), static_cast<size_t>(status.st_size)};
+  file->open(what, storage, is_trusted);
   return file;
-}
-
-std::shared_ptr<const SectionFile> SectionFile::map(const std::string& path) {
-  auto file = map_unopened(path);
-  // Opening a file verifies its checksum, which reads all of it: read-ahead lets the disk work during the computation.
-  // No advice is needed afterwards. The kernel's default read-ahead suits both merges, which read sequentially, and
-  // fetches, which read single pages.
-  ::madvise(file->mapping_, file->mapping_size_, MADV_WILLNEED);
-  file->open(path);
-  return file;
-}
-
-std::shared_ptr<const SectionFile> SectionFile::map_remote(const std::string& path) {
-  auto file = map_unopened(path);
-  file->remote_start_ = file->bytes_.data();
-  file->open(path);
-  return file;
-}
-
-void SectionFile::set_loader(Loader loader) noexcept { block_loader = loader; }
-
-void SectionFile::load(std::string_view part) const {
-  if (!is_remote() || part.empty()) return;
-  Loader loader = block_loader;
-  if (loader == nullptr || loader(what_.data(), std::ssize(what_), part.data() - remote_start_, std::ssize(part)) != 0)
-    throw std::runtime_error("blocks cannot be loaded [" + what_ + "]");
 }
 
 SectionFile::~SectionFile() {
-  if (mapping_ != nullptr) ::munmap(mapping_, mapping_size_);
+  if (mapping_ != nullptr) ::munmap(mapping_, bytes_.size());
 }
 
-void SectionFile::open(const std::string& what) {
+void SectionFile::open(const std::string& what, Pages::Storage storage, bool is_trusted) {
   what_ = what;
-  if (bytes_.size() < kFooter) corrupt("file is truncated", std::to_string(bytes_.size()));
-  size_t footer = bytes_.size() - kFooter;
-  load(bytes_.substr(footer));
+  if (bytes_.size() < kFooterBytes) corrupt("file is truncated", std::to_string(bytes_.size()));
+  const size_t footer = bytes_.size() - kFooterBytes;
+  Pages::fetch(storage, what_, bytes_.data(), bytes_.substr(footer));
   if (read<uint32_t>(bytes_, footer + 28) != kSectionFileMagic) corrupt("file has no footer", "magic");
-  uint32_t version = read<uint32_t>(bytes_, footer + 24);
+  const auto version = read<uint32_t>(bytes_, footer + 24);
   if (version > kSectionFileVersion)
     corrupt("file has a newer format version than this engine reads", std::to_string(version));
   if (version < kSectionFileVersion)
     corrupt("file has an older format version than this engine reads", std::to_string(version));
-  if (!is_remote()) verify();
-  auto at = read<uint64_t>(bytes_, footer);
-  auto size = read<uint64_t>(bytes_, footer + 8);
-  if (at > footer || size != footer - at) corrupt("directory is out of bounds", std::to_string(at));
-  load(bytes_.substr(at, size));
-  while (at < footer) {
-    if (footer - at < 4) corrupt("directory is cut off", std::to_string(at));
-    auto length = read<uint32_t>(bytes_, at);
-    if (footer - at < 4 + 16 + static_cast<uint64_t>(length)) corrupt("directory is cut off", std::to_string(at));
-    std::string name(bytes_.substr(at + 4, length));
-    auto offset = read<uint64_t>(bytes_, at + 4 + length);
-    auto bytes = read<uint64_t>(bytes_, at + 12 + length);
-    if (offset > footer || bytes > footer - offset) corrupt("section is out of bounds", name);
+  const auto at = read<uint64_t>(bytes_, footer), size = read<uint64_t>(bytes_, footer + 8);
+  body_size_ = at + size;
+  if (at > footer || size > footer - at || body_size_ + Pages::count(body_size_) * sizeof(uint32_t) != footer)
+    corrupt("directory is out of bounds", std::to_string(at));
+  pages_ = std::make_unique<Pages>(storage, what_, bytes_.substr(0, body_size_));
+  if (!is_trusted) untrusted_ = pages_.get();
+  if (!is_trusted && storage != Pages::Storage::kRemote && bytes_.size() <= kSmallFileBytes) verify();
+  read_directory(Section(bytes_.substr(at, size), untrusted_).read());
+}
+
+void SectionFile::read_directory(std::string_view directory) {
+  while (!directory.empty()) {
+    if (directory.size() < 20 || directory.size() - 20 < read<uint32_t>(directory, 0))
+      corrupt("directory is cut off", std::to_string(directory.size()));
+    const std::string_view name = directory.substr(4, read<uint32_t>(directory, 0));
+    const auto offset = read<uint64_t>(directory, 4 + name.size()), size = read<uint64_t>(directory, 12 + name.size());
+    if (offset > body_size_ || size > body_size_ - offset) corrupt("section is out of bounds", name);
     if (offset % 8 != 0) corrupt("section is not aligned", name);
-    sections_.emplace(std::move(name), bytes_.substr(offset, bytes));
-    at += 20 + length;
+    sections_.emplace_back(name, bytes_.substr(offset, size));
+    directory.remove_prefix(20 + name.size());
   }
+  std::ranges::sort(sections_, {}, &Entry::first);
 }
 
 void SectionFile::verify() const {
-  size_t footer = bytes_.size() - kFooter;
-  if (XXH3_64bits(bytes_.data(), footer) != read<uint64_t>(bytes_, footer + 16))
-    corrupt("checksum does not match", "xxh3");
+  pages_->verify();
+  const size_t checksum = bytes_.size() - 16;
+  if (XXH3_64bits(bytes_.data() + body_size_, checksum - body_size_) != read<uint64_t>(bytes_, checksum))
+    corrupt("checksum does not match", "footer");
 }
 
-std::string_view SectionFile::section(std::string_view name) const {
-  std::string_view bytes = unloaded_section(name);
-  load(bytes);
-  return bytes;
+Section SectionFile::section(std::string_view name) const {
+  auto found = std::ranges::lower_bound(sections_, name, {}, &Entry::first);
+  return found == sections_.end() || found->first != name ? Section() : Section(found->second, untrusted_);
 }
 
-std::string_view SectionFile::unloaded_section(std::string_view name) const {
-  auto found = sections_.find(name);
-  return found == sections_.end() ? std::string_view{} : found->second;
+std::span<const SectionFile::Entry> SectionFile::starting_with(std::string_view prefix) const {
+  auto begin = std::ranges::lower_bound(sections_, prefix, {}, &Entry::first);
+  return {begin, std::partition_point(begin, sections_.end(),
+                                      [prefix](const Entry& entry) { return entry.first.starts_with(prefix); })};
 }
 
 // The name of a field may contain '/'. The name of a part, after the last '/', never does.
-std::vector<std::string> SectionFile::children(std::string_view prefix) const {
-  std::set<std::string> names;
-  for (auto at = sections_.lower_bound(prefix); at != sections_.end() && at->first.starts_with(prefix); ++at) {
-    std::string_view name = std::string_view(at->first).substr(prefix.size());
-    names.emplace(name.substr(0, name.rfind('/')));
+std::vector<std::string_view> SectionFile::children(std::string_view prefix) const {
+  std::vector<std::string_view> names;
+  for (const Entry& entry : starting_with(prefix)) {
+    const std::string_view name = entry.first.substr(prefix.size());
+    names.push_back(name.substr(0, name.rfind('/')));
   }
-  return {names.begin(), names.end()};
+  std::ranges::sort(names);
+  names.erase(std::unique(names.begin(), names.end()), names.end());
+  return names;
 }
 
 uint64_t SectionFile::bytes_of(std::string_view prefix) const {
   uint64_t sum = 0;
-  for (auto at = sections_.lower_bound(prefix); at != sections_.end() && at->first.starts_with(prefix); ++at)
-    sum += at->second.size();
+  for (const Entry& entry : starting_with(prefix)) sum += entry.second.size();
   return sum;
 }
 
 std::shared_ptr<const SectionFile> SectionFile::with_prefix(std::string_view prefix) const {
   std::shared_ptr<SectionFile> part(new SectionFile);
   part->what_ = what_;
-  part->remote_start_ = remote_start_;
-  for (auto at = sections_.lower_bound(prefix); at != sections_.end() && at->first.starts_with(prefix); ++at)
-    part->sections_.emplace(at->first.substr(prefix.size()), at->second);
+  part->untrusted_ = untrusted_;
+  for (const auto& [name, bytes] : starting_with(prefix))
+    part->sections_.emplace_back(name.substr(prefix.size()), bytes);
   return part;
 }
 
 void SectionFile::corrupt(std::string_view reason, std::string_view detail) const {
-  throw Error(ErrorCode::kCorruptIndex, std::string(reason) + " in [" + what_ + "]: [" + std::string(detail) + "]");
+  fail_corrupt(std::string(reason) + " in [" + what_ + "]: [" + std::string(detail) + "]");
 }
 
 }  // namespace diagon

@@ -2,14 +2,16 @@
 
 #include <cstddef>
 #include <cstdint>
-#include <map>
 #include <memory>
 #include <span>
 #include <string>
 #include <string_view>
+#include <utility>
 #include <vector>
 
+#include "base/error.h"
 #include "store/file_writer.h"
+#include "store/pages.h"
 #include "store/spool.h"
 
 namespace diagon {
@@ -19,21 +21,22 @@ namespace diagon {
 //
 //   sections   the bytes of each section, padded with zeros to a multiple of 8
 //   directory  for each section: u32 length of its name, name, u64 offset, u64 size
+//   checksums  u32 for each page of the sections and the directory, see Pages
 //   footer     u64 offset and u64 size of the directory, u64 checksum, u32 version, u32 magic
 //
-// All integers are little-endian. The checksum is the 64-bit xxh3 of everything before the footer. It is verified
-// whenever a file is opened, so that a file that is damaged, or truncated by a crash, is rejected with kCorruptIndex. A
-// reader accepts only its own version of the format.
-inline constexpr uint32_t kSectionFileVersion = 6;
+// All integers are little-endian. The checksum in the footer is the 64-bit xxh3 of the bytes between the directory and
+// itself, so the footer identifies the content of the file. Opening a large file reads only the footer and the
+// directory. A reader accepts only its own version of the format.
+inline constexpr uint32_t kSectionFileVersion = 7;
 inline constexpr uint32_t kSectionFileMagic = 0x4E474944;  // "DIGN"
+inline constexpr size_t kFooterBytes = 32;
 
 // Writes a section file, either to memory or directly to a file.
 class SectionWriter {
  public:
-  SectionWriter() : SectionWriter(nullptr) {}
+  SectionWriter() = default;
   // The file is open. The caller closes it after finish().
-  explicit SectionWriter(FileWriter& file) : SectionWriter(&file) {}
-  ~SectionWriter();
+  explicit SectionWriter(FileWriter& file) : file_(&file) {}
 
   // The names of all following sections start with the prefix.
   void set_prefix(std::string prefix) { prefix_ = std::move(prefix); }
@@ -42,6 +45,10 @@ class SectionWriter {
   template <typename T>
   void add_array(std::string_view name, const std::vector<T>& values) {
     add(name, std::string_view(reinterpret_cast<const char*>(values.data()), values.size() * sizeof(T)));
+  }
+  template <typename T>
+  void add_value(std::string_view name, const T& value) {
+    add(name, std::string_view(reinterpret_cast<const char*>(&value), sizeof(T)));
   }
   void add(std::string_view name, Spool& spool);
   // Writes a section in parts: begin(), any number of append(), end(). Only one section at a time.
@@ -60,53 +67,81 @@ class SectionWriter {
   std::string finish();
 
  private:
-  struct Checksum;
+  void write(std::string_view bytes);
+  void end_page(std::string_view page);
 
-  explicit SectionWriter(FileWriter* file);
-
-  FileWriter* file_;
+  FileWriter* file_ = nullptr;
   std::string prefix_;
   std::string bytes_;  // the file, if it is written to memory
-  std::string directory_;
+  std::string directory_, page_, checksums_;
   uint64_t size_ = 0;
   uint64_t section_ = 0;  // offset of the current section
-  std::unique_ptr<Checksum> checksum_;
 };
 
-// An open section file, in memory or mapped. Immutable.
+// A section whose bytes may not be verified yet. Valid as long as its file.
+class Section {
+ public:
+  Section() = default;
+  Section(std::string_view bytes, const Pages* pages) : bytes_(bytes), pages_(pages) {}
+
+  size_t size() const noexcept { return bytes_.size(); }
+  // Call need() before reading from here.
+  const char* data() const noexcept { return bytes_.data(); }
+  // See Pages::need. The bytes are within the section.
+  void need(const void* bytes, size_t size) const {
+    if (pages_ != nullptr) pages_->need(bytes, size);
+  }
+  // Returns verified bytes. Throws kCorruptIndex if they are not within the section.
+  std::string_view read(uint64_t offset, uint64_t size) const {
+    if (offset > bytes_.size() || size > bytes_.size() - offset) fail_corrupt("an offset is beyond its section");
+    need(bytes_.data() + offset, size);
+    return {bytes_.data() + offset, size};
+  }
+  std::string_view read() const { return read(0, size()); }
+  // Whether this process wrote the file, so that readers need not check its content.
+  bool is_trusted() const noexcept { return pages_ == nullptr; }
+
+ private:
+  std::string_view bytes_;
+  const Pages* pages_ = nullptr;
+};
+
+// An open section file, in memory or mapped. Immutable. The functions that open one throw kCorruptIndex if its footer
+// or its directory is damaged.
 class SectionFile {
  public:
-  // Throws kCorruptIndex if the footer or the checksum is wrong. `what` names the file in the message.
+  // `what` names the file in messages.
   static std::shared_ptr<const SectionFile> of_bytes(std::string bytes, const std::string& what);
   static std::shared_ptr<const SectionFile> map(const std::string& path);
-  // Maps a sparse file, whose sections are loaded when they are asked for. The loader verifies the bytes that it
-  // writes.
+  // Maps a sparse file, whose pages the loader writes when they are needed.
   static std::shared_ptr<const SectionFile> map_remote(const std::string& path);
-  // See diagon_block_loader.
-  using Loader = int32_t (*)(const char* path, int64_t path_length, int64_t offset, int64_t length);
-  static void set_loader(Loader loader) noexcept;
+  // These open what this process has just written, and trust it. The first finishes a writer that writes to memory.
+  static std::shared_ptr<const SectionFile> of_written(SectionWriter& writer);
+  static std::shared_ptr<const SectionFile> map_written(const std::string& path, const std::string& what);
   ~SectionFile();
   SectionFile(const SectionFile&) = delete;
   SectionFile& operator=(const SectionFile&) = delete;
 
-  // Returns an empty string if there is no such section.
-  std::string_view section(std::string_view name) const;
-  // The same, but the caller has to load() each part of the section before it reads the part.
-  std::string_view unloaded_section(std::string_view name) const;
-  // Makes a part of a remote file readable. A failure is no Error, so that lenient queries do not ignore it.
-  void load(std::string_view part) const;
-  bool is_remote() const noexcept { return remote_start_ != nullptr; }
-  bool has(std::string_view name) const { return sections_.contains(name); }
-  // Throws kCorruptIndex if the size is not a multiple of sizeof(T).
+  // Returns an empty section if there is none with the name.
+  Section section(std::string_view name) const;
+  bool has(std::string_view name) const { return section(name).data() != nullptr; }
+  // Reads a whole section. Throws kCorruptIndex if the size is not a multiple of sizeof(T).
   template <typename T>
   std::span<const T> array(std::string_view name) const {
-    std::string_view bytes = section(name);
+    std::string_view bytes = section(name).read();
     if (bytes.size() % sizeof(T) != 0) corrupt("section has a partial element", name);
     return {reinterpret_cast<const T*>(bytes.data()), bytes.size() / sizeof(T)};
   }
+  // Throws kCorruptIndex unless the section is one T.
+  template <typename T>
+  const T& value(std::string_view name) const {
+    const std::span<const T> values = array<T>(name);
+    if (values.size() != 1) corrupt("section has the wrong size", name);
+    return values[0];
+  }
   // For all section names that start with the prefix, returns the part between the prefix and the last '/', in
   // ascending order and without duplicates.
-  std::vector<std::string> children(std::string_view prefix) const;
+  std::vector<std::string_view> children(std::string_view prefix) const;
 
   // Returns the size of all sections whose names start with the prefix.
   uint64_t bytes_of(std::string_view prefix) const;
@@ -114,22 +149,29 @@ class SectionFile {
   std::shared_ptr<const SectionFile> with_prefix(std::string_view prefix) const;
 
   std::string_view bytes() const noexcept { return bytes_; }
-  bool mapped() const noexcept { return mapping_ != nullptr; }
+  // Reads the whole file. Throws kCorruptIndex if any byte is damaged.
   void verify() const;
 
  private:
+  using Entry = std::pair<std::string_view, std::string_view>;  // name and bytes
+
   SectionFile() = default;
-  static std::shared_ptr<SectionFile> map_unopened(const std::string& path);
-  void open(const std::string& what);
+  static std::shared_ptr<const SectionFile> map(const std::string& path, const std::string& what,
+                                                Pages::Storage storage, bool is_trusted);
+  static std::shared_ptr<const SectionFile> of_bytes(std::string bytes, const std::string& what, bool is_trusted);
+  void open(const std::string& what, Pages::Storage storage, bool is_trusted);
+  void read_directory(std::string_view directory);
+  std::span<const Entry> starting_with(std::string_view prefix) const;
   [[noreturn]] void corrupt(std::string_view reason, std::string_view detail) const;
 
   std::string what_;
   std::string owned_;
   void* mapping_ = nullptr;
-  size_t mapping_size_ = 0;
   std::string_view bytes_;
-  const char* remote_start_ = nullptr;  // the first byte of a remote file
-  std::map<std::string, std::string_view, std::less<>> sections_;
+  size_t body_size_ = 0;  // of the sections and the directory
+  std::unique_ptr<const Pages> pages_;
+  const Pages* untrusted_ = nullptr;  // pages_, or null if the file is trusted
+  std::vector<Entry> sections_;       // in ascending order
 };
 
 }  // namespace diagon

@@ -8,7 +8,7 @@
 
 namespace diagon {
 
-// A buffer that is appended to, and then read once in order. Beyond 4 MiB it spills to an unlinked temporary file.
+// A buffer that is appended to, and then read once in order. Beyond 8 MiB it spills to an unlinked temporary file.
 class Spool {
  public:
   // Never spills to a file.
@@ -39,7 +39,7 @@ class Spool {
   }
 
  private:
-  static constexpr size_t kMemory = 4 * 1024 * 1024;
+  static constexpr size_t kMemory = 8 * 1024 * 1024;
 
   void flush();
   std::string read_part(uint64_t at) const;

@@ -15,7 +15,7 @@ namespace {
 // Reading this many codes of 384 dimensions takes about as long as a search in their graph: 20 µs.
 constexpr size_t kMinGraphVectors = 2048;
 
-std::string prefix_of(const std::string& field) { return "v/" + field + "/"; }
+std::string prefix_of(std::string_view field) { return "v/" + std::string(field) + "/"; }
 
 std::vector<float> center_of(const VectorType& type, std::span<const DocumentVector> vectors) {
   std::vector<double> sums(Codes::padded(type.dimension));
@@ -32,7 +32,7 @@ std::vector<float> center_of(const VectorType& type, std::span<const DocumentVec
 
 }  // namespace
 
-VectorField::VectorField(const SectionFile& file, const std::string& field, uint32_t max_doc)
+VectorField::VectorField(const SectionFile& file, std::string_view field, uint32_t max_doc)
     : name_(field), max_doc_(max_doc) {
   const std::string prefix = prefix_of(field);
   const auto types = file.array<VectorType>(prefix + "type");
@@ -41,6 +41,10 @@ VectorField::VectorField(const SectionFile& file, const std::string& field, uint
   docs_ = file.array<uint32_t>(prefix + "docs");
   count_ = is_dense() ? max_doc : static_cast<uint32_t>(docs_.size());
   values_ = file.section(prefix + "values");
+  is_index_checked_ = values_.is_trusted();
+  if (!is_dense() &&
+      (docs_.back() >= max_doc_ || std::ranges::adjacent_find(docs_, std::greater_equal{}) != docs_.end()))
+    corrupt();
   if (count_ == 0 || values_.size() != uint64_t{count_} * type_.bytes()) corrupt();
   if (!type_.has_codes()) return;
   center_ = file.array<float>(prefix + "center");
@@ -50,7 +54,7 @@ VectorField::VectorField(const SectionFile& file, const std::string& field, uint
   if (center_.size() != (type_.is_binary() ? 0 : Codes::padded(type_.dimension)) ||
       code_bytes_.size() != uint64_t{count_} * codes_.stride)
     corrupt();
-  if (link_bytes_.empty()) return;
+  if (!has_graph()) return;
   if (link_bytes_.size() != uint64_t{count_} * type_.degree * sizeof(uint32_t)) corrupt();
   graph_ = {reinterpret_cast<const uint32_t*>(link_bytes_.data()), type_.degree, count_};
   entries_ = Graph::entries_of(count_);
@@ -58,13 +62,13 @@ VectorField::VectorField(const SectionFile& file, const std::string& field, uint
 
 void VectorField::corrupt() const { throw Error(ErrorCode::kCorruptIndex, "vectors are damaged [" + name_ + "]"); }
 
-void VectorField::verify() const {
-  if (!is_dense() &&
-      (docs_.back() >= max_doc_ || std::ranges::adjacent_find(docs_, std::greater_equal{}) != docs_.end()))
-    corrupt();
+void VectorField::check_index() const {
+  code_bytes_.read();
+  link_bytes_.read();
   for (uint32_t link : std::span(graph_.links, link_bytes_.size() / sizeof(uint32_t))) {
     if (link >= count_ && link != Graph::kNoLink) corrupt();
   }
+  is_index_checked_ = true;
 }
 
 std::optional<uint32_t> VectorField::ordinal(uint32_t doc) const noexcept {
@@ -76,7 +80,8 @@ std::optional<uint32_t> VectorField::ordinal(uint32_t doc) const noexcept {
 
 void VectorField::set_cached(bool cached) const noexcept {
   const auto page = static_cast<size_t>(::sysconf(_SC_PAGESIZE));
-  for (std::string_view bytes : {code_bytes_, link_bytes_}) {
+  for (const Section& section : {code_bytes_, link_bytes_}) {
+    std::string_view bytes(section.data(), section.size());
     if (cached) {
       for (size_t at = 0; at < bytes.size(); at += page)
         static_cast<void>(*static_cast<const volatile char*>(&bytes[at]));

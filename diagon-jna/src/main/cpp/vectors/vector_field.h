@@ -1,5 +1,6 @@
 #pragma once
 
+#include <atomic>
 #include <cstdint>
 #include <memory>
 #include <optional>
@@ -23,11 +24,9 @@ namespace diagon {
 //   links    u32, see Graph. Missing if there are few vectors, because reading all codes is then as fast
 class VectorField {
  public:
-  // The file must outlive this. Fails with kCorruptIndex if the sections do not fit together.
-  VectorField(const SectionFile& file, const std::string& field, uint32_t max_doc);
-
-  // Checks what the constructor does not, see SegmentCore.
-  void verify() const;
+  // The file must outlive this. Fails with kCorruptIndex if the sections do not fit together. Reading vectors, codes or
+  // the graph may throw what Section::need throws.
+  VectorField(const SectionFile& file, std::string_view field, uint32_t max_doc);
 
   const VectorType& type() const noexcept { return type_; }
   uint32_t count() const noexcept { return count_; }
@@ -35,11 +34,20 @@ class VectorField {
   bool is_dense() const noexcept { return docs_.empty(); }
   uint32_t doc(uint32_t ordinal) const noexcept { return is_dense() ? ordinal : docs_[ordinal]; }
   std::optional<uint32_t> ordinal(uint32_t doc) const noexcept;
-  const char* values(uint32_t ordinal) const noexcept { return values_.data() + size_t{ordinal} * type_.bytes(); }
+  const char* values(uint32_t ordinal) const {
+    return values_.read(uint64_t{ordinal} * type_.bytes(), type_.bytes()).data();
+  }
+  bool has_graph() const noexcept { return link_bytes_.size() != 0; }
 
-  // The following need type().has_codes().
-  const Codes& codes() const noexcept { return codes_; }
-  const Graph& graph() const noexcept { return graph_; }
+  // The following need type().has_codes(). The first use of the codes or the graph reads all of both.
+  const Codes& codes() const {
+    if (!is_index_checked_) check_index();
+    return codes_;
+  }
+  const Graph& graph() const {
+    if (!is_index_checked_) check_index();
+    return graph_;
+  }
   std::span<const uint32_t> entries() const noexcept { return entries_; }
   std::span<const float> center() const noexcept { return center_; }
 
@@ -49,6 +57,7 @@ class VectorField {
   void set_cached(bool cached) const noexcept;
 
  private:
+  void check_index() const;
   [[noreturn]] void corrupt() const;
 
   std::string name_;
@@ -56,7 +65,8 @@ class VectorField {
   VectorType type_;
   std::span<const uint32_t> docs_;
   std::span<const float> center_;
-  std::string_view values_, code_bytes_, link_bytes_;
+  Section values_, code_bytes_, link_bytes_;
+  mutable std::atomic<bool> is_index_checked_;
   Codes codes_;
   Graph graph_;
   std::vector<uint32_t> entries_;

@@ -85,6 +85,8 @@ TEST_F(BucketLimitTest, SketchesAreChargedToTheRequestAndAreNoBuckets) {
   auto& cardinality = *request_.mutable_aggregations(0)->add_sub_aggregations()->mutable_cardinality();
   cardinality.mutable_source()->set_field("number");
   cardinality.set_precision_threshold(3000);
+  request_.mutable_aggregations(0)->mutable_sub_aggregations(0)->set_name("distinct");
+  terms.mutable_order(0)->set_path("distinct");  // so every term needs a sketch
   request_.set_max_buckets(5);
   EXPECT_NO_THROW(fixture_.search(request_));
   request_.set_memory_limit_bytes(5'000);

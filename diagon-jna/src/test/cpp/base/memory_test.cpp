@@ -74,7 +74,6 @@ TEST_F(MemoryTest, BufferedDocumentsAreWrittenWhenTheyUseAQuarterOfTheLimit) {
   EXPECT_GT(native_memory::bytes(MemoryCategory::kWriteBuffers), 400'000u);
   native_memory::set_limit(4'000'000);
   write("b");
-  write("c");
   EXPECT_EQ(shard.stats().buffer_docs(), 0u);
   EXPECT_EQ(native_memory::bytes(MemoryCategory::kWriteBuffers), 0u);
   EXPECT_GT(shard.stats().docs(), 0u);

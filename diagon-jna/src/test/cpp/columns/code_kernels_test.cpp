@@ -69,8 +69,6 @@ class CodeKernelsTest : public ::testing::Test {
 };
 
 TEST_F(CodeKernelsTest, SelectMatchesTheScalarKernel) {
-  expect_same_selection(code_kernels().select_8, scalar_code_kernels().select_8);
-  expect_same_selection(code_kernels().select_16, scalar_code_kernels().select_16);
   expect_same_selection(code_kernels().select_32, scalar_code_kernels().select_32);
 }
 
@@ -104,8 +102,6 @@ TEST_F(CodeKernelsTest, CountFewMatchesTheScalarKernel) {
 }
 
 TEST_F(CodeKernelsTest, TotalMatchesTheScalarKernel) {
-  expect_same_totals(code_kernels().total_8, scalar_code_kernels().total_8);
-  expect_same_totals(code_kernels().total_16, scalar_code_kernels().total_16);
   expect_same_totals(code_kernels().total_32, scalar_code_kernels().total_32);
   expect_same_totals(code_kernels().total_64, scalar_code_kernels().total_64);
 }

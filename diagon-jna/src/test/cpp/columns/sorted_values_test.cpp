@@ -4,7 +4,6 @@
 
 #include <random>
 
-#include "base/error.h"
 #include "suite.h"
 
 namespace diagon {
@@ -12,7 +11,9 @@ namespace {
 
 std::shared_ptr<const SectionFile> stored(std::vector<uint64_t> codes) {
   SectionWriter out;
-  write_sorted_values(codes, "c/f/", out);
+  SortedValuesWriter writer(700);
+  for (uint64_t code : codes) writer.add(code);
+  writer.finish("sorted", out);
   return SectionFile::of_bytes(out.finish(), "test");
 }
 
@@ -25,35 +26,19 @@ TEST(SortedValuesTest, PlacesMatchASortedList) {
       for (uint64_t& code : codes) code = bits == 0 ? 5 : random() >> (64 - bits);
       auto file = stored(codes);
       std::sort(codes.begin(), codes.end());
-      SortedValues sorted(*file, "c/f/", size, codes.back());
-      for (size_t i = 0; i < size; ++i) ASSERT_EQ(sorted.code(i), codes[i]) << i;
+      SortedValues sorted(PackedLongs(file->section("sorted"), size));
+      for (size_t i = 0; i < size; ++i) ASSERT_EQ(sorted.codes[i], codes[i]) << i;
       for (int round = 0; round < 200; ++round) {
         uint64_t wanted = round % 2 == 0 ? codes[random() % size] : random() >> random() % 64;
-        auto below = std::lower_bound(codes.begin(), codes.end(), wanted) - codes.begin();
-        ASSERT_EQ(sorted.count_below(wanted), static_cast<uint64_t>(below)) << wanted;
+        auto below = std::upper_bound(codes.begin(), codes.end(), wanted) - codes.begin();
+        ASSERT_EQ(sorted.count_up_to(wanted), static_cast<uint64_t>(below)) << wanted;
         uint64_t from = random() % (size + 1);
         uint64_t until = std::max<uint64_t>(
             from, static_cast<uint64_t>(std::upper_bound(codes.begin(), codes.end(), wanted) - codes.begin()));
-        ASSERT_EQ(sorted.skip_while(from, [wanted](uint64_t code) { return code <= wanted; }), until) << from;
-        ASSERT_EQ(sorted.first_above(from, wanted), until) << from;
+        ASSERT_EQ(sorted.skip_while(from, random() % 50, [wanted](uint64_t code) { return code <= wanted; }), until)
+            << from;
       }
     }
-  }
-}
-
-TEST(SortedValuesTest, SectionsWithMissingValuesAreCorrupt) {
-  auto file = stored(std::vector<uint64_t>(300, 7));
-  EXPECT_NO_THROW(SortedValues(*file, "c/f/", 300, 7));
-  EXPECT_THROW(SortedValues(*file, "c/f/", 300, 6), Error);
-  for (uint64_t size : {0u, 128u, 256u, 385u, 1000u}) EXPECT_THROW(SortedValues(*file, "c/f/", size, 7), Error) << size;
-  EXPECT_THROW(SortedValues(*file, "c/g/", 300, 7), Error);
-  for (SortedBlock damaged : {SortedBlock{0, 0, 57}, SortedBlock{0, 1, 64}, SortedBlock{0, uint64_t{1} << 55, 0},
-                              SortedBlock{UINT64_MAX, 0, 8}}) {
-    SectionWriter out;
-    out.add_array("c/f/sorted_blocks", std::vector<SortedBlock>{damaged});
-    out.add("c/f/sorted", std::string(8 + 8 * 128, 'x'));
-    auto other = SectionFile::of_bytes(out.finish(), "test");
-    EXPECT_THROW(SortedValues(*other, "c/f/", 128, UINT64_MAX), Error) << damaged.bits;
   }
 }
 

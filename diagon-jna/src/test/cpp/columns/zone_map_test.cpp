@@ -6,7 +6,6 @@
 #include <optional>
 #include <random>
 
-#include "base/error.h"
 #include "columns/column.h"
 #include "columns/column_writer.h"
 #include "suite.h"
@@ -17,34 +16,33 @@ namespace {
 TEST(ZoneMapTest, ZonesHaveTheMinimumAndMaximumOfTheirDocuments) {
   std::mt19937_64 random(test_seed());
   for (uint64_t spread : {uint64_t{200}, uint64_t{60'000}, uint64_t{4'000'000'000}, uint64_t{1} << 40}) {
-    for (uint32_t docs : {1u, 127u, 128u, 129u, 1000u}) {
-      ColumnWriter writer(Column::Kind::kLong);
+    for (uint32_t docs : {1u, 127u, 128u, 129u, 10'000u}) {
+      std::vector<DocValue> values;
       std::vector<std::optional<int64_t>> model(docs);
       for (uint32_t doc = 0; doc < docs; ++doc) {
         bool empty_zone = doc / ZoneMap::kDocs == 2;
         if (doc != 0 && (empty_zone || random() % 4 == 0)) continue;
         model[doc] = static_cast<int64_t>(random() % spread) - 100;
-        writer.add(doc, *model[doc]);
+        values.push_back({doc, *model[doc]});
       }
-      SectionWriter out;
-      writer.finish("f", docs, {}, out);
-      auto file = SectionFile::of_bytes(out.finish(), "test");
-      auto column = open_column(*file, "f", docs);
-      const ZoneMap& zones = *column->zones;
-      ASSERT_EQ(zones.size(), (docs + ZoneMap::kDocs - 1) / ZoneMap::kDocs);
-      for (int round = 0; round < 50; ++round) {
-        uint64_t code = random() % (spread + 1);
-        auto from = static_cast<uint32_t>(random() % (zones.size() + 1));
-        auto first = [&](auto&& accept) {
-          for (uint32_t doc = from * ZoneMap::kDocs; doc < docs; ++doc) {
-            if (model[doc] && accept(static_cast<uint64_t>(*model[doc] - column->base))) return doc / ZoneMap::kDocs;
-          }
-          return zones.size();
-        };
-        ASSERT_EQ(zones.next_at_most(from, code), first([code](uint64_t each) { return each <= code; }));
-        if (code > 0) ASSERT_EQ(zones.next_at_least(from, code), first([code](uint64_t each) { return each >= code; }));
+      const ColumnInMemory stored(Column::Kind::kLong, values, {}, docs);
+      const ZoneMap& zones = *stored.column->zones;
+      auto bounds_of = [&](uint32_t first, uint32_t count) {
+        CodeBounds bounds;
+        for (uint32_t doc = first; doc < std::min(docs, first + count); ++doc) {
+          const auto code = static_cast<uint64_t>(model[doc].value_or(0) - stored.column->base);
+          if (model[doc]) bounds.add({code, code});
+        }
+        return bounds;
+      };
+      for (uint32_t first = 0; first < docs; first += ZoneMap::kDocs) {
+        const CodeBounds wanted = bounds_of(first, ZoneMap::kDocs), zone = zones.zone(first / ZoneMap::kDocs);
+        ASSERT_TRUE(wanted.least > wanted.greatest ? zone.least > zone.greatest
+                                                   : zone.contains(wanted) && wanted.contains(zone));
+        ASSERT_TRUE(zones.group(first / ZoneMap::kGroupDocs).contains(wanted));
+        const auto count = static_cast<uint32_t>(1 + random() % (docs - first));
+        ASSERT_TRUE(zones.of_docs(first, first + count - 1).contains(bounds_of(first, count)));
       }
-      EXPECT_THROW(ZoneMap(*file, "c/f/", column->width, docs + ZoneMap::kDocs), Error);
     }
   }
 }

@@ -8,8 +8,8 @@
 #include <string>
 #include <vector>
 
+#include "postings/inverted_reader.h"
 #include "postings/inverted_writer.h"
-#include "postings/postings.h"
 #include "suite.h"
 
 namespace diagon {
@@ -35,16 +35,15 @@ class InvertedTest : public ::testing::Test {
     for (auto& norm : norms) norm = static_cast<uint8_t>(1 + random_() % 200);
     norms_ = norms;
     SectionWriter out;
-    InvertedWriter writer(out, true, true, std::move(norms));
+    InvertedWriter writer(out, kDocs, {.freqs = true, .positions = true}, std::move(norms));
     for (const auto& [term, postings] : model_) {
-      writer.begin_term(term);
       for (const auto& [doc, positions] : postings)
         writer.add_posting(doc, static_cast<uint32_t>(positions.size()), positions.data());
-      writer.end_term();
+      writer.end_term(term);
     }
     writer.finish("f");
     file_ = SectionFile::of_bytes(out.finish(), "test");
-    field_ = open_inverted(*file_, "f", kDocs);
+    field_ = std::make_unique<InvertedReader>(*file_, "f", kDocs);
   }
 
   std::mt19937 random_;

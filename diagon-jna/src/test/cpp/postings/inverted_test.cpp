@@ -13,7 +13,7 @@ TEST_F(InvertedTest, PostingsRoundTripInOrder) {
     ASSERT_TRUE(terms->next());
     ASSERT_EQ(terms->term(), term);
     EXPECT_EQ(terms->postings().doc_freq, postings.size());
-    auto cursor = field_->postings(terms->postings());
+    auto cursor = field_->postings(terms->postings(), InvertedField::Reads::kPositions);
     std::vector<uint32_t> positions;
     for (const auto& [doc, wanted] : postings) {
       ASSERT_EQ(cursor->next(), doc);
@@ -29,7 +29,7 @@ TEST_F(InvertedTest, PostingsRoundTripInOrder) {
 TEST_F(InvertedTest, AdvanceFindsTheNextDocumentAndItsPositions) {
   for (const auto& [term, postings] : model_) {
     for (uint32_t stride : {1u, 7u, 130u, 1'000u, 15'000u}) {
-      auto cursor = field_->postings(*field_->find(term));
+      auto cursor = field_->postings(*field_->find(term), InvertedField::Reads::kPositions);
       uint32_t target = random_() % stride;
       std::vector<uint32_t> positions;
       while (true) {
@@ -134,15 +134,14 @@ TEST_F(InvertedTest, TermsAreFoundByNameAndBySeeking) {
   };
   for (int i = 0; i < 700; ++i) terms.emplace(random_term(), static_cast<uint32_t>(i));
   SectionWriter out;
-  InvertedWriter writer(out, false, false, {});
+  InvertedWriter writer(out, kDocs, {}, {});
   for (const auto& [term, doc] : terms) {
-    writer.begin_term(term);
     writer.add_posting(doc, 1, nullptr);
-    writer.end_term();
+    writer.end_term(term);
   }
   writer.finish("g");
   auto file = SectionFile::of_bytes(out.finish(), "test");
-  auto field = open_inverted(*file, "g", kDocs);
+  auto field = std::make_unique<InvertedReader>(*file, "g", kDocs);
   ASSERT_EQ(field->count_terms(), terms.size());
   auto walk = field->terms(), sought = field->terms();
   for (const auto& [term, doc] : terms) {

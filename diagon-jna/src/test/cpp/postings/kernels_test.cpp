@@ -7,8 +7,8 @@
 #include <random>
 #include <vector>
 
+#include "encoding/packing.h"
 #include "postings/norm.h"
-#include "postings/packing.h"
 #include "suite.h"
 
 namespace diagon {
@@ -49,14 +49,14 @@ TEST(KernelsTest, MatchTheScalarKernels) {
     for (auto& value : values) value = bits == 0 ? 0 : static_cast<uint32_t>(random()) >> (32 - bits);
     pack_interleaved(values.data(), bits, words);
     ASSERT_EQ(words.size(), interleaved_words(bits));
+    words.resize(words.size() + 8);
     for (uint32_t i = 0; i < kPostingsBlock; ++i)
       EXPECT_EQ(interleaved_value(words.data(), bits, i), values[i]) << bits;
     std::vector<uint32_t> one(kPostingsBlock), other(kPostingsBlock);
     uint64_t mask[2], other_mask[2];
     auto base = static_cast<uint32_t>(random());
-    kernels().unpack(words.data(), bits, base, one.data());
-    scalar_kernels().unpack(words.data(), bits, base, other.data());
-    EXPECT_EQ(one, other) << bits;
+    unpack_interleaved(words.data(), bits, base, UINT32_MAX, one.data());
+    for (uint32_t i = 0; i < kPostingsBlock; ++i) EXPECT_EQ(one[i], base + values[i]) << bits;
     for (uint32_t least : {0u, 1u, values[5], values[5] + 1, UINT32_MAX}) {
       kernels().at_least(values.data(), least, mask);
       scalar_kernels().at_least(values.data(), least, other_mask);
@@ -147,8 +147,6 @@ void compare_ranges(void (*one)(const T*, T, T, uint32_t, uint64_t*),
 }
 
 TEST(KernelsTest, RangeKernelsMatchTheScalarKernels) {
-  compare_ranges(kernels().in_range_8, scalar_kernels().in_range_8);
-  compare_ranges(kernels().in_range_16, scalar_kernels().in_range_16);
   compare_ranges(kernels().in_range_32, scalar_kernels().in_range_32);
   compare_ranges(kernels().in_range_64, scalar_kernels().in_range_64);
 }

@@ -46,7 +46,7 @@ class PositionsTest : public InvertedTest {
 TEST_F(PositionsTest, DocumentsAreFoundInAnyOrderOfBatches) {
   for (const auto& [term, postings] : model_) {
     SCOPED_TRACE(term);
-    PositionFinder finder(field_->list(*field_->find(term)));
+    PositionFinder finder(field_->list(*field_->find(term), InvertedField::Reads::kPositions));
     for (int round = 0; round < 50; ++round) {
       std::vector<uint32_t> docs = some_docs(), held, places(docs.size());
       finder.locate(docs.data(), static_cast<uint32_t>(docs.size()), places.data());
@@ -67,7 +67,7 @@ TEST_F(PositionsTest, DocumentsAreFoundInAnyOrderOfBatches) {
 TEST_F(PositionsTest, MarkedDocumentsAreFoundInAnyWindow) {
   for (const auto& [term, postings] : model_) {
     SCOPED_TRACE(term);
-    PostingsList list = field_->list(*field_->find(term));
+    PostingsList list = field_->list(*field_->find(term), InvertedField::Reads::kPositions);
     if (list.is_short()) continue;
     PositionFinder finder(list);
     for (int round = 0; round < 50; ++round) {

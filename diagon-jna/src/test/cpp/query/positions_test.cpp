@@ -44,6 +44,29 @@ class PositionQueriesTest : public ::testing::Test {
   std::map<std::string, std::vector<std::string>> documents_;
 };
 
+TEST_F(PositionQueriesTest, PhrasesWithoutPositionsMatchWhatThoseWithPositionsMatch) {
+  for (const auto& [id, words] : documents_) {
+    std::string texts = "[\"";
+    for (const std::string& each : words) texts += each + (pick(15) == 0 ? "\",\"" : " ");
+    fixture_.index(id, "{\"body\":" + texts + "\"],\"message\":" + texts + "\"]}");
+  }
+  fixture_.shard().refresh();
+  for (int round = 0; round < 40; ++round) {
+    const std::string phrase = word() + " " + word() + (pick(2) == 0 ? " " + word() : pick(2) == 0 ? " rare1" : "");
+    const int slop = pick(3);
+    std::vector<std::string> ids[2];
+    for (int i : {0, 1}) {
+      v1::Query query;
+      auto& match = *query.mutable_match_phrase();
+      match.set_field(i == 0 ? "body" : "message");
+      match.mutable_query()->set_string_value(phrase);
+      match.set_slop(slop);
+      for (const auto& [id, score] : scores(query)) ids[i].push_back(id);
+    }
+    ASSERT_EQ(ids[0], ids[1]) << phrase << "~" << slop;
+  }
+}
+
 // The last position of the shortest match that begins with this word; -1: none.
 int end_of(const std::vector<std::string>& words, int start, std::vector<std::string> wanted, bool ordered) {
   for (int at = start; at < static_cast<int>(words.size()); ++at) {

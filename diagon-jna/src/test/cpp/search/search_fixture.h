@@ -57,6 +57,7 @@ class SearchFixture {
       field->set_type(type);
     };
     add("body", v1::TEXT);
+    add("message", v1::MATCH_ONLY_TEXT);
     add("tag", v1::KEYWORD);
     add("number", v1::LONG);
     add("price", v1::DOUBLE);

@@ -1,9 +1,9 @@
 #include <gtest/gtest.h>
-#include <xxhash.h>
 
 #include <cstring>
 #include <filesystem>
 #include <fstream>
+#include <random>
 
 #include "base/error.h"
 #include "diagon/v1/search.pb.h"
@@ -11,6 +11,7 @@
 #include "segment/merger.h"
 #include "shard/commit.h"
 #include "shard/shard.h"
+#include "store/forged_file.h"
 #include "store/temporary_directory.h"
 #include "suite.h"
 
@@ -131,17 +132,40 @@ TEST(DamagedFilesTest, AnyFlippedByteAndAnyTruncationIsCorrupt) {
   RecordProperty("cuts", cuts);
 }
 
+TEST(DamagedFilesTest, ALargeSegmentOpensUnreadAndEveryDamagedPageFailsItsReaders) {
+  TemporaryDirectory directory;
+  Shard shard(directory.path(), damaged_config());
+  auto source_of = [](int i) { return "{\"body\":\"" + std::to_string(std::mt19937_64(i)()) + "\"}"; };
+  write(shard, 0, 12'000, source_of);
+  const std::string whole(shard.snapshot()->segments()[0].core()->file().bytes());
+  int failed_reads = 0;
+  for (size_t at = 77; at + 3 * Pages::kBytes < whole.size(); at += Pages::kBytes) {
+    std::string damaged = whole;
+    damaged[at] ^= 1;
+    const Segment segment(std::make_shared<const SegmentCore>("s0", SectionFile::of_bytes(damaged, "test")), nullptr);
+    for (int doc = 0; doc < 12'000; doc += 40) {
+      try {
+        ASSERT_EQ(segment.document(doc, true).source, source_of(doc));
+      } catch (const Error& error) {
+        ASSERT_EQ(error.code(), ErrorCode::kCorruptIndex);
+        ++failed_reads;
+      }
+    }
+    EXPECT_THROW(segment.core()->verify(), Error);
+  }
+  EXPECT_GE(failed_reads, 250);
+}
+
 // Reads everything in a segment file. Either this works, or it fails with kCorruptIndex.
 class Reading {
  public:
   explicit Reading(std::shared_ptr<const Schema> schema) : schema_(std::move(schema)) {}
 
   bool read(std::string bytes) const {
-    uint64_t checksum = XXH3_64bits(bytes.data(), bytes.size() - 32);
-    std::memcpy(bytes.data() + bytes.size() - 16, &checksum, sizeof(checksum));
+    correct_checksums(bytes);
     try {
       auto core = std::make_shared<const SegmentCore>("s0", SectionFile::of_bytes(std::move(bytes), "test"));
-      core->verify();
+      if (core->max_doc() > 100'000) return false;  // constant columns take no space, but their documents take time
       Segment segment(core, nullptr);
       for (uint32_t doc = 0; doc < core->max_doc(); ++doc) attempt([&] { segment.document(doc, true); });
       search_all(ShardSnapshot(1, {segment, segment}, schema_));
@@ -151,6 +175,7 @@ class Reading {
         options.reorder = true;
         merge_segments({segment}, options, merged);
       });
+      core->verify();
     } catch (const Error& error) {
       EXPECT_EQ(error.code(), ErrorCode::kCorruptIndex) << error.what();
       return false;

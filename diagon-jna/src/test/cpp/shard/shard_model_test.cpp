@@ -52,7 +52,7 @@ std::map<std::string, std::string> searchable(const Shard& shard) {
       if (segment.live_docs() != nullptr && !segment.live_docs()->get(doc)) continue;
       StoredDocument document = segment.document(doc, true);
       EXPECT_TRUE(found.emplace(document.id, document.source).second) << "twice: " << document.id;
-      EXPECT_EQ(segment.find_live(document.id), doc);
+      EXPECT_EQ(segment.find_live(IdKey(document.id)), doc);
     }
   }
   return found;
@@ -162,7 +162,7 @@ TEST_P(ShardLayoutTest, PostingsAndColumnsAgreeWithTheSources) {
   EXPECT_EQ(title->doc_count, segment.max_doc());
   auto terms = title->terms();
   while (terms->next()) {
-    auto postings = title->postings(terms->postings());
+    auto postings = title->postings(terms->postings(), InvertedField::Reads::kPositions);
     uint32_t docs = 0;
     std::vector<uint32_t> positions;
     for (uint32_t doc = postings->next(); doc != kNoMoreDocs; doc = postings->next()) {
@@ -178,7 +178,7 @@ TEST_P(ShardLayoutTest, PostingsAndColumnsAgreeWithTheSources) {
   for (uint32_t doc = 0; doc < segment.max_doc(); ++doc) {
     std::string source = segment.document(doc, true).source;
     EXPECT_NE(source.find("\"count\":" + std::to_string(count->value_at(doc)) + "}"), std::string::npos);
-    std::string first(tag->term(static_cast<uint32_t>(tag->code_at(tag->offsets[doc]))));
+    std::string first(tag->term(tag->first_value(doc)));
     EXPECT_NE(source.find("\"" + first + "\""), std::string::npos);
   }
 }

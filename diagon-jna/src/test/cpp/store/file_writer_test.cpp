@@ -44,9 +44,9 @@ TEST(FileWriterTest, ASectionFileIsTheSameInMemoryAndOnDisk) {
   file.close();
   auto written = SectionFile::map(path);
   EXPECT_EQ(written->bytes(), wanted->bytes());
-  EXPECT_EQ(written->section("whole"), bytes_of(13));
+  EXPECT_EQ(written->section("whole").read(), bytes_of(13));
   EXPECT_EQ(written->section("streamed").size(), 300'008u);
-  EXPECT_EQ(written->section("spooled").substr(6'900'000 + 69 * 68 / 2), bytes_of(100'069));
+  EXPECT_EQ(written->section("spooled").read().substr(6'900'000 + 69 * 68 / 2), bytes_of(100'069));
   EXPECT_EQ(list_directory(directory.path()), std::vector<std::string>{"file"});
 }
 

@@ -1,7 +1,7 @@
-#include <xxhash.h>
 
 #include <cstring>
 
+#include "store/forged_file.h"
 #include "suite.h"
 #include "vectors/vector_fixture.h"
 
@@ -200,7 +200,7 @@ TEST(KnnTest, AnyChangedVectorSectionIsReadableOrCorrupt) {
   request.set_size(3);
   int refused = 0;
   for (const char* name : {"type", "docs", "values", "center", "codes", "links"}) {
-    const std::string_view section = file.section(std::string("v/v/") + name);
+    const std::string_view section = file.section(std::string("v/v/") + name).read();
     for (size_t i = 0; i < 40; ++i) {
       std::string bytes(file.bytes());
       const auto start = static_cast<size_t>(section.data() - file.bytes().data());
@@ -208,12 +208,10 @@ TEST(KnnTest, AnyChangedVectorSectionIsReadableOrCorrupt) {
         bytes[start + shard.random()() % section.size()] ^= static_cast<char>(1 << i % 7);
       else
         std::memset(&bytes[start + shard.random()() % (section.size() / 4) * 4], 0xFF, 4);  // NaN, or no link
-      const uint64_t checksum = XXH3_64bits(bytes.data(), bytes.size() - 32);
-      std::memcpy(&bytes[bytes.size() - 16], &checksum, sizeof(checksum));
+      correct_checksums(bytes);
       try {
         const Segment segment(std::make_shared<SegmentCore>("s0", SectionFile::of_bytes(std::move(bytes), "test")),
                               nullptr);
-        segment.core()->verify();
         search(ShardSnapshot(1, {segment}, shard.shard().schema()), request.SerializeAsString(), 0, 0, nullptr);
         SectionWriter merged;
         merge_segments({segment}, {}, merged);

@@ -17,7 +17,7 @@
 #define DIAGON_API __attribute__((visibility("default")))
 #define DIAGON_OK 0
 /* Changes whenever the signature or the meaning of a function changes. */
-#define DIAGON_ABI_VERSION 9
+#define DIAGON_ABI_VERSION 10
 
 #ifdef __cplusplus
 extern "C" {
@@ -28,7 +28,7 @@ extern "C" {
 
 typedef uint64_t diagon_shard;
 typedef uint64_t diagon_searcher;
-typedef uint64_t diagon_tokens;
+typedef uint64_t diagon_prepared;
 
 /*
  * A response. Before the call, data points to a buffer of the caller with length bytes, or it is null and length is 0.
@@ -62,12 +62,12 @@ DIAGON_API int32_t diagon_shard_apply_mapping(diagon_shard shard, const uint8_t*
 /* analysis is an AnalysisSettings. It replaces the analyzers of the shard. */
 DIAGON_API int32_t diagon_shard_apply_analysis(diagon_shard shard, const uint8_t* analysis,
                                                int64_t analysis_length) DIAGON_NOEXCEPT;
-/* Sets *out to 1 if documents need analyzers of the text library, so that diagon_shard_prepare has work to do. */
+/* Sets *out to 1 if documents need analyzers of the text library, so that even one is worth preparing. */
 DIAGON_API int32_t diagon_shard_needs_prepare(diagon_shard shard, int32_t* out) DIAGON_NOEXCEPT;
-/* Analyzes the texts of a WriteBatch without a lock. Writes name the result in WriteBatch.prepared_tokens. */
+/* Parses the documents of a WriteBatch without a lock. Writes name the result in WriteBatch.prepared. */
 DIAGON_API int32_t diagon_shard_prepare(diagon_shard shard, const uint8_t* batch, int64_t batch_length,
-                                        diagon_tokens* out) DIAGON_NOEXCEPT;
-DIAGON_API int32_t diagon_tokens_close(diagon_tokens tokens) DIAGON_NOEXCEPT;
+                                        diagon_prepared* out) DIAGON_NOEXCEPT;
+DIAGON_API int32_t diagon_prepared_close(diagon_prepared prepared) DIAGON_NOEXCEPT;
 /* WriteBatch -> WriteBatchResult */
 DIAGON_API int32_t diagon_shard_write(diagon_shard shard, const uint8_t* batch, int64_t batch_length,
                                       diagon_buffer* out) DIAGON_NOEXCEPT;
@@ -99,7 +99,12 @@ DIAGON_API int32_t diagon_shard_cache_vectors(diagon_shard shard, int32_t cached
 DIAGON_API int32_t diagon_combine(const uint8_t* request, int64_t request_length) DIAGON_NOEXCEPT;
 /* The path of a directory -> FileNames of its commit */
 DIAGON_API int32_t diagon_commit_files(const uint8_t* path, int64_t path_length, diagon_buffer* out) DIAGON_NOEXCEPT;
-/* Verifies the checksum of one file of a commit. */
+/* Compresses bytes into one zstd frame, which states the size of its content. */
+DIAGON_API int32_t diagon_compress(const uint8_t* bytes, int64_t length, diagon_buffer* out) DIAGON_NOEXCEPT;
+/* Fails with CORRUPT_INDEX if the frame is malformed, or has more than max_length bytes of content. */
+DIAGON_API int32_t diagon_decompress(const uint8_t* frame, int64_t length, int64_t max_length,
+                                     diagon_buffer* out) DIAGON_NOEXCEPT;
+/* Verifies the checksums of one file of a commit. */
 DIAGON_API int32_t diagon_verify_file(const uint8_t* path, int64_t path_length) DIAGON_NOEXCEPT;
 
 /* Writes the bytes [offset, offset + length) of a sparse segment file, unless it has them. They must then stay while
@@ -107,6 +112,8 @@ DIAGON_API int32_t diagon_verify_file(const uint8_t* path, int64_t path_length) 
 typedef int32_t (*diagon_block_loader)(const char* path, int64_t path_length, int64_t offset, int64_t length);
 /* Sets the loader for all shards with ShardConfig.remote. It is called on the threads that call the engine. */
 DIAGON_API void diagon_set_block_loader(diagon_block_loader loader) DIAGON_NOEXCEPT;
+/* While it is enabled, a call of this thread that needs a page from the disk fails with WORKER_THREAD_REQUIRED. */
+DIAGON_API void diagon_set_no_disk_wait(int32_t enabled) DIAGON_NOEXCEPT;
 
 /* Answers a TextRequest: calls diagon_text_return with `response`, and returns DIAGON_OK. */
 typedef int32_t (*diagon_text_library)(const uint8_t* request, int64_t request_length, void* response);

@@ -162,6 +162,12 @@ class BoolWeight final : public Weight {
     };
     return all(clauses_.must) && all(clauses_.should) && !(clauses_.must.empty() && clauses_.should.empty());
   }
+  float max_score() const override {
+    double sum = 0;
+    for (const auto& weight : clauses_.must) sum += weight->max_score();
+    for (const auto& weight : clauses_.should) sum += std::max(weight->max_score(), 0.0f);
+    return static_cast<float>(sum);
+  }
   bool cheap_to_count() const override {
     auto all = [](const std::vector<WeightPtr>& weights) {
       return std::all_of(weights.begin(), weights.end(), [](const auto& w) { return w->cheap_to_count(); });

@@ -31,7 +31,7 @@ using MakeScorer = std::function<std::unique_ptr<Scorer>(size_t segment)>;
 // The number of matches in the segment, including deleted documents, if it is known without reading postings or
 // columns.
 using CountMatches = std::function<std::optional<uint64_t>(size_t segment)>;
-WeightPtr filter_weight(MakeScorer make, CountMatches count = {});
+WeightPtr filter_weight(MakeScorer make, CountMatches count = {}, bool cheap_to_count = true);
 
 // Documents that contain a term. The frequencies are those to score with; 0: they are looked up.
 WeightPtr term_weight(Compiler& compiler, const FieldDef& field, const std::string& term, float boost,

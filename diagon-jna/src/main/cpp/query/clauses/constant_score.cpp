@@ -21,13 +21,16 @@ class MatchNoneWeight final : public Weight {
 
 class FilterWeight final : public Weight {
  public:
-  FilterWeight(MakeScorer make, CountMatches count) : make_(std::move(make)), count_(std::move(count)) {}
+  FilterWeight(MakeScorer make, CountMatches count, bool is_cheap)
+      : make_(std::move(make)), count_(std::move(count)), is_cheap_(is_cheap) {}
   std::unique_ptr<Scorer> scorer(size_t segment) const override { return make_(segment); }
   std::optional<uint64_t> count(size_t segment) const override { return count_ ? count_(segment) : std::nullopt; }
+  bool cheap_to_count() const override { return is_cheap_; }
 
  private:
   MakeScorer make_;
   CountMatches count_;
+  bool is_cheap_;
 };
 
 class MatchAllWeight final : public Weight {
@@ -117,8 +120,8 @@ WeightPtr no_tokens_weight() { return std::make_unique<MatchNoneWeight>(true); }
 WeightPtr match_all_weight(const Snapshot& snapshot, float score) {
   return constant_score_weight(std::make_unique<MatchAllWeight>(snapshot), score);
 }
-WeightPtr filter_weight(MakeScorer make, CountMatches count) {
-  return std::make_unique<FilterWeight>(std::move(make), std::move(count));
+WeightPtr filter_weight(MakeScorer make, CountMatches count, bool cheap_to_count) {
+  return std::make_unique<FilterWeight>(std::move(make), std::move(count), cheap_to_count);
 }
 
 WeightPtr constant_score_weight(WeightPtr filter, float score) {

@@ -46,7 +46,7 @@ class ProximityScorer final : public Scorer {
         from += ZoneMap::kDocs;
         continue;
       }
-      if (column_.has_value(from)) {
+      if (values_.has_value(from)) {
         docs[count] = from;
         scores[count] = static_cast<double>(score_of(from));
         count += scores[count] > static_cast<double>(min_score_) ? 1 : 0;
@@ -67,24 +67,22 @@ class ProximityScorer final : public Scorer {
 
  private:
   // Whether a time in the zone can be close enough.
-  bool is_competitive(uint32_t zone) const noexcept {
-    if (column_.zones == nullptr || proximity_.point || std::isinf(max_distance_)) return true;
-    if (column_.zones->least(zone) > column_.zones->greatest(zone)) return false;
-    auto value_of = [&](uint64_t code) { return static_cast<int64_t>(static_cast<uint64_t>(column_.base) + code); };
-    int64_t nearest =
-        std::clamp(proximity_.time, value_of(column_.zones->least(zone)), value_of(column_.zones->greatest(zone)));
+  bool is_competitive(uint32_t zone) const {
+    if (!column_.zones || proximity_.point || std::isinf(max_distance_)) return true;
+    const auto [least, greatest] = column_.zones->zone(zone);
+    if (least > greatest) return false;
+    const int64_t nearest = std::clamp(proximity_.time, column_.value_of(least), column_.value_of(greatest));
     return proximity_.distance(nearest) <= max_distance_;
   }
   // Documents with several values have the score of the closest one.
-  float score_of(uint32_t doc) const noexcept {
-    bool multi = column_.multi_valued();
+  float score_of(uint32_t doc) {
     double nearest = std::numeric_limits<double>::infinity();
-    for (uint64_t i = multi ? column_.offsets[doc] : doc, end = multi ? column_.offsets[doc + 1] : i + 1; i < end; ++i)
-      nearest = std::min(nearest, proximity_.distance(column_.value_at(i)));
+    values_.each_value(doc, [&](int64_t value) { nearest = std::min(nearest, proximity_.distance(value)); });
     return proximity_.score(nearest);
   }
 
   const Column& column_;
+  ColumnCursor values_{column_};
   const Proximity& proximity_;
   float min_score_ = -1;
   double max_distance_ = std::numeric_limits<double>::infinity();

@@ -81,11 +81,11 @@ WeightPtr term_range_weight(Compiler& compiler, const FieldDef& field, const Ter
     const Column* column = snapshot.segment(segment).column(name);
     if (column == nullptr) return nullptr;
     auto is_at = [column](int64_t ordinal, const std::string& term) {
-      return ordinal < column->ordinal_count() && column->term(static_cast<uint32_t>(ordinal)) == term;
+      return ordinal < column->terms.size() && column->term(ordinal) == term;
     };
-    int64_t first = range.low ? column->lower_bound(*range.low) : 0;
+    int64_t first = range.low ? column->terms.lower_bound(*range.low) : 0;
     if (range.low && !range.include_low && is_at(first, *range.low)) ++first;
-    int64_t end = range.high ? column->lower_bound(*range.high) : column->ordinal_count();
+    int64_t end = range.high ? column->terms.lower_bound(*range.high) : column->terms.size();
     if (range.high && range.include_high && is_at(end, *range.high)) ++end;
     return first >= end ? nullptr : range_scorer(*column, first, end - 1);
   };

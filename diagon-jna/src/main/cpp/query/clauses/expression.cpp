@@ -9,6 +9,7 @@
 #include "diagon/v1/query.pb.h"
 #include "mapping/schema.h"
 #include "query/clauses/clauses.h"
+#include "query/scorers/column_scorer.h"
 #include "segment/segment_reader.h"
 
 namespace diagon {
@@ -47,6 +48,24 @@ class ConstantNode final : public ExpressionNode {
   double value_;
 };
 
+// Sets the values of the documents from `from` on to f(their lowest value).
+template <typename F>
+void each_first_value(const Column& column, uint32_t from, uint32_t count, ExpressionBlock& out, F&& f) {
+  if (column.is_dense()) {
+    std::array<uint64_t, sizeof(out.known)> codes;
+    column.codes.read(from, count, codes.data());
+    std::fill_n(out.known, count, true);
+    for (uint32_t i = 0; i < count; ++i) out.values[i] = f(column.value_of(codes[i]));
+    return;
+  }
+  ColumnCursor cursor(column);
+  for (uint32_t i = 0; i < count; ++i) {
+    const auto [begin, end] = cursor.indexes_of(from + i);
+    out.known[i] = begin != end;
+    if (out.known[i]) out.values[i] = f(column.value_of(cursor.code_at(begin)));
+  }
+}
+
 class FieldNode final : public ExpressionNode {
  public:
   FieldNode(const Snapshot& snapshot, std::string name) : snapshot_(snapshot), name_(std::move(name)) {}
@@ -57,20 +76,8 @@ class FieldNode final : public ExpressionNode {
       std::fill_n(out.known, count, false);
       return;
     }
-    for (uint32_t i = 0; i < count; ++i) out.known[i] = column->has_value(from + i);
-    bool multi = column->multi_valued();
-    auto base = static_cast<uint64_t>(column->base);
-    with_codes(*column, [&](const auto* codes) {
-      for (uint32_t i = 0; i < count; ++i) {
-        if (!out.known[i]) continue;
-        auto value = static_cast<int64_t>(base + codes[multi ? column->offsets[from + i] : from + i]);
-        switch (column->kind) {
-          case Column::Kind::kDouble: out.values[i] = from_sortable(value); break;
-          case Column::Kind::kUnsigned: out.values[i] = static_cast<double>(static_cast<uint64_t>(value)); break;
-          default: out.values[i] = static_cast<double>(value);
-        }
-      }
-    });
+    each_first_value(*column, from, count, out,
+                     [kind = column->kind](int64_t value) { return as_double(kind, value); });
   }
 
  private:
@@ -90,15 +97,8 @@ class TextNode final : public ExpressionNode {
       std::fill_n(out.known, count, false);
       return;
     }
-    uint32_t wanted = column->lower_bound(text_);
-    bool exists = wanted < column->ordinal_count() && column->term(wanted) == text_;
-    for (uint32_t i = 0; i < count; ++i) {
-      out.known[i] = column->has_value(from + i);
-      if (!out.known[i]) continue;
-      uint64_t at = column->multi_valued() ? column->offsets[from + i] : from + i;
-      bool same = exists && column->value_at(at) == wanted;
-      out.values[i] = same == equal_ ? 1 : 0;
-    }
+    const auto wanted = column->terms.find(text_);
+    each_first_value(*column, from, count, out, [&](int64_t ordinal) { return (wanted == ordinal) == equal_ ? 1 : 0; });
   }
 
  private:

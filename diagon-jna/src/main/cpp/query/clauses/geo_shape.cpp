@@ -29,7 +29,7 @@ class ShapeMatcher {
 
   BitSet match() {
     BitSet docs(column_.max_doc, false);
-    uint32_t count = column_.ordinal_count();
+    uint32_t count = column_.terms.size();
     for (uint32_t block = 0; block < index_.blocks().size(); ++block) {
       if (!may_match(index_.blocks()[block], true)) continue;
       uint32_t end = std::min((block + 1) * ShapeIndex::kBlock, count);

@@ -38,7 +38,7 @@ class JoinScorer final : public WindowScorer {
   void evaluate(uint32_t from, uint32_t to, uint64_t* words) override { copy_bits(docs_, from, to, words); }
 
  private:
-  float score_of(uint32_t doc) const noexcept { return matches_.score(parents_.of(doc)) * boost_; }
+  float score_of(uint32_t doc) const { return matches_.score(parents_.of(doc)) * boost_; }
 
   BitSet docs_;
   ParentIds parents_;
@@ -112,7 +112,7 @@ class JoinWeight final : public Weight {
     TermUnion found(*terms, reader.max_doc());
     const GlobalOrdinals& ids = context_.snapshot.ordinals(parent_id_.name);
     matches_->for_each([&](uint32_t parent) {
-      if (auto postings = terms->find(ids.term(parent))) found.add(*postings);
+      if (auto postings = terms->find(ids.terms().term(parent))) found.add(*postings);
     });
     auto scorer = found.scorer();
     if (scorer == nullptr) return docs;

@@ -203,13 +203,12 @@ WeightPtr column_terms_weight(Compiler& compiler, const FieldDef& field, const s
                  accept](size_t segment) -> std::unique_ptr<Scorer> {
     const Column* column = snapshot.segment(segment).column(name);
     if (column == nullptr) return nullptr;
-    auto ordinals = std::make_shared<BitSet>(column->ordinal_count());
+    auto ordinals = std::make_shared<BitSet>(column->terms.size());
     bool any = false;
-    for (uint32_t i = column->lower_bound(prefix); i < column->ordinal_count(); ++i) {
-      std::string_view term = column->term(i);
-      if (!starts_with(term, prefix)) break;
-      if (!accept(term)) continue;
-      ordinals->set(i);
+    TermIterator terms(column->terms);
+    for (bool at = terms.seek_ceil(prefix); at && starts_with(terms.term(), prefix); at = terms.next()) {
+      if (!accept(terms.term())) continue;
+      ordinals->set(terms.ordinal());
       any = true;
     }
     if (!any) return nullptr;

@@ -20,8 +20,7 @@ uint32_t java_hash(std::string_view text) {
 
 // Returns the least value as text. Numbers are compared by their text, too.
 std::string least_value(const Column& column, uint32_t doc) {
-  uint64_t first = column.multi_valued() ? column.offsets[doc] : doc;
-  uint64_t end = column.multi_valued() ? column.offsets[doc + 1] : first + 1;
+  auto [first, end] = column.indexes_of(doc);
   auto text = [&](uint64_t index) {
     int64_t value = column.value_at(index);
     switch (column.kind) {
@@ -30,7 +29,7 @@ std::string least_value(const Column& column, uint32_t doc) {
       case Column::Kind::kDouble: return double_text(from_sortable(value));
       case Column::Kind::kOrdinal: break;
     }
-    return std::string(column.term(static_cast<uint32_t>(value)));
+    return column.term(value);
   };
   std::string least = text(first);
   if (column.kind == Column::Kind::kOrdinal) return least;  // ordinals ascend

@@ -37,12 +37,13 @@ WeightPtr range_relation_weight(Compiler& compiler, const FieldDef& field, const
                  wanted](size_t segment) -> std::unique_ptr<Scorer> {
     const Column* column = snapshot.segment(segment).column(name);
     if (column == nullptr) return nullptr;
-    std::vector<bool> accepted(column->ordinal_count());
+    std::vector<bool> accepted(column->terms.size());
     uint64_t count = 0;
     size_t length = wanted.low->size();
-    for (uint32_t i = relation == v1::RangeQuery::WITHIN ? column->lower_bound(*wanted.low) : 0; i < accepted.size();
-         ++i) {
-      std::string_view value = column->term(i), low = value.substr(0, length);
+    TermIterator terms(column->terms);
+    for (bool at = terms.seek_ceil(relation == v1::RangeQuery::WITHIN ? *wanted.low : ""); at; at = terms.next()) {
+      const uint32_t i = terms.ordinal();
+      const std::string_view value = terms.term(), low = value.substr(0, length);
       if (low > *wanted.high) break;
       accepted[i] = relates(relation, wanted, low, value.substr(length));
       count += accepted[i] ? 1 : 0;

@@ -19,9 +19,7 @@
 namespace diagon {
 namespace {
 
-double number_at(const Column& column, uint64_t index) noexcept {
-  return as_double(column.kind, column.value_at(index));
-}
+double number_at(const Column& column, uint64_t index) { return as_double(column.kind, column.value_at(index)); }
 
 using Modifier = v1::FieldValueFactor;
 
@@ -49,7 +47,7 @@ class FieldValueFactor final : public ScoreFunction {
     const Column* column = columns_[segment];
     double value;
     if (column != nullptr && column->has_value(doc))
-      value = number_at(*column, column->multi_valued() ? column->offsets[doc] : doc);
+      value = as_double(column->kind, column->first_value(doc));
     else if (spec_.has_missing())
       value = spec_.missing();
     else
@@ -150,8 +148,7 @@ class DecayFunction final : public ScoreFunction {
     const Column* column = columns_[segment];
     // A document without a value is not decayed.
     if (column == nullptr || !column->has_value(doc)) return shape(0);
-    uint64_t begin = column->multi_valued() ? column->offsets[doc] : doc,
-             end = column->multi_valued() ? column->offsets[doc + 1] : doc + 1;
+    const auto [begin, end] = column->indexes_of(doc);
     double min = std::numeric_limits<double>::infinity(), max = 0, sum = 0;
     for (uint64_t i = begin; i < end; ++i) {
       double distance = std::max(0.0, distance_of(*column, i) - offset_);

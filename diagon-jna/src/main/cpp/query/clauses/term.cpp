@@ -51,6 +51,9 @@ class TermWeight final : public Weight {
     return postings ? postings->doc_freq + postings->hidden_docs : 0;
   }
   bool can_prune() const override { return true; }
+  float max_score() const override {
+    return similarity_->is_constant && !similarity_->feature ? weight_ : Weight::max_score();
+  }
   void explain(size_t segment, uint32_t doc, v1::Explanation& out) const override {
     if (!out.match()) return Weight::explain(segment, doc, out);
     const InvertedField& field = *found_[segment].field;

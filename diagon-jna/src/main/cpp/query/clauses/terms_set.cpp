@@ -39,7 +39,7 @@ Minimums minimums_of(const Compiler& compiler, const v1::TermsSetQuery& query) {
     for (size_t i = 0; i < docs.size(); ++i) {
       out[i] = NAN;
       if (column == nullptr || !column->has_value(docs[i])) continue;
-      int64_t value = column->value_at(column->multi_valued() ? column->offsets[docs[i]] : docs[i]);
+      int64_t value = column->first_value(docs[i]);
       // As in OpenSearch, an unsigned value of 2^63 or more counts as negative.
       out[i] = column->kind == Column::Kind::kDouble ? from_sortable(value) : static_cast<double>(value);
     }

@@ -38,10 +38,6 @@ void add_document(const std::string& source, std::shared_ptr<const Schema>& sche
   }
 }
 
-int64_t value_of(const Column& column, uint32_t doc) {
-  return column.value_at(column.multi_valued() ? column.offsets[doc] : doc);
-}
-
 }  // namespace
 
 PercolatedDocuments::PercolatedDocuments(const QueryContext& outer,
@@ -57,8 +53,8 @@ PercolatedDocuments::PercolatedDocuments(const QueryContext& outer,
   const auto& core = snapshot_->segments()[0].core();
   auto add = [&](const SegmentFields& fields) {
     constexpr uint64_t kBytesPerNumber = 65 * sizeof(uint64_t);  // see NeededTerms
-    for (const auto& [name, column] : fields.all_columns())
-      outer.memory->reserve(column->value_count * kBytesPerNumber, "percolated documents");
+    for (std::string_view name : fields.column_names())
+      outer.memory->reserve(fields.column(name)->value_count * kBytesPerNumber, "percolated documents");
     add_terms(fields, terms_);
   };
   add(core->fields());
@@ -94,7 +90,7 @@ PercolatedDocuments::Queries& PercolatedDocuments::queries(const SegmentReader& 
     if (!postings) return;
     auto cursor = index->postings(*postings);
     for (uint32_t doc = cursor->next(); doc != kNoMoreDocs; doc = cursor->next()) {
-      if (++found[doc] == std::max<int64_t>(value_of(*counts, doc), 1)) result.candidates.push_back(doc);
+      if (++found[doc] == std::max<int64_t>(counts->first_value(doc), 1)) result.candidates.push_back(doc);
     }
   };
   for (uint64_t term : terms_) add(index_term(term));
@@ -107,11 +103,11 @@ PercolatedDocuments::Queries& PercolatedDocuments::queries(const SegmentReader& 
 }
 
 float PercolatedDocuments::score(Queries& queries, uint32_t candidate) {
-  int64_t ordinal = value_of(*queries.queries, candidate);
+  int64_t ordinal = queries.queries->first_value(candidate);
   auto [at, added] = queries.scores.try_emplace(ordinal, -1.0f);
   if (!added) return at->second;
   if (++evaluated_ % 64 == 0) context_->deadline->expired();  // fails if the request was cancelled
-  std::string_view bytes = queries.queries->term(static_cast<uint32_t>(ordinal));
+  const std::string bytes = queries.queries->term(ordinal);
   v1::Query query;
   query.ParseFromArray(bytes.data(), static_cast<int>(bytes.size()));
   auto weight = compile(query, *context_, true);  // scorers refer to it
@@ -139,7 +135,7 @@ bool PercolatedDocuments::read_query(const SegmentReader& segment, const FieldDe
                                      v1::Query& query) {
   const Column* stored = segment.column(field.name);
   if (stored == nullptr || !stored->has_value(doc)) return false;
-  std::string_view bytes = stored->term(static_cast<uint32_t>(value_of(*stored, doc)));
+  const std::string bytes = stored->term(stored->first_value(doc));
   return query.ParseFromArray(bytes.data(), static_cast<int>(bytes.size()));
 }
 

@@ -28,10 +28,6 @@ uint64_t hash_of_block(uint64_t field, uint64_t block, uint32_t level) {
 uint64_t hash_of_field(std::string_view name) { return XXH3_64bits(name.data(), name.size()); }
 
 // Maps column values to unsigned integers of the same order.
-uint64_t in_unsigned_order(Column::Kind kind, int64_t value) {
-  return static_cast<uint64_t>(value) ^ (kind == Column::Kind::kUnsigned ? 0 : uint64_t{1} << 63);
-}
-
 void make_distinct(std::vector<uint64_t>& terms) {
   std::sort(terms.begin(), terms.end());
   terms.erase(std::unique(terms.begin(), terms.end()), terms.end());
@@ -255,18 +251,17 @@ class TermExtractor {
 NeededTerms needed_terms(Compiler& compiler, const v1::Query& query) { return TermExtractor(compiler).of(query); }
 
 void add_terms(const SegmentFields& documents, std::vector<uint64_t>& terms) {
-  for (const auto& [name, field] : documents.all_inverted()) {
+  for (std::string_view name : documents.inverted_names()) {
     uint64_t hash = hash_of_field(name);
-    for (auto cursor = field->terms(); cursor->next();) terms.push_back(hash_of_term(hash, cursor->term()));
+    for (auto cursor = documents.inverted(name)->terms(); cursor->next();)
+      terms.push_back(hash_of_term(hash, cursor->term()));
   }
-  for (const auto& [name, column] : documents.all_columns()) {
+  for (std::string_view name : documents.column_names()) {
+    const Column* column = documents.column(name);
     if (column->kind == Column::Kind::kOrdinal) continue;
     uint64_t hash = hash_of_field(name);
     for (uint32_t doc = 0; doc < column->max_doc; ++doc) {
-      if (!column->has_value(doc)) continue;
-      uint64_t from = column->multi_valued() ? column->offsets[doc] : doc;
-      uint64_t to = column->multi_valued() ? column->offsets[doc + 1] : doc + uint64_t{1};
-      for (; from < to; ++from) {
+      for (auto [from, to] = column->indexes_of(doc); from < to; ++from) {
         uint64_t block = in_unsigned_order(column->kind, column->value_at(from));
         for (uint32_t level = 0; level < 64; ++level, block >>= 1) terms.push_back(hash_of_block(hash, block, level));
         terms.push_back(hash_of_block(hash, 0, 64));

@@ -17,9 +17,9 @@ TermPositions::TermPositions(const InvertedField& field, std::vector<TermPosting
   for (size_t i = 0; i < terms.size(); ++i) {
     documents_.add(terms[i]);
     if (i < kMostFinders)
-      terms_.push_back(std::make_unique<Term>(field.list(terms[i])));
+      terms_.push_back(std::make_unique<Term>(field.list(terms[i], InvertedField::Reads::kPositions)));
     else
-      read_rest(field.list(terms[i]));
+      read_rest(field.list(terms[i], InvertedField::Reads::kPositions));
   }
   std::sort(rest_.begin(), rest_.end());
 }

@@ -14,6 +14,13 @@ bool less(Column::Kind kind, int64_t a, int64_t b) {
   return kind == Column::Kind::kUnsigned ? static_cast<uint64_t>(a) < static_cast<uint64_t>(b) : a < b;
 }
 
+void mark_present(const Column& column, uint32_t from, uint32_t to, uint64_t* words) {
+  if (column.is_dense()) return set_first_bits(words, to - from);
+  std::array<uint64_t, kBatch / 64> bits{};
+  set_first_bits(bits.data(), to - from);
+  add_present(column, from, to - from, bits.data(), words);
+}
+
 class ExistsScorer final : public WindowScorer {
  public:
   explicit ExistsScorer(const Column& column) : WindowScorer(column.max_doc, column.docs_with_value), column_(column) {}
@@ -21,18 +28,12 @@ class ExistsScorer final : public WindowScorer {
  protected:
   void evaluate(uint32_t from, uint32_t to, uint64_t* words) override {
     if (column_.multi_valued()) {
+      ColumnCursor cursor(column_);
       for (uint32_t doc = from; doc < to; ++doc)
-        words[(doc - from) >> 6] |= uint64_t{column_.has_value(doc)} << ((doc - from) & 63);
+        words[(doc - from) >> 6] |= uint64_t{cursor.has_value(doc)} << ((doc - from) & 63);
       return;
     }
-    if (column_.present == nullptr) {
-      set_first_bits(words, to - from);
-      return;
-    }
-    const uint64_t* present = column_.present + from / 64;
-    uint32_t full = (to - from) / 64, rest = (to - from) % 64;
-    for (uint32_t w = 0; w < full; ++w) words[w] |= present[w];
-    if (rest != 0) words[full] |= present[full] & ((uint64_t{1} << rest) - 1);
+    mark_present(column_, from, to, words);
   }
 
  private:
@@ -46,86 +47,77 @@ constexpr uint64_t kFarApart = 32;
 // A range of column codes, for columns with at most one value per document.
 class RangeScorer final : public WindowScorer {
  public:
-  RangeScorer(const Column& column, uint64_t first, uint64_t span, uint64_t cost)
-      : WindowScorer(column.max_doc, cost), column_(column), first_(first), span_(span) {}
+  RangeScorer(const Column& column, CodeBounds range, uint64_t cost)
+      : WindowScorer(column.max_doc, cost), column_(column), range_(range) {}
+
+  uint32_t next_batch(uint32_t& from, uint32_t limit, uint32_t* docs, double* scores) override {
+    constexpr uint32_t kGroup = ZoneMap::kGroupDocs;
+    while (from < std::min(limit, max_doc()) && !range_.overlaps(column_.zones->group(from / kGroup)))
+      from = std::min((from / kGroup + 1) * kGroup, limit);
+    return from >= limit ? 0 : WindowScorer::next_batch(from, limit, docs, scores);
+  }
 
   uint32_t apply(Occur occur, uint32_t* docs, double* scores, uint32_t count) override {
     if (occur == Occur::kShould || count == 0) return count;
     if (count > kFew && docs[count - 1] - docs[0] < uint64_t{count} * kFarApart)
       return WindowScorer::apply(occur, docs, scores, count);
-    return with_codes(column_, [&](const auto* codes) {
-      uint32_t kept = 0;
-      for (uint32_t i = 0; i < count; ++i) {
-        uint32_t doc = docs[i];
-        bool in = uint64_t{codes[doc]} - first_ <= span_ && column_.has_value(doc);
-        docs[kept] = doc;
-        if (scores != nullptr) scores[kept] = scores[i];
-        kept += in != (occur == Occur::kMustNot) ? 1 : 0;
-      }
-      return kept;
-    });
+    uint32_t kept = 0;
+    for (uint32_t i = 0; i < count; ++i) {
+      const uint32_t doc = docs[i];
+      const bool in = column_.codes[doc] - range_.least <= range_.greatest - range_.least && column_.has_value(doc);
+      docs[kept] = doc;
+      if (scores != nullptr) scores[kept] = scores[i];
+      kept += in != (occur == Occur::kMustNot) ? 1 : 0;
+    }
+    return kept;
   }
 
  protected:
+  // The zone map tells which documents match completely or not at all. Only the other zones are compared, neighbours
+  // together.
   void evaluate(uint32_t from, uint32_t to, uint64_t* words) override {
-    if (column_.zones == nullptr) return compare(from, to, words);
-    const ZoneMap& zones = *column_.zones;
-    // The zone map tells which zones match completely or not at all. Only the other zones are compared, neighbours
-    // together.
+    const CodeBounds whole = column_.zones->of_docs(from, to - 1);
+    if (!range_.overlaps(whole)) return;
+    if (range_.contains(whole)) return mark_present(column_, from, to, words);
+    const uint32_t first = from / ZoneMap::kDocs;
+    std::array<CodeBounds, ZoneMap::kMaxRead> zones;
+    column_.zones->read_zones(first, (to - 1) / ZoneMap::kDocs - first + 1, zones.data());
     uint32_t begin = from;
     for (uint32_t at = from, next; at < to; at = next) {
-      uint32_t zone = at / ZoneMap::kDocs;
-      next = std::min((zone + 1) * ZoneMap::kDocs, to);
-      uint64_t min = zones.least(zone), max = zones.greatest(zone);
-      bool none = max < first_ || min > first_ + span_;
-      bool all = !none && min >= first_ && max <= first_ + span_;
-      if (!none && !all) continue;
+      next = std::min((at / ZoneMap::kDocs + 1) * ZoneMap::kDocs, to);
+      const CodeBounds& zone = zones[at / ZoneMap::kDocs - first];
+      if (range_.overlaps(zone) && !range_.contains(zone)) continue;
       compare(begin, at, words + (begin - from) / 64);
       begin = next;
-      if (all) mark_present(at, next, words + (at - from) / 64);
+      if (range_.overlaps(zone)) mark_present(column_, at, next, words + (at - from) / 64);
     }
     compare(begin, to, words + (begin - from) / 64);
   }
 
  private:
-  void mark_present(uint32_t from, uint32_t to, uint64_t* words) const {
-    std::array<uint64_t, ZoneMap::kDocs / 64> bits{};
-    set_first_bits(bits.data(), to - from);
-    for (uint32_t w = 0; w < (to - from + 63) / 64; ++w)
-      words[w] |= column_.present == nullptr ? bits[w] : bits[w] & column_.present[from / 64 + w];
-  }
   void compare(uint32_t from, uint32_t to, uint64_t* words) const {
     if (from >= to) return;
-    if (column_.present == nullptr) {
-      mark_in_range(from, to - from, words);
-      return;
-    }
+    if (column_.is_dense()) return mark_in_range(from, to - from, words);
     std::array<uint64_t, kBatch / 64> bits{};
     mark_in_range(from, to - from, bits.data());
-    for (uint32_t w = 0; w < (to - from + 63) / 64; ++w) words[w] |= bits[w] & column_.present[from / 64 + w];
-  }
-  // Compares codes in their own width, so that as many as possible fit into a vector.
-  template <typename T>
-  const T* codes_from(uint32_t from) const noexcept {
-    return reinterpret_cast<const T*>(column_.codes) + from;
+    add_present(column_, from, to - from, bits.data(), words);
   }
   void mark_in_range(uint32_t from, uint32_t count, uint64_t* words) const {
-    switch (column_.width) {
-      case 1:
-        return kernels().in_range_8(codes_from<uint8_t>(from), static_cast<uint8_t>(first_),
-                                    static_cast<uint8_t>(span_), count, words);
-      case 2:
-        return kernels().in_range_16(codes_from<uint16_t>(from), static_cast<uint16_t>(first_),
-                                     static_cast<uint16_t>(span_), count, words);
-      case 4:
-        return kernels().in_range_32(codes_from<uint32_t>(from), static_cast<uint32_t>(first_),
-                                     static_cast<uint32_t>(span_), count, words);
-      default: return kernels().in_range_64(codes_from<uint64_t>(from), first_, span_, count, words);
+    const uint64_t span = range_.greatest - range_.least;
+    if (column_.is_narrow()) {
+      alignas(64) std::array<uint32_t, kBatch> codes;
+      column_.codes.read(from, count, codes.data());
+      kernels().in_range_32(codes.data(), static_cast<uint32_t>(range_.least), static_cast<uint32_t>(span), count,
+                            words);
+    } else {
+      alignas(64) std::array<uint64_t, kBatch> codes;
+      column_.codes.read(from, count, codes.data());
+      kernels().in_range_64(codes.data(), range_.least, span, count, words);
     }
   }
 
   const Column& column_;
-  uint64_t first_, span_;
+  const CodeBounds range_;
 };
 
 // Narrows the range to the values of the column. Returns false if no value is left.
@@ -147,11 +139,11 @@ std::unique_ptr<Scorer> exists_scorer(const Column& column) {
 std::optional<uint64_t> count_in_range(const Column& column, int64_t low, int64_t high) {
   if (!clamp_range(column, low, high)) return 0;
   if (low == column.min && high == column.max) return column.docs_with_value;
-  if (column.sorted == nullptr) return std::nullopt;
+  if (!column.sorted) return std::nullopt;
   uint64_t first = static_cast<uint64_t>(low) - static_cast<uint64_t>(column.base);
   uint64_t last = static_cast<uint64_t>(high) - static_cast<uint64_t>(column.base);
-  uint64_t begin = column.sorted->count_below(first);
-  return column.sorted->first_above(begin, last) - begin;
+  const uint64_t below = first == 0 ? 0 : column.sorted->count_up_to(first - 1);
+  return std::max(column.sorted->count_up_to(last), below) - below;
 }
 
 std::unique_ptr<Scorer> range_scorer(const Column& column, int64_t low, int64_t high) {
@@ -168,7 +160,7 @@ std::unique_ptr<Scorer> range_scorer(const Column& column, int64_t low, int64_t 
     double extent = static_cast<double>(static_cast<uint64_t>(column.max) - static_cast<uint64_t>(column.min)) + 1;
     cost = static_cast<uint64_t>((static_cast<double>(span) + 1) / extent * column.docs_with_value) + 1;
   }
-  if (!column.multi_valued()) return std::make_unique<RangeScorer>(column, first, span, cost);
+  if (!column.multi_valued()) return std::make_unique<RangeScorer>(column, CodeBounds{first, first + span}, cost);
   return column_scorer(
       column, [first, span](uint64_t code) { return code - first <= span; }, cost);
 }

@@ -28,6 +28,12 @@ inline void pack_flags(const uint8_t* flags, uint32_t count, uint64_t* words) no
   }
 }
 
+// Sets those of `count` bits in `words` whose documents, from `from` on, have a value. The column is not multi-valued.
+inline void add_present(const Column& column, uint32_t from, uint32_t count, const uint64_t* bits, uint64_t* words) {
+  for (uint32_t w = 0; w < (count + 63) / 64; ++w)
+    words[w] |= bits[w] == 0 ? 0 : bits[w] & column.present_word(from / 64 + w);
+}
+
 // Documents with a value whose code is accepted: bool accept(uint64_t code).
 template <typename Accept>
 class ColumnScorer final : public WindowScorer {
@@ -37,28 +43,24 @@ class ColumnScorer final : public WindowScorer {
 
  protected:
   void evaluate(uint32_t from, uint32_t to, uint64_t* words) override {
-    with_codes(column_, [&](const auto* codes) {
-      if (column_.multi_valued()) {
-        const uint32_t* offsets = column_.offsets;
-        for (uint32_t doc = from; doc < to; ++doc) {
-          bool any = false;
-          for (uint32_t i = offsets[doc]; i < offsets[doc + 1] && !any; ++i) any = accept_(codes[i]);
-          words[(doc - from) >> 6] |= uint64_t{any} << ((doc - from) & 63);
-        }
-        return;
+    if (column_.multi_valued()) {
+      ColumnCursor cursor(column_);
+      for (uint32_t doc = from; doc < to; ++doc) {
+        bool any = false;
+        for (auto [i, end] = cursor.indexes_of(doc); i < end && !any; ++i) any = accept_(cursor.code_at(i));
+        words[(doc - from) >> 6] |= uint64_t{any} << ((doc - from) & 63);
       }
-      alignas(8) std::array<uint8_t, kBatch> flags;
-      uint32_t count = to - from;
-      for (uint32_t i = 0; i < count; ++i) flags[i] = accept_(codes[from + i]) ? 1 : 0;
-      std::fill(flags.begin() + count, flags.begin() + (count + 7) / 8 * 8, uint8_t{0});
-      if (column_.present == nullptr) {
-        pack_flags(flags.data(), count, words);
-        return;
-      }
-      std::array<uint64_t, kBatch / 64> bits{};
-      pack_flags(flags.data(), count, bits.data());
-      for (uint32_t w = 0; w < (count + 63) / 64; ++w) words[w] |= bits[w] & column_.present[from / 64 + w];
-    });
+      return;
+    }
+    const uint32_t count = to - from;
+    std::array<uint64_t, kBatch> codes;
+    column_.codes.read(from, count, codes.data());
+    alignas(8) std::array<uint8_t, kBatch> flags;
+    for (uint32_t i = 0; i < count; ++i) flags[i] = accept_(codes[i]) ? 1 : 0;
+    std::fill(flags.begin() + count, flags.begin() + (count + 7) / 8 * 8, uint8_t{0});
+    std::array<uint64_t, kBatch / 64> bits{};
+    pack_flags(flags.data(), count, bits.data());
+    add_present(column_, from, count, bits.data(), words);
   }
 
  private:

@@ -24,6 +24,8 @@ MaxScoreCache::MaxScoreCache(const PostingsList& list, bool norms, const float* 
       blocks_(list.block_count, -1.0f) {}
 
 void MaxScoreCache::load(const Impact* impacts, uint32_t each, uint32_t count, float* bounds) const {
+  if (list_.block_impacts == 0)
+    return void(std::fill_n(bounds, count, Bm25::score(weight_, 1, norm_inverse_[kNoNorm])));
   if (feature_ != nullptr) {  // the first impact is the highest
     for (uint32_t i = 0; i < count; ++i) bounds[i] = feature_->score(weight_, feature_freq(impacts[i * each]));
     return;
@@ -84,6 +86,7 @@ float MaxScoreCache::of_range(uint32_t first, uint32_t last) {
 }
 
 uint32_t MaxScoreCache::min_competitive_freq(uint32_t block, float min_score) const {
+  if (list_.block_impacts == 0) return 1;
   const Impact* impacts = list_.impacts + size_t{block} * list_.block_impacts;
   if (feature_ != nullptr) return feature_->min_competitive_freq(weight_, min_score, feature_freq(*impacts));
   if (!(min_score > 0) || min_score >= weight_) return 1;

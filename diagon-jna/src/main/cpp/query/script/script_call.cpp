@@ -113,7 +113,7 @@ void ScriptCall::read_vectors(const FieldDef& field, std::span<const uint32_t> d
 }
 
 void ScriptCall::read_column(const Column* column, std::span<const uint32_t> docs, Values& out) {
-  if (column == nullptr || column->multi_valued() || column->present != nullptr) {
+  if (column == nullptr || !column->is_dense()) {
     out.offsets.resize(docs.size() + 1);
     each_value(
         column, docs, [&](size_t i, int64_t) { ++out.offsets[i + 1]; }, [](size_t) {});
@@ -125,8 +125,7 @@ void ScriptCall::read_column(const Column* column, std::span<const uint32_t> doc
   reserved_ += total * 2 * sizeof(int64_t);
   if (column->kind == Column::Kind::kOrdinal) {
     each_value(
-        column, docs, [&](size_t, int64_t value) { out.add(column->term(static_cast<uint32_t>(value))); },
-        [](size_t) {});
+        column, docs, [&](size_t, int64_t value) { out.add(column->term(value)); }, [](size_t) {});
     return;
   }
   out.values.resize(total);

@@ -27,40 +27,6 @@ FieldDef definition_of(const v1::ScriptField& script) {
   return field;
 }
 
-// Numbers in the layout for several values, which needs neither sorted values nor zones. To write these would take
-// longer than most scripts.
-class NumberColumn final : public Column {
- public:
-  // values: ascending by document and value; not empty.
-  NumberColumn(Kind its_kind, uint32_t documents, const std::vector<std::pair<uint32_t, int64_t>>& values)
-      : offsets_(documents + size_t{1}) {
-    min = max = values.front().second;
-    for (auto [doc, value] : values) {
-      docs_with_value += offsets_[doc + 1]++ == 0;
-      min = std::min(min, value);
-      max = std::max(max, value);
-    }
-    std::partial_sum(offsets_.begin(), offsets_.end(), offsets_.begin());
-    base = min;
-    codes_.reserve(values.size());
-    for (const auto& each : values) codes_.push_back(static_cast<uint64_t>(each.second) - static_cast<uint64_t>(base));
-    kind = its_kind;
-    max_doc = documents;
-    value_count = values.size();
-    offsets = offsets_.data();
-    codes = reinterpret_cast<const std::byte*>(codes_.data());
-  }
-
- private:
-  std::vector<uint32_t> offsets_;
-  std::vector<uint64_t> codes_;
-};
-
-struct OwnedColumn {
-  std::shared_ptr<const SectionFile> file;  // of a column of texts
-  std::unique_ptr<const Column> column;     // null: there is no value
-};
-
 // Collects the results of a script for one segment.
 class ColumnBuilder {
  public:
@@ -75,9 +41,9 @@ class ColumnBuilder {
         if (field_.is_keyword())
           add(docs[i], values.texts(next));
         else
-          numbers_.emplace_back(docs[i], field_.type == v1::DOUBLE
-                                             ? to_sortable(std::bit_cast<double>(values.numbers(next)))
-                                             : values.numbers(next));
+          numbers_.push_back({docs[i], field_.type == v1::DOUBLE
+                                           ? to_sortable(std::bit_cast<double>(values.numbers(next)))
+                                           : values.numbers(next)});
       }
     }
   }
@@ -90,30 +56,22 @@ class ColumnBuilder {
     std::iota(all.begin(), all.end(), 0u);
     auto add_value = [&](size_t i, int64_t value) {
       if (block->kind == Column::Kind::kOrdinal)
-        add(docs[i], std::string(block->term(static_cast<uint32_t>(value))));
+        add(docs[i], block->term(value));
       else
-        numbers_.emplace_back(docs[i], value);
+        numbers_.push_back({docs[i], value});
     };
     each_value(block, all, add_value, [](size_t) {});
   }
 
-  OwnedColumn finish(uint32_t max_doc) {
+  ColumnInMemory finish(uint32_t max_doc) {
     memory_.reserve(reserved_ / 2 + uint64_t{max_doc} * sizeof(uint32_t), "script");
-    if (!numbers_.empty()) {
-      if (!std::is_sorted(numbers_.begin(), numbers_.end())) std::sort(numbers_.begin(), numbers_.end());
-      return {nullptr, std::make_unique<NumberColumn>(field_.column_kind(), max_doc, numbers_)};
-    }
-    ColumnWriter writer(Column::Kind::kOrdinal);
     std::vector<std::string_view> dictionary;
     for (auto& [term, ordinal] : terms_) {
       ordinal = static_cast<int64_t>(dictionary.size());
       dictionary.push_back(term);
     }
-    for (auto [doc, ordinal] : ordinals_) writer.add(doc, *ordinal);
-    SectionWriter out;
-    writer.finish(field_.name, max_doc, dictionary, out);
-    auto file = SectionFile::of_bytes(out.finish(), "script field");
-    return {file, open_column(*file, field_.name, max_doc)};
+    for (auto [doc, ordinal] : ordinals_) numbers_.push_back({doc, *ordinal});
+    return {field_.column_kind(), std::move(numbers_), dictionary, max_doc, ColumnWriter::Sorts::kNo};
   }
 
  private:
@@ -129,7 +87,7 @@ class ColumnBuilder {
 
   const FieldDef& field_;
   MemoryBudget& memory_;
-  std::vector<std::pair<uint32_t, int64_t>> numbers_;
+  std::vector<DocValue> numbers_;
   std::map<std::string, int64_t> terms_;  // with their ordinals, which are known at the end
   std::vector<std::pair<uint32_t, const int64_t*>> ordinals_;
   uint64_t reserved_ = 0;
@@ -141,7 +99,7 @@ class ScriptedSnapshot::Reader final : public SegmentReader {
  public:
   explicit Reader(const SegmentReader& plain) : plain_(plain) {}
 
-  void add(const std::string& field, OwnedColumn column) { columns_[field] = std::move(column); }
+  void add(const std::string& field, ColumnInMemory column) { columns_[field] = std::move(column); }
   const Column* column(std::string_view field) const override {
     auto own = columns_.find(field);
     return own != columns_.end() ? own->second.column.get() : plain_.column(field);
@@ -162,7 +120,7 @@ class ScriptedSnapshot::Reader final : public SegmentReader {
 
  private:
   const SegmentReader& plain_;
-  std::map<std::string, OwnedColumn, std::less<>> columns_;
+  std::map<std::string, ColumnInMemory, std::less<>> columns_;
 };
 
 ScriptedSnapshot::ScriptedSnapshot(const QueryContext& context)

@@ -34,10 +34,10 @@ class RestrictedField final : public InvertedField {
     });
     return term_count_;
   }
-  PostingsList list(const TermPostings& term) const override {
-    return all_.list({term.doc_freq + term.hidden_docs, term.total_term_freq + term.hidden_freq, term.list});
+  PostingsList list(const TermPostings& term, Reads reads) const override {
+    return all_.list(
+        {term.doc_freq + term.hidden_docs, term.total_term_freq + term.hidden_freq, term.list, term.ordinal}, reads);
   }
-  void verify() const override { all_.verify(); }
 
  private:
   class Cursor final : public TermCursor {
@@ -82,7 +82,7 @@ class RestrictedField final : public InvertedField {
       ++docs;
       freq += cursor.freq();
     }
-    return {docs, freq, term.list, term.doc_freq - docs, term.total_term_freq - freq};
+    return {docs, freq, term.list, term.ordinal, term.doc_freq - docs, term.total_term_freq - freq};
   }
 
   const InvertedField& all_;

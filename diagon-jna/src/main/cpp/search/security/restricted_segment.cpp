@@ -2,7 +2,6 @@
 
 #include <algorithm>
 
-#include "columns/column_writer.h"
 #include "mapping/schema.h"
 #include "query/context.h"
 #include "search/security/restricted_field.h"
@@ -15,12 +14,9 @@ bool has_field_names(std::string_view field) { return field == "_field_names" ||
 // Calls f(doc, ordinal) for all values of the documents.
 template <typename F>
 void for_each_ordinal(const Column& column, const BitSet& docs, F&& f) {
-  for (uint32_t doc = docs.next_set(0); doc < docs.size(); doc = docs.next_set(doc + 1)) {
-    if (!column.has_value(doc)) continue;
-    const bool many = column.multi_valued();
-    for (uint32_t at = many ? column.offsets[doc] : doc; at < (many ? column.offsets[doc + 1] : doc + 1); ++at)
-      f(doc, static_cast<uint32_t>(column.code_at(at)));
-  }
+  ColumnCursor cursor(column);
+  for (uint32_t doc = docs.next_set(0); doc < docs.size(); doc = docs.next_set(doc + 1))
+    cursor.each_value(doc, [&](int64_t ordinal) { f(doc, static_cast<uint32_t>(ordinal)); });
 }
 
 }  // namespace
@@ -61,16 +57,16 @@ const Column* RestrictedSegment::column(std::string_view field) const {
   if (definition == nullptr || !definition->is_keyword()) return nullptr;
   std::lock_guard lock(mutex_);
   auto found = masked_.find(field);
-  if (found == masked_.end()) found = masked_.emplace(field, mask(definition->name, *all)).first;
+  if (found == masked_.end()) found = masked_.emplace(field, mask(*all)).first;
   return found->second.column.get();
 }
 
-RestrictedSegment::MaskedColumn RestrictedSegment::mask(const std::string& field, const Column& column) const {
+ColumnInMemory RestrictedSegment::mask(const Column& column) const {
   constexpr uint64_t kValueBytes = 24, kTermBytes = 256;  // while the column is built
   MemoryBudget budget;
-  budget.reserve(column.value_count * kValueBytes + column.ordinal_count() * kTermBytes, "masked field");
+  budget.reserve(column.value_count * kValueBytes + column.terms.size() * kTermBytes, "masked field");
   std::vector<std::pair<std::string, uint32_t>> hashes;  // with the ordinals of their terms
-  BitSet used(column.ordinal_count());
+  BitSet used(column.terms.size());
   for_each_ordinal(column, live_, [&](uint32_t, uint32_t ordinal) {
     if (!used.get(ordinal)) hashes.emplace_back(rules_->mask(column.term(ordinal)), ordinal);
     used.set(ordinal);
@@ -78,18 +74,16 @@ RestrictedSegment::MaskedColumn RestrictedSegment::mask(const std::string& field
   if (hashes.empty()) return {};
   std::sort(hashes.begin(), hashes.end());
   std::vector<std::string_view> dictionary;
-  std::vector<uint32_t> ranks(column.ordinal_count());
+  std::vector<uint32_t> ranks(column.terms.size());
   for (const auto& [hash, ordinal] : hashes) {
     ranks[ordinal] = static_cast<uint32_t>(dictionary.size());
     dictionary.push_back(hash);
   }
-  ColumnWriter writer(Column::Kind::kOrdinal);
-  for_each_ordinal(column, live_, [&](uint32_t doc, uint32_t ordinal) { writer.add(doc, ranks[ordinal]); });
-  SectionWriter out;
-  writer.finish(field, max_doc(), dictionary, out);
-  auto file = SectionFile::of_bytes(out.finish(), "masked field");
-  memory_.add(file->bytes().size());
-  return {file, open_column(*file, field, max_doc())};
+  std::vector<DocValue> values;
+  for_each_ordinal(column, live_, [&](uint32_t doc, uint32_t ordinal) { values.push_back({doc, ranks[ordinal]}); });
+  ColumnInMemory masked(Column::Kind::kOrdinal, std::move(values), dictionary, max_doc());
+  memory_.add(masked.bytes());
+  return masked;
 }
 
 std::optional<uint32_t> RestrictedSegment::find_id(std::string_view id) const {

@@ -6,6 +6,7 @@
 #include <string>
 
 #include "base/memory.h"
+#include "columns/column_writer.h"
 #include "search/security/field_rules.h"
 #include "segment/segment_reader.h"
 
@@ -38,14 +39,9 @@ class RestrictedSegment final : public SegmentReader {
   std::span<const uint32_t> parents() const override { return all_.parents(); }
 
  private:
-  struct MaskedColumn {
-    std::shared_ptr<const SectionFile> file;
-    std::unique_ptr<const Column> column;  // null: no visible document has a value
-  };
-
   bool is_hidden(std::string_view field) const;
   bool is_masked(std::string_view field) const { return rules_ != nullptr && rules_->is_masked(field); }
-  MaskedColumn mask(const std::string& field, const Column& column) const;
+  ColumnInMemory mask(const Column& column) const;
 
   const SegmentReader& all_;
   const Schema& schema_;
@@ -55,7 +51,7 @@ class RestrictedSegment final : public SegmentReader {
 
   mutable std::mutex mutex_;  // for the members below, which are filled on first use
   mutable std::map<std::string, std::unique_ptr<const InvertedField>, std::less<>> inverted_;
-  mutable std::map<std::string, MaskedColumn, std::less<>> masked_;
+  mutable std::map<std::string, ColumnInMemory, std::less<>> masked_;
   mutable TrackedMemory memory_{MemoryCategory::kOrdinals};
 };
 

@@ -8,7 +8,7 @@ import com.sun.jna.NativeLibrary;
  */
 final class DiagonLibrary {
     /** {@code DIAGON_ABI_VERSION} of the header that this class was written for. */
-    private static final int ABI_VERSION = 9;
+    private static final int ABI_VERSION = 10;
 
     static {
         Native.register(DiagonLibrary.class, NativeLibrary.getInstance("diagon"));
@@ -32,6 +32,12 @@ final class DiagonLibrary {
 
     static native void diagon_set_block_loader(long loader);
 
+    static native void diagon_set_no_disk_wait(int enabled);
+
+    static native int diagon_compress(long bytes, long length, long out);
+
+    static native int diagon_decompress(long frame, long length, long maxLength, long out);
+
     static native void diagon_set_text_library(long library);
 
     static native int diagon_text_return(long response, long message, long messageLength);
@@ -52,9 +58,9 @@ final class DiagonLibrary {
 
     static native int diagon_shard_needs_prepare(long shard, long out);
 
-    static native int diagon_shard_prepare(long shard, long batch, long batchLength, long outTokens);
+    static native int diagon_shard_prepare(long shard, long batch, long batchLength, long outPrepared);
 
-    static native int diagon_tokens_close(long tokens);
+    static native int diagon_prepared_close(long prepared);
 
     static native int diagon_shard_write(long shard, long batch, long batchLength, long outBuffer);
 

@@ -25,14 +25,14 @@ final class NativeSearcher implements EngineSearcher {
         try (NativeCall call = new NativeCall()) {
             NativeCall.Argument bytes = call.argument(request);
             NativeCall.Result answer = call.answer();
-            call.check(DiagonLibrary.diagon_search(
+            call.check(NativeTexts.readingPages(() -> DiagonLibrary.diagon_search(
                     searcher,
                     bytes.address(),
                     bytes.length(),
                     ordinal,
                     timeoutMillis,
                     cancellation.address(),
-                    answer.address()));
+                    answer.address())));
             return call.takeBytes(answer);
         } finally {
             Reference.reachabilityFence(cancellation);
@@ -45,8 +45,8 @@ final class NativeSearcher implements EngineSearcher {
             NativeCall.Argument spec = call.argument(fetchSpec);
             NativeCall.Argument numbers = call.argument(docs);
             NativeCall.Result answer = call.answer();
-            call.check(DiagonLibrary.diagon_fetch(
-                    searcher, spec.address(), spec.length(), numbers.address(), numbers.length(), answer.address()));
+            call.check(NativeTexts.readingPages(() -> DiagonLibrary.diagon_fetch(
+                    searcher, spec.address(), spec.length(), numbers.address(), numbers.length(), answer.address())));
             return call.takeBytes(answer);
         }
     }

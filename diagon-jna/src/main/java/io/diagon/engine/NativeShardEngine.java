@@ -124,13 +124,13 @@ public final class NativeShardEngine implements ShardEngine {
     }
 
     @Override
-    public PreparedTokens prepare(WriteBatch batch) {
+    public PreparedBatch prepare(WriteBatch batch) {
         try (NativeCall call = new NativeCall()) {
             NativeCall.Argument argument = call.argument(batch);
-            NativeCall.Result tokens = call.result();
+            NativeCall.Result prepared = call.result();
             call.check(
-                    DiagonLibrary.diagon_shard_prepare(shard, argument.address(), argument.length(), tokens.address()));
-            return new PreparedTokens(tokens.getLong());
+                    DiagonLibrary.diagon_shard_prepare(shard, argument.address(), argument.length(), prepared.address()));
+            return new PreparedBatch(prepared.getLong());
         }
     }
 
@@ -216,6 +216,11 @@ public final class NativeShardEngine implements ShardEngine {
         try (NativeCall call = new NativeCall()) {
             call.check(DiagonLibrary.diagon_shard_cache_vectors(shard, cached ? 1 : 0));
         }
+    }
+
+    @Override
+    public void verifyReceived(Path file) {
+        verifyFile(file);
     }
 
     @Override

@@ -1,5 +1,6 @@
 package io.diagon.engine;
 
+import java.util.function.IntSupplier;
 import io.diagon.analysis.TextLibrary;
 import io.diagon.error.ErrorCode;
 import io.diagon.protocol.common.Failure;
@@ -27,9 +28,23 @@ public final class NativeTexts {
 
     private NativeTexts() {}
 
-    /** Calls the engine from a thread that must not wait. The calls fail with {@code WORKER_THREAD_REQUIRED} instead of running Lucene's analyzers. */
+    /** Calls the engine from a thread that must not wait. The calls fail with {@code WORKER_THREAD_REQUIRED} instead of running Lucene's analyzers
+     * or waiting for the disk. */
     public static <T> T onEventLoop(Supplier<T> calls) {
         return ScopedValue.where(ON_EVENT_LOOP, true).call(calls::get);
+    }
+
+    /** Makes a call of the engine, which does not wait for the disk within {@link #onEventLoop}. */
+    static int readingPages(IntSupplier call) {
+        if (!ON_EVENT_LOOP.isBound()) {
+            return call.getAsInt();
+        }
+        DiagonLibrary.diagon_set_no_disk_wait(1);
+        try {
+            return call.getAsInt();
+        } finally {
+            DiagonLibrary.diagon_set_no_disk_wait(0);
+        }
     }
 
     /** Returns the address of a {@code diagon_text_library}. */

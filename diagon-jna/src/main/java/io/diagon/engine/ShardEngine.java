@@ -1,5 +1,6 @@
 package io.diagon.engine;
 
+import java.nio.file.Path;
 import io.diagon.protocol.mapping.AnalysisSettings;
 import io.diagon.protocol.mapping.IndexMapping;
 import io.diagon.protocol.shard.AnalyzeRequest;
@@ -23,14 +24,14 @@ public interface ShardEngine extends AutoCloseable {
     /** Replaces the analyzers. Documents that are in the index keep their terms. */
     void applyAnalysis(AnalysisSettings analysis);
 
-    /** Whether documents need Lucene's analyzers, so that {@link #prepare} has work to do. Returns at once. */
+    /** Whether documents need Lucene's analyzers, so that {@link #prepare} pays for a single one. Returns at once. */
     default boolean needsPrepare() {
         return false;
     }
 
-    /** Analyzes the texts of the documents. It takes no lock, so it can run beside writes. */
-    default PreparedTokens prepare(WriteBatch batch) {
-        return PreparedTokens.NONE;
+    /** Parses and analyzes the documents. It takes no lock, so it can run beside writes. */
+    default PreparedBatch prepare(WriteBatch batch) {
+        return PreparedBatch.NONE;
     }
 
     /** Applies the operations in order. A batch stops at an unmapped field; see {@link WriteBatchResult}. */
@@ -63,6 +64,9 @@ public interface ShardEngine extends AutoCloseable {
 
     /** Checks every file of the last commit against its checksums. */
     void verify();
+
+    /** Fails with {@code CORRUPT_INDEX} if a file from another copy does not match its checksums. */
+    default void verifyReceived(Path file) {}
 
     /** Reads the codes and graphs of all vectors into the page cache, or asks the operating system to drop them from it. */
     void cacheVectors(boolean cached);

@@ -16,6 +16,8 @@ import org.jspecify.annotations.Nullable;
 public final class ShortTasks {
     /** An event loop may be busy for this long with the tasks of one call. */
     private static final long LIMIT_MICROS = 500;
+    /** The average after a refusal. About 35 short tasks bring it below the limit. */
+    private static final long REFUSED_MICROS = 100 * LIMIT_MICROS;
     /** The newest time has this share of the average, so a single pause of the process does not count much. */
     private static final int NEWEST = 8;
 
@@ -23,7 +25,6 @@ public final class ShortTasks {
     /** An entry has the average in microseconds in these lower bits, and a part of the kind's hash above them. */
     private static final int TIME_BITS = 24;
 
-    /** A kind with this average never becomes short again. */
     private static final long MAX_MICROS = (1L << TIME_BITS) - 1;
 
     private final AtomicLongArray entries = new AtomicLongArray(ENTRIES);
@@ -40,7 +41,7 @@ public final class ShortTasks {
         return isOf(kind, entry) && (entry & MAX_MICROS) * count < LIMIT_MICROS;
     }
 
-    /** Runs a task on the calling event loop. Returns null if it needs Lucene's analyzers; the next tasks of its kind then go to a pool at once. */
+    /** Runs a task on the calling event loop. Returns null if it needs Lucene's analyzers or the disk; the next tasks of its kind then go to a pool. */
     public <T> @Nullable T tryOnEventLoop(long kind, Supplier<T> task) {
         try {
             return NativeTexts.onEventLoop(task);
@@ -48,7 +49,7 @@ public final class ShortTasks {
             if (failure.code() != ErrorCode.WORKER_THREAD_REQUIRED) {
                 throw failure;
             }
-            entries.set(index(kind), kind | MAX_MICROS);
+            entries.set(index(kind), kind & ~MAX_MICROS | REFUSED_MICROS);
             return null;
         }
     }
@@ -58,7 +59,7 @@ public final class ShortTasks {
         long micros = Math.min(nanos / 1000 + 1, MAX_MICROS);
         if (isOf(kind, entry)) {
             long average = entry & MAX_MICROS;
-            micros = average == MAX_MICROS ? average : average + (micros - average) / NEWEST;
+            micros = average + (micros - average) / NEWEST;
         }
         long updated = kind & ~MAX_MICROS | micros;
         if (updated != entry) {

@@ -29,7 +29,7 @@ public record ThreadPools(
                 new WorkerPool("write", limits.writeThreads(), limits.writeQueue()),
                 new WorkerPool("get", processors, 1000),
                 new WorkerPool("maintenance", Math.max(2, processors / 2), SHARD_TASKS),
-                new WorkerPool("merge", Math.max(1, processors / 2), SHARD_TASKS),
+                new WorkerPool("merge", Math.max(2, processors / 2), SHARD_TASKS),
                 new WorkerPool("recovery", 4, SHARD_TASKS),
                 new WorkerPool("snapshot", 4, SHARD_TASKS),
                 new WorkerPool("restore", 4, SHARD_TASKS),

@@ -7,7 +7,7 @@ import io.diagon.datanode.shard.ShardStore;
 import io.diagon.engine.Cancellation;
 import io.diagon.engine.EngineSearcher;
 import io.diagon.engine.MemoryCategory;
-import io.diagon.engine.PreparedTokens;
+import io.diagon.engine.PreparedBatch;
 import io.diagon.engine.ShardEngine;
 import io.diagon.protocol.mapping.AnalysisSettings;
 import io.diagon.protocol.mapping.IndexMapping;
@@ -106,7 +106,7 @@ public final class JournaledEngines implements EngineProvider {
         }
 
         @Override
-        public PreparedTokens prepare(WriteBatch batch) {
+        public PreparedBatch prepare(WriteBatch batch) {
             return calls.make(Phase.WRITE, batch::writeTo, () -> engine.prepare(batch));
         }
 
@@ -158,6 +158,11 @@ public final class JournaledEngines implements EngineProvider {
         @Override
         public void cacheVectors(boolean cached) {
             calls.run(Phase.OTHER, () -> engine.cacheVectors(cached));
+        }
+
+        @Override
+        public void verifyReceived(Path file) {
+            calls.run(Phase.OTHER, () -> engine.verifyReceived(file));
         }
 
         @Override

@@ -1,5 +1,7 @@
 package io.diagon.datanode.recovery;
 
+import io.diagon.storage.DurableFiles;
+import java.nio.ByteBuffer;
 import com.google.protobuf.ByteString;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
@@ -23,9 +25,11 @@ import java.util.zip.CRC32C;
  */
 public final class CommitSnapshot implements Closeable {
     public static final int MAX_CHUNK_BYTES = 1 << 20;
-    private static final int BUFFER_BYTES = 256 * 1024;
-    /** Endings of files that the engine is still writing. */
-    private static final Set<String> UNFINISHED = Set.of("tmp", "merging");
+    /** A file of the engine ends with the checksums of its pages, and a hash of these. So its end identifies it. */
+    private static final int END_BYTES = 4096;
+
+    /** The ending of files that are still being written. */
+    private static final String UNFINISHED = ".tmp";
 
     private final Path directory;
     private final long committedSeqNo;
@@ -49,7 +53,7 @@ public final class CommitSnapshot implements Closeable {
             List<StoredFile> files = new ArrayList<>();
             for (Path file : list(engine)) {
                 String name = file.getFileName().toString();
-                if (!UNFINISHED.contains(name.substring(name.lastIndexOf('.') + 1))) {
+                if (!name.endsWith(UNFINISHED)) {
                     Path link = Files.createLink(into.resolve(name), file);
                     files.add(StoredFile.newBuilder()
                             .setName(name)
@@ -71,7 +75,7 @@ public final class CommitSnapshot implements Closeable {
         return committedSeqNo;
     }
 
-    /** The files with their checksums, which this call computes. */
+    /** The files with the checksums of their ends. */
     public List<StoredFile> describe() {
         List<StoredFile> described = new ArrayList<>();
         for (StoredFile file : files) {
@@ -98,18 +102,14 @@ public final class CommitSnapshot implements Closeable {
         }
     }
 
-    /** The CRC-32C of the whole file. */
-    static int checksum(Path file) throws IOException {
-        CRC32C crc = new CRC32C();
-        byte[] buffer = new byte[BUFFER_BYTES];
-        try (InputStream input = Files.newInputStream(file)) {
-            int read = input.read(buffer);
-            while (read >= 0) {
-                crc.update(buffer, 0, read);
-                read = input.read(buffer);
-            }
+    /** The CRC-32C of the end of the file. */
+    static int checksum(Path path) throws IOException {
+        try (RandomAccessFile file = new RandomAccessFile(path.toFile(), "r")) {
+            byte[] end = new byte[(int) Math.min(END_BYTES, file.length())];
+            file.seek(file.length() - end.length);
+            file.readFully(end);
+            return DurableFiles.checksum(ByteBuffer.wrap(end));
         }
-        return (int) crc.getValue();
     }
 
     private static List<Path> list(Path directory) throws IOException {

@@ -1,5 +1,6 @@
 package io.diagon.datanode.recovery;
 
+import java.util.function.Consumer;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.protocol.replication.FileChunk;
@@ -21,13 +22,16 @@ import java.util.stream.Stream;
 public final class IncomingFiles {
     private final Path directory;
     private final Path engine;
+    private final Consumer<Path> verifier;
     /** Files that are not complete yet, by name. */
     private final Map<String, StoredFile> wanted = new LinkedHashMap<>();
 
     private long received;
     private int complete;
 
-    public IncomingFiles(Path directory, Path engine) {
+    /** @param verifier fails with {@code CORRUPT_INDEX} if a file is damaged */
+    public IncomingFiles(Path directory, Path engine, Consumer<Path> verifier) {
+        this.verifier = verifier;
         this.directory = directory;
         this.engine = engine;
     }
@@ -98,7 +102,7 @@ public final class IncomingFiles {
             if (!same(path, file)) {
                 Files.deleteIfExists(path);
                 throw new SearchException(
-                        ErrorCode.CORRUPT_INDEX, "file was damaged on its way [" + file.getName() + "]");
+                        ErrorCode.CORRUPT_INDEX, "received file is damaged [" + file.getName() + "]");
             }
             DurableFiles.sync(path);
             wanted.remove(file.getName());
@@ -125,10 +129,21 @@ public final class IncomingFiles {
         }
     }
 
-    private static boolean same(Path path, StoredFile file) throws IOException {
-        return Files.isRegularFile(path)
-                && Files.size(path) == file.getBytes()
-                && CommitSnapshot.checksum(path) == file.getChecksum();
+    private boolean same(Path path, StoredFile file) throws IOException {
+        if (!Files.isRegularFile(path)
+                || Files.size(path) != file.getBytes()
+                || CommitSnapshot.checksum(path) != file.getChecksum()) {
+            return false;
+        }
+        try {
+            verifier.accept(path);
+            return true;
+        } catch (SearchException e) {
+            if (e.code() != ErrorCode.CORRUPT_INDEX) {
+                throw e;
+            }
+            return false;
+        }
     }
 
     private static Path path(Path directory, String name) {

@@ -1,5 +1,6 @@
 package io.diagon.datanode.replication;
 
+import java.time.Duration;
 import io.diagon.datanode.recovery.CommitSnapshot;
 import io.diagon.datanode.recovery.RateLimiter;
 import io.diagon.datanode.shard.IndexShard;
@@ -27,6 +28,7 @@ final class FileSender {
     private static final Logger LOG = LoggerFactory.getLogger(FileSender.class);
     private static final int COPIES_AT_A_TIME = 2;
     private static final int CHUNKS_UNDER_WAY = 4;
+    private static final long SLOW_DISK_BYTES_PER_SECOND = 20 << 20;
     private static final long LONGEST_PAUSE_NANOS = 1_000_000_000;
 
     private final Semaphore slots = new Semaphore(COPIES_AT_A_TIME);
@@ -46,12 +48,14 @@ final class FileSender {
         }
         ShardCounters.Operation counter = shard.counters().recoverySource;
         counter.begin(1);
-        try {
-            shard.maintenance().verify();
-            try (CommitSnapshot held = shard.maintenance().holdCommit(allocationId)) {
-                counter.record(send(held, stream, closed));
-                LOG.info("files sent to a copy [{}] [{}]", shard.key(), allocationId);
+        try (CommitSnapshot held = shard.maintenance().holdCommit(allocationId)) {
+            counter.record(send(held, stream, closed));
+            LOG.info("files sent to a copy [{}] [{}]", shard.key(), allocationId);
+        } catch (SearchException e) {
+            if (e.code() == ErrorCode.CORRUPT_INDEX) {
+                shard.maintenance().verify(); // the damage may be on this disk
             }
+            throw e;
         } finally {
             counter.end(1);
             slots.release();
@@ -61,6 +65,8 @@ final class FileSender {
     /** Returns the nanoseconds for which it has paused. */
     private long send(CommitSnapshot held, ReplicaStream stream, BooleanSupplier closed) throws InterruptedException {
         List<StoredFile> files = held.describe();
+        // The copy verifies and syncs whole files before it answers.
+        stream.extendTimeout(Duration.ofSeconds(files.stream().mapToLong(StoredFile::getBytes).sum() / SLOW_DISK_BYTES_PER_SECOND));
         stream.send(ReplicateRequest.newBuilder()
                 .setOfferFiles(OfferFiles.newBuilder().addAllFiles(files))
                 .build());

@@ -1,5 +1,6 @@
 package io.diagon.datanode.replication;
 
+import java.time.Duration;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.GrpcFailures;
 import io.diagon.error.SearchException;
@@ -17,14 +18,13 @@ import org.jspecify.annotations.Nullable;
 
 /** The primary's end of one gRPC stream to a copy. One thread sends. Every request gets one answer, which is queued until it is taken. */
 final class ReplicaStream implements AutoCloseable {
-    private static final long TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(10);
-
     private final ReentrantLock lock;
     private final Condition changed;
     private final Deque<ReplicateResponse> answers = new ArrayDeque<>();
     private final StreamObserver<ReplicateRequest> requests;
     private @Nullable SearchException failure;
     private int underWay;
+    private Duration timeout = Duration.ofSeconds(10);
     private long lastProgress = System.nanoTime();
 
     /** @param changed condition of the lock; signalled for every answer and failure */
@@ -71,6 +71,11 @@ final class ReplicaStream implements AutoCloseable {
         }
     }
 
+    /** Gives the copy more time for each of its next answers. */
+    void extendTimeout(Duration more) {
+        timeout = timeout.plus(more);
+    }
+
     void send(ReplicateRequest request) {
         if (underWay++ == 0) {
             lastProgress = System.nanoTime();
@@ -102,7 +107,7 @@ final class ReplicaStream implements AutoCloseable {
         if (failure != null) {
             throw failure;
         }
-        if (underWay > 0 && System.nanoTime() - lastProgress > TIMEOUT_NANOS) {
+        if (underWay > 0 && System.nanoTime() - lastProgress > timeout.toNanos()) {
             throw new SearchException(ErrorCode.RECEIVE_TIMEOUT, "copy did not answer in time");
         }
         return null;

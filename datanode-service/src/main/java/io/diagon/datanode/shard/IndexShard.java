@@ -299,7 +299,7 @@ public final class IndexShard {
         return opened().engine();
     }
 
-    /** Statistics of the engine, about a second old. Asking the engine would wait for a running write or refresh. */
+    /** Statistics of the engine, about a second old. */
     public EngineStats recentStats() {
         return recentStats;
     }
@@ -345,7 +345,7 @@ public final class IndexShard {
     }
 
     Retention retention() {
-        return replicationState.retention(settings.retentionBytes());
+        return replicationState.retention(settings.retentionBytes(), recentStats.getStoreBytes());
     }
 
     public RecoveryProgress recovery() {

@@ -33,6 +33,8 @@ public final class MaintenanceScheduler {
         SYNC,
         STATS,
         MERGE,
+        /** Merges new segments while a large merge runs. */
+        SMALL_MERGE,
         RELEASE
     }
 
@@ -110,7 +112,9 @@ public final class MaintenanceScheduler {
         if (isStale.test(Kind.STATS)) {
             run(shard, Kind.STATS, now, STATS_INTERVAL, shard::readStats);
         }
-        if (isStale.test(Kind.MERGE)) {
+        if (own.of(Kind.MERGE).isRunning && isStale.test(Kind.SMALL_MERGE)) {
+            run(shard, Kind.SMALL_MERGE, now, MERGE_INTERVAL, work::merge);
+        } else if (isStale.test(Kind.MERGE)) {
             run(shard, Kind.MERGE, now, MERGE_INTERVAL, work::merge);
         }
         if (isStale.test(Kind.RELEASE) && work.nanosSinceLastWrite() > RELEASE_AFTER.toNanos()) {
@@ -131,7 +135,7 @@ public final class MaintenanceScheduler {
         long changes = shard.maintenance().changes();
         task.isRunning = true;
         try {
-            (kind == Kind.MERGE ? merging : maintenance).execute(() -> {
+            (kind == Kind.MERGE || kind == Kind.SMALL_MERGE ? merging : maintenance).execute(() -> {
                 try {
                     work.run();
                     task.changes = changes;

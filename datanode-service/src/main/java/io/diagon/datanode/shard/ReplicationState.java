@@ -140,8 +140,8 @@ public final class ReplicationState {
     }
 
     /** @param bytes size of the log to keep for copies that come back */
-    Retention retention(long bytes) {
-        return new Retention(retainAbove, bytes);
+    Retention retention(long bytes, long shardBytes) {
+        return new Retention(retainAbove, bytes, shardBytes);
     }
 
     /** Every in-sync copy is known to have the operations up to this one. */

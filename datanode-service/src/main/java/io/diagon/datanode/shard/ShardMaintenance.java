@@ -1,5 +1,7 @@
 package io.diagon.datanode.shard;
 
+import java.util.concurrent.locks.LockSupport;
+import java.time.Duration;
 import io.diagon.datanode.recovery.CommitSnapshot;
 import io.diagon.datanode.translog.Translog;
 import io.diagon.engine.ShardEngine;
@@ -19,11 +21,19 @@ import org.jspecify.annotations.Nullable;
 
 /** Refreshes, commits and merges one open shard. A failure of the disk fails the shard. Thread-safe. */
 public final class ShardMaintenance {
+    /** Writes wait while more segments wait for a merge. Each segment slows searches down. */
+    private static final int MAX_WAITING_SEGMENTS = 100;
+
+    private static final Duration MERGE_POLL = Duration.ofMillis(50);
+
     private final IndexShard shard;
     private final ShardEngine engine;
     private final Translog translog;
     private final ReentrantLock flushLock = new ReentrantLock();
     private final AtomicBoolean dirty = new AtomicBoolean();
+    /** Whether the last commit has segments that a merge has replaced. The next commit deletes their files. */
+    private volatile boolean hasMerged;
+
     private final AtomicLong changes = new AtomicLong();
     private volatile long lastWriteNanos = System.nanoTime();
     /** Whether the shard is about to close: no scheduled refresh comes any more. */
@@ -113,6 +123,7 @@ public final class ShardMaintenance {
         try {
             shard.observer().flushed(timed(shard.counters().flush, () -> {
                 translog.roll();
+                hasMerged = false;
                 long committed = engine.flush();
                 shard.replicationState().committed(committed);
                 translog.trim(committed, shard.retention());
@@ -163,11 +174,11 @@ public final class ShardMaintenance {
 
     /** Whether the uncommitted log is larger than the index allows. */
     public boolean flushDue() {
-        return translog.stats().uncommittedBytes() > shard.settings().flushThresholdBytes();
+        return translog.uncommittedOperationBytes() > shard.settings().flushThresholdBytes();
     }
 
     boolean uncommitted() {
-        return translog.stats().uncommittedOperations() > 0;
+        return hasMerged || translog.stats().uncommittedOperations() > 0;
     }
 
     public void syncLog() {
@@ -185,21 +196,37 @@ public final class ShardMaintenance {
                 return;
             }
             long took = System.nanoTime() - start;
+            hasMerged = true;
             changed();
             shard.counters().merge.record(took);
             shard.observer().merged(took);
         }
     }
 
+    /** Holds a write back while the merges are far behind. Fails with {@code REJECTED_EXECUTION} if they do not catch up in time. */
+    public void awaitMerges(long timeoutMillis) {
+        long deadline = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(timeoutMillis);
+        while (shard.recentStats().getWaitingSegments() > MAX_WAITING_SEGMENTS) {
+            if (System.nanoTime() - deadline > 0) {
+                throw new SearchException(
+                        ErrorCode.REJECTED_EXECUTION,
+                        "merges are behind, waiting segments [" + shard.recentStats().getWaitingSegments() + "]");
+            }
+            LockSupport.parkNanos(MERGE_POLL.toNanos());
+            shard.readStats();
+        }
+    }
+
     public void forceMerge(int maxNumSegments, boolean onlyExpungeDeletes) {
         shard.observer().merged(timed(shard.counters().merge, () -> {
             engine.forceMerge(maxNumSegments, onlyExpungeDeletes);
+            hasMerged = true;
             return null;
         }));
         refresh();
     }
 
-    /** Checks the last commit against its checksums, so that corrupt files are not copied to other nodes. */
+    /** Checks the last commit against its checksums. */
     public void verify() {
         guarded(() -> {
             engine.verify();

@@ -1,5 +1,6 @@
 package io.diagon.datanode.translog;
 
+import io.diagon.engine.Zstd;
 import com.google.protobuf.WireFormat;
 import io.diagon.error.SearchException;
 import io.diagon.protocol.write.WriteOperation;
@@ -21,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Reads the intact records of a log that {@link Translog#open} refuses. It needs neither the checkpoint nor the headers of the files, but only a checkpoint shows that a file is cut off or missing. */
 public final class DamagedLog {
-    /** The tag of the field {@code id} in protobuf. A record begins with it, or with the type and then with it. */
+    /** The tag of the field {@code id} in protobuf. An operation begins with it, or with the type and then with it. */
     private static final int ID_TAG = WriteOperation.ID_FIELD_NUMBER << 3 | WireFormat.WIRETYPE_LENGTH_DELIMITED;
 
     private static final int TYPE_TAG = WriteOperation.TYPE_FIELD_NUMBER << 3 | WireFormat.WIRETYPE_VARINT;
@@ -51,7 +52,7 @@ public final class DamagedLog {
                 while (at < file.byteSize() && !isSealed) {
                     byte[] payload = payload(file, at);
                     if (payload != null) {
-                        consumer.accept(WriteOperation.parseFrom(payload));
+                        RecordFormat.decode(payload).forEach(consumer);
                         at += RecordFormat.RECORD_HEADER_BYTES + payload.length;
                         lacksEnd = false;
                     } else if (file.byteSize() - at == RecordFormat.SEAL_BYTES
@@ -98,7 +99,8 @@ public final class DamagedLog {
             return null;
         }
         long id = file.get(ValueLayout.JAVA_BYTE, start) == TYPE_TAG ? start + 2 : start;
-        if (file.get(ValueLayout.JAVA_BYTE, id) != ID_TAG) {
+        if (file.get(ValueLayout.JAVA_BYTE, id) != ID_TAG
+ && file.get(ValueLayout.JAVA_BYTE, start) != Zstd.FIRST_BYTE) {
             return null;
         }
         MemorySegment payload = file.asSlice(start, length);

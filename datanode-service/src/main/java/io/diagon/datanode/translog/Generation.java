@@ -1,16 +1,19 @@
 package io.diagon.datanode.translog;
 
+import java.util.List;
+import io.diagon.protocol.write.WriteOperation;
 import java.nio.file.Path;
 
 /**
  * The content of a generation file.
  *
  * @param bytes length without the seal: the position of the next record
+ * @param operationBytes size of the operations without compression
  * @param minSeqNo -1: no records
  * @param maxSeqNo -1: no records
  * @param sealed whether nothing more is written to the file
  */
-record Generation(long number, Path path, long operations, long bytes, long minSeqNo, long maxSeqNo, boolean sealed) {
+record Generation(long number, Path path, long operations, long bytes, long operationBytes, long minSeqNo, long maxSeqNo, boolean sealed) {
     private static final String PREFIX = "translog-";
     private static final String SUFFIX = ".tlog";
 
@@ -27,27 +30,28 @@ record Generation(long number, Path path, long operations, long bytes, long minS
     }
 
     static Generation begun(long number, Path path) {
-        return new Generation(number, path, 0, RecordFormat.HEADER_BYTES, -1, -1, false);
+        return new Generation(number, path, 0, RecordFormat.HEADER_BYTES, 0, -1, -1, false);
     }
 
-    Generation with(long moreOperations, long moreBytes, long firstSeqNo, long lastSeqNo) {
-        long min = minSeqNo < 0 ? firstSeqNo : minSeqNo;
+    /** With records of this size, which have at least one operation. */
+    Generation with(List<WriteOperation> more, long recordBytes) {
         return new Generation(
                 number,
                 path,
-                operations + moreOperations,
-                bytes + moreBytes,
-                min,
-                Math.max(maxSeqNo, lastSeqNo),
+                operations + more.size(),
+                bytes + recordBytes,
+                operationBytes + more.stream().mapToLong(WriteOperation::getSerializedSize).sum(),
+                minSeqNo < 0 ? more.getFirst().getSeqNo() : minSeqNo,
+                Math.max(maxSeqNo, more.getLast().getSeqNo()),
                 sealed);
     }
 
     Generation seal() {
-        return new Generation(number, path, operations, bytes, minSeqNo, maxSeqNo, true);
+        return new Generation(number, path, operations, bytes, operationBytes, minSeqNo, maxSeqNo, true);
     }
 
     Generation unseal() {
-        return new Generation(number, path, operations, bytes, minSeqNo, maxSeqNo, false);
+        return new Generation(number, path, operations, bytes, operationBytes, minSeqNo, maxSeqNo, false);
     }
 
     boolean empty() {

@@ -1,5 +1,6 @@
 package io.diagon.datanode.translog;
 
+import io.diagon.protocol.write.WriteOperation;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import java.io.IOException;
@@ -64,8 +65,15 @@ final class GenerationList {
         return List.copyOf(generations);
     }
 
-    synchronized void grow(long operations, long bytes, long firstSeqNo, long lastSeqNo) {
-        generations.addLast(generations.removeLast().with(operations, bytes, firstSeqNo, lastSeqNo));
+    synchronized void grow(List<WriteOperation> operations, long recordBytes) {
+        generations.addLast(generations.removeLast().with(operations, recordBytes));
+    }
+
+    synchronized long uncommittedOperationBytes() {
+        return generations.stream()
+                .filter(generation -> generation.maxSeqNo() > committedSeqNo)
+                .mapToLong(Generation::operationBytes)
+                .sum();
     }
 
     synchronized void roll() {

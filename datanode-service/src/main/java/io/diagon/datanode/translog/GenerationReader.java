@@ -1,5 +1,6 @@
 package io.diagon.datanode.translog;
 
+import java.util.List;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.protocol.write.WriteOperation;
@@ -21,7 +22,7 @@ final class GenerationReader {
     private GenerationReader() {}
 
     /**
-     * Passes every intact record to the consumer, in order, up to the seal or the first torn record.
+     * Passes every intact operation to the consumer, in order, up to the seal or the first torn record.
      *
      * @param syncedPosition everything before it has to be intact; {@link Long#MAX_VALUE}: the file has to be sealed
      * @throws SearchException {@code CORRUPT_INDEX} if synced data are not intact
@@ -46,18 +47,18 @@ final class GenerationReader {
                 if (length == RecordFormat.SEAL_LENGTH) {
                     return sealed(read, input, checksum, remaining) ? read.seal() : end(read, syncedPosition);
                 }
-                WriteOperation operation = record(input, length, checksum, remaining);
-                if (operation == null) {
+                byte[] payload = payload(input, length, checksum, remaining);
+                if (payload == null) {
                     return end(read, syncedPosition);
                 }
-                consumer.accept(operation);
-                read = read.with(
-                        1, RecordFormat.RECORD_HEADER_BYTES + length, operation.getSeqNo(), operation.getSeqNo());
+                List<WriteOperation> operations = RecordFormat.decode(payload);
+                operations.forEach(consumer);
+                read = read.with(operations, RecordFormat.RECORD_HEADER_BYTES + length);
             }
         }
     }
 
-    private static @Nullable WriteOperation record(DataInputStream input, int length, int checksum, long remaining)
+    private static byte @Nullable [] payload(DataInputStream input, int length, int checksum, long remaining)
             throws IOException {
         if (length < 0 || length > remaining) {
             return null;
@@ -66,7 +67,7 @@ final class GenerationReader {
         if (payload.length != length || checksum != RecordFormat.recordChecksum(length, payload, 0, length)) {
             return null;
         }
-        return WriteOperation.parseFrom(payload);
+        return payload;
     }
 
     private static boolean sealed(Generation read, DataInputStream input, int checksum, long remaining)

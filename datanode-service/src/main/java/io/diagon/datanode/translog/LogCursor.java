@@ -84,13 +84,17 @@ public final class LogCursor {
                     throw new SearchException(
                             ErrorCode.CORRUPT_INDEX, "translog is damaged [" + current.path() + ", " + position + "]");
                 }
-                position += RecordFormat.RECORD_HEADER_BYTES + length;
-                WriteOperation operation = WriteOperation.parseFrom(payload);
-                if (operation.getSeqNo() >= next) {
-                    into.add(operation);
-                    bytes += length;
-                    next = operation.getSeqNo() + 1;
+                for (WriteOperation operation : RecordFormat.decode(payload)) {
+                    if (into.size() >= maxOperations || bytes >= maxBytes) {
+                        return; // the next read begins with this record again
+                    }
+                    if (operation.getSeqNo() >= next) {
+                        into.add(operation);
+                        bytes += operation.getSerializedSize();
+                        next = operation.getSeqNo() + 1;
+                    }
                 }
+                position += RecordFormat.RECORD_HEADER_BYTES + length;
             }
         }
     }

@@ -109,18 +109,13 @@ public final class Translog implements Closeable {
 
     /** Appends the operations in order. They are durable after a {@link #sync} with the returned position. */
     public long append(List<WriteOperation> operations) {
-        byte[] bytes = new byte[RecordFormat.size(operations)];
         writeLock.lock();
         try {
             requireUsable();
-            RecordFormat.encode(operations, bytes);
+            byte[] bytes = RecordFormat.encode(operations);
             current.write(generations.current().bytes(), bytes, bytes.length);
             if (!operations.isEmpty()) {
-                generations.grow(
-                        operations.size(),
-                        bytes.length,
-                        operations.get(0).getSeqNo(),
-                        operations.get(operations.size() - 1).getSeqNo());
+                generations.grow(operations, bytes.length);
             }
             appendedOperations += operations.size();
             long end = appended + bytes.length;
@@ -291,6 +286,11 @@ public final class Translog implements Closeable {
 
     public TranslogStats stats() {
         return generations.stats();
+    }
+
+    /** What a replay would read, without compression. */
+    public long uncommittedOperationBytes() {
+        return generations.uncommittedOperationBytes();
     }
 
     /** Bytes of the generation that is written to. */

@@ -6,7 +6,7 @@ import io.diagon.datanode.replication.PrimaryGroup;
 import io.diagon.datanode.shard.DynamicMappingWriter;
 import io.diagon.datanode.shard.IndexShard;
 import io.diagon.datanode.shard.SlowLog;
-import io.diagon.engine.PreparedTokens;
+import io.diagon.engine.PreparedBatch;
 import io.diagon.engine.ShardEngine;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
@@ -39,6 +39,9 @@ final class PrimaryBatch implements PrimaryGroup.Batch, AutoCloseable {
     /** The sources that a part rewrites, and that one call of the engine reads. Larger parts save few syncs of the log. */
     private static final int PART_BYTES = 4 << 20;
 
+    /** For fewer operations, another call of the engine takes longer than their parsing. */
+    private static final int MIN_PREPARED = 8;
+
     private static final String LABEL = "<update>";
 
     private final IndexShard shard;
@@ -55,7 +58,7 @@ final class PrimaryBatch implements PrimaryGroup.Batch, AutoCloseable {
     /** Pays for the sources of the current part. */
     private RequestMemory part;
 
-    private PreparedTokens tokens = PreparedTokens.NONE;
+    private PreparedBatch prepared = PreparedBatch.NONE;
     private int next;
     private boolean begun;
     /** Whether an engine call failed that may have applied some of its operations. */
@@ -81,30 +84,43 @@ final class PrimaryBatch implements PrimaryGroup.Batch, AutoCloseable {
         this.results = new WriteResult[operations.size()];
     }
 
-    /** Analyzes the documents. The caller does not hold the write lock yet, so that the batches of one shard use several cores. */
+    /** Parses the documents. The caller does not hold the write lock yet, so that the batches of one shard use several cores. */
     void prepare() {
-        if (engine.needsPrepare()) {
-            tokens = pool.call(() -> engine.prepare(request(likelySources())));
+        boolean usesLibrary = engine.needsPrepare();
+        if (usesLibrary || operations.size() >= MIN_PREPARED) {
+            prepared = pool.call(() -> engine.prepare(request(
+                    usesLibrary ? Stream.concat(operations.stream(), likelySources()).toList() : operations)));
         }
     }
 
     /** An updated document has the texts of its update and of its current source, unless a script or another write changes them. */
-    private List<WriteOperation> likelySources() {
+    private Stream<WriteOperation> likelySources() {
         GetRequest updated = readRequest(0, operations.size()).build();
         if (updated.getDocumentsCount() == 0) {
-            return operations;
+            return Stream.empty();
         }
         Stream<ByteString> given = operations.stream()
-                .flatMap(operation -> Stream.of(
-                        operation.getSource(),
-                        operation.getUpdate().getPartialDocument(),
-                        operation.getUpdate().getUpsert()));
+                .map(WriteOperation::getUpdate)
+                .flatMap(update -> Stream.of(update.getPartialDocument(), update.getUpsert()));
         Stream<ByteString> current =
                 engine.get(updated).getDocumentsList().stream().map(GetResponse.Document::getSource);
         return Stream.concat(given, current)
                 .filter(source -> !source.isEmpty())
-                .map(source -> WriteOperation.newBuilder().setSource(source).build())
-                .toList();
+                .map(source -> WriteOperation.newBuilder().setSource(source).build());
+    }
+
+    /** The operations without the sources that the prepared batch has. */
+    private List<WriteOperation> withoutPrepared(List<Integer> positions, List<WriteOperation> batch) {
+        if (prepared.handle() == 0) {
+            return batch;
+        }
+        List<WriteOperation> sent = new ArrayList<>(batch);
+        for (int i = 0; i < sent.size(); i++) {
+            if (!isUpdate(operations.get(positions.get(i)))) {
+                sent.set(i, sent.get(i).toBuilder().clearSource().setPrepared(positions.get(i) + 1).build());
+            }
+        }
+        return sent;
     }
 
     @Override
@@ -125,7 +141,7 @@ final class PrimaryBatch implements PrimaryGroup.Batch, AutoCloseable {
     @Override
     public void close() {
         part.close();
-        tokens.close();
+        prepared.close();
     }
 
     /** Whether any operation may have been applied. */
@@ -268,7 +284,7 @@ final class PrimaryBatch implements PrimaryGroup.Batch, AutoCloseable {
     private WriteBatch request(List<WriteOperation> batch) {
         return WriteBatch.newBuilder()
                 .addAllOperations(batch)
-                .setPreparedTokens(tokens.handle())
+                .setPrepared(prepared.handle())
                 .setPrimaryTerm(shard.assignment().primaryTerm())
                 .setNowMillis(System.currentTimeMillis())
                 .setMaxFields(shard.settings().maxFields())
@@ -286,7 +302,7 @@ final class PrimaryBatch implements PrimaryGroup.Batch, AutoCloseable {
         shard.counters().delete.begin(deletes);
         shard.counters().index.begin(batch.size() - deletes);
         try {
-            written = writes.write(shard.id(), engine, request(batch), this::call);
+            written = writes.write(shard.id(), engine, request(withoutPrepared(positions, batch)), this::call);
         } finally {
             shard.counters().delete.end(deletes);
             shard.counters().index.end(batch.size() - deletes);

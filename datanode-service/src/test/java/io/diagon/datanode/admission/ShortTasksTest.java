@@ -24,16 +24,17 @@ class ShortTasksTest {
     }
 
     @Test
-    void aKindThatNeedsAWorkerThreadNeverBecomesShort() {
+    void aKindThatNeedsAWorkerThreadIsLongForAWhile() {
         assertThat(tasks.<String>tryOnEventLoop(kind, () -> {
                     throw new SearchException(ErrorCode.WORKER_THREAD_REQUIRED, "");
                 }))
                 .isNull();
-        for (int i = 0; i < 1000; i++) {
+        for (int i = 0; i < 100; i++) {
+            assertThat(i < 30 && tasks.areShort(kind, 1)).isFalse();
             tasks.record(kind, SHORT);
         }
 
-        assertThat(tasks.areShort(kind, 1)).isFalse();
+        assertThat(tasks.areShort(kind, 1)).isTrue();
     }
 
     @Test

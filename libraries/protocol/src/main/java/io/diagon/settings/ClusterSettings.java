@@ -54,6 +54,7 @@ public final class ClusterSettings {
             Setting.dynamic(ALLOCATION + "disk.watermark.flood_stage", "95%", DiskWatermark::parse);
     public static final Setting<Float> BALANCE_SHARD = weight("balance.shard", "0.45");
     public static final Setting<Float> BALANCE_INDEX = weight("balance.index", "0.55");
+    public static final Setting<Float> BALANCE_LOAD = weight("balance.load", "1.0");
     public static final Setting<Float> BALANCE_THRESHOLD = weight("balance.threshold", "1.0");
 
     public static final Setting<AutoCreateIndex> AUTO_CREATE_INDEX =
@@ -166,7 +167,8 @@ public final class ClusterSettings {
                                     DISK_FLOOD,
                                     BALANCE_SHARD,
                                     BALANCE_INDEX,
-                                    BALANCE_THRESHOLD,
+                                    BALANCE_LOAD,
+ BALANCE_THRESHOLD,
                                     AUTO_CREATE_INDEX,
                                     MAX_BUCKETS,
                                     DEFAULT_KEEP_ALIVE,

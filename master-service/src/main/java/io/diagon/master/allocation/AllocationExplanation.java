@@ -68,7 +68,7 @@ final class AllocationExplanation {
     private List<NodeDecision> nodeDecisions() {
         List<Node> others = round.nodes().stream()
                 .filter(node -> !node.getId().equals(copy.getNodeId()))
-                .sorted(ShardBalancer.byWeight(round, index))
+                .sorted(ShardBalancer.byWeight(round, index, 1))
                 .toList();
         List<NodeDecision> decisions = new ArrayList<>();
         for (Node node : others) {

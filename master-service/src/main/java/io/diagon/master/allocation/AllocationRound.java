@@ -47,14 +47,16 @@ record AllocationRound(
                 .filter(node -> node.getRolesList().contains(NodeRole.DATA))
                 .filter(node -> reports.disks().containsKey(node.getId()))
                 .toList();
-        ShardCounts counts = new ShardCounts();
+        ShardCounts counts = new ShardCounts(reports);
         Map<String, MutableIndexRouting> indices = new LinkedHashMap<>();
         selected.stream()
                 .sorted(Comparator.comparingInt(
                         (IndexMetadata index) -> -IndexSettings.PRIORITY.in(index.getSettingsMap())))
                 .forEach(index -> indices.put(
                         index.getUuid(), new MutableIndexRouting(index, state.shards(index.getUuid()), counts)));
-        counts.includeOthers(state.table().copiesByNode());
+        if (selected.size() < state.indices().size()) {
+            counts.includeOthers(state.table().copiesByNode());
+        }
         return new AllocationRound(state, reports, settings, nodes, indices, counts, allocationIds, nowMillis);
     }
 

@@ -1,5 +1,7 @@
 package io.diagon.master.allocation;
 
+import java.util.ArrayList;
+import java.util.List;
 import io.diagon.cluster.ShardKey;
 import io.diagon.protocol.cluster.LocalShard;
 import java.util.HashMap;
@@ -13,17 +15,30 @@ import java.util.Optional;
  * @param copies by allocation id: the copies on the nodes' disks, without failed ones
  * @param allocationIds the inverse of {@code copies}, with the failed ones
  * @param sizes bytes of the largest copy of each shard
+ * @param loads of each shard: its bytes and its write rate, each as a multiple of the average, added up
+ * @param nodeLoads by node id: the sum of the loads of its open copies
  */
 public record ClusterReports(
         Map<String, DiskUsage> disks,
         Map<String, ClusterReports.CopyOnDisk> copies,
         Map<ClusterReports.CopyOnDisk, String> allocationIds,
-        Map<ShardKey, Long> sizes) {
+        Map<ShardKey, Long> sizes,
+ Map<ShardKey, Double> loads,
+ Map<String, Double> nodeLoads) {
+    /** The averages count as at least this much, so that small and quiet shards are balanced by their number. */
+    private static final double MIN_AVERAGE_BYTES = 1 << 30;
+
+    private static final double MIN_AVERAGE_RATE = 500;
+
 
     public record CopyOnDisk(ShardKey shard, String nodeId) {}
 
     long size(String indexUuid, int number) {
         return sizes.getOrDefault(new ShardKey(indexUuid, number), 0L);
+    }
+
+    double load(String indexUuid, int number) {
+        return loads.getOrDefault(new ShardKey(indexUuid, number), 0.0);
     }
 
     DiskUsage disk(String nodeId) {
@@ -44,6 +59,8 @@ public record ClusterReports(
         private final Map<String, CopyOnDisk> copies = new HashMap<>();
         private final Map<CopyOnDisk, String> allocationIds = new HashMap<>();
         private final Map<ShardKey, Long> sizes = new HashMap<>();
+        private final Map<ShardKey, Long> maxSeqNos = new HashMap<>();
+        private final List<CopyOnDisk> started = new ArrayList<>();
 
         public void add(String nodeId, DiskUsage disk, Iterable<LocalShard> shards) {
             disks.put(nodeId, disk);
@@ -57,12 +74,26 @@ public record ClusterReports(
                     allocationIds.put(copy, shard.getAllocationId());
                 }
                 sizes.merge(key, shard.getStoreBytes(), Math::max);
+                if (shard.getState().equals("STARTED")) {
+                    maxSeqNos.merge(key, shard.getMaxSeqNo(), Math::max);
+                    started.add(new CopyOnDisk(key, nodeId));
+                }
             }
         }
 
         /** The reports take over the maps, which have an entry for each shard. */
-        public ClusterReports build() {
-            return new ClusterReports(disks, copies, allocationIds, sizes);
+        public ClusterReports build(WriteRates writes, long nowNanos) {
+            Map<ShardKey, Double> loads = new HashMap<>();
+            addShares(sizes, MIN_AVERAGE_BYTES, loads);
+            addShares(writes.update(maxSeqNos, nowNanos), MIN_AVERAGE_RATE, loads);
+            Map<String, Double> nodeLoads = new HashMap<>();
+            started.forEach(copy -> nodeLoads.merge(copy.nodeId(), loads.getOrDefault(copy.shard(), 0.0), Double::sum));
+            return new ClusterReports(disks, copies, allocationIds, sizes, loads, nodeLoads);
+        }
+
+        private static void addShares(Map<ShardKey, ? extends Number> values, double minAverage, Map<ShardKey, Double> loads) {
+            double average = Math.max(minAverage, values.values().stream().mapToDouble(Number::doubleValue).average().orElse(0));
+            values.forEach((shard, value) -> loads.merge(shard, value.doubleValue() / average, Double::sum));
         }
     }
 }

@@ -8,8 +8,16 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 
-/** Chooses nodes by weight: new copies go to the lightest allowed node, and copies move from heavy to light nodes. */
+/**
+ * Chooses nodes by weight: new copies go to the lightest allowed node, and copies move from heavy to light nodes.
+ *
+ * <p>The mass of a copy is 1 plus its load, see {@link ClusterReports#loads}. Every move lowers a sum of squares over the nodes: of their masses, and of
+ * their numbers of copies of each index. So the moves end.
+ */
 final class ShardBalancer {
+    /** A move has to be worth this share of the loads involved. Loads change all the time, and copies must not follow each change. */
+    private static final double LOAD_MARGIN = 0.1;
+
     private ShardBalancer() {}
 
     /** A copy and the node that it should move to. */
@@ -49,12 +57,12 @@ final class ShardBalancer {
                 // A node on which the copy has just failed comes last.
                 .min(Comparator.comparing((Node node) ->
                                 copy.getFailedAllocations() > 0 && node.getId().equals(copy.getLastNodeId()))
-                        .thenComparing(byWeight(round, index)));
+                        .thenComparing(byWeight(round, index, mass(round, index, copy))));
     }
 
     private static Optional<Move> nextMove(AllocationRound round, MutableIndexRouting index) {
         return round.nodes().stream()
-                .sorted(byWeight(round, index).reversed())
+                .sorted(byWeight(round, index, 1).reversed())
                 .flatMap(heavy -> index.shards().stream()
                         .filter(copy -> copy.getNodeId().equals(heavy.getId()))
                         .sorted(Comparator.comparing(ShardRouting::getPrimary)))
@@ -67,11 +75,12 @@ final class ShardBalancer {
         if (copy.getState() != ShardRouting.State.STARTED) {
             return Optional.empty();
         }
-        double weight = weight(round, index, copy.getNodeId());
-        double threshold = threshold(round.settings());
+        double mass = mass(round, index, copy);
+        double weight = weight(round, index, mass, copy.getNodeId());
+        double threshold = threshold(round, mass, copy.getNodeId());
         List<Node> candidates = round.nodes().stream()
-                .filter(node -> weight - weight(round, index, node.getId()) > threshold)
-                .sorted(byWeight(round, index))
+                .filter(node -> weight - weight(round, index, mass, node.getId()) > threshold)
+                .sorted(byWeight(round, index, mass))
                 .toList();
         if (candidates.isEmpty() || AllocationDeciders.canRebalance(round, index, copy) != Verdict.YES) {
             return Optional.empty();
@@ -83,31 +92,33 @@ final class ShardBalancer {
     }
 
     /**
-     * The weight difference that a move must exceed. A move takes the sum of both balance factors from one node to the other. If the nodes
-     * differ by less than that sum, the move makes the imbalance larger and the next move undoes it. The small additions absorb rounding errors.
+     * The weight difference that a move must exceed. A move shifts weight from one node to the other. If the nodes differ by less than that, the move
+     * makes the imbalance larger and the next move undoes it. The small additions absorb rounding errors.
      */
-    private static double threshold(AllocationSettings settings) {
-        double shifted =
-                (double) settings.get(ClusterSettings.BALANCE_SHARD) + settings.get(ClusterSettings.BALANCE_INDEX);
+    private static double threshold(AllocationRound round, double mass, String nodeId) {
+        AllocationSettings settings = round.settings();
+        double margin = LOAD_MARGIN * settings.get(ClusterSettings.BALANCE_LOAD) * round.counts().load(nodeId);
+        double shifted = settings.get(ClusterSettings.BALANCE_SHARD) * mass * (mass + margin)
+                + settings.get(ClusterSettings.BALANCE_INDEX);
         return Math.max(settings.get(ClusterSettings.BALANCE_THRESHOLD), shifted) * (1 + 1e-6) + 1e-6;
     }
 
-    static Comparator<Node> byWeight(AllocationRound round, MutableIndexRouting index) {
-        return Comparator.comparingDouble((Node node) -> weight(round, index, node.getId()))
+    private static double mass(AllocationRound round, MutableIndexRouting index, ShardRouting copy) {
+        return 1 + round.settings().get(ClusterSettings.BALANCE_LOAD) * round.reports().load(index.uuid(), copy.getShard());
+    }
+
+    /** @param mass of the copy that looks for a node */
+    static Comparator<Node> byWeight(AllocationRound round, MutableIndexRouting index, double mass) {
+        return Comparator.comparingDouble((Node node) -> weight(round, index, mass, node.getId()))
                 .thenComparing(Node::getId);
     }
 
-    /**
-     * How many copies the node has above the average: of all indices and of this index, each multiplied by its balance factor. Weights are comparable
-     * only for the same index.
-     */
-    private static double weight(AllocationRound round, MutableIndexRouting index, String nodeId) {
-        int nodes = Math.max(1, round.nodes().size());
+    /** How much the sum of squares grows with a copy of this index and mass on the node. */
+    private static double weight(AllocationRound round, MutableIndexRouting index, double mass, String nodeId) {
         ShardCounts counts = round.counts();
-        double excess = counts.onNode(nodeId) - (double) counts.total() / nodes;
-        double indexExcess = counts.onNode(nodeId, index.uuid()) - (double) counts.ofIndex(index.uuid()) / nodes;
         AllocationSettings settings = round.settings();
-        return settings.get(ClusterSettings.BALANCE_SHARD) * excess
-                + settings.get(ClusterSettings.BALANCE_INDEX) * indexExcess;
+        double nodeMass = counts.onNode(nodeId) + settings.get(ClusterSettings.BALANCE_LOAD) * counts.load(nodeId);
+        return settings.get(ClusterSettings.BALANCE_SHARD) * mass * nodeMass
+                + (double) settings.get(ClusterSettings.BALANCE_INDEX) * counts.onNode(nodeId, index.uuid());
     }
 }

@@ -4,13 +4,17 @@ import io.diagon.protocol.cluster.ShardRouting;
 import java.util.HashMap;
 import java.util.Map;
 
-/** Counts the copies on each node. A relocating copy counts on its target node. */
+/** Counts the copies on each node, and their loads. A relocating copy counts on its target node. */
 final class ShardCounts {
     private final Map<String, Integer> byNode = new HashMap<>();
     private final Map<String, Map<String, Integer>> byNodeAndIndex = new HashMap<>();
     private final Map<String, Integer> incomingRecoveries = new HashMap<>();
-    private final Map<String, Integer> byIndex = new HashMap<>();
-    private int total;
+    private final Map<String, Double> loadByNode = new HashMap<>();
+    private final ClusterReports reports;
+
+    ShardCounts(ClusterReports reports) {
+        this.reports = reports;
+    }
 
     void add(String indexUuid, ShardRouting copy) {
         count(indexUuid, copy, 1);
@@ -28,8 +32,7 @@ final class ShardCounts {
         if (copy.getState() != ShardRouting.State.RELOCATING) {
             byNode.merge(node, by, Integer::sum);
             byNodeAndIndex.computeIfAbsent(node, key -> new HashMap<>()).merge(indexUuid, by, Integer::sum);
-            byIndex.merge(indexUuid, by, Integer::sum);
-            total += by;
+            loadByNode.merge(node, by * reports.load(indexUuid, copy.getShard()), Double::sum);
         }
         if (!copy.getPrimary() && copy.getState() == ShardRouting.State.INITIALIZING) {
             incomingRecoveries.merge(node, by, Integer::sum);
@@ -39,7 +42,7 @@ final class ShardCounts {
     /** Also counts the copies of the indices that were not added. They are on their nodes already. */
     void includeOthers(Map<String, Integer> allByNode) {
         byNode.putAll(allByNode);
-        total = allByNode.values().stream().mapToInt(Integer::intValue).sum();
+        loadByNode.putAll(reports.nodeLoads());
     }
 
     /** The number of copies that the node recovers from primaries on other nodes. */
@@ -47,12 +50,8 @@ final class ShardCounts {
         return incomingRecoveries.getOrDefault(node, 0);
     }
 
-    int total() {
-        return total;
-    }
-
-    int ofIndex(String indexUuid) {
-        return byIndex.getOrDefault(indexUuid, 0);
+    double load(String node) {
+        return loadByNode.getOrDefault(node, 0.0);
     }
 
     int onNode(String node) {

@@ -1,5 +1,6 @@
 package io.diagon.master.discovery;
 
+import io.diagon.master.allocation.WriteRates;
 import io.diagon.master.allocation.ClusterReports;
 import io.diagon.master.allocation.DiskUsage;
 import io.diagon.protocol.cluster.HeartbeatRequest;
@@ -22,7 +23,8 @@ public final class NodeRegistry {
     private final LongSupplier nanoTime;
     private final Map<String, Heartbeat> heartbeats = new ConcurrentHashMap<>();
     private Map<String, Heartbeat> reported = Map.of();
-    private ClusterReports reports = reportsOf(Map.of());
+    private final WriteRates writeRates = new WriteRates();
+    private ClusterReports reports = new ClusterReports.Builder().build(writeRates, 0);
 
     /**
      * How long a node may send no heartbeat before it is removed from the cluster. A process that ends closes its connections, so the timeout
@@ -136,13 +138,13 @@ public final class NodeRegistry {
         return reports;
     }
 
-    private static ClusterReports reportsOf(Map<String, Heartbeat> heartbeats) {
+    private ClusterReports reportsOf(Map<String, Heartbeat> heartbeats) {
         ClusterReports.Builder reports = new ClusterReports.Builder();
         heartbeats.forEach((node, last) -> {
             if (!last.ephemeralId().isEmpty()) {
                 reports.add(node, new DiskUsage(last.diskTotal(), last.diskFree()), last.shards());
             }
         });
-        return reports.build();
+        return reports.build(writeRates, nanoTime.getAsLong());
     }
 }

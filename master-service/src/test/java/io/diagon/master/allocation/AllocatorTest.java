@@ -111,7 +111,7 @@ class AllocatorTest {
             reports.add(node, DiskUsage.UNKNOWN, held);
         }
         ClusterState after = state;
-        for (Allocator.Change change : allocator.allocate(state, reports.build(), 10)) {
+        for (Allocator.Change change : allocator.allocate(state, reports.build(new WriteRates(), 0), 10)) {
             after = apply(after, new Decision(change.records()));
         }
         return after;

@@ -369,7 +369,7 @@ class ReplicaAllocationTest {
                     .toList();
             reports.add(node, DiskUsage.UNKNOWN, held);
         }
-        return reports.build();
+        return reports.build(new WriteRates(), 0);
     }
 
     private static ShardId id(int shard) {

@@ -261,7 +261,7 @@ class RerouteTest {
                         .setShard(TestCluster.id("films", 0))
                         .setAllocationId(copy.getAllocationId())
                         .build()));
-        return reports.build();
+        return reports.build(new WriteRates(), 0);
     }
 
     private void fail(ShardRouting copy, long term) {

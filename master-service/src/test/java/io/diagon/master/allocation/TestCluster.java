@@ -31,6 +31,8 @@ final class TestCluster {
     private int ids;
     private final Map<String, DiskUsage> disks = new TreeMap<>();
     private final Map<String, Long> sizes = new TreeMap<>();
+    private final Map<String, Long> rates = new TreeMap<>();
+    private final WriteRates writeRates = new WriteRates();
     final Allocator allocator = new Allocator(() -> "copy-" + ids++, Map.of());
     ClusterState state = ClusterState.UNKNOWN;
     long now = 1;
@@ -64,6 +66,11 @@ final class TestCluster {
     /** Sets the size of every copy of the index. */
     void size(String index, long bytes) {
         sizes.put(index, bytes);
+    }
+
+    /** Sets the operations per second of every shard of the index. */
+    void writeRate(String index, long rate) {
+        rates.put(index, rate);
     }
 
     void create(String index, int shards, int replicas) {
@@ -159,12 +166,12 @@ final class TestCluster {
                         .forEach(copy -> held.add(LocalShard.newBuilder()
                                 .setShard(id(index, copy.getShard()))
                                 .setAllocationId(copy.getAllocationId())
-                                .setStoreBytes(sizes.getOrDefault(index, 0L))
+.setState("STARTED").setMaxSeqNo(rates.getOrDefault(index, 0L) * now / 1000).setStoreBytes(sizes.getOrDefault(index, 0L))
                                 .build()));
             }
             reports.add(node, disk, held);
         });
-        return reports.build();
+        return reports.build(writeRates, now * 1_000_000);
     }
 
     void leave(String node) {

@@ -1,0 +1,231 @@
+#include "encoding/packed_longs.h"
+
+#include <cstdlib>
+#include <cstring>
+
+namespace diagon {
+namespace {
+
+// The product of a slope and an index fits into 32 bits.
+constexpr int64_t kMaxSlope = (1 << 24) - 1;
+// Decoding a block takes as long as reading this many single values.
+constexpr size_t kReadsPerDecode = 8;
+
+// Returns the header of the line through the first and the last value, if the differences to it are less than `spread`.
+// Then it also sets `spread` to the largest difference.
+bool fit_line(std::span<const uint64_t> values, uint64_t& spread, PackedHeader& fitted) {
+  if (spread > 2 * kMaxSlope || values.size() < 3) return false;
+  const auto rise = static_cast<int64_t>(values.back() - values.front());
+  const auto steps = static_cast<int64_t>(values.size() - 1);
+  const int64_t slope = (rise * kPackedBlock + (rise < 0 ? -steps : steps) / 2) / steps;
+  if (std::abs(slope) > kMaxSlope || static_cast<uint64_t>(std::abs(rise)) < spread / 2) return false;
+  int32_t least = 0, most = 0;
+  for (uint32_t i = 0; i < values.size(); ++i) {
+    const int32_t difference =
+        static_cast<int32_t>(values[i] - values[0]) - (static_cast<int32_t>(slope) * static_cast<int32_t>(i) >> 7);
+    least = std::min(least, difference);
+    most = std::max(most, difference);
+  }
+  if (std::bit_width(static_cast<uint64_t>(most - least)) >= std::bit_width(spread)) return false;
+  spread = static_cast<uint64_t>(most - least);
+  fitted.base = values[0] + static_cast<uint64_t>(int64_t{least});
+  fitted.slope = static_cast<int32_t>(slope);
+  return true;
+}
+
+}  // namespace
+
+void PackedLongsWriter::add_all(std::span<const uint32_t> values) {
+  while (!values.empty()) {
+    const size_t filled = size_ % kPackedBlock, taken = std::min(kPackedBlock - filled, values.size());
+    std::copy_n(values.begin(), taken, pending_.begin() + filled);
+    values = values.subspan(taken);
+    if ((size_ += taken) % kPackedBlock == 0) flush(kPackedBlock);
+  }
+}
+
+void PackedLongsWriter::add_many(uint64_t value, uint64_t count) {
+  for (; count > 0 && size_ % kPackedBlock != 0; --count) add(value);
+  for (; count >= kPackedBlock; count -= kPackedBlock, size_ += kPackedBlock) add_header({value, 0, 0, 0}, true);
+  for (; count > 0; --count) add(value);
+}
+
+void PackedLongsWriter::add_header(const PackedHeader& header, bool is_constant) {
+  if (blocks_ % 32 == 0) groups_.push_back({0, static_cast<uint32_t>(headers_.size())});
+  if (!is_constant || !last_is_constant_ || headers_.back().base != header.base) {
+    if (data_.size() / 16 > UINT32_MAX - 64) throw Error(ErrorCode::kIllegalState, "a column exceeds 64 GiB");
+    groups_.back().has_header |= 1u << (blocks_ % 32);
+    headers_.push_back(header);
+    headers_.back().offset = static_cast<uint32_t>(data_.size() / 16);
+  }
+  last_is_constant_ = is_constant;
+  ++blocks_;
+}
+
+void PackedLongsWriter::flush(uint32_t count) {
+  const std::span<const uint64_t> values(pending_.data(), count);
+  uint64_t least = UINT64_MAX, most = 0;
+  for (uint64_t value : values) {
+    least = std::min(least, value);
+    most = std::max(most, value);
+  }
+  PackedHeader header{least, 0, 0, 0};
+  uint64_t spread = most - least;
+  if (spread > UINT32_MAX) {
+    uint64_t all = 0;
+    for (uint64_t value : values) all |= value - least;
+    header.shift = static_cast<uint32_t>(std::countr_zero(all));
+    spread >>= header.shift;
+  } else if (spread != 0) {
+    fit_line(values, spread, header);
+  }
+  add_header(header, least == most);
+  const auto bits = static_cast<uint32_t>(std::bit_width(spread));
+  words_.clear();
+  for (uint32_t done = 0; done < bits; done += 32) {
+    std::array<uint32_t, kPackedBlock> differences{};
+    const uint32_t shift = header.shift + done;
+    if (header.slope == 0) {
+      for (uint32_t i = 0; i < count; ++i) differences[i] = static_cast<uint32_t>((values[i] - least) >> shift);
+    } else {
+      for (uint32_t i = 0; i < count; ++i)
+        differences[i] = static_cast<uint32_t>(values[i] - header.base - PackedLongs::line(header, i));
+    }
+    pack_interleaved(differences.data(), std::min(bits - done, 32u), words_);
+  }
+  data_.append_array(words_);
+}
+
+void PackedLongsWriter::finish(std::string_view name, SectionWriter& out) {
+  if (size_ == 0) return;
+  if (size_ % kPackedBlock != 0) flush(static_cast<uint32_t>(size_ % kPackedBlock));
+  const uint64_t count = headers_.size();
+  if (count == 1 && last_is_constant_) return out.add_value(name, headers_[0].base);
+  if (count == blocks_) groups_.clear();
+  headers_.push_back({0, static_cast<uint32_t>(data_.size() / 16), 0, 0});
+  out.begin(name);
+  data_.read([&out](std::string_view part) { out.append(part); });
+  out.append({reinterpret_cast<const char*>(headers_.data()), headers_.size() * sizeof(PackedHeader)});
+  out.append({reinterpret_cast<const char*>(groups_.data()), groups_.size() * sizeof(PackedGroup)});
+  out.append({reinterpret_cast<const char*>(&count), sizeof(count)});
+  out.end();
+}
+
+PackedLongs::PackedLongs(Section section, uint64_t size, uint64_t limit, uint64_t subtrahend)
+    : section_(section), size_(size), limit_(limit), subtrahend_(subtrahend) {
+  if (size == 0) return;
+  uint64_t count;
+  if (section.size() < sizeof(count) || size > UINT64_MAX / 2) fail();
+  std::memcpy(&count, section.read(section.size() - sizeof(count), sizeof(count)).data(), sizeof(count));
+  if (section.size() == sizeof(count)) {
+    constant_ = std::min(count - subtrahend, limit);
+    return;
+  }
+  const uint64_t blocks = (size + kPackedBlock - 1) / kPackedBlock;
+  if (count == 0 || count > blocks) fail();
+  const uint64_t groups = count == blocks ? 0 : (blocks + 31) / 32;
+  const uint64_t index_bytes = (count + 1) * sizeof(PackedHeader) + groups * sizeof(PackedGroup) + sizeof(count);
+  if (index_bytes > section.size() || (section.size() - index_bytes) % 16 != 0) fail();
+  data_units_ = (section.size() - index_bytes) / 16;
+  last_header_ = count - 1;
+  headers_ = reinterpret_cast<const PackedHeader*>(section.data() + data_units_ * 16);
+  if (groups != 0) groups_ = reinterpret_cast<const PackedGroup*>(headers_ + count + 1);
+}
+
+void PackedLongs::fail() { fail_corrupt("packed integers are inconsistent"); }
+
+void PackedLongs::decode(uint64_t number, uint32_t* out) const {
+  const Block block = block_at(number);
+  const auto add = static_cast<uint32_t>(block.header.base - subtrahend_), limit = static_cast<uint32_t>(limit_);
+  const auto slope = static_cast<uint32_t>(block.header.slope);
+  // The differences of values that fit into 32 bits have neither upper bits nor a shift.
+  unpack_interleaved(block.words, std::min(block.bits, 32u), add, slope == 0 ? limit : UINT32_MAX, out);
+  if (slope == 0) return;
+  for (uint32_t i = 0; i < kPackedBlock; ++i)
+    out[i] = std::min(out[i] + static_cast<uint32_t>(static_cast<int32_t>(slope * i) >> 7), limit);
+}
+
+void PackedLongs::decode(uint64_t number, uint64_t* out) const {
+  std::array<uint32_t, kPackedBlock> low, high;
+  if (limit_ <= UINT32_MAX) {
+    decode(number, low.data());
+    std::ranges::copy(low, out);
+    return;
+  }
+  const Block block = block_at(number);
+  const uint64_t add = block.header.base - subtrahend_, limit = limit_;
+  const uint32_t shift = block.header.shift;
+  unpack_interleaved(block.words, std::min(block.bits, 32u), 0, UINT32_MAX, low.data());
+  if (block.bits > 32) {
+    unpack_interleaved(block.words + kPackedBlock, block.bits - 32, 0, UINT32_MAX, high.data());
+    for (uint32_t i = 0; i < kPackedBlock; ++i) out[i] = add + ((uint64_t{high[i]} << 32 | low[i]) << shift);
+  } else if (block.header.slope != 0) {
+    const auto slope = static_cast<uint32_t>(block.header.slope);
+    for (uint32_t i = 0; i < kPackedBlock; ++i)
+      out[i] = add + low[i] + static_cast<uint64_t>(int64_t{static_cast<int32_t>(slope * i) >> 7});
+  } else {
+    for (uint32_t i = 0; i < kPackedBlock; ++i) out[i] = add + (uint64_t{low[i]} << shift);
+  }
+  if (section_.is_trusted() || limit == UINT64_MAX) return;
+  for (uint32_t i = 0; i < kPackedBlock; ++i) out[i] = std::min(out[i], limit);
+}
+
+template <typename T>
+void PackedLongs::read(uint64_t from, size_t count, T* out) const {
+  if (headers_ == nullptr) return void(std::fill_n(out, count, static_cast<T>(constant_)));
+  for (const uint64_t end = from + count; from < end;) {
+    const size_t skipped = from % kPackedBlock, taken = std::min(kPackedBlock - skipped, end - from);
+    if (taken == kPackedBlock) {
+      decode(from / kPackedBlock, out);
+    } else {
+      std::array<T, kPackedBlock> values;
+      decode(from / kPackedBlock, values.data());
+      std::copy_n(values.begin() + skipped, taken, out);
+    }
+    from += taken;
+    out += taken;
+  }
+}
+
+template <typename T>
+void PackedLongs::gather(std::span<const uint32_t> indexes, T* out) const {
+  if (headers_ == nullptr) return void(std::fill_n(out, indexes.size(), static_cast<T>(constant_)));
+  std::array<T, kPackedBlock> values;
+  for (size_t i = 0; i < indexes.size();) {
+    const uint32_t block = indexes[i] / kPackedBlock, first = block * kPackedBlock;
+    if (i + kReadsPerDecode >= indexes.size() || indexes[i + kReadsPerDecode] - first >= kPackedBlock) {
+      out[i] = static_cast<T>((*this)[indexes[i]]);
+      ++i;
+      continue;
+    }
+    uint32_t others = i + kPackedBlock > indexes.size() || indexes[i + kPackedBlock - 1] != first + kPackedBlock - 1;
+    if (others == 0) {
+      for (uint32_t k = 0; k < kPackedBlock; ++k) others |= indexes[i + k] ^ (first + k);
+    }
+    if (others == 0) {  // the indexes are the whole block
+      decode(block, out + i);
+      i += kPackedBlock;
+      continue;
+    }
+    decode(block, values.data());
+    for (; i < indexes.size() && indexes[i] - first < kPackedBlock; ++i) out[i] = values[indexes[i] - first];
+  }
+}
+
+template void PackedLongs::read(uint64_t, size_t, uint32_t*) const;
+template void PackedLongs::read(uint64_t, size_t, uint64_t*) const;
+template void PackedLongs::gather(std::span<const uint32_t>, uint32_t*) const;
+template void PackedLongs::gather(std::span<const uint32_t>, uint64_t*) const;
+
+uint64_t PackedLongs::Cursor::read(uint64_t index) {
+  const uint64_t block = index / kPackedBlock;
+  reads_ = block == last_ ? reads_ + 1 : 0;
+  last_ = block;
+  if (reads_ < kReadsPerDecode / 2) return (*longs_)[index];
+  decoded_ = UINT64_MAX;
+  longs_->read(block * kPackedBlock, kPackedBlock, values_.data());
+  decoded_ = block;
+  return values_[index % kPackedBlock];
+}
+
+}  // namespace diagon

@@ -1,0 +1,76 @@
+#include "encoding/packing.h"
+
+#include <array>
+#include <bit>
+#include <utility>
+
+namespace diagon {
+namespace {
+
+// One row of an interleaved block. Every CPU that the engine runs on has such vectors.
+using Row = uint32_t __attribute__((vector_size(16), aligned(4), may_alias));
+constexpr uint32_t kRows = kPackedBlock / 4;
+
+template <uint32_t kBits>
+void unpack_rows(const Row* __restrict words, uint32_t add, uint32_t limit, Row* __restrict out) noexcept {
+  const Row limits = Row{} + limit;
+#pragma GCC unroll 32
+  for (uint32_t row = 0; row < kRows; ++row) {
+    const uint32_t word = row * kBits / 32, shift = row * kBits % 32;
+    Row values = kBits == 0 ? Row{} : words[word] >> shift;
+    if (shift + kBits > 32) values |= words[word + 1] << (32 - shift);
+    if (shift + kBits != 32) values &= static_cast<uint32_t>((uint64_t{1} << kBits) - 1);
+    values += add;
+    out[row] = values < limits ? values : limits;
+  }
+}
+
+template <uint32_t... kBits>
+constexpr auto unpackers(std::integer_sequence<uint32_t, kBits...>) {
+  return std::array{unpack_rows<kBits>...};
+}
+
+}  // namespace
+
+uint32_t bits_required(const uint32_t* values, uint32_t count) noexcept {
+  uint32_t all = 0;
+  for (uint32_t i = 0; i < count; ++i) all |= values[i];
+  return static_cast<uint32_t>(std::bit_width(all));
+}
+
+void pack_bits(const uint32_t* values, uint32_t count, uint32_t bits, std::vector<uint32_t>& words) {
+  uint64_t pending = 0;
+  uint32_t filled = 0;
+  for (uint32_t i = 0; i < count; ++i) {
+    pending |= static_cast<uint64_t>(values[i]) << filled;
+    filled += bits;
+    while (filled >= 32) {
+      words.push_back(static_cast<uint32_t>(pending));
+      pending >>= 32;
+      filled -= 32;
+    }
+  }
+  if (filled > 0) words.push_back(static_cast<uint32_t>(pending));
+}
+
+void pack_interleaved(const uint32_t* values, uint32_t bits, std::vector<uint32_t>& words) {
+  if (bits == 0) return;
+  words.resize(words.size() + interleaved_words(bits));
+  Row* out = reinterpret_cast<Row*>(words.data() + words.size()) - bits;
+  Row pending{};
+  for (uint32_t row = 0, filled = 0; row < kRows; ++row) {
+    const Row next = reinterpret_cast<const Row*>(values)[row];
+    pending |= next << filled;
+    if ((filled += bits) < 32) continue;
+    *out++ = pending;
+    filled -= 32;
+    pending = filled == 0 ? Row{} : next >> (bits - filled);
+  }
+}
+
+void unpack_interleaved(const uint32_t* words, uint32_t bits, uint32_t add, uint32_t limit, uint32_t* out) noexcept {
+  static constexpr auto by_bits = unpackers(std::make_integer_sequence<uint32_t, 33>());
+  by_bits[bits](reinterpret_cast<const Row*>(words), add, limit, reinterpret_cast<Row*>(out));
+}
+
+}  // namespace diagon

@@ -1,0 +1,347 @@
+#include "encoding/term_dictionary.h"
+
+#include <algorithm>
+#include <array>
+#include <cstring>
+
+#include "encoding/packing.h"
+
+namespace diagon {
+namespace {
+
+// The largest number that fits into half a byte. It means that a variable-length integer follows.
+constexpr size_t kEscape = 15;
+// The most bytes of an entry before its suffix.
+constexpr size_t kMaxEntryHead = 21;
+
+// Symbols are chosen by a sample of the first suffixes. With fewer bytes, the table would cost more than it saves.
+constexpr size_t kMinCompressedBytes = 32 << 10, kMaxWaitingBytes = 1 << 20, kSymbolSampleBytes = 16 << 10;
+constexpr size_t kMaxSampleOfTerm = 128;
+
+// The first eight bytes, padded with zeros, as a number that compares like the string.
+uint64_t big_endian(std::string_view term) {
+  uint64_t value = 0;
+  if (term.size() >= 8) {
+    std::memcpy(&value, term.data(), 8);
+    return __builtin_bswap64(value);
+  }
+  for (size_t i = 0; i < term.size(); ++i) value |= uint64_t{static_cast<uint8_t>(term[i])} << (56 - 8 * i);
+  return value;
+}
+
+size_t common_prefix(std::string_view a, std::string_view b) {
+  const size_t most = std::min(a.size(), b.size());
+  size_t at = 0;
+  while (at + 8 <= most && std::memcmp(a.data() + at, b.data() + at, 8) == 0) at += 8;
+  while (at < most && a[at] == b[at]) ++at;
+  return at;
+}
+
+// The base with which most of the numbers fit into half a byte.
+uint16_t base_for(std::vector<size_t>& numbers) {
+  if (numbers.empty()) return 0;
+  const auto middle = numbers.begin() + std::ssize(numbers) / 2;
+  std::nth_element(numbers.begin(), middle, numbers.end());
+  return static_cast<uint16_t>(std::clamp<size_t>(*middle, kEscape / 2, UINT16_MAX) - kEscape / 2);
+}
+
+}  // namespace
+
+TermDictionaryWriter::TermDictionaryWriter(SectionWriter& out, Compression compression)
+    : out_(out),
+      terms_(out.spool()),
+      blocks_(out.spool()),
+      doc_freqs_(out.spool()),
+      is_sampling_(compression == Compression::kIfLarge) {}
+
+void TermDictionaryWriter::add(std::string_view term, uint32_t doc_freq) {
+  if (meta_.count == UINT32_MAX - 1) throw Error(ErrorCode::kIllegalState, "a field has too many terms in a segment");
+  const size_t shared = meta_.count++ % kTermsPerBlock == 0 ? 0 : common_prefix(previous_, term);
+  previous_ = term;
+  doc_freqs_.add(doc_freq);
+  if (!is_sampling_) return write(shared, term.substr(shared));
+  waiting_.push_back({static_cast<uint32_t>(shared), static_cast<uint32_t>(term.size() - shared)});
+  waiting_suffixes_ += term.substr(shared);
+  if (waiting_suffixes_.size() >= kMaxWaitingBytes) write_waiting();
+}
+
+void TermDictionaryWriter::train() {
+  std::vector<std::string_view> sample;
+  std::vector<size_t> prefixes, suffixes;
+  const size_t bytes = std::min(waiting_suffixes_.size(), waiting_.size() * kMaxSampleOfTerm);
+  const size_t step = bytes / kSymbolSampleBytes | 1;  // odd, so that it takes every place in a block
+  for (size_t i = 0, at = 0; i < waiting_.size(); at += waiting_[i++].size) {
+    if (i % step != 0) continue;
+    sample.push_back(
+        std::string_view(waiting_suffixes_).substr(at, std::min<size_t>(waiting_[i].size, kMaxSampleOfTerm)));
+    prefixes.push_back(waiting_[i].shared);
+  }
+  auto encoder = std::make_unique<const SymbolEncoder>(sample);
+  size_t plain = 0, compressed = 0;
+  for (std::string_view suffix : sample) {
+    codes_.clear();
+    encoder->encode(suffix, codes_);
+    plain += suffix.size();
+    compressed += suffixes.emplace_back(codes_.size());
+  }
+  meta_.prefix_base = base_for(prefixes);
+  if (compressed > plain * 3 / 4) return;
+  meta_.suffix_base = base_for(suffixes);
+  encoder_ = std::move(encoder);
+}
+
+void TermDictionaryWriter::write_waiting() {
+  if (waiting_suffixes_.size() >= kMinCompressedBytes) train();
+  is_sampling_ = false;
+  size_t at = 0;
+  for (const auto& [shared, size] : waiting_) {
+    write(shared, std::string_view(waiting_suffixes_).substr(at, size));
+    at += size;
+  }
+  waiting_ = {};
+  waiting_suffixes_ = {};
+}
+
+void TermDictionaryWriter::write(size_t shared, std::string_view suffix) {
+  if (encoder_ != nullptr) {
+    codes_.clear();
+    encoder_->encode(suffix, codes_);
+    suffix = codes_;
+  }
+  if (written_++ % kTermsPerBlock == 0) {
+    terms_.append(block_);
+    block_.clear();
+    blocks_.add(terms_.size());
+    append_vint(suffix.size(), block_);
+  } else {
+    const size_t upper = std::min(shared - meta_.prefix_base, kEscape);
+    const size_t lower = std::min(suffix.size() - meta_.suffix_base, kEscape);
+    block_ += static_cast<char>(upper << 4 | lower);
+    if (upper == kEscape) append_vint(shared, block_);
+    if (lower == kEscape) append_vint(suffix.size(), block_);
+  }
+  block_ += suffix;
+}
+
+void TermDictionaryWriter::finish(const std::string& prefix) {
+  if (meta_.count == 0) return;
+  if (is_sampling_) write_waiting();
+  terms_.append(block_);
+  out_.add(prefix + "terms", terms_);
+  doc_freqs_.finish(prefix + "doc_freqs", out_);
+  blocks_.finish(prefix + "term_blocks", out_);
+  if (encoder_ != nullptr) out_.add_value(prefix + "term_symbols", encoder_->table());
+  out_.add_value(prefix + "term_meta", meta_);
+}
+
+TermDictionary::TermDictionary(const SectionFile& file, const std::string& prefix, uint32_t max_doc) {
+  if (!file.has(prefix + "term_meta")) return;
+  meta_ = file.value<DictionaryMeta>(prefix + "term_meta");
+  terms_ = file.section(prefix + "terms");
+  if (meta_.count > terms_.size() || meta_.count == UINT32_MAX) fail_corrupt("terms are missing [" + prefix + "]");
+  blocks_ = PackedLongs(file.section(prefix + "term_blocks"),
+                        (meta_.count + uint64_t{kTermsPerBlock} - 1) / kTermsPerBlock, terms_.size());
+  doc_freqs_ = PackedLongs(file.section(prefix + "doc_freqs"), meta_.count, max_doc);
+  if (file.has(prefix + "term_symbols")) symbols_ = &file.value<SymbolTable>(prefix + "term_symbols");
+}
+
+inline std::string_view TermDictionary::take(const uint8_t*& at, uint64_t size) const {
+  const auto left = static_cast<uint64_t>(end() - at);
+  const std::string_view bytes(reinterpret_cast<const char*>(at), std::min(size, left));
+  terms_.need(at, std::min(bytes.size() + kMaxEntryHead, left));  // with the head of the next entry
+  at += bytes.size();
+  return bytes;
+}
+
+inline TermDictionary::Entry TermDictionary::read_first(uint32_t block, const uint8_t*& at) const {
+  at = reinterpret_cast<const uint8_t*>(terms_.data()) + blocks_[block];
+  take(at, 0);
+  const uint64_t size = read_vint(at, end());
+  return {0, take(at, size)};
+}
+
+inline TermDictionary::Entry TermDictionary::read_next(const uint8_t*& at) const {
+  if (at == end()) return {};
+  const size_t upper = *at >> 4, lower = *at & 15;
+  ++at;
+  const uint64_t shared = upper == kEscape ? read_vint(at, end()) : upper + meta_.prefix_base;
+  const uint64_t size = lower == kEscape ? read_vint(at, end()) : lower + meta_.suffix_base;
+  return {shared, take(at, size)};
+}
+
+inline void TermDictionary::append_suffix(const Entry& entry, std::string& out) const {
+  if (symbols_ == nullptr)
+    out += entry.suffix;
+  else
+    symbols_->decode(entry.suffix, out);
+}
+
+inline std::string_view TermDictionary::suffix_of(const Entry& entry, std::string& buffer) const {
+  if (symbols_ == nullptr) return entry.suffix;
+  buffer.clear();
+  symbols_->decode(entry.suffix, buffer);
+  return buffer;
+}
+
+void TermDictionary::append_term(uint32_t ordinal, std::string& out) const {
+  // The entries that the term has bytes of: each shares less with its predecessor than the next one does.
+  std::array<Entry, kTermsPerBlock> parts;
+  const uint8_t* at;
+  parts[0] = read_first(ordinal / kTermsPerBlock, at);
+  size_t count = 1;
+  for (uint32_t i = ordinal % kTermsPerBlock; i > 0; --i) {
+    const Entry entry = read_next(at);
+    while (count > 0 && parts[count - 1].shared >= entry.shared) --count;
+    parts[count++] = entry;
+  }
+  const size_t begin = out.size();
+  for (size_t i = 0; i < count; ++i) {
+    const size_t wanted = i + 1 < count ? parts[i + 1].shared - parts[i].shared : SIZE_MAX / 2;
+    // A byte takes at most two codes.
+    append_suffix({0, parts[i].suffix.substr(0, symbols_ == nullptr ? wanted : 2 * wanted)}, out);
+    if (i + 1 < count && out.size() - begin > parts[i + 1].shared) out.resize(begin + parts[i + 1].shared);
+  }
+}
+
+uint32_t TermDictionary::block_of(std::string_view term, uint32_t from) const {
+  const uint64_t first_bytes = big_endian(term);
+  std::string buffer;
+  auto begins_after = [&](uint32_t block) {
+    const uint8_t* at;
+    const std::string_view first = suffix_of(read_first(block, at), buffer);
+    const uint64_t start = big_endian(first);
+    return start != first_bytes ? start > first_bytes : first > term;
+  };
+  // The block is often near `from`, so the steps to the upper bound double.
+  uint32_t low = from, high = block_count();
+  for (uint32_t step = 1; from > 0 && step < high - low; step *= 2)
+    (begins_after(low + step) ? high : low) = low + step;
+  while (high - low > 1) {
+    const uint32_t middle = low + (high - low) / 2;
+    (begins_after(middle) ? high : low) = middle;
+  }
+  return low;
+}
+
+std::optional<uint32_t> TermDictionary::find(std::string_view term) const {
+  TermIterator terms(*this);
+  return terms.seek_ceil(term) && terms.term() == term ? std::optional(terms.ordinal()) : std::nullopt;
+}
+
+uint32_t TermDictionary::lower_bound(std::string_view term) const {
+  TermIterator terms(*this);
+  return terms.seek_ceil(term) ? terms.ordinal() : size();
+}
+
+bool TermIterator::next() {
+  if (next_ >= dictionary_->size()) {
+    next_ = dictionary_->size() + 1;
+    return false;
+  }
+  if (next_ % kTermsPerBlock == 0) {
+    const std::string_view first =
+        dictionary_->suffix_of(dictionary_->read_first(next_ / kTermsPerBlock, at_), buffer_);
+    shared_ = common_prefix(term_, first);
+    term_ = first;
+  } else {
+    const TermDictionary::Entry entry = dictionary_->read_next(at_);
+    shared_ = std::min(entry.shared, term_.size());
+    term_.resize(shared_);
+    dictionary_->append_suffix(entry, term_);
+  }
+  ++next_;
+  return true;
+}
+
+bool TermIterator::seek_ceil(std::string_view wanted) {
+  const uint32_t count = dictionary_->size();
+  if (count == 0) return false;
+  const bool forwards = next_ > 0 && next_ <= count && term_ < wanted;
+  const uint32_t current = forwards ? (next_ - 1) / kTermsPerBlock : 0;
+  const uint32_t block = dictionary_->block_of(wanted, current);
+  size_t shared = SIZE_MAX;
+  if (!forwards || block != current) {
+    next_ = block * kTermsPerBlock;
+    next();
+    if (term_ >= wanted) return true;
+    shared = shared_;
+  }
+  // `common` is the length of the prefix that `wanted` shares with the previous entry. An entry has to be compared only
+  // if it shares exactly that much with the previous one.
+  const size_t first_common = common_prefix(term_, wanted);
+  size_t common = first_common;
+  for (const uint64_t end = std::min<uint64_t>(count, (block + uint64_t{1}) * kTermsPerBlock); next_ < end;) {
+    const TermDictionary::Entry entry = dictionary_->read_next(at_);
+    ++next_;
+    if (entry.shared > common) continue;
+    const std::string_view suffix = dictionary_->suffix_of(entry, buffer_);
+    if (entry.shared == common) {
+      const std::string_view rest = wanted.substr(common);
+      const size_t more = common_prefix(suffix, rest);
+      if (more < rest.size() &&
+          (more == suffix.size() || static_cast<uint8_t>(suffix[more]) < static_cast<uint8_t>(rest[more]))) {
+        common += more;
+        continue;
+      }
+    }
+    const size_t kept = std::min(first_common, entry.shared);
+    term_.resize(kept);
+    term_ += wanted.substr(kept, entry.shared - kept);
+    term_ += suffix;
+    shared_ = std::min(shared, kept);
+    return true;
+  }
+  if (!next()) return false;
+  shared_ = std::min(shared, shared_);
+  return true;
+}
+
+MergedTerms::MergedTerms(std::span<const TermDictionary* const> inputs) {
+  iterators_.reserve(inputs.size());
+  for (uint32_t input = 0; input < inputs.size(); ++input) {
+    if (inputs[input] == nullptr) continue;
+    TermIterator& terms = iterators_.emplace_back(*inputs[input]);
+    if (terms.next()) heap_.push_back({big_endian(terms.term()), &terms, input});
+  }
+  std::ranges::make_heap(heap_, is_after);
+}
+
+inline bool MergedTerms::is_after(const Head& a, const Head& b) noexcept {
+  if (a.first_bytes != b.first_bytes) return a.first_bytes > b.first_bytes;
+  const int order = a.terms->term().compare(b.terms->term());
+  return order != 0 ? order > 0 : a.input > b.input;
+}
+
+void MergedTerms::advance_top() {
+  Head moved = heap_.front();
+  if (moved.terms->next()) {
+    moved.first_bytes = big_endian(moved.terms->term());
+  } else {
+    moved = heap_.back();
+    heap_.pop_back();
+    if (heap_.empty()) return;
+  }
+  size_t at = 0;
+  for (size_t child = 1; child < heap_.size(); at = child, child = 2 * at + 1) {
+    if (child + 1 < heap_.size() && is_after(heap_[child], heap_[child + 1])) ++child;
+    if (!is_after(moved, heap_[child])) break;
+    heap_[at] = heap_[child];
+  }
+  heap_[at] = moved;
+}
+
+bool MergedTerms::next() {
+  sources_.clear();
+  if (heap_.empty()) return false;
+  term_ = heap_.front().terms->term();
+  const uint64_t first_bytes = heap_.front().first_bytes;
+  // The last condition matters only for a forged dictionary, which may repeat a term.
+  do {
+    sources_.push_back({heap_.front().input, heap_.front().terms->ordinal()});
+    advance_top();
+  } while (!heap_.empty() && heap_.front().first_bytes == first_bytes && heap_.front().terms->term() == term_ &&
+           heap_.front().input > sources_.back().input);
+  return true;
+}
+
+}  // namespace diagon

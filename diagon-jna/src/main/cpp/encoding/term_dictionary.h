@@ -1,0 +1,176 @@
+#pragma once
+
+#include <cstdint>
+#include <memory>
+#include <optional>
+#include <span>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "encoding/packed_longs.h"
+#include "encoding/symbol_table.h"
+#include "store/section_file.h"
+
+namespace diagon {
+
+// Distinct strings in ascending order of bytes. Their numbers, from 0, are their ordinals. The postings and the column
+// of a field share one dictionary. It consists of these sections:
+//
+//   terms         the terms, in blocks of kTermsPerBlock
+//   term_blocks   PackedLongs: where each block begins
+//   term_symbols  a SymbolTable that the suffixes are compressed with. Only large dictionaries of long terms have one
+//   doc_freqs     PackedLongs: the number of documents of each term
+//   term_meta     a DictionaryMeta
+//
+// A term is stored as the length of the prefix that it shares with the previous one, and its suffix:
+//
+//   first term of a block   VInt size, bytes
+//   other terms             u8, [VInt], [VInt], bytes of the suffix
+//
+// The upper half of the u8 is the length of the prefix, the lower half the stored size of the suffix, each less its
+// base. 15 means that a VInt with the whole number follows, first for the prefix, then for the suffix.
+struct DictionaryMeta {
+  uint32_t count;
+  uint16_t prefix_base;
+  uint16_t suffix_base;
+};
+inline constexpr uint32_t kTermsPerBlock = 16;
+
+// The prefix of the sections of a field's dictionary.
+inline std::string dictionary_prefix(std::string_view field) { return "d/" + std::string(field) + "/"; }
+
+class TermDictionaryWriter {
+ public:
+  // Compressed terms take about half of the space. Scans of the dictionary take longer, as for a fuzzy query.
+  enum class Compression { kNever, kIfLarge };
+
+  TermDictionaryWriter(SectionWriter& out, Compression compression);
+
+  // Terms ascend. Throws kIllegalState after 2^32 - 2 terms.
+  void add(std::string_view term, uint32_t doc_freq);
+  uint32_t size() const noexcept { return meta_.count; }
+  // Writes nothing if there is no term.
+  void finish(const std::string& prefix);
+
+ private:
+  struct Waiting {
+    uint32_t shared, size;
+  };
+
+  void train();
+  void write_waiting();
+  void write(size_t shared, std::string_view suffix);
+
+  SectionWriter& out_;
+  DictionaryMeta meta_{};
+  Spool terms_;
+  PackedLongsWriter blocks_, doc_freqs_;
+  std::string previous_, block_, codes_;
+  uint32_t written_ = 0;
+  std::unique_ptr<const SymbolEncoder> encoder_;
+  // The first terms wait until they are enough to choose symbols.
+  bool is_sampling_;
+  std::vector<Waiting> waiting_;
+  std::string waiting_suffixes_;
+};
+
+// Reads a dictionary in place. If the file is forged, lookups may be wrong, but never read out of bounds. Every method
+// may throw what Section::need throws. Thread-safe.
+class TermDictionary {
+ public:
+  TermDictionary() = default;
+  // Empty if the file has no such sections. No term has more than max_doc documents.
+  TermDictionary(const SectionFile& file, const std::string& prefix, uint32_t max_doc);
+
+  uint32_t size() const noexcept { return meta_.count; }
+  const PackedLongs& doc_freqs() const noexcept { return doc_freqs_; }
+  void append_term(uint32_t ordinal, std::string& out) const;
+  std::string term(uint32_t ordinal) const {
+    std::string text;
+    append_term(ordinal, text);
+    return text;
+  }
+  std::optional<uint32_t> find(std::string_view term) const;
+  // Returns the first ordinal whose term is >= term, or size().
+  uint32_t lower_bound(std::string_view term) const;
+
+ private:
+  friend class TermIterator;
+
+  struct Entry {
+    size_t shared = 0;
+    std::string_view suffix;  // as it is stored
+  };
+
+  uint32_t block_count() const noexcept { return static_cast<uint32_t>(blocks_.size()); }
+  // These move `at`, which is within the section, behind the entry.
+  Entry read_first(uint32_t block, const uint8_t*& at) const;
+  Entry read_next(const uint8_t*& at) const;
+  std::string_view take(const uint8_t*& at, uint64_t size) const;
+  const uint8_t* end() const noexcept { return reinterpret_cast<const uint8_t*>(terms_.data()) + terms_.size(); }
+  void append_suffix(const Entry& entry, std::string& out) const;
+  // The result may point into `buffer`.
+  std::string_view suffix_of(const Entry& entry, std::string& buffer) const;
+  // Returns the last block whose first term is <= `term`. Such a block is `from`, or there may be none if `from` is 0;
+  // then returns 0.
+  uint32_t block_of(std::string_view term, uint32_t from = 0) const;
+
+  DictionaryMeta meta_{};
+  Section terms_;
+  PackedLongs blocks_, doc_freqs_;
+  const SymbolTable* symbols_ = nullptr;
+};
+
+// Iterates over the terms in ascending order. Starts before the first.
+class TermIterator {
+ public:
+  explicit TermIterator(const TermDictionary& dictionary) : dictionary_(&dictionary) {}
+
+  bool next();
+  // Moves to the first term >= `wanted`, forwards or backwards.
+  bool seek_ceil(std::string_view wanted);
+  size_t shared() const noexcept { return shared_; }  // see TermCursor
+  const std::string& term() const noexcept { return term_; }
+  uint32_t ordinal() const noexcept { return next_ - 1; }
+
+ private:
+  const TermDictionary* dictionary_;
+  uint32_t next_ = 0;  // the term that next() moves to
+  const uint8_t* at_ = nullptr;
+  std::string term_, buffer_;
+  size_t shared_ = 0;
+};
+
+// Iterates over the distinct terms of several dictionaries in ascending order. Starts before the first.
+class MergedTerms {
+ public:
+  struct Source {
+    uint32_t input, ordinal;
+  };
+
+  // An input may be null.
+  explicit MergedTerms(std::span<const TermDictionary* const> inputs);
+
+  bool next();
+  const std::string& term() const noexcept { return term_; }
+  // The inputs that have the term, in their order.
+  const std::vector<Source>& sources() const noexcept { return sources_; }
+
+ private:
+  struct Head {
+    uint64_t first_bytes;  // big-endian; they nearly always decide a comparison
+    TermIterator* terms;
+    uint32_t input;
+  };
+
+  static bool is_after(const Head& a, const Head& b) noexcept;
+  void advance_top();
+
+  std::vector<TermIterator> iterators_;
+  std::vector<Head> heap_;
+  std::string term_;
+  std::vector<Source> sources_;
+};
+
+}  // namespace diagon

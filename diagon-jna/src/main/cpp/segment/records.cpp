@@ -1,0 +1,236 @@
+#include "segment/records.h"
+
+#include <zdict.h>
+#include <zstd.h>
+
+#include <algorithm>
+#include <array>
+#include <atomic>
+#include <mutex>
+
+#include "base/error.h"
+#include "encoding/packing.h"
+
+namespace diagon {
+namespace {
+
+constexpr size_t kBlockBytes = 3 * 1024, kDenseBlockBytes = 8 * 1024, kBlockBytesWithoutDictionary = 16 * 1024;
+// A record is found by skipping those before it in its block.
+constexpr uint64_t kMaxBlockDocs = 512;
+// Segments without a dictionary are soon merged, and the merge compresses better.
+constexpr int kFastLevel = 1;
+// Copying ends the block before it early. So fewer blocks are compressed again.
+constexpr uint64_t kMinCopiedBlocks = 8;
+
+// For fewer bytes of records, a copy of the dictionary costs more than it saves. For fewer, none is trained.
+constexpr uint64_t kMinBytesWithDictionary = 256 << 10, kMinTrainedBytes = 2 << 20;
+constexpr size_t kDictionaryBytes = 32 << 10, kSampleBytes = 1 << 20, kMaxSampleOfRecord = 4 << 10;
+
+uint64_t next_reader_id() {
+  static std::atomic<uint64_t> last{0};
+  return ++last;
+}
+
+// Holds 2,048 blocks for all segments of the process. A new block replaces the oldest of its set.
+class BlockCache {
+ public:
+  template <typename F>
+  static std::shared_ptr<const std::string> get(uint64_t reader, uint64_t block, F&& decompress) {
+    static std::array<Set, kSets> sets;
+    const uint64_t mixed = (reader * 0x9E3779B97F4A7C15ULL) ^ (block * 0xC2B2AE3D27D4EB4FULL);
+    Set& set = sets[(mixed ^ (mixed >> 32)) % kSets];
+    std::unique_lock lock(set.mutex);
+    for (const Entry& entry : set.entries) {
+      if (entry.reader == reader && entry.block == block) return entry.bytes;
+    }
+    lock.unlock();
+    std::shared_ptr<const std::string> bytes = decompress();
+    lock.lock();
+    if (bytes->size() <= kMaxBytes) set.entries[set.next++ % set.entries.size()] = {reader, block, bytes};
+    return bytes;
+  }
+
+ private:
+  static constexpr size_t kSets = 512;
+  static constexpr size_t kMaxBytes = 20 * 1024;  // of a block, which bounds the cache
+
+  struct Entry {
+    uint64_t reader = 0, block = 0;
+    std::shared_ptr<const std::string> bytes;
+  };
+  struct Set {
+    std::mutex mutex;
+    std::array<Entry, 4> entries;
+    size_t next = 0;
+  };
+};
+
+}  // namespace
+
+struct RecordReader::Dictionary {
+  explicit Dictionary(std::string_view bytes) : digested(ZSTD_createDDict(bytes.data(), bytes.size()), ZSTD_freeDDict) {
+    if (digested == nullptr) fail_corrupt("dictionary of stored sources cannot be read");
+  }
+  std::unique_ptr<ZSTD_DDict, size_t (*)(ZSTD_DDict*)> digested;
+};
+
+RecordReader::RecordReader(const SectionFile& file, uint32_t max_doc)
+    : id_(next_reader_id()),
+      meta_(file.value<RecordsMeta>("s/records/meta")),
+      dictionary_(file.section("s/records/dictionary")),
+      blocks_(file.section("s/records/blocks")) {
+  if (meta_.blocks > max_doc || max_doc > meta_.blocks * kMaxBlockDocs || meta_.blocks > blocks_.size())
+    fail_corrupt("stored sources do not match their documents");
+  offsets_ = PackedLongs(file.section("s/records/offsets"), meta_.blocks + 1);
+  first_docs_ = PackedLongs(file.section("s/records/first_docs"), meta_.blocks + 1, max_doc);
+}
+
+RecordReader::~RecordReader() = default;
+
+std::string_view RecordReader::frame(uint64_t block) const {
+  const uint64_t begin = offsets_[block];
+  return blocks_.read(begin, offsets_[block + 1] - begin);
+}
+
+std::shared_ptr<const std::string> RecordReader::decompress(uint64_t block) const {
+  constexpr uint64_t kMaxRatio = 1 << 16;  // more than zstd reaches
+  const std::string_view compressed = frame(block);
+  const uint64_t size = ZSTD_getFrameContentSize(compressed.data(), compressed.size());
+  if (size > std::min<uint64_t>(compressed.size() * kMaxRatio, INT32_MAX))
+    fail_corrupt("stored block has the wrong size [" + std::to_string(block) + "]");
+  const ZSTD_DDict* digested =
+      dictionary_.size() == 0
+          ? nullptr
+          : digested_.get([this] { return std::make_unique<Dictionary>(dictionary_.read()); }).digested.get();
+  auto bytes = std::make_shared<std::string>(size, '\0');
+  thread_local std::unique_ptr<ZSTD_DCtx, size_t (*)(ZSTD_DCtx*)> context(ZSTD_createDCtx(), ZSTD_freeDCtx);
+  if (ZSTD_decompress_usingDDict(context.get(), bytes->data(), size, compressed.data(), compressed.size(), digested) !=
+      size)
+    fail_corrupt("cannot decompress stored block [" + std::to_string(block) + "]");
+  return bytes;
+}
+
+std::string_view RecordCursor::record(uint32_t doc) {
+  if (doc < next_ || doc >= end_) {
+    const uint64_t block = reader_.first_docs_.partition_point(1, reader_.meta_.blocks, [doc](uint64_t first) {
+      return first <= doc;
+    }) - 1;
+    auto decompress = [&] { return reader_.decompress(block); };
+    end_ = 0;
+    block_ = cache_ == Cache::kUse ? BlockCache::get(reader_.id_, block, decompress) : decompress();
+    rest_ = *block_;
+    next_ = reader_.first_docs_[block];
+    end_ = reader_.first_docs_[block + 1];
+  }
+  for (; next_ < doc && !rest_.empty(); ++next_) take_string(rest_);
+  ++next_;
+  return take_string(rest_);
+}
+
+struct RecordWriter::Compressor {
+  Compressor(int level, std::string_view dictionary)
+      : context(ZSTD_createCCtx(), ZSTD_freeCCtx),
+        digested(dictionary.empty() ? nullptr : ZSTD_createCDict(dictionary.data(), dictionary.size(), level),
+                 ZSTD_freeCDict) {
+    if (context == nullptr || (digested == nullptr && !dictionary.empty())) throw std::bad_alloc();
+    ZSTD_CCtx_setParameter(context.get(), ZSTD_c_compressionLevel, kFastLevel);
+    ZSTD_CCtx_setParameter(context.get(), ZSTD_c_dictIDFlag, 0);
+    ZSTD_CCtx_refCDict(context.get(), digested.get());
+  }
+
+  std::string_view compress(std::string_view block) {
+    out.resize(std::max(out.size(), ZSTD_compressBound(block.size())));
+    const size_t size = ZSTD_compress2(context.get(), out.data(), out.size(), block.data(), block.size());
+    if (ZSTD_isError(size))
+      throw Error(ErrorCode::kInternal, std::string("cannot compress sources: ") + ZSTD_getErrorName(size));
+    return {out.data(), size};
+  }
+
+  std::unique_ptr<ZSTD_CCtx, size_t (*)(ZSTD_CCtx*)> context;
+  std::unique_ptr<ZSTD_CDict, size_t (*)(ZSTD_CDict*)> digested;
+  std::string out;
+};
+
+RecordWriter::RecordWriter(SectionWriter& out, const RecordOptions& options, uint64_t bytes)
+    : out_(out),
+      dictionary_(bytes < kMinBytesWithDictionary ? std::string_view() : options.dictionary),
+      block_bytes_(dictionary_.empty()                          ? kBlockBytesWithoutDictionary
+                   : options.level < RecordOptions::kDenseLevel ? kBlockBytes
+                                                                : kDenseBlockBytes),
+      compressor_(std::make_unique<Compressor>(options.level, dictionary_)) {
+  if (!dictionary_.empty()) out_.add("s/records/dictionary", dictionary_);
+  out_.begin("s/records/blocks");
+}
+
+RecordWriter::~RecordWriter() = default;
+
+void RecordWriter::add(std::string_view record) {
+  append_string(record, block_);
+  if (++block_docs_ == kMaxBlockDocs || block_.size() >= block_bytes_) flush_block();
+}
+
+void RecordWriter::add_block(std::string_view frame, uint64_t docs) {
+  offsets_.add(std::exchange(offset_, offset_ + frame.size()));
+  first_docs_.add(std::exchange(docs_, docs_ + docs));
+  out_.append(frame);
+  ++meta_.blocks;
+}
+
+void RecordWriter::flush_block() {
+  if (block_docs_ == 0) return;
+  add_block(compressor_->compress(block_), std::exchange(block_docs_, 0));
+  meta_.bytes += block_.size();
+  block_.clear();
+}
+
+bool RecordWriter::try_copy(const RecordReader& from) {
+  if (from.meta_.blocks < kMinCopiedBlocks || from.dictionary_.read() != dictionary_) return false;
+  flush_block();
+  for (uint64_t block = 0; block < from.meta_.blocks; ++block)
+    add_block(from.frame(block), from.first_docs_[block + 1] - from.first_docs_[block]);
+  meta_.bytes += from.meta_.bytes;
+  return true;
+}
+
+void RecordWriter::finish() {
+  flush_block();
+  out_.end();
+  offsets_.add(offset_);
+  first_docs_.add(docs_);
+  offsets_.finish("s/records/offsets", out_);
+  first_docs_.finish("s/records/first_docs", out_);
+  out_.add_value("s/records/meta", meta_);
+}
+
+std::string train_dictionary(const std::vector<std::pair<const RecordReader*, uint32_t>>& readers_and_sizes) {
+  uint64_t bytes = 0, docs = 0;
+  for (const auto& [reader, size] : readers_and_sizes) {
+    bytes += reader->meta().bytes;
+    docs += size;
+  }
+  if (bytes < kMinTrainedBytes || docs == 0) return {};
+  // Documents at equal distances, just enough to fill the sample.
+  const uint64_t average = std::clamp<uint64_t>(bytes / docs, 1, kMaxSampleOfRecord);
+  const uint64_t step = std::max<uint64_t>(docs * average / kSampleBytes, 1);
+  std::string sample;
+  std::vector<size_t> sizes;
+  for (const auto& [reader, size] : readers_and_sizes) {
+    RecordCursor records(*reader, RecordCursor::Cache::kBypass);
+    for (uint64_t doc = 0; doc < size && sample.size() < 2 * kSampleBytes; doc += step) {
+      const std::string_view record = records.record(static_cast<uint32_t>(doc)).substr(0, kMaxSampleOfRecord);
+      // A sample is about a block, so that the dictionary has the statistics of blocks.
+      if (sizes.empty() || sizes.back() >= kBlockBytes) sizes.push_back(0);
+      const size_t before = sample.size();
+      append_string(record, sample);
+      sizes.back() += sample.size() - before;
+    }
+  }
+  std::string dictionary(kDictionaryBytes, '\0');
+  const size_t size = ZDICT_trainFromBuffer(dictionary.data(), dictionary.size(), sample.data(), sizes.data(),
+                                            static_cast<unsigned>(sizes.size()));
+  if (ZDICT_isError(size)) return {};  // there are too few samples, or they have too little in common
+  dictionary.resize(size);
+  return dictionary;
+}
+
+}  // namespace diagon

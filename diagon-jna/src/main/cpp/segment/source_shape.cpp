@@ -1,0 +1,320 @@
+#include "segment/source_shape.h"
+
+#include <algorithm>
+#include <array>
+#include <charconv>
+#include <cstring>
+
+#include "encoding/packing.h"
+#include "segment/segment_fields.h"
+#include "values/time_zone.h"
+
+namespace diagon {
+namespace {
+
+// How many values a scalar of the source is compared with. Those before its own have no scalar that prints like them.
+constexpr size_t kLookahead = 8;
+constexpr std::string_view kIpv4Prefix("\0\0\0\0\0\0\0\0\0\0\xFF\xFF", 12);
+
+using Printed = std::array<char, 40>;
+
+char* print_digits(int64_t number, int count, char after, char* out) {
+  for (int i = count; i-- > 0; number /= 10) out[i] = static_cast<char>('0' + number % 10);
+  out[count] = after;
+  return out + count + 1;
+}
+
+// A time outside of the years 0 to 9999 prints wrong digits, so it is never cut.
+char* print_time(Hole hole, int64_t millis, char* out) {
+  const auto flags = static_cast<uint8_t>(hole);
+  millis = std::clamp(millis, -kMaxMillis, kMaxMillis);
+  const int64_t days = floor_div(millis, kDayMillis), time = millis - days * kDayMillis;
+  const CivilDate date = civil_from_days(days);
+  out = print_digits(date.month, 2, '-', print_digits(date.year, 4, '-', out));
+  out = print_digits(date.day, 2, (flags & kTimeHasSpace) != 0 ? ' ' : 'T', out);
+  if (hole == Hole::kDay) return out - 1;
+  out = print_digits(time / 60'000 % 60, 2, ':', print_digits(time / 3'600'000, 2, ':', out));
+  out = print_digits(time / 1000 % 60, 2, (flags & kTimeHasMillis) != 0 ? '.' : 'Z', out);
+  if ((flags & kTimeHasMillis) != 0) out = print_digits(time % 1000, 3, 'Z', out);
+  return (flags & kTimeHasZone) != 0 ? out : out - 1;
+}
+
+template <typename Real>
+std::string_view print_real(Real number, bool with_point, Printed& buffer) {
+  char* end = std::to_chars(buffer.begin(), buffer.end() - 2, number).ptr;
+  if (with_point && std::none_of(buffer.begin(), end, [](char c) { return c == '.' || c == 'e'; }))
+    end = std::copy_n(".0", 2, end);
+  return {buffer.begin(), end};
+}
+
+std::string_view print_number(Hole hole, int64_t value, Printed& buffer) {
+  switch (hole) {
+    case Hole::kLong: return {buffer.begin(), std::to_chars(buffer.begin(), buffer.end(), value).ptr};
+    case Hole::kBoolean: return value != 0 ? "true" : "false";
+    case Hole::kDouble:
+    case Hole::kDoubleWithPoint: return print_real(from_sortable(value), hole != Hole::kDouble, buffer);
+    case Hole::kFloat:
+    case Hole::kFloatWithPoint:
+      return print_real(static_cast<float>(from_sortable(value)), hole != Hole::kFloat, buffer);
+    default: return {buffer.begin(), print_time(hole, value, buffer.begin())};
+  }
+}
+
+std::string_view print_ipv4(std::string_view address, Printed& buffer) {
+  if (address.size() != 16 || !address.starts_with(kIpv4Prefix)) return "?";
+  char* end = buffer.begin();
+  for (char byte : address.substr(kIpv4Prefix.size())) {
+    end = std::to_chars(end, buffer.end(), static_cast<uint8_t>(byte)).ptr;
+    *end++ = '.';
+  }
+  return {buffer.begin(), end - 1};
+}
+
+// The only hole in which the value may print as this text.
+Hole hole_for(const FieldDef& field, std::string_view text) {
+  switch (field.column_kind()) {
+    case Column::Kind::kOrdinal: return field.type == v1::IP ? Hole::kIpv4 : Hole::kTerm;
+    case Column::Kind::kDouble: {
+      const bool is_whole = text.find_first_of(".e") == std::string_view::npos;
+      if (field.type == v1::FLOAT) return is_whole ? Hole::kFloat : Hole::kFloatWithPoint;
+      return is_whole ? Hole::kDouble : Hole::kDoubleWithPoint;
+    }
+    default: break;
+  }
+  if (field.type == v1::BOOLEAN) return Hole::kBoolean;
+  if (field.type != v1::DATE || text.size() < 10 || text[4] != '-') return Hole::kLong;
+  if (text.size() == 10) return Hole::kDay;
+  return static_cast<Hole>(static_cast<uint8_t>(Hole::kTime) | (text.size() > 20 ? kTimeHasMillis : 0) |
+                           (text.back() == 'Z' ? kTimeHasZone : 0) | (text[10] == ' ' ? kTimeHasSpace : 0));
+}
+
+bool prints_as(const ColumnValue& value, Hole hole, std::string_view text) {
+  Printed buffer;
+  return text == (hole == Hole::kTerm   ? value.bytes
+                  : hole == Hole::kIpv4 ? print_ipv4(value.bytes, buffer)
+                                        : print_number(hole, value.number, buffer));
+}
+
+bool is_space(char c) { return c == ' ' || c == '\n' || c == '\t' || c == '\r'; }
+
+// Finds the values of a source by a scan of its own, because the JSON parser does not tell where they are. A wrong
+// guess only leaves a value uncut.
+class SourceCutter {
+ public:
+  SourceCutter(std::string_view source, std::span<const ColumnValue> values, std::string& shape, std::string& record)
+      : source_(source), values_(values), shape_(shape), record_(record) {}
+
+  void run() {
+    for (size_t at = 0; at < source_.size() && shape_.size() <= kMaxShapeBytes;) {
+      const char c = source_[at];
+      if (c == '"') {
+        const size_t end = closing_quote(at), next = skip_spaces(end + 1);
+        if (next < source_.size() && source_[next] == ':')
+          key_ = source_.substr(at + 1, end - at - 1);
+        else
+          scalar(at + 1, end);
+        at = next;
+      } else if (c == '[') {
+        at = array(at);
+      } else if (begins_scalar(c)) {
+        const size_t end = end_of_word(at);
+        scalar(at, end);
+        at = end;
+      } else {
+        ++at;
+      }
+    }
+    append_string(source_.substr(done_), shape_);
+  }
+
+ private:
+  static bool begins_scalar(char c) { return (c >= '0' && c <= '9') || c == '-' || c == 't' || c == 'f' || c == 'n'; }
+
+  size_t skip_spaces(size_t at) const {
+    while (at < source_.size() && is_space(source_[at])) ++at;
+    return at;
+  }
+  size_t end_of_word(size_t at) const {
+    auto ends = [](char c) { return c == ',' || c == '}' || c == ']' || is_space(c); };
+    while (at < source_.size() && !ends(source_[at])) ++at;
+    return at;
+  }
+  // Returns the size of the source if the string has no end.
+  size_t closing_quote(size_t at) const {
+    while ((at = source_.find('"', at + 1)) != std::string_view::npos) {
+      size_t before = at;
+      while (source_[before - 1] == '\\') --before;
+      if ((at - before) % 2 == 0) return at;
+    }
+    return source_.size();
+  }
+  size_t end_of_array(size_t at) const {
+    for (size_t depth = 0; at < source_.size(); ++at) {
+      if (source_[at] == '"')
+        at = closing_quote(at);
+      else if (source_[at] == '[')
+        ++depth;
+      else if (source_[at] == ']' && --depth == 0)
+        return at + 1;
+    }
+    return source_.size();
+  }
+
+  void add_hole(size_t begin, size_t end, Hole hole, size_t value) {
+    append_string(source_.substr(done_, begin - done_), shape_);
+    done_ = end;
+    shape_ += static_cast<char>(hole);
+    if (hole == Hole::kUncut) return append_string(source_.substr(begin, end - begin), record_);
+    append_string(values_[value].field->name, shape_);
+    values_ = values_.subspan(value + 1);
+  }
+
+  void scalar(size_t begin, size_t end) {
+    const std::string_view text = source_.substr(begin, end - begin);
+    for (size_t i = 0; i < std::min(values_.size(), kLookahead); ++i) {
+      if (values_[i].field->vector) continue;
+      const Hole hole = hole_for(*values_[i].field, text);
+      if (prints_as(values_[i], hole, text)) return add_hole(begin, end, hole, i);
+    }
+    add_hole(begin, end, Hole::kUncut, 0);
+  }
+
+  // An array is one value, so that its length does not change the shape. A single scalar in it may be cut. Returns
+  // where the scan goes on.
+  size_t array(size_t begin) {
+    const size_t end = end_of_array(begin), first = skip_spaces(begin + 1);
+    for (size_t i = 0; i < std::min(values_.size(), kLookahead); ++i) {
+      if (!is_vector(values_[i], first, end)) continue;
+      add_hole(begin, end, Hole::kVector, i);
+      return end;
+    }
+    if (first < end && (source_[first] == '"' || begins_scalar(source_[first])) &&
+        skip_spaces(source_[first] == '"' ? closing_quote(first) + 1 : end_of_word(first)) + 1 == end)
+      return first;
+    add_hole(begin, end, Hole::kUncut, 0);
+    return end;
+  }
+
+  // Whether the elements from `at` on are the floats of this vector, under the name of its field.
+  bool is_vector(const ColumnValue& value, size_t at, size_t end) const {
+    const std::string_view name = value.field->name;
+    if (!value.field->vector || value.field->vector->data_type != v1::VectorMapping::FLOAT || !name.ends_with(key_) ||
+        (name.size() > key_.size() && name[name.size() - key_.size() - 1] != '.'))
+      return false;
+    for (size_t offset = 0; offset < value.bytes.size(); offset += sizeof(float)) {
+      if (at >= end) return false;
+      double number = 0;
+      const auto [next, error] = std::from_chars(source_.data() + at, source_.data() + end, number);
+      float stored;
+      std::memcpy(&stored, value.bytes.data() + offset, sizeof(stored));
+      if (error != std::errc() || static_cast<float>(number) != stored) return false;
+      at = skip_spaces(static_cast<size_t>(next - source_.data())) + 1;
+      if (at < end) at = skip_spaces(at);
+    }
+    return at == end;
+  }
+
+  const std::string_view source_;
+  std::span<const ColumnValue> values_;  // those after the last one that was cut
+  std::string &shape_, &record_;
+  std::string_view key_;
+  size_t done_ = 0;  // the bytes before are in the shape or the record
+};
+
+}  // namespace
+
+void cut_source(std::string_view source, std::span<const ColumnValue> values, std::string& shape, std::string& record) {
+  shape.clear();
+  record.clear();
+  SourceCutter(source, values, shape, record).run();
+  if (shape.size() <= kMaxShapeBytes) return;
+  shape.clear();
+  record.clear();
+}
+
+SourceShape::SourceShape(std::string_view shape, const SegmentFields& fields)
+    : is_whole_(shape.empty()), needs_record_(is_whole_) {
+  if (shape.size() > kMaxShapeBytes) fail_corrupt("the shape of a source is too large");
+  for (text_ += take_string(shape); !shape.empty(); text_ += take_string(shape)) {
+    Part part{text_.size(), static_cast<Hole>(shape.front()), nullptr, nullptr};
+    shape.remove_prefix(1);
+    bool fits = true;
+    if (part.hole == Hole::kUncut) {
+      needs_record_ = true;
+    } else if (part.hole == Hole::kVector) {
+      part.vectors = fields.vectors(take_string(shape));
+      fits = part.vectors != nullptr && part.vectors->type().data_type == v1::VectorMapping::FLOAT;
+    } else {
+      part.column = fields.stored_column(take_string(shape));
+      fits = part.column != nullptr && (part.column->kind == Column::Kind::kOrdinal) == (part.hole < Hole::kVector);
+    }
+    if (!fits) fail_corrupt("the shape of a source names a field that its segment lacks");
+    if (part.column != nullptr && part.column->max_code == 0)
+      append_value(part, 0, text_);
+    else
+      parts_.push_back(part);
+  }
+}
+
+void SourceShape::append_value(const Part& part, uint32_t doc, std::string& out) {
+  Printed buffer;
+  if (part.hole == Hole::kVector) {
+    const auto ordinal = part.vectors->ordinal(doc);
+    if (!ordinal) fail_corrupt("a document lacks the vector of its source");
+    const auto* floats = reinterpret_cast<const float*>(part.vectors->values(*ordinal));
+    for (uint32_t i = 0; i < part.vectors->type().values(); ++i)
+      (out += i == 0 ? '[' : ',') += print_real(floats[i], true, buffer);
+    out += ']';
+    return;
+  }
+  const int64_t value = part.column->first_value(doc);
+  if (part.hole == Hole::kTerm)
+    part.column->terms.append_term(static_cast<uint32_t>(value), out);
+  else
+    out += part.hole == Hole::kIpv4 ? print_ipv4(part.column->term(value), buffer)
+                                    : print_number(part.hole, value, buffer);
+}
+
+// A value needs up to four pages, one after the other. Each round asks for the next page of every value.
+void SourceShape::start_reads(uint32_t doc) const {
+  std::vector<const Part*> waiting;
+  for (const Part& part : parts_) {
+    if (part.hole != Hole::kUncut) waiting.push_back(&part);
+  }
+  std::string ignored;
+  auto is_read = [&](const Part* part) {
+    try {
+      const NoDiskWait scope;
+      ignored.clear();
+      append_value(*part, doc, ignored);
+      return true;
+    } catch (const WorkerThreadRequired&) {
+      return false;
+    }
+  };
+  constexpr int kRounds = 4;
+  for (int round = 0; round < kRounds && (std::erase_if(waiting, is_read), !waiting.empty()); ++round) {
+    append_value(*waiting.back(), doc, ignored);
+    waiting.pop_back();
+  }
+}
+
+std::string SourceShape::rebuild(uint32_t doc, std::string_view record) const {
+  constexpr size_t kUsualValueBytes = 24;
+  if (is_whole_) return std::string(record);
+  std::string source;
+  source.reserve(text_.size() + record.size() + kUsualValueBytes * parts_.size());
+  size_t done = 0;
+  for (const Part& part : parts_) {
+    source.append(text_, done, part.text_end - done);
+    done = part.text_end;
+    if (part.hole == Hole::kUncut)
+      source += take_string(record);
+    else
+      append_value(part, doc, source);
+  }
+  source.append(text_, done);
+  return source;
+}
+
+}  // namespace diagon

@@ -1,0 +1,82 @@
+#pragma once
+
+#include <cstdint>
+#include <span>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "mapping/schema.h"
+
+namespace diagon {
+
+class SegmentFields;
+class VectorField;
+
+// A source is stored as a shape and a record. The shape has its names, punctuation and white space, with a hole for
+// each value, and many documents share it. A value is cut out if the column of its field prints the same bytes; all
+// other values are in the record. So every source comes back byte for byte, whatever the mapping. The one exception is
+// a vector of floats, which comes back as the shortest decimals of these floats.
+//
+//   shape    for each hole: a string with the bytes before it, a u8 Hole, and unless it is kUncut a string with the
+//            name of the field. Then a string with the last bytes. See append_string
+//   record   a string for each uncut value
+//
+// The empty shape stands for a source that is whole in its record. A hole says how its value is printed, so a change of
+// the mapping does not change a source.
+enum class Hole : uint8_t {
+  kUncut,
+  kTerm,
+  kIpv4,
+  kVector,
+  kLong,
+  kBoolean,
+  kDouble,  // the shortest decimal
+  kFloat,
+  kDoubleWithPoint,  // a whole number ends with ".0"
+  kFloatWithPoint,
+  kDay,        // 2024-05-17
+  kTime = 16,  // 2024-05-17T08:30:00, changed by the flags in the three lowest bits
+};
+inline constexpr uint8_t kTimeHasMillis = 1, kTimeHasZone = 2, kTimeHasSpace = 4;
+
+// A larger shape is rarely shared.
+inline constexpr size_t kMaxShapeBytes = 16 * 1024;
+
+// The only value that a document has in the column, or among the vectors, of a field.
+struct ColumnValue {
+  const FieldDef* field;
+  int64_t number;
+  std::string_view bytes;  // of a term or a vector
+};
+
+// Replaces `shape` and `record` by those of the source. The values are in the order of the source. The source may be
+// any bytes.
+void cut_source(std::string_view source, std::span<const ColumnValue> values, std::string& shape, std::string& record);
+
+// A shape with the columns of one segment, which must outlive it. Immutable. Throws kCorruptIndex if they do not fit.
+class SourceShape {
+ public:
+  SourceShape(std::string_view shape, const SegmentFields& fields);
+
+  bool needs_record() const noexcept { return needs_record_; }
+  // Starts the reads for all values of the document, so that they do not wait for each other on a cold disk.
+  void start_reads(uint32_t doc) const;
+  std::string rebuild(uint32_t doc, std::string_view record) const;
+
+ private:
+  struct Part {
+    size_t text_end;  // of the bytes before the hole
+    Hole hole;
+    const Column* column;
+    const VectorField* vectors;
+  };
+
+  static void append_value(const Part& part, uint32_t doc, std::string& out);
+
+  std::string text_;  // with the values of columns that have only one
+  std::vector<Part> parts_;
+  bool is_whole_, needs_record_;
+};
+
+}  // namespace diagon

@@ -1,0 +1,19 @@
+package io.diagon.engine;
+
+/**
+ * The parsed documents of a batch of writes, in native memory. Close it once.
+ *
+ * @param handle for {@code WriteBatch.prepared}
+ */
+public record PreparedBatch(long handle) implements AutoCloseable {
+    public static final PreparedBatch NONE = new PreparedBatch(0);
+
+    @Override
+    public void close() {
+        if (handle != 0) {
+            try (NativeCall call = new NativeCall()) {
+                call.check(DiagonLibrary.diagon_prepared_close(handle));
+            }
+        }
+    }
+}

@@ -1,0 +1,31 @@
+package io.diagon.engine;
+
+import com.google.protobuf.ByteString;
+
+/** Compresses with the engine's zstd (RFC 8878), at its fastest usual level. Thread-safe. */
+public final class Zstd {
+    /** The first byte of every frame. */
+    public static final byte FIRST_BYTE = 0x28;
+
+    private Zstd() {}
+
+    /** Returns one frame, which states the size of its content. */
+    public static ByteString compress(ByteString bytes) {
+        try (NativeCall call = new NativeCall()) {
+            NativeCall.Argument content = call.argument(bytes);
+            NativeCall.Result frame = call.answer();
+            call.check(DiagonLibrary.diagon_compress(content.address(), content.length(), frame.address()));
+            return call.takeBytes(frame);
+        }
+    }
+
+    /** Fails with {@code CORRUPT_INDEX} if the frame is malformed, or has more bytes than the limit. */
+    public static ByteString decompress(ByteString bytes, int maxBytes) {
+        try (NativeCall call = new NativeCall()) {
+            NativeCall.Argument frame = call.argument(bytes);
+            NativeCall.Result content = call.answer();
+            call.check(DiagonLibrary.diagon_decompress(frame.address(), frame.length(), maxBytes, content.address()));
+            return call.takeBytes(content);
+        }
+    }
+}

@@ -1,0 +1,63 @@
+#include "encoding/packed_longs.h"
+
+#include <gtest/gtest.h>
+
+#include <random>
+
+#include "suite.h"
+
+namespace diagon {
+namespace {
+
+std::shared_ptr<const SectionFile> packed_file(const std::vector<uint64_t>& numbers) {
+  SectionWriter out;
+  PackedLongsWriter writer;
+  for (uint64_t number : numbers) writer.add(number);
+  writer.finish("n", out);
+  return SectionFile::of_bytes(out.finish(), "test");
+}
+
+TEST(PackedLongsTest, RunsOfAnyWidthAndSlopeRoundTrip) {
+  std::mt19937_64 random(test_seed());
+  for (int round = 0; round < 300; ++round) {
+    std::vector<uint64_t> numbers;
+    for (unsigned runs = 1 + random() % 5; runs > 0; --runs) {
+      const uint64_t base = random() >> random() % 64, step = random() % 3 == 0 ? random() >> random() % 64 : 0;
+      const unsigned bits = random() % 3 == 0 ? 0 : random() % 65, shift = random() % 4 == 0 ? random() % 40 : 0;
+      const uint64_t sign = random() % 2 == 0 ? 1 : UINT64_MAX, count = 1 + random() % (bits == 0 ? 6000 : 500);
+      for (uint64_t i = 0; i < count; ++i)
+        numbers.push_back(base + sign * step * i + ((bits == 0 ? 0 : random() >> (64 - bits)) << shift));
+    }
+    const auto file = packed_file(numbers);
+    const PackedLongs packed(file->section("n"), numbers.size());
+    PackedLongs::Cursor cursor(packed);
+    std::vector<uint32_t> indexes;
+    for (uint32_t i = 0; i < numbers.size(); ++i) {
+      ASSERT_EQ(packed[i], numbers[i]) << i;
+      ASSERT_EQ(cursor[i], numbers[i]) << i;
+      if (random() % (1 + round % 40) == 0) indexes.push_back(i);
+    }
+    std::vector<uint64_t> gathered(indexes.size()), rest(1 + random() % numbers.size());
+    packed.gather(indexes, gathered.data());
+    for (size_t i = 0; i < indexes.size(); ++i) ASSERT_EQ(gathered[i], numbers[indexes[i]]);
+    packed.read(numbers.size() - rest.size(), rest.size(), rest.data());
+    ASSERT_TRUE(std::equal(rest.rbegin(), rest.rend(), numbers.rbegin()));
+  }
+}
+
+TEST(PackedLongsTest, NoValueExceedsTheLimit) {
+  const auto file = packed_file({5, 900, 7, uint64_t{1} << 40});
+  const PackedLongs packed(file->section("n"), 4, 10, 5);
+  std::vector<uint64_t> values(4);
+  packed.read(0, 4, values.data());
+  EXPECT_EQ(values, (std::vector<uint64_t>{0, 10, 2, 10}));
+  EXPECT_EQ(packed[1], 10u);
+}
+
+TEST(PackedLongsTest, ASectionOfAnotherLengthIsCorrupt) {
+  const auto file = packed_file({1, 1000, 5});
+  EXPECT_THROW(PackedLongs(file->section("n"), 300), Error);
+}
+
+}  // namespace
+}  // namespace diagon

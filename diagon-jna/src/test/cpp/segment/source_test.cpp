@@ -1,0 +1,151 @@
+#include <gtest/gtest.h>
+
+#include <map>
+#include <random>
+
+#include "shard/shard.h"
+#include "store/temporary_directory.h"
+#include "suite.h"
+
+namespace diagon {
+namespace {
+
+// Writes documents whose values are spelled in many ways, and reads them from the segments.
+class SourceTest : public ::testing::Test {
+ protected:
+  SourceTest() {
+    config_.mutable_mapping()->set_version(1);
+    for (v1::FieldType type : kTypes) {
+      auto& field = *config_.mutable_mapping()->add_properties();
+      field.set_name("f" + std::to_string(config_.mapping().properties_size() - 1));
+      field.set_type(type);
+      if (type == v1::SCALED_FLOAT) field.set_scaling_factor(100);
+      if (type != v1::TEXT && type != v1::KEYWORD && type != v1::BOOLEAN) field.set_ignore_malformed(true);
+    }
+    config_.mutable_mapping()->mutable_properties(0)->add_copy_to("f1");
+    shard_ = std::make_unique<Shard>(directory_.path(), config_);
+  }
+
+  size_t pick(size_t bound) { return random_() % bound; }
+  std::string one_of(std::initializer_list<const char*> texts) { return texts.begin()[pick(texts.size())]; }
+  std::string two_digits(size_t bound) { return std::to_string(101 + pick(bound)).substr(1); }
+  std::string space() { return pick(30) == 0 ? one_of({" ", "\n", "\t ", "\r\n"}) : ""; }
+
+  std::string value(v1::FieldType type) {
+    switch (pick(12)) {
+      case 0: return "[" + value(type) + space() + (pick(2) == 0 ? "," + value(type) : "") + "]";
+      case 1: return one_of({"null", "[]"});
+      case 2: type = type == v1::BOOLEAN ? type : kTypes[pick(std::size(kTypes))];
+    }
+    const std::string number = std::to_string(static_cast<int64_t>(random_()) >> pick(64));
+    switch (type) {
+      case v1::TEXT:
+      case v1::KEYWORD:
+        return '"' + one_of({"", "a", "a\\u0041", "\\\"", "\\/", "/", "é", "\\u00e9", "\\n", "\\\\"}) +
+               (pick(2) == 0 ? number : "") + '"';
+      case v1::BOOLEAN: return one_of({"true", "false", "\"true\"", "\"\""});
+      case v1::IP:
+        return '"' + one_of({"10.0.0.", "::ffff:10.0.0.", "fe80::", "FE80:0::"}) + std::to_string(pick(256)) + '"';
+      case v1::DATE:
+      case v1::DATE_NANOS:
+        return '"' + one_of({"2024-", "1969-", "0001-", "9999-"}) + two_digits(12) + "-" + two_digits(31) +
+               (pick(4) == 0
+                    ? ""
+                    : "T" + two_digits(23) + ":00:" + two_digits(59) +
+                          one_of({"", ".000", ".5", ".123", ".123456789"}) + one_of({"", "Z", "+00:00", "+02:00"})) +
+               '"';
+      default:
+        return pick(8) == 0 ? one_of({"-0", "-0.0", "0.0", "\"7\"", "1e400", "5e-324", "18446744073709551615"})
+                            : number + one_of({"", "", "", ".0", ".50", ".1", ".25", "e0", "E-3"});
+    }
+  }
+
+  std::string document() {
+    std::string json = space() + "{";
+    const size_t first = pick(4) == 0 ? pick(std::size(kTypes)) : 0, count = pick(2) == 0 ? 3 : std::size(kTypes);
+    for (size_t i = 0; i < count; ++i) {
+      const size_t field = (first + i) % std::size(kTypes);
+      json += (i == 0 ? "" : ",") + space() + (pick(50) == 0 ? "\"\\u0066" : "\"f") + std::to_string(field) +
+              "\":" + space() + value(kTypes[field]);
+    }
+    return json + "}" + space();
+  }
+
+  // Mostly like generated ids, with counters that do not ascend.
+  std::string id() {
+    const std::string number = std::to_string(10'000'000 + pick(30'000));
+    return pick(3) == 0 ? number.substr(pick(5)) : one_of({"AbCdEfGh-_01", "AbCdEfGh-_02", "not base64!!"}) + number;
+  }
+
+  void write(int count) {
+    v1::WriteBatch batch;
+    batch.set_primary_term(1);
+    for (int i = 0; i < count; ++i) {
+      auto& operation = *batch.add_operations();
+      operation.set_id(id());
+      operation.set_source(document());
+    }
+    v1::WriteBatch without_sources = batch;
+    for (int i = 0; i < count; ++i) {
+      without_sources.mutable_operations(i)->clear_source();
+      without_sources.mutable_operations(i)->set_prepared(i + 1);
+    }
+    const auto results =
+        pick(2) == 0 ? shard_->write(batch) : shard_->write(without_sources, nullptr, shard_->prepare(batch).get());
+    ASSERT_EQ(results.results_size(), count);
+    for (int i = 0; i < count; ++i) {
+      const v1::WriteOperation& operation = batch.operations(i);
+      if (results.results(i).has_failure()) continue;
+      ASSERT_EQ(results.results(i).outcome() == v1::WriteResult::UPDATED, sources_.contains(operation.id()));
+      sources_[operation.id()] = operation.source();
+    }
+    shard_->refresh();
+  }
+
+  void expect_all_sources() {
+    v1::GetRequest request;
+    for (const auto& [id, source] : sources_) {
+      request.add_documents()->set_id(id);
+      request.mutable_documents()->rbegin()->set_source(true);
+    }
+    const v1::GetResponse response = shard_->get(request);
+    for (const auto& found : response.documents()) ASSERT_EQ(found.source(), sources_[found.id()]) << found.id();
+  }
+
+  static constexpr v1::FieldType kTypes[] = {
+      v1::KEYWORD, v1::KEYWORD, v1::LONG,       v1::DOUBLE,       v1::DATE,          v1::IP,      v1::BOOLEAN,
+      v1::TEXT,    v1::FLOAT,   v1::HALF_FLOAT, v1::SCALED_FLOAT, v1::UNSIGNED_LONG, v1::INTEGER, v1::DATE_NANOS};
+  std::mt19937_64 random_{test_seed()};
+  TemporaryDirectory directory_;
+  v1::ShardConfig config_;
+  std::unique_ptr<Shard> shard_;
+  std::map<std::string, std::string> sources_;
+};
+
+TEST_F(SourceTest, EverySourceComesBackByteForByte) {
+  for (int segments = test_volume(12, 100); segments > 0; --segments) {
+    write(segments % 4 == 0 ? 6000 : 1 + static_cast<int>(pick(300)));
+    while (shard_->merge()) {
+    }
+  }
+  ASSERT_GT(sources_.size(), 10'000u);
+  expect_all_sources();
+  shard_->force_merge(1, false);
+  shard_->flush();
+  shard_.reset();
+  shard_ = std::make_unique<Shard>(directory_.path(), config_);
+  expect_all_sources();
+}
+
+TEST_F(SourceTest, AFullShardRefusesDocuments) {
+  shard_.reset();
+  config_.set_max_docs(50);
+  shard_ = std::make_unique<Shard>(directory_.path(), config_);
+  write(40);
+  write(40);
+  EXPECT_EQ(shard_->snapshot()->segment(0).max_doc() + shard_->snapshot()->segment(1).max_doc(), 50u);
+  expect_all_sources();
+}
+
+}  // namespace
+}  // namespace diagon
