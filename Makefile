@@ -1,7 +1,7 @@
 CLANG_FORMAT ?= clang-format-16
 CPP := $(shell find diagon-jna/src -name '*.cpp' -o -name '*.h' 2>/dev/null)
 
-.PHONY: run build test test-full bench bench-vectors bench-knn bench-hybrid bench-cluster bench-quality bench-rest bench-scripts bench-snapshots bench-indices images instructions sanitize fuzz format check clean
+.PHONY: run build test test-full bench bench-vectors bench-knn bench-hybrid bench-cluster bench-quality bench-rest bench-logs bench-scripts bench-snapshots bench-indices images instructions sanitize fuzz format check clean
 
 # RUN: --secure turns on TLS and logins
 run:
@@ -71,6 +71,11 @@ bench-cluster: build
 bench-rest: build
 	$(OPENSEARCH)
 	$(BENCHMARK) io.diagon.benchmarks.rest.RestBenchmark $(BENCH)
+
+# Five million log lines in one shard; BENCH: options such as "docs=1000000 queries=50"
+bench-logs: build
+	$(OPENSEARCH)
+	$(BENCHMARK) io.diagon.benchmarks.rest.LogsBenchmark $(BENCH)
 
 # WASM functions, Painless and ingest pipelines over 1,000,000 documents
 bench-scripts: build

@@ -41,14 +41,19 @@ class DocumentWalker {
                           "documents must contain a single-valued timestamp field '" + timestamp + "' of date type");
   }
 
-  // `path` has its old value again when this returns.
-  void object(const simdjson::dom::object& value, std::string& path, size_t depth) {
+  // `path` has its old value again when this returns. `known` is the object at the path, or null.
+  void object(const simdjson::dom::object& value, std::string& path, size_t depth, const ObjectDef* known = nullptr) {
     if (depth > options_.limits.depth) throw too_deep("field");
     if (!options_.acknowledged) reject_duplicate_names(value);
     for (auto [key, child] : value) {
       size_t length = path.size();
       try {
-        std::string_view name = checked_name(key);
+        const Members::Member* direct = known == nullptr ? nullptr : known->members.find(key);
+        if (direct != nullptr && direct->field != nullptr && !child.is_object()) {
+          field_values(*direct->field, child);
+          continue;
+        }
+        std::string_view name = direct != nullptr ? key : checked_name(key);
         if (path.empty() && name == "_doc_count") {
           doc_count(child);
           continue;
@@ -56,8 +61,11 @@ class DocumentWalker {
         if (path.empty() && name.front() == '_') reject_metadata(name, child);
         if (length > 0) path += '.';
         path += name;
-        if (name.find('.') != std::string_view::npos) check_parents(path);
-        member(path, child, depth, 0);
+        if (direct == nullptr && name.find('.') != std::string_view::npos) check_parents(path);
+        if (direct != nullptr && direct->object != nullptr)
+          object_values(*direct->object, path, child, depth, 0);
+        else
+          member(path, child, depth, 0);
       } catch (const Error&) {
         if (!options_.acknowledged) throw;
       }
@@ -68,16 +76,21 @@ class DocumentWalker {
  private:
   // A repeated name is an error, because it is not clear which value counts.
   void reject_duplicate_names(const simdjson::dom::object& value) {
-    std::vector<std::string_view>& names = names_;
-    names.clear();
+    if (value.size() < 2) return;
+    auto bit_of = [](std::string_view key) {
+      return uint64_t{1} << (key.empty() ? 0 : (key.size() * 5 + key.front() + key.back() * 3u) % 64);
+    };
     uint64_t seen = 0, repeated_bits = 0;  // of a cheap hash, which mostly shows that all names differ
     for (auto [key, child] : value) {
-      const uint64_t bit = uint64_t{1} << (key.empty() ? 0 : (key.size() * 5 + key.front() + key.back() * 3u) % 64);
-      repeated_bits |= seen & bit;
-      seen |= bit;
-      names.push_back(key);
+      repeated_bits |= seen & bit_of(key);
+      seen |= bit_of(key);
     }
     if (repeated_bits == 0) return;
+    std::vector<std::string_view>& names = names_;
+    names.clear();
+    for (auto [key, child] : value) {
+      if ((repeated_bits & bit_of(key)) != 0) names.push_back(key);
+    }
     std::ranges::sort(names, {}, [](std::string_view name) { return std::pair(name.size(), name); });
     auto repeated = std::adjacent_find(names.begin(), names.end());
     if (repeated == names.end()) return;
@@ -147,32 +160,37 @@ class DocumentWalker {
       object(value.get_object().value_unsafe(), path, depth + 1);
       return;
     }
-    if (field != nullptr && field->name == path) {
-      values(*field, value);
-      if (field->type == v1::GEO_POINT && !field->multi_fields.empty()) add_geohashes(*field, value);
-      return;
-    }
+    if (field != nullptr && field->name == path) return field_values(*field, value);
     if (field != nullptr && !is_empty_array(value))
       throw failed_to_parse(ErrorCode::kIllegalArgument, "Cannot write to a field alias [" + path + "].");
     const ObjectDef* known = schema_.object(path);
-    if (known == nullptr) {
+    if (known == nullptr)
       unmapped(path, value, depth, arrays);
-    } else if (!known->enabled || value.is_null()) {
-      return;
-    } else if (value.is_array()) {
+    else
+      object_values(*known, path, value, depth, arrays);
+  }
+
+  void field_values(const FieldDef& field, const element& value) {
+    values(field, value);
+    if (field.type == v1::GEO_POINT && !field.multi_fields.empty()) add_geohashes(field, value);
+  }
+
+  void object_values(const ObjectDef& known, std::string& path, const element& value, size_t depth, size_t arrays) {
+    if (!known.enabled || value.is_null()) return;
+    if (value.is_array()) {
       each(path, value, depth, arrays);
     } else if (value.is_object()) {
-      if (known->nested != nullptr && known->nested->path == path)
-        nested_object(*known->nested, value, path, depth);
+      if (known.nested != nullptr && known.nested->path == path)
+        nested_object(known, value, path, depth);
       else
-        object(value.get_object().value_unsafe(), path, depth + 1);
+        object(value.get_object().value_unsafe(), path, depth + 1, &known);
     } else {
       throw Error(ErrorCode::kMapperParsing, "object mapping for [" + path + "] tried to parse field [" + path +
                                                  "] as object, but found a concrete value");
     }
   }
 
-  void nested_object(const NestedDef& nested, const element& value, std::string& path, size_t depth) {
+  void nested_object(const ObjectDef& known, const element& value, std::string& path, size_t depth) {
     if (nested_documents_++ == options_.max_nested)
       throw Error(ErrorCode::kMapperParsing, "The number of nested documents has exceeded the allowed limit of [" +
                                                  std::to_string(options_.max_nested) +
@@ -182,8 +200,8 @@ class DocumentWalker {
       FieldSink& sink;
       ~Scope() { sink.end_nested(); }
     } scope{sink_};
-    sink_.begin_nested(nested);
-    object(value.get_object().value_unsafe(), path, depth + 1);
+    sink_.begin_nested(*known.nested);
+    object(value.get_object().value_unsafe(), path, depth + 1, &known);
   }
 
   void each(std::string& path, const element& value, size_t depth, size_t arrays) {
@@ -340,7 +358,7 @@ class DocumentWalker {
   // The multi-fields of a geo_shape have no values. For those of a geo_point, see add_geohashes.
   void with_multi_fields(const FieldDef& field, const element& value) {
     single(field, value);
-    if (field.type == v1::GEO_SHAPE || field.type == v1::GEO_POINT) return;
+    if (field.multi_fields.empty() || field.type == v1::GEO_SHAPE || field.type == v1::GEO_POINT) return;
     const DepthGuard guard("the mapping");
     for (const FieldDef* sub : field.multi_fields) with_multi_fields(*sub, value);
   }
@@ -446,10 +464,11 @@ void DocumentParser::parse(const Schema& schema, std::string_view id, std::strin
     throw Error(ErrorCode::kMapperParsing, std::string("failed to parse: ") + simdjson::error_message(error));
   }
   if (!document.is_object()) throw Error(ErrorCode::kMapperParsing, "failed to parse: a document has to be an object");
+  const ObjectDef* root = schema.object("");
+  if (!root->enabled) return;
   std::string path;
-  if (!schema.object("")->enabled) return;
   DocumentWalker walker(schema, parser_, id, options, sink, missing);
-  walker.object(document.get_object().value_unsafe(), path, 1);
+  walker.object(document.get_object().value_unsafe(), path, 1, root);
   walker.finish();
 }
 

@@ -1,7 +1,10 @@
 // Over 400 lines, because the definition of a field and of its hidden multi-fields is built in one pass.
 #include "mapping/schema.h"
 
+#include <xxhash.h>
+
 #include <algorithm>
+#include <bit>
 #include <utility>
 
 #include "base/depth_guard.h"
@@ -102,7 +105,20 @@ Schema::Schema(v1::IndexMapping mapping, std::shared_ptr<const AnalyzerRegistry>
     if (auto found = fields_.find(target); found != fields_.end()) by_name_.try_emplace(name, &found->second);
   }
   field_count_ += objects_.size() - 1;
+  find_members();
   find_stored_paths();
+}
+
+void Schema::find_members() {
+  std::map<std::string_view, std::vector<Members::Member>> by_parent;
+  auto add = [&](std::string_view path, const FieldDef* field, const ObjectDef* object) {
+    const size_t begin = path.rfind('.') + 1;  // 0 without a dot
+    if (begin < path.size() && begin != 1 && path[begin] != '_' && find(path) == field)
+      by_parent[path.substr(0, begin == 0 ? 0 : begin - 1)].push_back({path.substr(begin), field, object});
+  };
+  for (const auto& [path, field] : fields_) add(path, &field, nullptr);
+  for (const auto& [path, object] : objects_) add(path, nullptr, &object);
+  for (auto& [path, object] : objects_) object.members = Members(by_parent[path]);
 }
 
 void Schema::find_stored_paths() {
@@ -365,6 +381,21 @@ void Schema::add_join(const v1::FieldMapping& mapping, FieldDef& field) {
     join_->relations.push_back(
         {relation.parent(), {relation.children().begin(), relation.children().end()}, parent_id});
   }
+}
+
+Members::Members(const std::vector<Member>& members) : slots_(std::bit_ceil(2 * members.size() + 1)) {
+  for (const Member& member : members) {
+    size_t at = XXH3_64bits(member.name.data(), member.name.size());
+    while (!slots_[at &= slots_.size() - 1].name.empty()) ++at;
+    slots_[at] = member;
+  }
+}
+
+const Members::Member* Members::find(std::string_view name) const noexcept {
+  for (size_t at = XXH3_64bits(name.data(), name.size()); !slots_[at &= slots_.size() - 1].name.empty(); ++at) {
+    if (slots_[at].name == name) return &slots_[at];
+  }
+  return nullptr;
 }
 
 const FieldDef* Schema::find(std::string_view name) const {

@@ -146,11 +146,32 @@ struct FieldDef {
   v1::ValueFormat value_format() const;
 };
 
+struct ObjectDef;
+
+// The fields and objects directly in an object, by their own names. So a parser needs no path to find them.
+class Members {
+ public:
+  struct Member {
+    std::string_view name;
+    const FieldDef* field = nullptr;
+    const ObjectDef* object = nullptr;  // if it is no field
+  };
+
+  Members() = default;
+  explicit Members(const std::vector<Member>& members);
+  // Null if there is none.
+  const Member* find(std::string_view name) const noexcept;
+
+ private:
+  std::vector<Member> slots_{1};  // a hash table with linear probing; a free slot has no name
+};
+
 struct ObjectDef {
   v1::Dynamic dynamic = v1::DYNAMIC_TRUE;
   bool enabled = true;
   bool is_flat = false;               // disable_objects: the names of its fields may have dots, and it has no objects
   const NestedDef* nested = nullptr;  // the innermost nested object that this object is or is part of, if any
+  Members members;                    // without aliases, and without names that have a dot or begin with '_'
 };
 
 // Convert between types and their names, such as KEYWORD and "keyword". An unknown name gives nothing.
@@ -208,6 +229,7 @@ class Schema {
   void set_analyzers(const v1::FieldMapping& mapping, FieldDef& text) const;
   FieldDef* add_field(const v1::FieldMapping& mapping, const std::string& name, const NestedDef* nested);
   void add_phrases_and_prefixes(const v1::FieldMapping& mapping, FieldDef& text);
+  void find_members();
   void find_stored_paths();
   void add_join(const v1::FieldMapping& mapping, FieldDef& field);
 

@@ -29,7 +29,7 @@ struct RecordsMeta {
 
 struct RecordOptions {
   int level = 3;  // of zstd. From kDenseLevel on, blocks are larger too
-  static constexpr int kDenseLevel = 6;
+  static constexpr int kDenseLevel = 4;
   std::string dictionary;  // of the shard; may be empty
 };
 

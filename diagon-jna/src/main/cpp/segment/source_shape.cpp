@@ -88,11 +88,10 @@ Hole hole_for(const FieldDef& field, std::string_view text) {
                            (text.back() == 'Z' ? kTimeHasZone : 0) | (text[10] == ' ' ? kTimeHasSpace : 0));
 }
 
-bool prints_as(const ColumnValue& value, Hole hole, std::string_view text) {
-  Printed buffer;
-  return text == (hole == Hole::kTerm   ? value.bytes
-                  : hole == Hole::kIpv4 ? print_ipv4(value.bytes, buffer)
-                                        : print_number(hole, value.number, buffer));
+std::string_view print(const ColumnValue& value, Hole hole, Printed& buffer) {
+  return hole == Hole::kTerm   ? value.bytes
+         : hole == Hole::kIpv4 ? print_ipv4(value.bytes, buffer)
+                               : print_number(hole, value.number, buffer);
 }
 
 bool is_space(char c) { return c == ' ' || c == '\n' || c == '\t' || c == '\r'; }
@@ -125,6 +124,33 @@ class SourceCutter {
       }
     }
     append_string(source_.substr(done_), shape_);
+  }
+
+  // Returns whether the source has the shape, which then is one with a hole for each of the values.
+  bool has_shape() {
+    std::string_view shape = shape_;
+    for (;;) {
+      const std::string_view text = take_string(shape);
+      if (source_.substr(done_, text.size()) != text) return false;
+      done_ += text.size();
+      if (shape.empty() || done_ == source_.size()) return shape.empty() && done_ == source_.size() && values_.empty();
+      const auto hole = static_cast<Hole>(shape.front());
+      shape.remove_prefix(1);
+      if (hole == Hole::kUncut) {
+        const size_t end = text.ends_with('"')     ? closing_quote(done_ - 1)
+                           : source_[done_] == '[' ? end_of_array(done_)
+                                                   : end_of_word(done_);
+        append_string(source_.substr(done_, end - done_), record_);
+        done_ = end;
+        continue;
+      }
+      if (hole == Hole::kVector || values_.empty() || take_string(shape) != values_[0].field->name) return false;
+      Printed buffer;
+      const std::string_view printed = print(values_[0], hole, buffer);
+      if (source_.substr(done_, printed.size()) != printed) return false;
+      done_ += printed.size();
+      values_ = values_.subspan(1);
+    }
   }
 
  private:
@@ -174,7 +200,7 @@ class SourceCutter {
     for (size_t i = 0; i < std::min(values_.size(), kLookahead); ++i) {
       if (values_[i].field->vector) continue;
       const Hole hole = hole_for(*values_[i].field, text);
-      if (prints_as(values_[i], hole, text)) return add_hole(begin, end, hole, i);
+      if (Printed buffer; print(values_[i], hole, buffer) == text) return add_hole(begin, end, hole, i);
     }
     add_hole(begin, end, Hole::kUncut, 0);
   }
@@ -224,6 +250,8 @@ class SourceCutter {
 }  // namespace
 
 void cut_source(std::string_view source, std::span<const ColumnValue> values, std::string& shape, std::string& record) {
+  record.clear();
+  if (!shape.empty() && SourceCutter(source, values, shape, record).has_shape()) return;
   shape.clear();
   record.clear();
   SourceCutter(source, values, shape, record).run();

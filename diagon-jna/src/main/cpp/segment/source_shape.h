@@ -51,7 +51,7 @@ struct ColumnValue {
 };
 
 // Replaces `shape` and `record` by those of the source. The values are in the order of the source. The source may be
-// any bytes.
+// any bytes. It is fastest if it has the shape that `shape` had before, from a source of the same shard.
 void cut_source(std::string_view source, std::span<const ColumnValue> values, std::string& shape, std::string& record);
 
 // A shape with the columns of one segment, which must outlive it. Immutable. Throws kCorruptIndex if they do not fit.

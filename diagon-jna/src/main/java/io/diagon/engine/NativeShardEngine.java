@@ -128,8 +128,8 @@ public final class NativeShardEngine implements ShardEngine {
         try (NativeCall call = new NativeCall()) {
             NativeCall.Argument argument = call.argument(batch);
             NativeCall.Result prepared = call.result();
-            call.check(
-                    DiagonLibrary.diagon_shard_prepare(shard, argument.address(), argument.length(), prepared.address()));
+            call.check(DiagonLibrary.diagon_shard_prepare(
+                    shard, argument.address(), argument.length(), prepared.address()));
             return new PreparedBatch(prepared.getLong());
         }
     }

@@ -1,6 +1,5 @@
 package io.diagon.engine;
 
-import java.util.function.IntSupplier;
 import io.diagon.analysis.TextLibrary;
 import io.diagon.error.ErrorCode;
 import io.diagon.protocol.common.Failure;
@@ -14,6 +13,7 @@ import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
 import java.lang.invoke.MethodHandle;
 import java.lang.invoke.MethodHandles;
+import java.util.function.IntSupplier;
 import java.util.function.Supplier;
 import org.slf4j.LoggerFactory;
 

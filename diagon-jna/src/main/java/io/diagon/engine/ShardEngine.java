@@ -1,6 +1,5 @@
 package io.diagon.engine;
 
-import java.nio.file.Path;
 import io.diagon.protocol.mapping.AnalysisSettings;
 import io.diagon.protocol.mapping.IndexMapping;
 import io.diagon.protocol.shard.AnalyzeRequest;
@@ -10,6 +9,7 @@ import io.diagon.protocol.write.GetRequest;
 import io.diagon.protocol.write.GetResponse;
 import io.diagon.protocol.write.WriteBatch;
 import io.diagon.protocol.write.WriteBatchResult;
+import java.nio.file.Path;
 
 /**
  * Indexes and searches one shard. It has no network, translog or threads of its own. Thread-safe: write batches run one at a time, and

@@ -1,23 +1,20 @@
 package io.diagon.datanode.recovery;
 
-import io.diagon.storage.DurableFiles;
-import java.nio.ByteBuffer;
 import com.google.protobuf.ByteString;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.protocol.replication.FileChunk;
 import io.diagon.protocol.replication.StoredFile;
+import io.diagon.storage.DurableFiles;
 import java.io.Closeable;
 import java.io.IOException;
-import java.io.InputStream;
 import java.io.RandomAccessFile;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Set;
 import java.util.stream.Stream;
-import java.util.zip.CRC32C;
 
 /**
  * Keeps the files of a commit while a copy recovers from them, or while they are uploaded. The snapshot has hard links to the files. The engine replaces files and never changes

@@ -1,6 +1,5 @@
 package io.diagon.datanode.recovery;
 
-import java.util.function.Consumer;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.protocol.replication.FileChunk;
@@ -13,6 +12,7 @@ import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /**
@@ -101,8 +101,7 @@ public final class IncomingFiles {
         try {
             if (!same(path, file)) {
                 Files.deleteIfExists(path);
-                throw new SearchException(
-                        ErrorCode.CORRUPT_INDEX, "received file is damaged [" + file.getName() + "]");
+                throw new SearchException(ErrorCode.CORRUPT_INDEX, "received file is damaged [" + file.getName() + "]");
             }
             DurableFiles.sync(path);
             wanted.remove(file.getName());

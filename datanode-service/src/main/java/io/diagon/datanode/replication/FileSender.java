@@ -1,6 +1,5 @@
 package io.diagon.datanode.replication;
 
-import java.time.Duration;
 import io.diagon.datanode.recovery.CommitSnapshot;
 import io.diagon.datanode.recovery.RateLimiter;
 import io.diagon.datanode.shard.IndexShard;
@@ -12,6 +11,7 @@ import io.diagon.protocol.replication.InstallFiles;
 import io.diagon.protocol.replication.OfferFiles;
 import io.diagon.protocol.replication.ReplicateRequest;
 import io.diagon.protocol.replication.StoredFile;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CountDownLatch;
@@ -66,7 +66,8 @@ final class FileSender {
     private long send(CommitSnapshot held, ReplicaStream stream, BooleanSupplier closed) throws InterruptedException {
         List<StoredFile> files = held.describe();
         // The copy verifies and syncs whole files before it answers.
-        stream.extendTimeout(Duration.ofSeconds(files.stream().mapToLong(StoredFile::getBytes).sum() / SLOW_DISK_BYTES_PER_SECOND));
+        stream.extendTimeout(Duration.ofSeconds(
+                files.stream().mapToLong(StoredFile::getBytes).sum() / SLOW_DISK_BYTES_PER_SECOND));
         stream.send(ReplicateRequest.newBuilder()
                 .setOfferFiles(OfferFiles.newBuilder().addAllFiles(files))
                 .build());

@@ -206,7 +206,9 @@ public final class ReplicaSession {
     public List<String> offer(OfferFiles request) {
         return ifCurrentStream(copy -> {
             IncomingFiles files = new IncomingFiles(
-                    copy.store().incoming(copy.key()), copy.store().engine(copy.key()), copy.openedCopy().engine()::verifyReceived);
+                    copy.store().incoming(copy.key()),
+                    copy.store().engine(copy.key()),
+                    copy.openedCopy().engine()::verifyReceived);
             incoming = files;
             List<String> lacking = files.offer(request.getFilesList());
             copy.recovery().offered(request.getFilesList(), lacking);

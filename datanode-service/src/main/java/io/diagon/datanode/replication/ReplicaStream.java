@@ -1,6 +1,5 @@
 package io.diagon.datanode.replication;
 
-import java.time.Duration;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.GrpcFailures;
 import io.diagon.error.SearchException;
@@ -9,6 +8,7 @@ import io.diagon.protocol.replication.ReplicateRequest;
 import io.diagon.protocol.replication.ReplicateResponse;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.StreamObserver;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.concurrent.TimeUnit;

@@ -1,12 +1,11 @@
 package io.diagon.datanode.shard;
 
-import java.util.concurrent.locks.LockSupport;
-import java.time.Duration;
 import io.diagon.datanode.recovery.CommitSnapshot;
 import io.diagon.datanode.translog.Translog;
 import io.diagon.engine.ShardEngine;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -15,6 +14,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.LockSupport;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -210,7 +210,8 @@ public final class ShardMaintenance {
             if (System.nanoTime() - deadline > 0) {
                 throw new SearchException(
                         ErrorCode.REJECTED_EXECUTION,
-                        "merges are behind, waiting segments [" + shard.recentStats().getWaitingSegments() + "]");
+                        "merges are behind, waiting segments ["
+                                + shard.recentStats().getWaitingSegments() + "]");
             }
             LockSupport.parkNanos(MERGE_POLL.toNanos());
             shard.readStats();

@@ -1,7 +1,7 @@
 package io.diagon.datanode.translog;
 
-import io.diagon.engine.Zstd;
 import com.google.protobuf.WireFormat;
+import io.diagon.engine.Zstd;
 import io.diagon.error.SearchException;
 import io.diagon.protocol.write.WriteOperation;
 import java.io.IOException;
@@ -100,7 +100,7 @@ public final class DamagedLog {
         }
         long id = file.get(ValueLayout.JAVA_BYTE, start) == TYPE_TAG ? start + 2 : start;
         if (file.get(ValueLayout.JAVA_BYTE, id) != ID_TAG
- && file.get(ValueLayout.JAVA_BYTE, start) != Zstd.FIRST_BYTE) {
+                && file.get(ValueLayout.JAVA_BYTE, start) != Zstd.FIRST_BYTE) {
             return null;
         }
         MemorySegment payload = file.asSlice(start, length);

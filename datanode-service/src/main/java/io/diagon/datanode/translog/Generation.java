@@ -1,8 +1,8 @@
 package io.diagon.datanode.translog;
 
-import java.util.List;
 import io.diagon.protocol.write.WriteOperation;
 import java.nio.file.Path;
+import java.util.List;
 
 /**
  * The content of a generation file.
@@ -13,7 +13,15 @@ import java.nio.file.Path;
  * @param maxSeqNo -1: no records
  * @param sealed whether nothing more is written to the file
  */
-record Generation(long number, Path path, long operations, long bytes, long operationBytes, long minSeqNo, long maxSeqNo, boolean sealed) {
+record Generation(
+        long number,
+        Path path,
+        long operations,
+        long bytes,
+        long operationBytes,
+        long minSeqNo,
+        long maxSeqNo,
+        boolean sealed) {
     private static final String PREFIX = "translog-";
     private static final String SUFFIX = ".tlog";
 
@@ -40,7 +48,10 @@ record Generation(long number, Path path, long operations, long bytes, long oper
                 path,
                 operations + more.size(),
                 bytes + recordBytes,
-                operationBytes + more.stream().mapToLong(WriteOperation::getSerializedSize).sum(),
+                operationBytes
+                        + more.stream()
+                                .mapToLong(WriteOperation::getSerializedSize)
+                                .sum(),
                 minSeqNo < 0 ? more.getFirst().getSeqNo() : minSeqNo,
                 Math.max(maxSeqNo, more.getLast().getSeqNo()),
                 sealed);

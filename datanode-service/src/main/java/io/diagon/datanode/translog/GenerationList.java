@@ -1,8 +1,8 @@
 package io.diagon.datanode.translog;
 
-import io.diagon.protocol.write.WriteOperation;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
+import io.diagon.protocol.write.WriteOperation;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

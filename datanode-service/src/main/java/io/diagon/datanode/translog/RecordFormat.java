@@ -1,15 +1,15 @@
 package io.diagon.datanode.translog;
 
-import java.util.ArrayList;
-import io.diagon.engine.Zstd;
-import com.google.protobuf.UnsafeByteOperations;
-import com.google.protobuf.ExtensionRegistryLite;
-import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.ByteString;
+import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.CodedOutputStream;
+import com.google.protobuf.ExtensionRegistryLite;
+import com.google.protobuf.UnsafeByteOperations;
+import io.diagon.engine.Zstd;
 import io.diagon.protocol.write.WriteOperation;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.zip.CRC32C;
 

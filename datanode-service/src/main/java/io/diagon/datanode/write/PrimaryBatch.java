@@ -89,7 +89,10 @@ final class PrimaryBatch implements PrimaryGroup.Batch, AutoCloseable {
         boolean usesLibrary = engine.needsPrepare();
         if (usesLibrary || operations.size() >= MIN_PREPARED) {
             prepared = pool.call(() -> engine.prepare(request(
-                    usesLibrary ? Stream.concat(operations.stream(), likelySources()).toList() : operations)));
+                    usesLibrary
+                            ? Stream.concat(operations.stream(), likelySources())
+                                    .toList()
+                            : operations)));
         }
     }
 
@@ -117,7 +120,12 @@ final class PrimaryBatch implements PrimaryGroup.Batch, AutoCloseable {
         List<WriteOperation> sent = new ArrayList<>(batch);
         for (int i = 0; i < sent.size(); i++) {
             if (!isUpdate(operations.get(positions.get(i)))) {
-                sent.set(i, sent.get(i).toBuilder().clearSource().setPrepared(positions.get(i) + 1).build());
+                sent.set(
+                        i,
+                        sent.get(i).toBuilder()
+                                .clearSource()
+                                .setPrepared(positions.get(i) + 1)
+                                .build());
             }
         }
         return sent;

@@ -168,7 +168,7 @@ public final class ClusterSettings {
                                     BALANCE_SHARD,
                                     BALANCE_INDEX,
                                     BALANCE_LOAD,
- BALANCE_THRESHOLD,
+                                    BALANCE_THRESHOLD,
                                     AUTO_CREATE_INDEX,
                                     MAX_BUCKETS,
                                     DEFAULT_KEEP_ALIVE,

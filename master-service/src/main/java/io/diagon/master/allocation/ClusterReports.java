@@ -1,10 +1,10 @@
 package io.diagon.master.allocation;
 
-import java.util.ArrayList;
-import java.util.List;
 import io.diagon.cluster.ShardKey;
 import io.diagon.protocol.cluster.LocalShard;
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
@@ -23,13 +23,12 @@ public record ClusterReports(
         Map<String, ClusterReports.CopyOnDisk> copies,
         Map<ClusterReports.CopyOnDisk, String> allocationIds,
         Map<ShardKey, Long> sizes,
- Map<ShardKey, Double> loads,
- Map<String, Double> nodeLoads) {
+        Map<ShardKey, Double> loads,
+        Map<String, Double> nodeLoads) {
     /** The averages count as at least this much, so that small and quiet shards are balanced by their number. */
     private static final double MIN_AVERAGE_BYTES = 1 << 30;
 
     private static final double MIN_AVERAGE_RATE = 500;
-
 
     public record CopyOnDisk(ShardKey shard, String nodeId) {}
 
@@ -91,8 +90,14 @@ public record ClusterReports(
             return new ClusterReports(disks, copies, allocationIds, sizes, loads, nodeLoads);
         }
 
-        private static void addShares(Map<ShardKey, ? extends Number> values, double minAverage, Map<ShardKey, Double> loads) {
-            double average = Math.max(minAverage, values.values().stream().mapToDouble(Number::doubleValue).average().orElse(0));
+        private static void addShares(
+                Map<ShardKey, ? extends Number> values, double minAverage, Map<ShardKey, Double> loads) {
+            double average = Math.max(
+                    minAverage,
+                    values.values().stream()
+                            .mapToDouble(Number::doubleValue)
+                            .average()
+                            .orElse(0));
             values.forEach((shard, value) -> loads.merge(shard, value.doubleValue() / average, Double::sum));
         }
     }

@@ -97,14 +97,18 @@ final class ShardBalancer {
      */
     private static double threshold(AllocationRound round, double mass, String nodeId) {
         AllocationSettings settings = round.settings();
-        double margin = LOAD_MARGIN * settings.get(ClusterSettings.BALANCE_LOAD) * round.counts().load(nodeId);
+        double margin = LOAD_MARGIN
+                * settings.get(ClusterSettings.BALANCE_LOAD)
+                * round.counts().load(nodeId);
         double shifted = settings.get(ClusterSettings.BALANCE_SHARD) * mass * (mass + margin)
                 + settings.get(ClusterSettings.BALANCE_INDEX);
         return Math.max(settings.get(ClusterSettings.BALANCE_THRESHOLD), shifted) * (1 + 1e-6) + 1e-6;
     }
 
     private static double mass(AllocationRound round, MutableIndexRouting index, ShardRouting copy) {
-        return 1 + round.settings().get(ClusterSettings.BALANCE_LOAD) * round.reports().load(index.uuid(), copy.getShard());
+        return 1
+                + round.settings().get(ClusterSettings.BALANCE_LOAD)
+                        * round.reports().load(index.uuid(), copy.getShard());
     }
 
     /** @param mass of the copy that looks for a node */

@@ -1,8 +1,8 @@
 package io.diagon.master.discovery;
 
-import io.diagon.master.allocation.WriteRates;
 import io.diagon.master.allocation.ClusterReports;
 import io.diagon.master.allocation.DiskUsage;
+import io.diagon.master.allocation.WriteRates;
 import io.diagon.protocol.cluster.HeartbeatRequest;
 import io.diagon.protocol.cluster.LocalShard;
 import io.diagon.protocol.cluster.RegisterRequest;

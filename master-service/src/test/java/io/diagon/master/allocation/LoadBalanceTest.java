@@ -13,7 +13,8 @@ class LoadBalanceTest {
     private static final long GIGABYTE = 1 << 30;
 
     private final TestCluster cluster = new TestCluster().join("a", "b");
-    private final List<String> indices = IntStream.range(0, 12).mapToObj(i -> "logs" + i).toList();
+    private final List<String> indices =
+            IntStream.range(0, 12).mapToObj(i -> "logs" + i).toList();
 
     @BeforeEach
     void create() {
@@ -22,7 +23,9 @@ class LoadBalanceTest {
     }
 
     private List<String> on(String node) {
-        return indices.stream().filter(index -> cluster.primary(index, 0).getNodeId().equals(node)).toList();
+        return indices.stream()
+                .filter(index -> cluster.primary(index, 0).getNodeId().equals(node))
+                .toList();
     }
 
     @Test

@@ -166,7 +166,9 @@ final class TestCluster {
                         .forEach(copy -> held.add(LocalShard.newBuilder()
                                 .setShard(id(index, copy.getShard()))
                                 .setAllocationId(copy.getAllocationId())
-.setState("STARTED").setMaxSeqNo(rates.getOrDefault(index, 0L) * now / 1000).setStoreBytes(sizes.getOrDefault(index, 0L))
+                                .setState("STARTED")
+                                .setMaxSeqNo(rates.getOrDefault(index, 0L) * now / 1000)
+                                .setStoreBytes(sizes.getOrDefault(index, 0L))
                                 .build()));
             }
             reports.add(node, disk, held);

@@ -9,6 +9,8 @@ import io.diagon.error.SearchException;
 import io.diagon.memory.MemoryAccount;
 import io.diagon.protocol.common.SourceFilter;
 import io.diagon.protocol.write.WriteOperation;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -26,6 +28,7 @@ public final class BulkParser {
     private static final JsonFactory FACTORY =
             JsonFactory.builder().enable(JsonReadFeature.ALLOW_JAVA_COMMENTS).build();
     private static final byte NEWLINE = '\n';
+    private static final long ONES = 0x0101010101010101L;
     /** The heap of an item until its response is written, without its source: the operation, its route, its result or failure. */
     private static final int ITEM_BYTES = 1024;
     /** Items are charged in groups, because each charge contends for the breaker. */
@@ -33,6 +36,7 @@ public final class BulkParser {
 
     private final Defaults defaults;
     private final ByteString body;
+    private final ByteBuffer words;
     private final MemoryAccount memory;
     private final List<BulkItem> items = new ArrayList<>();
     private int position;
@@ -55,6 +59,7 @@ public final class BulkParser {
     private BulkParser(ByteString body, Defaults defaults, MemoryAccount memory) {
         this.memory = memory;
         this.body = body;
+        this.words = body.asReadOnlyByteBuffer().slice().order(ByteOrder.LITTLE_ENDIAN);
         this.defaults = defaults;
     }
 
@@ -110,13 +115,26 @@ public final class BulkParser {
 
     private ByteString nextLine() {
         int start = position;
-        int end = start;
-        while (body.byteAt(end) != NEWLINE) {
-            end++;
-        }
+        int end = endOfLine(start);
         position = end + 1;
         line++;
         return body.substring(start, end > start && body.byteAt(end - 1) == '\r' ? end - 1 : end);
+    }
+
+    /** Looks at eight bytes at once: subtracting 1 from each borrows from its highest bit only if it is 0. */
+    private int endOfLine(int from) {
+        int at = from;
+        for (; at + Long.BYTES <= words.limit(); at += Long.BYTES) {
+            long word = words.getLong(at) ^ ONES * NEWLINE;
+            long zeros = (word - ONES) & ~word & ONES << 7;
+            if (zeros != 0) {
+                return at + Long.numberOfTrailingZeros(zeros) / Byte.SIZE;
+            }
+        }
+        while (words.get(at) != NEWLINE) {
+            at++;
+        }
+        return at;
     }
 
     private static boolean isBlank(ByteString text) {
