@@ -26,6 +26,16 @@ struct DocWindow {
   uint32_t count;  // number of set bits
 
   uint32_t word_count() const noexcept { return (size + 63) / 64; }
+  // Calls f with the parts of kPackedBlock documents that have a match.
+  template <typename F>
+  void each_zone(F&& f) const {
+    for (uint32_t at = 0; at < size; at += kPackedBlock) {
+      DocWindow zone{from + at, std::min(kPackedBlock, size - at), words + at / 64, 0};
+      for (uint32_t w = 0; w < zone.word_count(); ++w)
+        zone.count += static_cast<uint32_t>(std::popcount(zone.words[w]));
+      if (zone.count != 0) f(zone);
+    }
+  }
 };
 
 // The documents of a window that have a value. For columns with at most one value per document.

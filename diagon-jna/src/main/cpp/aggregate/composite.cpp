@@ -5,6 +5,7 @@
 #include "aggregate/composite_keys.h"
 #include "aggregate/deferred_docs.h"
 #include "base/error.h"
+#include "query/scorers/window_scorer.h"
 
 namespace diagon {
 namespace {
@@ -59,7 +60,15 @@ class CompositeAggregator final : public Aggregator {
       return true;
     const uint64_t* key = keys_.only_key(window.from, last);
     if (key != nullptr && count(key, window.count) && !sub_aggregators_.empty()) deferred_.add(segment_, window);
-    return key != nullptr;
+    if (key != nullptr || window.size <= ZoneMap::kDocs) return key != nullptr;
+    // In logs, the key changes in few of the zones.
+    if (keys_.only_key(window.from, window.from + ZoneMap::kDocs - 1) == nullptr) return false;
+    window.each_zone([this](const DocWindow& zone) {
+      if (try_collect_window(zone)) return;
+      std::array<uint32_t, ZoneMap::kDocs> docs;
+      collect({docs.data(), list_few_bits(zone.words, zone.word_count(), zone.from, docs.data())}, nullptr);
+    });
+    return true;
   }
 
   void result(uint32_t owner, v1::PartialAggregation& out) override {

@@ -123,6 +123,8 @@ class HistogramAggregator final : public Aggregator {
 
   // Finding the end of a bucket in the sorted values takes as long as counting this many documents.
   static constexpr uint64_t kDocsPerSearch = 64;
+  // If buckets have this many neighbours, their zones are counted without their values.
+  static constexpr uint32_t kLongRun = 4 * ZoneMap::kDocs;
 
   bool counting_is_faster() const {
     if (column_ == nullptr || !fixed_intervals_ || counts_.empty()) return false;
@@ -234,15 +236,27 @@ class HistogramAggregator final : public Aggregator {
     buckets_.count_all(places_, with.owners, matched_buckets_.data());
     sub_aggregators_.collect(with.docs, matched_buckets_.data());
   }
+  // The first and the last bucket that the documents may be in. In logs, neighbours are mostly in one.
+  std::pair<uint64_t, uint64_t> places_of(uint32_t first, uint32_t last) const {
+    const CodeBounds bounds = column_->zones->of_docs(first, last);
+    return with_places([&](auto place_of) { return std::pair(place_of(bounds.least), place_of(bounds.greatest)); });
+  }
+  // Whether the zone of this document suggests that most zones have one bucket.
+  bool has_long_runs(uint32_t doc) const {
+    const CodeBounds zone = column_->zones->zone(doc / ZoneMap::kDocs),
+                     group = column_->zones->group(doc / ZoneMap::kGroupDocs);
+    return zone.least <= zone.greatest && zone.greatest - zone.least < (group.greatest - group.least) / 8;
+  }
   // Counts the documents of the window, all of which have a value. Returns their number.
   uint32_t count_window(const DocWindow& window) {
     if (window.count == 0) return 0;
-    // In logs, neighbouring documents are mostly in one bucket.
-    const CodeBounds bounds = column_->zones->of_docs(window.from, window.from + window.size - 1);
-    const auto [first, last] =
-        with_places([&](auto place_of) { return std::pair(place_of(bounds.least), place_of(bounds.greatest)); });
+    const auto [first, last] = places_of(window.from, window.from + window.size - 1);
     if (first == last) {
       counts_[first] += window.count;
+      return window.count;
+    }
+    if (last - first < window.size / kLongRun && has_long_runs(window.from)) {
+      window.each_zone([this](const DocWindow& zone) { count_window(zone); });
       return window.count;
     }
     alignas(64) std::array<uint32_t, kBatch + kCodePadding> slots;
@@ -296,6 +310,14 @@ class HistogramAggregator final : public Aggregator {
   }
 
   void count(std::span<const uint32_t> docs) {
+    if (column_->is_dense() && docs.size() > ZoneMap::kDocs / 2) {
+      const auto [first, last] = places_of(docs.front(), docs.back());
+      if (first == last) return void(counts_[first] += static_cast<uint32_t>(docs.size()));
+      if (last - first < 3 && has_long_runs(docs.front())) {
+        count(docs.first(docs.size() / 2));
+        return count(docs.subspan(docs.size() / 2));
+      }
+    }
     const auto values = static_cast<uint32_t>(find_places({docs, nullptr}).docs.size());
     counts_.count(places_.data(), values, 0);
     add_missing(docs.size() - values);

@@ -89,6 +89,8 @@ uint32_t DisjunctionScorer::next_batch(uint32_t& from, uint32_t limit, uint32_t*
 uint32_t DisjunctionScorer::apply(Occur occur, uint32_t* docs, double* scores, uint32_t count) {
   bool scoring = scores != nullptr && occur != Occur::kMustNot;
   if (occur == Occur::kShould && !scoring) return count;
+  if (!scoring && can_reread_window_ && count >= kSparse && docs[count - 1] - (docs[0] & ~63u) < kBatch)
+    return apply_as_bit_set(occur, docs, scores, count);
   std::vector<uint32_t> matching(count, 0), matched(count);
   std::vector<double> sums(count, 0), added(count);
   for (auto& clause : clauses_) {
@@ -108,6 +110,20 @@ uint32_t DisjunctionScorer::apply(Occur occur, uint32_t* docs, double* scores, u
     if (scores != nullptr) scores[kept] = scores[i];
     if (scoring && hit) scores[kept] += static_cast<double>(static_cast<float>(sums[i]));
     ++kept;
+  }
+  return kept;
+}
+
+uint32_t DisjunctionScorer::apply_as_bit_set(Occur occur, uint32_t* docs, double* scores, uint32_t count) {
+  const uint32_t base = docs[0] & ~63u;
+  std::array<uint64_t, kWords> words{};
+  into_bit_set(base, docs[count - 1] + 1, words.data());
+  uint32_t kept = 0;
+  for (uint32_t i = 0; i < count; ++i) {
+    const bool matches = (words[(docs[i] - base) / 64] >> (docs[i] % 64) & 1) != 0;
+    docs[kept] = docs[i];
+    if (scores != nullptr) scores[kept] = scores[i];
+    kept += matches == (occur == Occur::kMust) ? 1 : 0;
   }
   return kept;
 }
@@ -268,7 +284,10 @@ void DisjunctionScorer::update_window_max_scores(uint32_t from) {
 
 size_t DisjunctionScorer::find_first_essential() const {
   size_t first = 0;
-  while (first < by_max_score_.size() && max_score_sums_[first] <= min_competitive_score_) ++first;
+  // Without a margin: with constant scores, the sum often equals the minimum. Rounding keeps the order of sums.
+  for (double sum = 0; first < by_max_score_.size(); ++first) {
+    if (static_cast<float>(sum += by_max_score_[first].max_score) > min_competitive_score_) break;
+  }
   return first;
 }
 
@@ -287,8 +306,7 @@ uint32_t DisjunctionScorer::next_competitive_batch(uint32_t& from, uint32_t limi
     // If the essential clause alone cannot reach the minimum score either, a competitive document must match another
     // clause too.
     std::array<uint64_t, kWords> others{};
-    bool both =
-        by_max_score_[first_essential].max_score * kRoundingMargin <= min_competitive_score_ && can_reread_window_;
+    bool both = by_max_score_[first_essential].max_score <= min_competitive_score_ && can_reread_window_;
     if (both) {
       uint32_t base = from & ~63u;
       end = std::min(end, base + kBatch);

@@ -65,6 +65,8 @@ class DisjunctionScorer final : public Scorer {
   void update_window_max_scores(uint32_t from);
   // The index in by_max_score_ of the first essential clause; its size if there is none.
   size_t find_first_essential() const;
+  // Filters documents of one window, without adding scores.
+  uint32_t apply_as_bit_set(Occur occur, uint32_t* docs, double* scores, uint32_t count);
   // Applies the non-essential clauses by_max_score_[0, clauses) to the candidates. Drops those that cannot reach the
   // minimum competitive score or minimum_should_match. matching[i]: the number of clauses that docs[i] matches so far.
   uint32_t apply_non_essential(size_t clauses, uint32_t* docs, double* scores, uint32_t* matching, uint32_t count);
