@@ -38,7 +38,7 @@ class PercentilesAggregator final : public Aggregator {
     max_doc_ = context_.snapshot.segment(segment).max_doc();
   }
   bool try_precompute_segment() override {
-    if (column_ != nullptr && !column_->sorted) return false;
+    if (column_ != nullptr && !(column_->sorted && is_finite())) return false;
     uint64_t size = column_ == nullptr ? 0 : column_->sorted->codes.size();
     for (uint64_t from = 0; from < size; from += kRun) {
       codes_.resize(std::min(size - from, kRun));
@@ -102,8 +102,11 @@ class PercentilesAggregator final : public Aggregator {
   static constexpr uint64_t kRun = 64 * 1024;
 
   // Whether each document has at most one value and documents without one are ignored. Values of owner 0 are then
+  bool is_finite() const {
+    return std::isfinite(source_.to_double(column_->min)) && std::isfinite(source_.to_double(column_->max));
+  }
   // buffered as column codes, which sort faster than doubles.
-  bool has_codes() const { return column_ != nullptr && !column_->multi_valued() && !source_.missing(); }
+  bool has_codes() const { return column_ != nullptr && is_finite() && !column_->multi_valued() && !source_.missing(); }
   void take_codes() {
     if (codes_.empty()) return;
     sort_codes(codes_);

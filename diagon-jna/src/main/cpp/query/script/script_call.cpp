@@ -1,6 +1,7 @@
 #include "query/script/script_call.h"
 #include <bit>
 #include <numeric>
+#include <unordered_map>
 #include "columns/column.h"
 #include "query/nested_objects.h"
 #include "query/scorers/term_scorer.h"
@@ -124,8 +125,17 @@ void ScriptCall::read_column(const Column* column, std::span<const uint32_t> doc
   context_.memory->reserve(total * 2 * sizeof(int64_t), "script");
   reserved_ += total * 2 * sizeof(int64_t);
   if (column->kind == Column::Kind::kOrdinal) {
-    each_value(
-        column, docs, [&](size_t, int64_t value) { out.add(column->term(value)); }, [](size_t) {});
+    std::unordered_map<int64_t, std::string_view> terms;
+    auto add = [&](size_t, int64_t ordinal) {
+      const auto [known, is_new] = terms.try_emplace(ordinal);
+      if (is_new) {
+        known->second = out.texts.emplace_back(column->term(ordinal));
+        context_.memory->reserve(known->second.size(), "script");
+        reserved_ += known->second.size();
+      }
+      out.add(known->second);
+    };
+    each_value(column, docs, add, [](size_t) {});
     return;
   }
   out.values.resize(total);

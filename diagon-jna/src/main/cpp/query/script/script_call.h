@@ -26,7 +26,7 @@ class ScriptCall final : public diagon_script_call {
   struct Values {
     std::vector<uint32_t> offsets;
     std::vector<int64_t> values;
-    std::deque<std::string> texts;  // those that no column holds
+    std::deque<std::string> texts;  // `values` points into them
 
     void add(std::string_view text);
     void add_copy(std::string text) { add(texts.emplace_back(std::move(text))); }
