@@ -16,6 +16,8 @@ constexpr uint32_t kWords = kBatch / 64;
 constexpr uint64_t kApplyCost = 6;
 // A window with at most this many expected matches is scored as a list.
 constexpr uint64_t kSparse = 256;
+// If fewer than one document in this many matches a clause, looking them up in the others beats a bit set.
+constexpr uint64_t kRareShare = 512;
 
 }  // namespace
 
@@ -275,19 +277,18 @@ void DisjunctionScorer::update_window_max_scores(uint32_t from) {
   window_end_ = from + std::min(kBatch - (from & 63), max_doc_ - from);
   if (last > window_end_ && last < max_doc_) window_end_ = last + 1;
   for (auto& clause : by_max_score_) clause.max_score = clause.scorer->max_score(window_end_ - 1);
-  std::sort(by_max_score_.begin(), by_max_score_.end(),
-            [](const auto& a, const auto& b) { return a.max_score < b.max_score; });
+  // Of clauses with equal bounds, those with fewer documents become essential.
+  std::sort(by_max_score_.begin(), by_max_score_.end(), [](const auto& a, const auto& b) {
+    return a.max_score != b.max_score ? a.max_score < b.max_score : a.scorer->cost() > b.scorer->cost();
+  });
+  // These sums need no margin, because rounding keeps their order. With constant scores they often equal the minimum.
   double sum = 0;
-  for (size_t i = 0; i < by_max_score_.size(); ++i)
-    max_score_sums_[i] = sum += by_max_score_[i].max_score * kRoundingMargin;
+  for (size_t i = 0; i < by_max_score_.size(); ++i) max_score_sums_[i] = sum += by_max_score_[i].max_score;
 }
 
 size_t DisjunctionScorer::find_first_essential() const {
   size_t first = 0;
-  // Without a margin: with constant scores, the sum often equals the minimum. Rounding keeps the order of sums.
-  for (double sum = 0; first < by_max_score_.size(); ++first) {
-    if (static_cast<float>(sum += by_max_score_[first].max_score) > min_competitive_score_) break;
-  }
+  while (first < by_max_score_.size() && max_score_sums_[first] <= min_competitive_score_) ++first;
   return first;
 }
 
@@ -306,7 +307,8 @@ uint32_t DisjunctionScorer::next_competitive_batch(uint32_t& from, uint32_t limi
     // If the essential clause alone cannot reach the minimum score either, a competitive document must match another
     // clause too.
     std::array<uint64_t, kWords> others{};
-    bool both = by_max_score_[first_essential].max_score <= min_competitive_score_ && can_reread_window_;
+    bool both = by_max_score_[first_essential].max_score <= min_competitive_score_ && can_reread_window_ &&
+                scorer.cost() * kRareShare >= max_doc_;
     if (both) {
       uint32_t base = from & ~63u;
       end = std::min(end, base + kBatch);
