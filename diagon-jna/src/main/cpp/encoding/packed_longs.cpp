@@ -3,6 +3,8 @@
 #include <cstdlib>
 #include <cstring>
 
+#include "base/also_avx2.h"
+
 namespace diagon {
 namespace {
 
@@ -31,6 +33,25 @@ bool fit_line(std::span<const uint64_t> values, uint64_t& spread, PackedHeader& 
   fitted.base = values[0] + static_cast<uint64_t>(int64_t{least});
   fitted.slope = static_cast<int32_t>(slope);
   return true;
+}
+
+// Makes the values of a block from the lower and upper bits of their differences. `high` is null if there are none.
+DIAGON_ALSO_AVX2 void widen(const uint32_t* __restrict low, const uint32_t* __restrict high, const PackedHeader& header,
+                            uint64_t add, uint64_t* __restrict out) noexcept {
+  const uint64_t shift = header.shift;
+  const auto slope = static_cast<uint32_t>(header.slope);
+  if (high != nullptr) {
+    for (uint32_t i = 0; i < kPackedBlock; ++i) out[i] = add + ((uint64_t{high[i]} << 32 | low[i]) << shift);
+  } else if (slope != 0) {
+    for (uint32_t i = 0; i < kPackedBlock; ++i)
+      out[i] = add + low[i] + static_cast<uint64_t>(int64_t{static_cast<int32_t>(slope * i) >> 7});
+  } else {
+    for (uint32_t i = 0; i < kPackedBlock; ++i) out[i] = add + (uint64_t{low[i]} << shift);
+  }
+}
+
+DIAGON_ALSO_AVX2 void limit_block(uint64_t limit, uint64_t* values) noexcept {
+  for (uint32_t i = 0; i < kPackedBlock; ++i) values[i] = std::min(values[i], limit);
 }
 
 }  // namespace
@@ -149,25 +170,13 @@ void PackedLongs::decode(uint64_t number, uint64_t* out) const {
   std::array<uint32_t, kPackedBlock> low, high;
   if (limit_ <= UINT32_MAX) {
     decode(number, low.data());
-    std::ranges::copy(low, out);
-    return;
+    return widen(low.data(), nullptr, {}, 0, out);
   }
   const Block block = block_at(number);
-  const uint64_t add = block.header.base - subtrahend_, limit = limit_;
-  const uint32_t shift = block.header.shift;
   unpack_interleaved(block.words, std::min(block.bits, 32u), 0, UINT32_MAX, low.data());
-  if (block.bits > 32) {
-    unpack_interleaved(block.words + kPackedBlock, block.bits - 32, 0, UINT32_MAX, high.data());
-    for (uint32_t i = 0; i < kPackedBlock; ++i) out[i] = add + ((uint64_t{high[i]} << 32 | low[i]) << shift);
-  } else if (block.header.slope != 0) {
-    const auto slope = static_cast<uint32_t>(block.header.slope);
-    for (uint32_t i = 0; i < kPackedBlock; ++i)
-      out[i] = add + low[i] + static_cast<uint64_t>(int64_t{static_cast<int32_t>(slope * i) >> 7});
-  } else {
-    for (uint32_t i = 0; i < kPackedBlock; ++i) out[i] = add + (uint64_t{low[i]} << shift);
-  }
-  if (section_.is_trusted() || limit == UINT64_MAX) return;
-  for (uint32_t i = 0; i < kPackedBlock; ++i) out[i] = std::min(out[i], limit);
+  if (block.bits > 32) unpack_interleaved(block.words + kPackedBlock, block.bits - 32, 0, UINT32_MAX, high.data());
+  widen(low.data(), block.bits > 32 ? high.data() : nullptr, block.header, block.header.base - subtrahend_, out);
+  if (!section_.is_trusted() && limit_ != UINT64_MAX) limit_block(limit_, out);
 }
 
 template <typename T>
