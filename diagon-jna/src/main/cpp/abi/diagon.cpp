@@ -1,3 +1,4 @@
+// Over 400 lines, because it has every function of diagon.h, and they share the tables of handles.
 #include "diagon/diagon.h"
 
 #include <malloc.h>

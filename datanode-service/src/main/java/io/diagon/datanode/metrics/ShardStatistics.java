@@ -27,7 +27,7 @@ public final class ShardStatistics {
         this.cache = cache;
     }
 
-    /** Current statistics. Waits for a running write or refresh. */
+    /** Current statistics, from a call into each engine. */
     public List<ShardStats> now(Collection<IndexShard> shards) {
         return of(shards, shard -> shard.engine().stats());
     }

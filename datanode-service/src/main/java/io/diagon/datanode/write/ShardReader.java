@@ -77,7 +77,7 @@ public final class ShardReader {
     }
 
     /**
-     * @param mayWait whether the calling thread may wait for a write
+     * @param mayWait whether the calling thread may wait for the disk
      * @return false if it would have to
      */
     private boolean begin(ShardGet get, ResponseMemory memory, boolean mayWait, CompletableFuture<ShardResult> result) {

@@ -59,7 +59,7 @@ public final class IndexSettings {
             Setting.dynamic("index.merge.policy.max_merged_segment", "5gb", ValueType.size("0"));
     public static final Setting<Boolean> MERGE_THROTTLE =
             Setting.fixed("index.merge.scheduler.auto_throttle", "true", ValueType.bool());
-    /** A shard runs one merge at a time, so it keeps to every value of these two limits. */
+    /** These two limits have no effect: a shard runs one merge, and a much smaller one beside it. */
     public static final Setting<Integer> MAX_MERGES =
             Setting.dynamic("index.merge.scheduler.max_merge_count", "1", ValueType.integer(1));
 
