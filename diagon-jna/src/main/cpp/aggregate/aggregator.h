@@ -57,7 +57,7 @@ class ValueWindow {
   std::array<uint64_t, kBatch / 64> words_;
 };
 
-// Writes the codes of the documents of a window, all of which have a value. The column is narrow and not multi-valued.
+// Writes the code of each document in the window. Each document has one value. The codes fit into 32 bits.
 // `out` has room for kBatch + kCodePadding codes.
 void select_codes(const Column& column, const DocWindow& window, uint32_t* out);
 

@@ -101,10 +101,10 @@ class PercentilesAggregator final : public Aggregator {
   // The number of values that are added to a digest at once.
   static constexpr uint64_t kRun = 64 * 1024;
 
-  // Whether each document has at most one value and documents without one are ignored. Values of owner 0 are then
   bool is_finite() const {
     return std::isfinite(source_.to_double(column_->min)) && std::isfinite(source_.to_double(column_->max));
   }
+  // Whether each document has at most one value and documents without one are ignored. Values of owner 0 are then
   // buffered as column codes, which sort faster than doubles.
   bool has_codes() const { return column_ != nullptr && is_finite() && !column_->multi_valued() && !source_.missing(); }
   void take_codes() {

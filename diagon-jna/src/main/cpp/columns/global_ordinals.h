@@ -13,8 +13,8 @@
 
 namespace diagon {
 
-// Numbers the distinct terms of the ordinal columns of several segments, in ascending order. It may also have terms
-// that none of them has any more. Immutable.
+// Numbers the distinct terms of the ordinal columns of several segments, in ascending order. It may keep the terms of
+// removed segments. Immutable.
 class GlobalOrdinals {
  public:
   // Takes one column per segment, or null if a segment does not have the field. If only one segment has it, its

@@ -15,7 +15,7 @@
 
 namespace diagon {
 
-// What the postings of a field have besides documents.
+// The index options of a field, and the compression of its dictionary.
 struct PostingsOptions {
   bool freqs = false;
   bool positions = false;

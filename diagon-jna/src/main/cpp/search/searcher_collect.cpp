@@ -202,7 +202,7 @@ bool ShardSearcher::collect_all() {
     } else if (auto scorer = weight_->scorer(s)) {
       if (post_filter_ != nullptr) post_matches_ = post_filter_->scorer(s);
       if (aggregating_ != nullptr) aggregating_->begin_segment(s);
-      // Few matches are read sooner than the zones around them.
+      // A sparse query collects all its matches, because reading the zone map would cost more.
       const bool is_dense = scorer->cost() >= max_doc / (2 * ZoneMap::kDocs) || request_.sort().empty();
       more = may_skip && is_dense && !scores_needed_ && top_fields_->prefers_later_docs(max_doc)
                  ? collect_backwards(s, std::move(scorer))

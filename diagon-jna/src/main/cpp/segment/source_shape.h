@@ -15,8 +15,8 @@ class VectorField;
 
 // A source is stored as a shape and a record. The shape has its names, punctuation and white space, with a hole for
 // each value, and many documents share it. A value is cut out if the column of its field prints the same bytes; all
-// other values are in the record. So every source comes back byte for byte, whatever the mapping. The one exception is
-// a vector of floats, which comes back as the shortest decimals of these floats.
+// other values are in the record. So the rebuilt source has the original bytes. Only a float vector differs: it has
+// the shortest decimals of its floats.
 //
 //   shape    for each hole: a string with the bytes before it, a u8 Hole, and unless it is kUncut a string with the
 //            name of the field. Then a string with the last bytes. See append_string

@@ -31,7 +31,7 @@ struct MergeRange {
 };
 
 // Returns the merges that are due, the smallest first. They do not overlap. A merge takes ten segments of about one
-// size, as Lucene's LogByteSizeMergePolicy does, or one segment of which a sixth is deleted.
+// size, like Lucene's LogByteSizeMergePolicy. A segment is also rewritten when a sixth of its documents is deleted.
 std::vector<MergeRange> due_merges(std::span<const SegmentSize> segments, const MergeLimits& limits);
 
 // Returns the merges that leave at most `max_segments`, if the limits allow that. If there are no more than that, the

@@ -87,7 +87,7 @@ public final class LogsBenchmark {
                 .thenApply(_ -> System.nanoTime());
         List<Double> dashboard = new ArrayList<>();
         do {
-            Thread.sleep(DASHBOARD_INTERVAL);
+            Thread.sleep(DASHBOARD_INTERVAL); // a dashboard refreshes at a fixed interval
             long asked = System.nanoTime();
             endpoint.send("POST", "/logs/_search", LogSearches.DASHBOARD);
             dashboard.add((System.nanoTime() - asked) / 1e6);
@@ -127,7 +127,7 @@ public final class LogsBenchmark {
             before = server.usage().cpuSeconds();
             server.endpoint().send("POST", "/logs/_refresh", "");
             server.endpoint().send("POST", "/logs/_flush", "");
-            Thread.sleep(Duration.ofSeconds(3));
+            Thread.sleep(Duration.ofSeconds(3)); // the CPU time of this pause shows whether merges still run
         } while (server.usage().cpuSeconds() - before > 0.5);
     }
 
