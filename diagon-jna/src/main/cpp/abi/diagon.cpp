@@ -25,6 +25,7 @@
 #include "query/script/script_call.h"
 #include "search/search.h"
 #include "search/security/restricted_snapshot.h"
+#include "search/slices.h"
 #include "shard/combine.h"
 #include "shard/shard.h"
 
@@ -115,6 +116,15 @@ HandleTable<diagon::PreparedBatch>& prepared_batches() {
 
 void ensure_signal_stack() noexcept { thread_local const diagon::SignalStack stack; }
 
+// A callback runs within the AllocationGuard of its caller, so this allocation may fail.
+void set_last_error(const char* message) noexcept {
+  try {
+    last_error = message;
+  } catch (const std::bad_alloc&) {
+    last_error = "out of memory";  // so short that the string needs no allocation
+  }
+}
+
 // Runs the body, and translates exceptions to an error code and a message for diagon_last_error.
 template <typename F>
 int32_t guarded(F&& body) noexcept {
@@ -124,18 +134,18 @@ int32_t guarded(F&& body) noexcept {
     body();
     return DIAGON_OK;
   } catch (const Error& error) {
-    last_error = error.what();
+    set_last_error(error.what());
     return static_cast<int32_t>(error.code());
   } catch (const diagon::WorkerThreadRequired& refusal) {
-    last_error = refusal.what();
+    set_last_error(refusal.what());
     return static_cast<int32_t>(ErrorCode::kWorkerThreadRequired);
   } catch (const std::bad_alloc&) {
-    last_error = diagon::kMemoryExhausted;
+    set_last_error(diagon::kMemoryExhausted);
     return static_cast<int32_t>(ErrorCode::kCircuitBreaking);
   } catch (const std::exception& error) {
-    last_error = error.what();
+    set_last_error(error.what());
   } catch (...) {
-    last_error = "unknown native error";
+    set_last_error("unknown native error");
   }
   return static_cast<int32_t>(ErrorCode::kInternal);
 }
@@ -162,6 +172,7 @@ Message decode(const uint8_t* bytes, int64_t length) {
 // caller frees.
 uint8_t* response_buffer(size_t size, diagon_buffer* out) {
   if (out->data == nullptr || out->length < 0 || size > static_cast<uint64_t>(out->length)) {
+    diagon::AllocationGuard::admit(size);
     auto* data = static_cast<uint8_t*>(std::malloc(size == 0 ? 1 : size));
     if (data == nullptr) throw std::bad_alloc();
     out->data = data;
@@ -301,6 +312,8 @@ int32_t diagon_shard_get(diagon_shard shard, const uint8_t* request, int64_t req
   return guarded([&] {
     const auto open = shards().get(shard);
     const auto get = decode<GetRequest>(request, request_length);
+    if (get.refresh()) open->refresh();
+    const diagon::AllocationGuard guard;
     write_response(get.restriction().empty() ? open->get(get) : diagon::get_restricted(*open, get), out);
   });
 }
@@ -405,6 +418,10 @@ int32_t diagon_script_return(diagon_script_call* call, const uint8_t* values, in
 int64_t diagon_memory_bytes(int32_t category) noexcept {
   if (category < 0 || static_cast<uint32_t>(category) >= diagon::kMemoryCategories) return -1;
   return static_cast<int64_t>(diagon::native_memory::bytes(static_cast<diagon::MemoryCategory>(category)));
+}
+
+void diagon_search_threads(int32_t threads) noexcept {
+  diagon::slice_settings().max_threads = static_cast<uint32_t>(std::max(threads, 1));
 }
 
 void diagon_memory_limit(int64_t bytes, int64_t process_bytes) noexcept {

@@ -10,9 +10,6 @@
 namespace diagon {
 namespace {
 
-// Documents between two checks of the deadline.
-constexpr uint32_t kDocsPerDeadlineCheck = 16 * kBatch;
-
 // The memory of one aggregation's result for one bucket.
 constexpr uint64_t kAnswerBytes = 256;
 
@@ -34,15 +31,16 @@ ShardAggregator::ShardAggregator(const Aggregations& aggregations, const QueryCo
     : context_{context, &buckets_, &context, make_top_hits, false, false, &aggregations, max_matches},
       aggregators_(aggregations, context_) {}
 
-bool ShardAggregator::collect_segment(size_t segment) {
-  aggregators_.begin_segment(segment);
-  const SegmentReader& reader = context_.snapshot.segment(segment);
-  const BitSet* live = reader.live_docs();
-  if (live == nullptr && aggregators_.try_precompute_segment()) return true;
+void ShardAggregator::collect_live(size_t segment, uint32_t begin, uint32_t end) {
+  const BitSet* live = context_.snapshot.segment(segment).live_docs();
+  if (std::exchange(live_segment_, segment) != segment) {
+    aggregators_.begin_segment(segment);
+    is_precomputed_ = live == nullptr && aggregators_.skip_precomputed(begin == 0);
+  }
+  if (is_precomputed_) return;
   std::array<uint64_t, kBatch / 64> all{};
-  for (uint32_t from = 0; from < reader.max_doc(); from += kBatch) {
-    if (from % kDocsPerDeadlineCheck == 0 && context_.deadline->expired()) return false;
-    DocWindow window{from, std::min(kBatch, reader.max_doc() - from), all.data(), 0};
+  for (uint32_t from = begin; from < end; from += kBatch) {
+    DocWindow window{from, std::min(kBatch, end - from), all.data(), 0};
     if (live != nullptr) {
       window.words = live->words() + from / 64;
     } else {
@@ -52,7 +50,6 @@ bool ShardAggregator::collect_segment(size_t segment) {
     window.count = count_bits(window.words, window.word_count());
     aggregators_.collect_window(window);
   }
-  return true;
 }
 
 static std::unique_ptr<Aggregator> make_any_terms(const v1::Aggregation& aggregation,
@@ -155,9 +152,22 @@ void SubAggregators::collect_window(const DocWindow& window) {
   }
 }
 
-bool SubAggregators::try_precompute_segment() {
-  std::erase_if(collecting_, [](Aggregator* aggregator) { return aggregator->try_precompute_segment(); });
+bool SubAggregators::skip_precomputed(bool precomputes) {
+  std::erase_if(collecting_, [precomputes](Aggregator* aggregator) {
+    if (!aggregator->can_precompute_segment()) return false;
+    if (precomputes) aggregator->precompute_segment();
+    return true;
+  });
   return collecting_.empty();
+}
+
+bool SubAggregators::can_merge() const {
+  return std::ranges::all_of(aggregators_, [](const auto& aggregator) { return aggregator->can_merge(); });
+}
+
+void SubAggregators::merge(SubAggregators& other, std::span<const uint32_t> buckets) {
+  merge_by_owner(more_documents_, other.more_documents_, buckets, context_, [](uint64_t& a, uint64_t b) { a += b; });
+  for (size_t i = 0; i < aggregators_.size(); ++i) aggregators_[i]->merge(*other.aggregators_[i], buckets);
 }
 
 void SubAggregators::result(uint32_t bucket, google::protobuf::RepeatedPtrField<v1::PartialAggregation>& out) {

@@ -104,8 +104,13 @@ class Aggregator {
   // Collects a window for owner 0. Returns false, and collects nothing, if the aggregator needs a list of documents.
   virtual bool try_collect_window(const DocWindow& /*window*/) { return false; }
   // Collects all documents of a segment without deleted documents for owner 0, from metadata of the segment instead of
-  // each document. Returns false, and collects nothing, if that is not possible.
-  virtual bool try_precompute_segment() { return false; }
+  // each document. Whether that is possible does not depend on what was collected before.
+  virtual bool can_precompute_segment() const { return false; }
+  virtual void precompute_segment() {}
+  // Adds what another aggregator of the same aggregation has collected from other documents. Its owner i is owners[i]
+  // here. The result is that of one aggregator with all documents, but for the rounding of sums.
+  virtual bool can_merge() const { return false; }
+  virtual void merge(Aggregator& /*other*/, std::span<const uint32_t> /*owners*/) {}
   // Writes the result of one owner. The owner may have no documents, or be kNoBucket.
   virtual void result(uint32_t owner, v1::PartialAggregation& out) = 0;
   // The value that a terms aggregation sorts buckets by. property selects one of several values ("avg", "99.0") or is
@@ -138,9 +143,11 @@ class SubAggregators {
   void collect(std::span<const uint32_t> docs, const uint32_t* buckets);
   // Collects the window for bucket 0.
   void collect_window(const DocWindow& window);
-  // Calls try_precompute_segment of each aggregator. Those that return true ignore the documents collected until the
-  // next segment. Returns whether all returned true.
-  bool try_precompute_segment();
+  // The aggregators that can precompute the segment ignore the documents collected until the next one. Returns whether
+  // all can. precomputes: false if another thread does it.
+  bool skip_precomputed(bool precomputes);
+  bool can_merge() const;
+  void merge(SubAggregators& other, std::span<const uint32_t> buckets);
   void result(uint32_t bucket, google::protobuf::RepeatedPtrField<v1::PartialAggregation>& out);
   // The doc_count of a bucket to which so many documents were added: a document with _doc_count stands for several.
   uint64_t doc_count(uint32_t bucket, uint64_t documents) const noexcept {
@@ -173,6 +180,16 @@ void make_room(std::vector<T>& all, uint32_t owner, const AggregationContext& co
   if (owner < all.size()) return;
   reserve_memory(context, (owner + uint64_t{1} - all.size()) * sizeof(T));
   all.resize(owner + size_t{1});
+}
+
+// Calls add(all[owners[i]], others[i]) for each element of another aggregator's vector.
+template <typename T, typename Add>
+void merge_by_owner(std::vector<T>& all, std::vector<T>& others, std::span<const uint32_t> owners,
+                    const AggregationContext& context, Add&& add) {
+  for (size_t i = 0; i < others.size(); ++i) {
+    make_room(all, owners[i], context);
+    add(all[owners[i]], others[i]);
+  }
 }
 
 // ---- the aggregations, by file ----
@@ -232,8 +249,13 @@ class ShardAggregator {
   void collect(std::span<const uint32_t> docs) { aggregators_.collect(docs, nullptr); }
   // The same, as a bit set.
   void collect_window(const DocWindow& window) { aggregators_.collect_window(window); }
-  // Collects all live documents of a segment. Replaces begin_segment and collect. Returns false after a timeout.
-  bool collect_segment(size_t segment);
+  // Collects the live documents in [from, to) of a segment in which all documents match. Replaces begin_segment and
+  // collect. Ranges ascend, and `from` is a multiple of kBatch. Of the aggregators that are merged, one must get the
+  // range that starts at 0.
+  void collect_live(size_t segment, uint32_t from, uint32_t to);
+  // See Aggregator::merge.
+  bool can_merge() const { return aggregators_.can_merge(); }
+  void merge(ShardAggregator& other) { aggregators_.merge(other.aggregators_, std::array{0u}); }
   // Writes one result for each aggregation, in the order of the request. Must be called once, at the end.
   void result(google::protobuf::RepeatedPtrField<v1::PartialAggregation>& out) { aggregators_.result(0, out); }
 
@@ -241,6 +263,8 @@ class ShardAggregator {
   uint64_t buckets_ = 0;
   const AggregationContext context_;
   SubAggregators aggregators_;
+  size_t live_segment_ = SIZE_MAX;  // of the last collect_live
+  bool is_precomputed_ = false;     // whether no aggregator needs its documents
 };
 
 }  // namespace diagon

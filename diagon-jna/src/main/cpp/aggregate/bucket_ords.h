@@ -1,6 +1,7 @@
 #pragma once
 
 #include <cstdint>
+#include <functional>
 #include <span>
 #include <vector>
 
@@ -36,6 +37,19 @@ class BucketOrds {
 
   size_t size() const noexcept { return keys_.size(); }
   int64_t key(uint32_t bucket) const noexcept { return keys_[bucket]; }
+  uint32_t owner(uint32_t bucket) const noexcept { return owners_[bucket]; }
+
+  // Adds the buckets of another aggregator, see Aggregator::merge. Returns the bucket here for each of them. key_of
+  // translates its keys.
+  template <typename KeyOf = std::identity>
+  std::vector<uint32_t> merge(const BucketOrds& other, std::span<const uint32_t> owners, KeyOf&& key_of = {}) {
+    std::vector<uint32_t> buckets(other.size());
+    for (uint32_t i = 0; i < buckets.size(); ++i) {
+      buckets[i] = find_or_add(owners[other.owner(i)], key_of(other.key(i)));
+      counts[buckets[i]] += other.counts[i];
+    }
+    return buckets;
+  }
 
   // The buckets of an owner in order of creation. No bucket may be added afterwards.
   std::span<const uint32_t> ords_of_owner(uint32_t owner);

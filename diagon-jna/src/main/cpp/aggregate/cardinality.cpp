@@ -26,14 +26,22 @@ class CardinalityAggregator final : public Aggregator {
     hashes_ = nullptr;
     hashed_ = 0;
   }
-  bool try_precompute_segment() override {
-    if (!source_.is_string() || has_range_sets()) return false;
+  bool can_precompute_segment() const override { return source_.is_string() && !has_range_sets(); }
+  void precompute_segment() override {
     std::fill(seen_.begin(), seen_.end(), ~uint64_t{0});
     if (uint32_t rest = column_ == nullptr ? 0 : column_->terms.size() % 64; rest != 0)
       seen_.back() = (uint64_t{1} << rest) - 1;
     if (source_.missing_term() && (column_ == nullptr || column_->docs_with_value < max_doc_))
       add(0, murmur3_64(*source_.missing_term()));
-    return true;
+  }
+
+  bool can_merge() const override { return true; }
+  void merge(Aggregator& aggregator, std::span<const uint32_t> owners) override {
+    auto& other = static_cast<CardinalityAggregator&>(aggregator);
+    other.add_seen();
+    for (size_t i = 0; i < other.sketches_.size(); ++i) {
+      if (other.sketches_[i]) reserve_memory(context_, sketch_of(owners[i]).merge(*other.sketches_[i]));
+    }
   }
 
   void collect(std::span<const uint32_t> docs, const uint32_t* owners) override {

@@ -17,6 +17,7 @@ class CompositeAggregator final : public Aggregator {
  public:
   CompositeAggregator(const v1::Aggregation& aggregation, const AggregationContext& context)
       : context_(context),
+        is_top_level_(context.is_top_level(aggregation)),
         size_(aggregation.composite().size()),
         keys_(aggregation.composite().sources(), "terms", context),
         table_(keys_.words(), context),
@@ -69,6 +70,14 @@ class CompositeAggregator final : public Aggregator {
       collect({docs.data(), list_few_bits(zone.words, zone.word_count(), zone.from, docs.data())}, nullptr);
     });
     return true;
+  }
+
+  // A key that one aggregator has dropped is behind a whole page of its other keys, so its count is not needed.
+  bool can_merge() const override { return is_top_level_; }
+  void merge(Aggregator& aggregator, std::span<const uint32_t>) override {
+    auto& other = static_cast<CompositeAggregator&>(aggregator);
+    for (uint32_t i = 0; i < other.counts_.size(); ++i) count(other.table_.key(i), other.counts_[i]);
+    deferred_.merge(other.deferred_);
   }
 
   void result(uint32_t owner, v1::PartialAggregation& out) override {
@@ -158,6 +167,7 @@ class CompositeAggregator final : public Aggregator {
   }
 
   const AggregationContext& context_;
+  const bool is_top_level_;
   uint32_t size_;
   CompositeKeys keys_;
   CompositeKeys::After after_;  // its key is empty on the first page

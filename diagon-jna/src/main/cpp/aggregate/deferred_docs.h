@@ -22,6 +22,15 @@ class DeferredDocs {
     for (uint32_t w = 0; w < window.word_count(); ++w) words[w] |= window.words[w];
   }
 
+  void merge(const DeferredDocs& other) {
+    for (size_t segment = 0; segment < other.by_segment_.size(); ++segment) {
+      const BitSet& bits = other.by_segment_[segment];
+      if (bits.word_count() == 0) continue;
+      uint64_t* words = bits_of(segment).words();
+      for (size_t w = 0; w < bits.word_count(); ++w) words[w] |= bits.words()[w];
+    }
+  }
+
   // Calls begin(segment), and then collect(docs) for its batches. Stops at a timeout.
   template <typename Begin, typename Collect>
   void replay(Begin&& begin, Collect&& collect) const {

@@ -53,6 +53,11 @@ class FiltersAggregator final : public Aggregator {
     return true;
   }
 
+  bool can_merge() const override { return buckets_.can_merge(); }
+  void merge(Aggregator& other, std::span<const uint32_t> owners) override {
+    buckets_.merge(static_cast<FiltersAggregator&>(other).buckets_, owners);
+  }
+
   void result(uint32_t owner, v1::PartialAggregation& out) override { buckets_.result(owner, *out.mutable_filters()); }
 
   double metric(uint32_t owner, std::string_view path) const override { return buckets_.metric(owner, path); }

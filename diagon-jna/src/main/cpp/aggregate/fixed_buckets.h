@@ -58,6 +58,19 @@ class FixedBuckets {
     return counts_.data();
   }
 
+  // See Aggregator::merge.
+  bool can_merge() const { return sub_aggregators_.can_merge(); }
+  void merge(FixedBuckets& other, std::span<const uint32_t> owners) {
+    std::vector<uint32_t> buckets(other.counts_.size());
+    for (uint32_t i = 0; i < buckets.size(); ++i) {
+      const uint32_t owner = owners[i / width_];
+      if ((owner + uint64_t{1}) * width_ > counts_.size()) grow(owner);
+      buckets[i] = owner * width_ + i % width_;
+      counts_[buckets[i]] += other.counts_[i];
+    }
+    sub_aggregators_.merge(other.sub_aggregators_, buckets);
+  }
+
   // Writes doc_counts and sub_aggregations of a RangePartial or FiltersPartial.
   template <typename Partial>
   void result(uint32_t owner, Partial& partial) {

@@ -13,12 +13,16 @@ class GlobalAggregator final : public Aggregator {
   void begin_segment(size_t) override {}
   void collect(std::span<const uint32_t>, const uint32_t*) override {}
   bool try_collect_window(const DocWindow&) override { return true; }
-  bool try_precompute_segment() override { return true; }
+  bool can_precompute_segment() const override { return true; }
 
   void result(uint32_t, v1::PartialAggregation& out) override {
     uint64_t documents = 0;
     for (size_t segment = 0; segment < context_.snapshot.segment_count(); ++segment) {
-      if (!all_.collect_segment(segment)) break;
+      constexpr uint32_t kDocsPerDeadlineCheck = 16 * kBatch;
+      const uint32_t max_doc = context_.snapshot.segment(segment).max_doc();
+      for (uint32_t from = 0; from < max_doc && !context_.deadline->expired(); from += kDocsPerDeadlineCheck)
+        all_.collect_live(segment, from, std::min(from + kDocsPerDeadlineCheck, max_doc));
+      if (context_.deadline->was_noticed()) break;
       documents += doc_count(context_.snapshot.segment(segment));
     }
     consume_buckets(context_, 1);

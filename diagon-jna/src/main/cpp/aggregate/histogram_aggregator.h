@@ -62,10 +62,9 @@ class HistogramAggregator final : public Aggregator {
       last = i;
       last_key = key;
       uint32_t owner = owner_at(owners, i);
-      if (owner == 0 && sub_aggregators_.empty()) return add_documents(key, 1);
+      if (sub_aggregators_.empty()) return add_documents(owner, key, 1);
       uint32_t bucket = buckets_.find_or_add(owner, key);
       ++buckets_.counts[bucket];
-      if (sub_aggregators_.empty()) return;
       matched_.push_back(docs[i]);
       matched_buckets_.push_back(bucket);
     };
@@ -83,12 +82,26 @@ class HistogramAggregator final : public Aggregator {
     return true;
   }
 
-  bool try_precompute_segment() override {
+  bool can_precompute_segment() const override {
     bool sorted = column_ == nullptr || (column_->sorted && rounding_.ascends() && !source_.is_string());
-    if (!sub_aggregators_.empty() || !sorted || counting_is_faster()) return false;
+    return sub_aggregators_.empty() && sorted && !counting_is_faster();
+  }
+  void precompute_segment() override {
     if (column_ != nullptr) count_sorted(*column_->sorted);
     add_missing(max_doc_ - (column_ == nullptr ? 0 : column_->docs_with_value));
-    return true;
+  }
+
+  bool can_merge() const override { return sub_aggregators_.can_merge(); }
+  void merge(Aggregator& aggregator, std::span<const uint32_t> owners) override {
+    auto& other = static_cast<HistogramAggregator&>(aggregator);
+    other.counts_.merge_copies();
+    for (uint64_t i = 0; i < other.counts_.size(); ++i) {
+      if (other.counts_[i] != 0) add_documents(owners[0], first_ + static_cast<int64_t>(i), other.counts_[i]);
+    }
+    if (!sub_aggregators_.empty())
+      return sub_aggregators_.merge(other.sub_aggregators_, buckets_.merge(other.buckets_, owners));
+    for (uint32_t i = 0; i < other.buckets_.size(); ++i)
+      add_documents(owners[other.buckets_.owner(i)], other.buckets_.key(i), other.buckets_.counts[i]);
   }
 
   void result(uint32_t owner, v1::PartialAggregation& out) override {
@@ -171,16 +184,17 @@ class HistogramAggregator final : public Aggregator {
     buckets_.use_range(first_, size);
   }
 
-  // Adds documents to a bucket of owner 0. Only without sub-aggregations.
-  void add_documents(int64_t key, uint64_t documents) {
-    if (counts_.empty())
-      buckets_.counts[buckets_.find_or_add(0, key)] += documents;
+  // Only without sub-aggregations.
+  void add_documents(uint32_t owner, int64_t key, uint64_t documents) {
+    if (owner != 0 || counts_.empty())
+      buckets_.counts[buckets_.find_or_add(owner, key)] += documents;
     else
       counts_[static_cast<uint64_t>(key - first_)] += static_cast<uint32_t>(documents);
   }
   void add_missing(uint64_t documents) {
     int64_t key;
-    if (documents != 0 && source_.missing() && rounding_.key_of(*source_.missing(), key)) add_documents(key, documents);
+    if (documents != 0 && source_.missing() && rounding_.key_of(*source_.missing(), key))
+      add_documents(0, key, documents);
   }
 
   // Offset from the start of the first bucket to code 0. No value is below the first bucket, so codes + offset are
@@ -223,13 +237,7 @@ class HistogramAggregator final : public Aggregator {
     const OwnedDocs with = find_places({docs, owners});
     const size_t size = with.docs.size();
     if (!counts_.empty()) {
-      // Counts of owner 0 are kept in counts_, not in buckets_.
-      for (size_t i = 0; i < size; ++i) {
-        if (with.owners[i] == 0)
-          ++counts_[places_[i]];
-        else
-          ++buckets_.counts[buckets_.find_or_add(with.owners[i], first_ + places_[i])];
-      }
+      for (size_t i = 0; i < size; ++i) add_documents(with.owners[i], first_ + places_[i], 1);
       return;
     }
     matched_buckets_.resize(size);
@@ -340,7 +348,7 @@ class HistogramAggregator final : public Aggregator {
           return other == key;
         });
       }
-      if (in) add_documents(key, end - at);
+      if (in) add_documents(0, key, end - at);
       step = end - at;
       at = end;
     }

@@ -78,6 +78,13 @@ uint64_t HyperLogLog::expect_distinct(uint64_t distinct) {
   return registers_.size();
 }
 
+uint64_t HyperLogLog::merge(const HyperLogLog& other) {
+  uint64_t grown = other.registers_.empty() ? 0 : expect_distinct(UINT64_MAX);
+  for (uint64_t hash : other.hashes_) grown += add(hash);
+  for (size_t i = 0; i < other.registers_.size(); ++i) registers_[i] = std::max(registers_[i], other.registers_[i]);
+  return grown;
+}
+
 uint64_t HyperLogLog::add_sparse(uint64_t hash) {
   size_t before = hashes_.capacity();
   hashes_.push_back(hash);
@@ -104,7 +111,8 @@ void HyperLogLog::to_registers() {
 double HyperLogLog::estimate() {
   if (registers_.empty()) {
     deduplicate();
-    return static_cast<double>(hashes_.size());
+    if (hashes_.size() <= max_hashes()) return static_cast<double>(hashes_.size());
+    to_registers();
   }
   uint32_t ranks = 64 - precision_;
   std::vector<double> counts(ranks + 2);

@@ -27,6 +27,8 @@ class HyperLogLog {
   }
   // Switches to registers now if `distinct` hashes would need more memory. Returns by how many bytes the memory grew.
   uint64_t expect_distinct(uint64_t distinct);
+  // Adds the hashes of a sketch with the same precision. Returns by how many bytes the memory grew.
+  uint64_t merge(const HyperLogLog& other);
   // Equal to HyperLogLog.estimate of the coordinator.
   double estimate();
   void write(v1::CardinalityPartial& out);

@@ -156,12 +156,13 @@ bool KeyCounts::count_window(const Column* column, const DocWindow& window) {
   return true;
 }
 
-bool KeyCounts::count_segment(const Column* column, uint32_t max_doc) {
-  if (column == nullptr) {
-    add_missing(max_doc);
-    return true;
-  }
-  if (column->kind != Column::Kind::kOrdinal) return false;
+void KeyCounts::merge(KeyCounts& other) noexcept {
+  other.merge_copies();
+  for (uint64_t i = 0; i < counts_.size(); ++i) counts_[i] += other.counts_[i];
+}
+
+void KeyCounts::count_segment(const Column* column, uint32_t max_doc) {
+  if (column == nullptr) return add_missing(max_doc);
   const uint32_t* map = keys_.map();
   std::array<uint32_t, kBatch> counts;
   for (uint64_t from = 0; from < column->terms.size(); from += kBatch) {
@@ -170,7 +171,6 @@ bool KeyCounts::count_segment(const Column* column, uint32_t max_doc) {
     for (size_t i = 0; i < size; ++i) counts_[map == nullptr ? from + i : map[from + i]] += counts[i];
   }
   add_missing(max_doc - column->docs_with_value);
-  return true;
 }
 
 KeyCounts::Top KeyCounts::top(size_t wanted, uint32_t min_count) const {

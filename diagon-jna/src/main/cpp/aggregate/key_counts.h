@@ -29,6 +29,9 @@ class BucketKeys {
   int64_t first() const noexcept { return first_; }
   uint64_t size() const noexcept { return size_; }
 
+  // Whether all aggregators of the field and the snapshot have the same keys.
+  bool are_global() const noexcept { return !seen_; }
+
   void begin_segment(size_t segment);
   // Maps the segment's ordinals to keys; null: column values are keys.
   const uint32_t* map() const noexcept { return map_; }
@@ -77,8 +80,10 @@ class KeyCounts {
   void count(const Column* column, std::span<const uint32_t> docs);
   // Returns false, and counts nothing, if documents have several values.
   bool count_window(const Column* column, const DocWindow& window);
-  // Counts all documents of a segment. Returns false if the column has no counts per ordinal.
-  bool count_segment(const Column* column, uint32_t max_doc);
+  // Counts all documents of a segment. The column has ordinals, or is null.
+  void count_segment(const Column* column, uint32_t max_doc);
+  // Adds the counts of another aggregator with the same keys.
+  void merge(KeyCounts& other) noexcept;
 
   // Must be called after counting and before the methods below.
   void merge_copies() noexcept { counts_.merge_copies(); }

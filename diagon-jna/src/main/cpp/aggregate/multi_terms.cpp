@@ -39,6 +39,13 @@ class MultiTermsAggregator final : public Aggregator {
     flush();
   }
 
+  bool can_merge() const override { return sub_aggregators_.can_merge(); }
+  void merge(Aggregator& aggregator, std::span<const uint32_t> owners) override {
+    auto& other = static_cast<MultiTermsAggregator&>(aggregator);
+    auto key_of = [&](int64_t key) { return table_.find_or_add(other.table_.key(static_cast<uint32_t>(key))); };
+    sub_aggregators_.merge(other.sub_aggregators_, buckets_.merge(other.buckets_, owners, key_of));
+  }
+
   void result(uint32_t owner, v1::PartialAggregation& out) override {
     v1::TermsPartial& partial = *out.mutable_terms();
     keys_.write_formats(partial);

@@ -37,8 +37,8 @@ class PercentilesAggregator final : public Aggregator {
     column_ = source_.column(segment);
     max_doc_ = context_.snapshot.segment(segment).max_doc();
   }
-  bool try_precompute_segment() override {
-    if (column_ != nullptr && !(column_->sorted && is_finite())) return false;
+  bool can_precompute_segment() const override { return column_ == nullptr || (column_->sorted && is_finite()); }
+  void precompute_segment() override {
     uint64_t size = column_ == nullptr ? 0 : column_->sorted->codes.size();
     for (uint64_t from = 0; from < size; from += kRun) {
       codes_.resize(std::min(size - from, kRun));
@@ -49,7 +49,6 @@ class PercentilesAggregator final : public Aggregator {
       TDigest& digest = digest_of(0);
       for (uint64_t i = size; i < max_doc_; ++i) digest.add(source_.to_double(*source_.missing()));
     }
-    return true;
   }
   bool try_collect_window(const DocWindow& window) override {
     if (!has_codes() || !column_->is_narrow()) return false;

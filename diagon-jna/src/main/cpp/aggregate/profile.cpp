@@ -26,9 +26,10 @@ class ProfiledAggregator final : public Aggregator {
     step(kCollect).set_count(step(kCollect).count() + window.count);
     return true;
   }
-  bool try_precompute_segment() override {
+  bool can_precompute_segment() const override { return aggregator_->can_precompute_segment(); }
+  void precompute_segment() override {
     StepTimer timer(step(kCollect), 0);
-    return aggregator_->try_precompute_segment();
+    aggregator_->precompute_segment();
   }
   void result(uint32_t owner, v1::PartialAggregation& out) override {
     StepTimer timer(step(kBuildAggregation));

@@ -99,8 +99,10 @@ class RangeAggregator final : public Aggregator {
     buckets_.flush();
   }
 
-  bool try_precompute_segment() override {
-    if (!buckets_.counts_only() || origin_ || (column_ != nullptr && !column_->sorted)) return false;
+  bool can_precompute_segment() const override {
+    return buckets_.counts_only() && !origin_ && (column_ == nullptr || column_->sorted);
+  }
+  void precompute_segment() override {
     uint64_t* counts = buckets_.root_counts();
     uint64_t without = max_doc_ - (column_ == nullptr ? 0 : column_->docs_with_value);
     for (size_t r = 0; r < bounds_.size(); ++r) {
@@ -110,7 +112,11 @@ class RangeAggregator final : public Aggregator {
       double value = source_.to_double(*source_.missing());
       if (value >= bounds_[r].from && value < bounds_[r].to) counts[r] += without;
     }
-    return true;
+  }
+
+  bool can_merge() const override { return buckets_.can_merge(); }
+  void merge(Aggregator& other, std::span<const uint32_t> owners) override {
+    buckets_.merge(static_cast<RangeAggregator&>(other).buckets_, owners);
   }
 
   void result(uint32_t owner, v1::PartialAggregation& out) override {

@@ -89,11 +89,23 @@ class StatsAggregator final : public Aggregator {
     return true;
   }
 
-  bool try_precompute_segment() override {
-    if (extended_) return false;
+  bool can_precompute_segment() const override { return !extended_; }
+  void precompute_segment() override {
     if (column_ != nullptr) add_values(0, column_->value_count, column_->min, column_->max, column_->sum);
     add_missing(max_doc_ - (column_ == nullptr ? 0 : column_->docs_with_value));
-    return true;
+  }
+
+  bool can_merge() const override { return true; }
+  void merge(Aggregator& aggregator, std::span<const uint32_t> owners) override {
+    auto& other = static_cast<StatsAggregator&>(aggregator);
+    merge_by_owner(stats_, other.stats_, owners, context_, [](Stats& a, const Stats& b) {
+      a.count += b.count;
+      a.min = std::min(a.min, b.min);
+      a.max = std::max(a.max, b.max);
+      a.sum.add(b.sum.value);
+    });
+    merge_by_owner(squares_, other.squares_, owners, context_,
+                   [](CompensatedSum& a, const CompensatedSum& b) { a.add(b.value); });
   }
 
   void result(uint32_t owner, v1::PartialAggregation& out) override {
@@ -252,13 +264,18 @@ class ValueCountAggregator final : public Aggregator {
     column_ = source_.column(segment);
     max_doc_ = context_.snapshot.segment(segment).max_doc();
   }
-  bool try_precompute_segment() override {
+  bool can_precompute_segment() const override { return true; }
+  void precompute_segment() override {
     uint64_t values = column_ == nullptr ? 0 : counts_docs_ ? column_->docs_with_value : column_->value_count;
     if (source_.missing() || source_.missing_term())
       values += max_doc_ - (column_ == nullptr ? 0 : column_->docs_with_value);
     if (counts_.empty()) counts_.resize(1);
     counts_[0] += values;
-    return true;
+  }
+  bool can_merge() const override { return true; }
+  void merge(Aggregator& other, std::span<const uint32_t> owners) override {
+    merge_by_owner(counts_, static_cast<ValueCountAggregator&>(other).counts_, owners, context_,
+                   [](uint64_t& a, uint64_t b) { a += b; });
   }
   bool try_collect_window(const DocWindow& window) override {
     if (column_ != nullptr && column_->multi_valued()) return false;

@@ -97,8 +97,20 @@ class TermsAggregator final : public Aggregator {
     if (deferred_) deferred_->add(segment_, window);
     return counts_only() && key_counts().count_window(column_, window);
   }
-  bool try_precompute_segment() override {
-    return counts_only() && !deferred_ && key_counts().count_segment(column_, max_doc_);
+  bool can_precompute_segment() const override {
+    return counts_only() && !deferred_ && (column_ == nullptr || source_.is_string());
+  }
+  void precompute_segment() override { key_counts().count_segment(column_, max_doc_); }
+
+  bool can_merge() const override {
+    return keys_.are_global() && !duplicates_ && (deferred_ || sub_aggregators_.can_merge());
+  }
+  void merge(Aggregator& aggregator, std::span<const uint32_t> owners) override {
+    auto& other = static_cast<TermsAggregator&>(aggregator);
+    if (other.key_counts_) key_counts().merge(*other.key_counts_);  // only a top-level aggregation has them
+    if (deferred_) return deferred_->merge(*other.deferred_);
+    merge_by_owner(owner_counts_, other.owner_counts_, owners, context_, [](uint64_t& a, uint64_t b) { a += b; });
+    sub_aggregators_.merge(other.sub_aggregators_, buckets_.merge(other.buckets_, owners));
   }
 
   void result(uint32_t owner, v1::PartialAggregation& out) override {

@@ -17,7 +17,7 @@ constexpr size_t kUnguarded = SIZE_MAX;
 
 std::atomic<uint64_t> process_limit{0};
 thread_local size_t bytes_until_check = kUnguarded;
-thread_local bool is_guarded = false;
+thread_local bool is_guarded = false, is_essential = false;
 
 // Returns 0 if the kernel does not tell.
 uint64_t anonymous_bytes() noexcept {
@@ -30,7 +30,8 @@ uint64_t anonymous_bytes() noexcept {
 }
 
 void check_process(size_t wanted) {
-  const uint64_t limit = process_limit.load(std::memory_order_relaxed);
+  uint64_t limit = process_limit.load(std::memory_order_relaxed);
+  if (is_essential) limit += limit / 16;
   auto fits = [&] { return limit == 0 || (wanted <= limit && anonymous_bytes() <= limit - wanted); };
   bytes_until_check = is_guarded ? kCheckInterval : kUnguarded;  // so destructors may allocate after a refusal
   // The allocator keeps freed memory, which must not count against a request.
@@ -39,9 +40,11 @@ void check_process(size_t wanted) {
 
 }  // namespace
 
-AllocationGuard::AllocationGuard() noexcept : is_outermost_(!is_guarded) {
+AllocationGuard::AllocationGuard(Work work) noexcept : is_outermost_(!is_guarded) {
+  if (!is_outermost_) return;
   is_guarded = true;
-  if (is_outermost_) bytes_until_check = kCheckInterval;
+  is_essential = work == Work::kEssential;
+  bytes_until_check = kCheckInterval;
 }
 
 AllocationGuard::~AllocationGuard() {
@@ -50,7 +53,7 @@ AllocationGuard::~AllocationGuard() {
   bytes_until_check = kUnguarded;
 }
 
-void AllocationGuard::admit(size_t bytes) const {
+void AllocationGuard::admit(size_t bytes) {
   if (bytes >= kCheckInterval) check_process(bytes);
 }
 

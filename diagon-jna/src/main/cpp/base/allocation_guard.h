@@ -17,13 +17,17 @@ inline constexpr const char* kMemoryExhausted = "[parent] Data too large, the me
 // and count nothing.
 class AllocationGuard {
  public:
-  AllocationGuard() noexcept;
+  // Essential work may exceed the limit by a sixteenth, so that large requests do not make it fail.
+  enum class Work { kRequest, kEssential };
+
+  explicit AllocationGuard(Work work = Work::kRequest) noexcept;
   ~AllocationGuard();
   AllocationGuard(const AllocationGuard&) = delete;
   AllocationGuard& operator=(const AllocationGuard&) = delete;
 
-  // Throws std::bad_alloc unless the process has room for this many bytes, which the thread will allocate later.
-  void admit(size_t bytes) const;
+  // Within a guard: throws std::bad_alloc unless the process has room for this many bytes, which the thread will
+  // allocate later or with malloc.
+  static void admit(size_t bytes);
 
   // bytes: of resident memory without mapped files. 0 means no limit, which is the default. Thread-safe.
   static void set_process_limit(uint64_t bytes) noexcept;

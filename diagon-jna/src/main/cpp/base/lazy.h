@@ -14,10 +14,12 @@ class Lazy {
   Lazy(const Lazy&) = delete;
   ~Lazy() { delete value_.load(); }
 
+  // Null before the first use.
+  const T* find() const noexcept { return value_.load(std::memory_order_acquire); }
   // `create` returns a std::unique_ptr that is not null.
   template <typename F>
   const T& get(F&& create) const {
-    const T* known = value_.load(std::memory_order_acquire);
+    const T* known = find();
     if (known != nullptr) return *known;
     std::unique_ptr<const T> created = create();
     return value_.compare_exchange_strong(known, created.get(), std::memory_order_acq_rel) ? *created.release()

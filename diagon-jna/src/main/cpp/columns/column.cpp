@@ -6,6 +6,7 @@
 #include "base/error.h"
 #include "base/memory.h"
 #include "columns/column_writer.h"
+#include "store/format_limits.h"
 
 namespace diagon {
 namespace {
@@ -39,7 +40,7 @@ Column::Column(const SectionFile& file, std::string_view field, uint32_t documen
   const uint64_t lowest = in_unsigned_order(kind, base);
   if (kind > Kind::kOrdinal || in_unsigned_order(kind, min) > in_unsigned_order(kind, max) ||
       (kind == Kind::kOrdinal && (min < 0 || max >= terms.size())) || docs_with_value == 0 ||
-      docs_with_value > max_doc || value_count < docs_with_value || value_count > kMaxColumnValues ||
+      docs_with_value > max_doc || value_count < docs_with_value || value_count > format_limits::column_values.max ||
       (meta.multi_valued == 0 && value_count != docs_with_value))
     fail_corrupt("column is inconsistent [" + prefix + "]");
   codes = PackedLongs(file.section(prefix + "codes"), meta.multi_valued != 0 ? value_count : max_doc, max_code, lowest);

@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "store/format_limits.h"
+
 namespace diagon {
 
 ColumnWriter::ColumnWriter(Column::Kind kind, bool multi_valued, SectionWriter& out, Sorts sorts)
@@ -49,7 +51,7 @@ void ColumnWriter::add(uint32_t doc, int64_t value) {
 
 void ColumnWriter::finish(std::string_view field, uint32_t max_doc) {
   if (values_ == 0) return;
-  if (values_ > kMaxColumnValues) throw Error(ErrorCode::kIllegalState, "a field has too many values in a segment");
+  format_limits::column_values.check(values_);
   if (max_doc > next_doc_) skip_to(max_doc, last_);
   const std::string prefix = "c/" + std::string(field) + "/";
   auto value_of = [this](uint64_t stored) {

@@ -36,7 +36,6 @@ struct ColumnMeta {
   uint8_t ascends;  // every document has a value, and none is less than the one before
   uint8_t unused;
 };
-inline constexpr uint64_t kMaxColumnValues = uint64_t{1} << 36;
 
 // Writes a column as its values arrive. It needs memory for a bit of each document, and for the sorted values.
 class ColumnWriter {

@@ -4,6 +4,7 @@
 #include <cstring>
 
 #include "base/also_avx2.h"
+#include "store/format_limits.h"
 
 namespace diagon {
 namespace {
@@ -74,7 +75,7 @@ void PackedLongsWriter::add_many(uint64_t value, uint64_t count) {
 void PackedLongsWriter::add_header(const PackedHeader& header, bool is_constant) {
   if (blocks_ % 32 == 0) groups_.push_back({0, static_cast<uint32_t>(headers_.size())});
   if (!is_constant || !last_is_constant_ || headers_.back().base != header.base) {
-    if (data_.size() / 16 > UINT32_MAX - 64) throw Error(ErrorCode::kIllegalState, "a column exceeds 64 GiB");
+    format_limits::column_bytes.check(data_.size());
     groups_.back().has_header |= 1u << (blocks_ % 32);
     headers_.push_back(header);
     headers_.back().offset = static_cast<uint32_t>(data_.size() / 16);

@@ -59,12 +59,17 @@ inline void append_string(std::string_view text, std::string& bytes) {
   append_vint(text.size(), bytes);
   bytes += text;
 }
-// Removes such a string from the beginning of the bytes. It is cut off if they end too early.
-inline std::string_view take_string(std::string_view& bytes) noexcept {
+// Removes a variable-length integer from the beginning of the bytes.
+inline uint64_t take_vint(std::string_view& bytes) noexcept {
   const auto* begin = reinterpret_cast<const uint8_t*>(bytes.data());
   const uint8_t* at = begin;
-  const uint64_t size = read_vint(at, begin + bytes.size());
+  const uint64_t value = read_vint(at, begin + bytes.size());
   bytes.remove_prefix(static_cast<size_t>(at - begin));
+  return value;
+}
+// Removes a string and its length from the beginning of the bytes. It is cut off if they end too early.
+inline std::string_view take_string(std::string_view& bytes) noexcept {
+  const uint64_t size = take_vint(bytes);
   const std::string_view text = bytes.substr(0, size);
   bytes.remove_prefix(text.size());
   return text;

@@ -5,6 +5,7 @@
 #include <cstring>
 
 #include "encoding/packing.h"
+#include "store/format_limits.h"
 
 namespace diagon {
 namespace {
@@ -55,7 +56,7 @@ TermDictionaryWriter::TermDictionaryWriter(SectionWriter& out, Compression compr
       is_sampling_(compression == Compression::kIfLarge) {}
 
 void TermDictionaryWriter::add(std::string_view term, uint32_t doc_freq) {
-  if (meta_.count == UINT32_MAX - 1) throw Error(ErrorCode::kIllegalState, "a field has too many terms in a segment");
+  format_limits::terms.check(meta_.count + uint64_t{1});
   const size_t shared = meta_.count++ % kTermsPerBlock == 0 ? 0 : common_prefix(previous_, term);
   previous_ = term;
   doc_freqs_.add(doc_freq);

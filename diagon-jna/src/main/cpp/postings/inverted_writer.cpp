@@ -7,19 +7,9 @@
 #include "base/error.h"
 #include "encoding/packing.h"
 #include "postings/norm.h"
+#include "store/format_limits.h"
 
 namespace diagon {
-namespace {
-
-uint32_t within_list(uint64_t value, uint32_t bits) {
-  if (value >> bits != 0)
-    throw Error(ErrorCode::kIllegalState,
-                "the postings of one term exceed 2^32 positions or 1 GiB in a segment; lower "
-                "[index.merge.policy.max_merged_segment]");
-  return static_cast<uint32_t>(value);
-}
-
-}  // namespace
 
 InvertedWriter::InvertedWriter(SectionWriter& out, uint32_t max_doc, PostingsOptions options,
                                std::vector<uint8_t> norms)
@@ -61,8 +51,8 @@ void InvertedWriter::flush_positions() {
   for (; at + kPositionBlock <= positions_.size() || (pending_ == 0 && at < positions_.size()); at += kPositionBlock) {
     const auto count = static_cast<uint32_t>(std::min<size_t>(kPositionBlock, positions_.size() - at));
     const uint32_t bits = bits_required(positions_.data() + at, count);
-    const uint32_t quarter =
-        within_list((positions_words_.size() - starts_.position_words) / 16, 32 - kPositionBitsBits);
+    const uint32_t quarter = static_cast<uint32_t>(
+        format_limits::positions_bytes.check(positions_words_.size() - starts_.position_words) / 16);
     const uint32_t block = quarter << kPositionBitsBits | bits;
     position_blocks_.append({reinterpret_cast<const char*>(&block), sizeof(block)});
     words_.clear();
@@ -83,7 +73,8 @@ void InvertedWriter::flush_block() {
     else
       pack_bits(values, pending_, bits, words_);
   };
-  BlockReference reference{within_list((docs_words_.size() - starts_.words) / sizeof(uint32_t), 32), 0, 0, 0};
+  const uint64_t offset = format_limits::postings_bytes.check(docs_words_.size() - starts_.words);
+  BlockReference reference{static_cast<uint32_t>(offset / sizeof(uint32_t)), 0, 0, 0};
   const uint32_t first = last_docs_.empty() ? 0 : last_docs_.back() + 1, last = docs_[pending_ - 1];
   uint32_t gaps[kPostingsBlock];
   gaps[0] = docs_[0] - first;
@@ -112,7 +103,8 @@ void InvertedWriter::flush_block() {
   last_docs_.push_back(last);
   references_.push_back(reference);
   if (stats_.has_positions)
-    first_positions_.push_back(std::exchange(position_count_, within_list(total_term_freq_, 32)));
+    first_positions_.push_back(
+        std::exchange(position_count_, static_cast<uint32_t>(format_limits::positions.check(total_term_freq_))));
   if (positions_.size() >= 16 * kPositionBlock) flush_positions();
   flushed_ += std::exchange(pending_, 0);
 }

@@ -19,7 +19,9 @@ namespace {
 void MemoryBudget::reserve(uint64_t bytes, const char* what) {
   if (bytes > limit_ - used()) too_large("request", what, used() + bytes, limit_);
   uint64_t total = native_memory::total() + bytes, allowed = native_memory::limit();
-  if (allowed != 0 && total > allowed) too_large("parent", what, total, allowed);
+  // Large requests can fill the limit. A small one passes anyway, so each thread may exceed the limit by this share.
+  const bool is_small = used() + bytes <= allowed / 256;
+  if (allowed != 0 && total > allowed && !is_small) too_large("parent", what, total, allowed);
   held_.add(bytes);
 }
 
@@ -83,6 +85,13 @@ QueryContext QueryContext::at(const NestedDef* other) const {
   QueryContext context{documents, now_millis, statistics, max_buckets, memory,  deadline,
                        other,     nullptr,    nullptr,    unmapped,    explains};
   context.knn_results = knn_results;
+  context.derived = derived;
+  return context;
+}
+
+QueryContext QueryContext::for_thread(MemoryBudget& its_memory, const Deadline& its_deadline) const {
+  QueryContext context{snapshot, now_millis, statistics, max_buckets, &its_memory, &its_deadline,
+                       nested,   query,      search,     unmapped,    explains};
   context.derived = derived;
   return context;
 }

@@ -23,8 +23,8 @@ class PercolatedDocuments;  // query/percolate/documents.h
 class Profiler;             // query/profiler.h
 class KnnResults;           // query/knn_search.h
 
-// Limits the bytes that one request may hold for hits, bit sets and aggregations. Not thread-safe: a request runs on
-// one thread.
+// Limits the bytes that one request may hold for hits, bit sets and aggregations. Not thread-safe: each thread of a
+// request has its own.
 class MemoryBudget {
  public:
   static constexpr uint64_t kDefaultLimit = uint64_t{512} << 20;
@@ -32,6 +32,7 @@ class MemoryBudget {
   explicit MemoryBudget(uint64_t limit = 0) : limit_(limit == 0 ? kDefaultLimit : limit) {}
 
   // Fails with kCircuitBreaking, and reserves nothing, if the limit of the request or of the process would be exceeded.
+  // The limit of the process does not apply while the request holds at most 1/256 of it.
   void reserve(uint64_t bytes, const char* what);
   void release(uint64_t bytes) noexcept { held_.set(used() - std::min(bytes, used())); }
   uint64_t used() const noexcept { return held_.bytes(); }
@@ -96,6 +97,8 @@ struct QueryContext {
   const FieldDef* field(const std::string& name) const;
   // The same request on the documents of another nested object; null: on those of the shard.
   QueryContext at(const NestedDef* other) const;
+  // The same request for another thread. It shares nothing that a search changes, and has no profiler.
+  QueryContext for_thread(MemoryBudget& its_memory, const Deadline& its_deadline) const;
 };
 
 // Returns the documents of the shard that a relative frequency refers to. As in Lucene, nested and deleted ones count.

@@ -113,6 +113,13 @@ auto reporting_query_errors(F&& f) {
   }
 }
 
+// The views of restricted users and of given documents are not thread-safe. Scripts need the host of their thread. An
+// event loop must not wait for a helper that reads the disk.
+bool may_have_helpers(const v1::ShardSearchRequest& request) {
+  return request.restriction().empty() && request.documents().empty() && !has_script_host() &&
+         !NoDiskWait::is_active() && !request.profile() && request.terminate_after() == 0;
+}
+
 // Whether a document matches the query. Sets in_time to false after a timeout.
 bool has_match(const QueryContext& context, const v1::Query& query, bool& in_time) {
   v1::ShardSearchRequest request;
@@ -129,6 +136,7 @@ bool has_match(const QueryContext& context, const v1::Query& query, bool& in_tim
 
 void search(const Snapshot& snapshot, std::string_view bytes, uint32_t ordinal, int64_t timeout_millis,
             const volatile int32_t* cancelled, const Answer& answer) {
+  const SearchingThread searching;
   MessageSpace messages;
   const auto& request = messages.parse<v1::ShardSearchRequest>(bytes);
   MemoryBudget memory(request.memory_limit_bytes());
@@ -158,7 +166,10 @@ void search(const Snapshot& snapshot, std::string_view bytes, uint32_t ordinal, 
       auto run = [&] { search_hybrid(context, request, ordinal, response); };
       return profiler ? profiler->run("hybrid", run) : run();
     }
+    const auto start = std::chrono::steady_clock::now();
     ShardSearcher searcher(context, request, ordinal);
+    if (may_have_helpers(request) && knn_results.empty())
+      searcher.allow_helpers(std::chrono::steady_clock::now() - start);
     if (profiler)
       profiler->run(searcher.collector_name(), [&] { searcher.run(response); });
     else

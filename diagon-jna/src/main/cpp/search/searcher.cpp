@@ -1,6 +1,7 @@
 #include "search/searcher.h"
 
 #include <algorithm>
+#include <list>
 
 #include "query/clauses/clauses.h"
 #include "query/compiler.h"
@@ -117,14 +118,57 @@ ShardSearcher::ShardSearcher(const QueryContext& context, const v1::ShardSearchR
 }
 
 void ShardSearcher::run(v1::ShardSearchResponse& response) {
-  bool in_time = aggregate_separately();
+  aggregate_separately();
   switch (choose_mode()) {
-    case CollectMode::kCountOnly: in_time &= total_is_known_ || count_matches(); break;
-    case CollectMode::kTopScores: in_time &= collect_top_scores(); break;
-    case CollectMode::kAll: in_time &= collect_all(); break;
+    case CollectMode::kCountOnly: count_matches(); break;
+    case CollectMode::kTopScores: collect_top_scores(); break;
+    case CollectMode::kAll:
+      can_skip_by_sort() && aggregating_ == nullptr ? collect_skipping() : run_pass(&ShardSearcher::collect_slice);
   }
-  timed_out_ = !in_time && !terminated_early_;
   write_response(response);
+}
+
+void ShardSearcher::run_pass(bool (ShardSearcher::*pass)(const Slice&)) {
+  struct Helper {
+    explicit Helper(const ShardSearcher& owner)
+        : memory(owner.request_.memory_limit_bytes()),
+          deadline(*owner.context_.deadline),
+          context(owner.context_.for_thread(memory, deadline)),
+          searcher(context, owner.request_, static_cast<uint32_t>(owner.shard_ordinal_)) {
+      if (owner.aggregating_ != nullptr) searcher.aggregating_ = searcher.aggregator_.get();
+      searcher.total_is_known_ = owner.total_is_known_;
+      searcher.counts_hits_ = owner.counts_hits_;
+    }
+    MemoryBudget memory;
+    Deadline deadline;
+    QueryContext context;
+    ShardSearcher searcher;
+  };
+  auto search_with = [&pass](ShardSearcher& searcher) -> SliceSearch {
+    return [&searcher, &pass](const Slice& slice) {
+      return !searcher.context_.deadline->expired() && (searcher.*pass)(slice);
+    };
+  };
+  std::list<Helper> helpers;
+  std::function<SliceSearch()> new_helper;
+  if (helper_cost_ && (aggregating_ == nullptr || aggregating_->can_merge()))
+    new_helper = [&] { return search_with(helpers.emplace_back(*this).searcher); };
+  search_slices(context_.snapshot, search_with(*this), new_helper, helper_cost_.value_or(std::chrono::nanoseconds()));
+  if (top_fields_ != nullptr) top_fields_->end_segment();
+  segment_ = SIZE_MAX;
+  for (Helper& helper : helpers) merge(helper.searcher);
+}
+
+void ShardSearcher::merge(ShardSearcher& helper) {
+  if (helper.context_.deadline->was_noticed()) context_.deadline->expired();
+  total_ += helper.total_;
+  total_is_lower_bound_ |= helper.total_is_lower_bound_;
+  max_score_ = std::max(max_score_, helper.max_score_);
+  if (aggregating_ != nullptr) aggregating_->merge(*helper.aggregating_);
+  if (top_scores_) top_scores_->merge(*helper.top_scores_);
+  if (top_fields_ == nullptr) return;
+  helper.top_fields_->end_segment();
+  top_fields_->merge(*helper.top_fields_);
 }
 
 const char* ShardSearcher::collector_name() const noexcept {
@@ -145,21 +189,18 @@ uint64_t ShardSearcher::max_matches() const {
   return sum;
 }
 
-bool ShardSearcher::aggregate_separately() {
-  if (aggregator_ == nullptr) return true;
-  if (unfiltered_ != nullptr) {
-    const bool in_time = aggregate_matches(*unfiltered_);
-    total_ = 0;
-    return in_time;
-  }
-  const bool hits_skip = by_score() ? weight_->can_prune() : can_skip_by_sort();
-  if (all_matches_are_hits() &&
-      (request_.size() == 0 || can_count_from_index() || (hits_skip && weight_->cheap_to_count()))) {
-    total_is_known_ = true;
-    return aggregate_matches(*weight_);
-  }
+void ShardSearcher::aggregate_separately() {
+  if (aggregator_ == nullptr) return;
   aggregating_ = aggregator_.get();
-  return true;
+  const bool hits_skip = by_score() ? weight_->can_prune() : can_skip_by_sort();
+  const bool has_own_pass =
+      unfiltered_ != nullptr || (all_matches_are_hits() && (request_.size() == 0 || can_count_from_index() ||
+                                                            (hits_skip && weight_->cheap_to_count())));
+  if (!has_own_pass) return;
+  run_pass(&ShardSearcher::aggregate_slice);
+  aggregating_ = nullptr;
+  total_is_known_ = unfiltered_ == nullptr;
+  if (!total_is_known_) total_ = 0;
 }
 
 bool ShardSearcher::counts_separately() const {
@@ -167,10 +208,11 @@ bool ShardSearcher::counts_separately() const {
          (weight_->cheap_to_count() && !has_few_matches(*weight_, context_, request_.track_total_hits_up_to()));
 }
 
-bool ShardSearcher::collect_top_scores() {
+void ShardSearcher::collect_top_scores() {
   const bool separately = counts_separately();
-  return (total_is_known_ || !separately || count_matches()) &&
-         collect_competitive(!total_is_known_ && !separately && request_.track_total_hits_up_to() != 0);
+  if (separately) count_matches();
+  counts_hits_ = !total_is_known_ && !separately && request_.track_total_hits_up_to() != 0;
+  if (top_scores_) run_pass(&ShardSearcher::top_scores_slice);
 }
 
 std::vector<ScoreDoc> ShardSearcher::top_docs() {
@@ -223,7 +265,7 @@ void ShardSearcher::write_response(v1::ShardSearchResponse& response) {
   }
   hits.set_total_hits(request_.track_total_hits_up_to() == 0 ? 0 : total_);
   hits.set_total_is_lower_bound(total_is_lower_bound_);
-  response.set_timed_out(timed_out_);
+  response.set_timed_out(context_.deadline->was_noticed() && !terminated_early_);
   response.set_terminated_early(terminated_early_);
   if (aggregator_ != nullptr) aggregator_->result(*response.mutable_aggregations());
 }

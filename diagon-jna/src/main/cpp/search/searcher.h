@@ -10,6 +10,7 @@
 #include "query/scorer.h"
 #include "search/collapsing_collector.h"
 #include "search/rescorer.h"
+#include "search/slices.h"
 #include "search/top_field_collector.h"
 #include "search/top_score_collector.h"
 
@@ -21,6 +22,9 @@ class ShardSearcher {
  public:
   ShardSearcher(const QueryContext& context, const v1::ShardSearchRequest& request, uint32_t shard_ordinal);
 
+  // Lets a long search use idle threads, see search_slices. Each helper is a searcher of its own, with a memory budget
+  // of its own. The snapshot must be thread-safe. construction: how long the constructor took.
+  void allow_helpers(std::chrono::nanoseconds construction) { helper_cost_ = construction; }
   void run(v1::ShardSearchResponse& response);
   // How the hits are kept, for profiles.
   const char* collector_name() const noexcept;
@@ -36,16 +40,26 @@ class ShardSearcher {
   bool can_count_from_index() const;
   // Whether every match is a hit: there is no post_filter, min_score or terminate_after.
   bool all_matches_are_hits() const;
-  // Counts matches in a separate pass, up to track_total_hits. Returns false after a timeout.
-  bool count_matches();
+  // Whether this is the first slice of its segment that this searcher gets in the current pass.
+  bool enters(const Slice& slice) noexcept { return std::exchange(segment_, slice.segment) != slice.segment; }
+  // Calls one of the methods *_slice for each slice, also on helpers, and merges what they have collected.
+  void run_pass(bool (ShardSearcher::*pass)(const Slice&));
+  void merge(ShardSearcher& helper);
+
+  // Counts matches in a separate pass, up to track_total_hits.
+  void count_matches();
+  bool count_slice(const Slice& slice);
   // Counts the live matches in [from, to) without bit sets, for queries with few matches.
   uint64_t count_by_batches(Scorer& scorer, const BitSet* live, uint32_t from, uint32_t to) const;
-  bool collect_top_scores();
-  // Collects the top hits by score. counting: also counts matches, and skips non-competitive documents only after
-  // track_total_hits is reached.
-  bool collect_competitive(bool counting);
-  bool collect_all();
-  // These collect the matches of a segment, and return false if the search is complete or has timed out.
+  void collect_top_scores();
+  // Collects the top hits by score. While counts_hits_ is set, it also counts matches and skips no documents.
+  bool top_scores_slice(const Slice& slice);
+  // Collects each match.
+  bool collect_slice(const Slice& slice);
+  // Collects the top hits by sort values, and skips the zones that cannot have any. It takes the best segments first,
+  // and so has no slices.
+  void collect_skipping();
+  // These collect the matches of a segment, and return false after a timeout.
   bool collect_forwards(size_t segment, Scorer& scorer, bool skips);
   bool collect_backwards(size_t segment, std::unique_ptr<Scorer> scorer);
   // Whether the count needs no more matches, so that documents may be skipped.
@@ -54,11 +68,10 @@ class ShardSearcher {
   bool counts_separately() const;
   // The most documents that the query may match.
   uint64_t max_matches() const;
-  // Runs the aggregations in a pass of their own, if they need all matches but the top hits do not. Returns false after
-  // a timeout.
-  bool aggregate_separately();
+  // Runs the aggregations in a pass of their own, if they need all matches but the top hits do not.
+  void aggregate_separately();
   // Adds the matches to total_.
-  bool aggregate_matches(const Weight& weight);
+  bool aggregate_slice(const Slice& slice);
   // Whether documents that do not sort among the top hits may be skipped, once enough matches are counted.
   bool can_skip_by_sort() const;
   // Collects one batch of matches. Returns false if the search is complete.
@@ -78,7 +91,7 @@ class ShardSearcher {
   // twice, but only documents that pass the filter are scored.
   std::unique_ptr<Weight> unfiltered_;
   std::unique_ptr<ShardAggregator> aggregator_;
-  ShardAggregator* aggregating_ = nullptr;  // set if aggregations run in the same pass as hits
+  ShardAggregator* aggregating_ = nullptr;  // set if the current pass feeds aggregations
   std::unique_ptr<TopFieldCollector> top_fields_;
   const CollapsingCollector* groups_ = nullptr;  // top_fields_ if the search collapses hits
   std::optional<TopScoreCollector> top_scores_;
@@ -88,11 +101,15 @@ class ShardSearcher {
 
   bool scores_needed_ = false;
   bool report_scores_ = false;
-  std::unique_ptr<Scorer> post_matches_;  // of the current segment; null: none
+  std::optional<std::chrono::nanoseconds> helper_cost_;  // empty: the search gets no helpers
+  size_t segment_ = SIZE_MAX;                            // of the last slice
+  std::unique_ptr<Scorer> matches_, post_matches_;       // of that segment; null: none
+  bool all_match_ = false;                               // in that segment
+  uint32_t window_ = 512;  // documents that are scored at once. It doubles until there are enough hits
+  bool counts_hits_ = false;
   uint64_t total_ = 0;
   bool total_is_known_ = false;  // whether total_ is final
   bool total_is_lower_bound_ = false;
-  bool timed_out_ = false;
   bool terminated_early_ = false;
   std::optional<float> max_score_;
 };

@@ -1,7 +1,6 @@
 #include <algorithm>
 #include <array>
 #include <bit>
-#include <numeric>
 
 #include "query/scorers/batch.h"
 #include "query/scorers/window_scorer.h"
@@ -13,8 +12,6 @@ namespace {
 
 // Documents between two checks of the deadline.
 constexpr uint32_t kDocsPerDeadlineCheck = 1 << 16;
-// The size of the first window. It doubles until there are enough hits.
-constexpr uint32_t kFirstWindow = 512;
 // The number of documents that are counted at once.
 constexpr uint32_t kCountWindow = 4 * kBatch;
 // Matches are read as bit sets if at least one document in this many matches. Postings blocks of sparser terms are
@@ -24,14 +21,12 @@ constexpr uint64_t kSparseRatio = 6;
 constexpr uint64_t kVerySparseRatio = 64;
 
 // Returns the live matches of the next window, read as a bit set. `from` is a multiple of kBatch.
-uint32_t next_live_batch(Scorer& scorer, const BitSet* live, uint32_t& from, uint32_t max_doc, uint32_t* docs) {
+uint32_t next_live_batch(Scorer& scorer, const BitSet& live, uint32_t& from, uint32_t limit, uint32_t* docs) {
   std::array<uint64_t, kBatch / 64> words{};
-  uint32_t begin = from, count = (std::min(kBatch, max_doc - begin) + 63) / 64;
-  from = std::min(begin + kBatch, max_doc);
+  uint32_t begin = from, count = (std::min(kBatch, limit - begin) + 63) / 64;
+  from = std::min(begin + kBatch, limit);
   scorer.into_bit_set(begin, from, words.data());
-  if (live != nullptr) {
-    for (uint32_t w = 0; w < count; ++w) words[w] &= live->words()[begin / 64 + w];
-  }
+  for (uint32_t w = 0; w < count; ++w) words[w] &= live.words()[begin / 64 + w];
   return list_bits(words.data(), count, begin, docs);
 }
 
@@ -49,42 +44,38 @@ bool ShardSearcher::all_matches_are_hits() const {
   return post_filter_ == nullptr && !request_.has_min_score() && request_.terminate_after() == 0;
 }
 
-bool ShardSearcher::count_matches() {
-  uint64_t wanted = request_.track_total_hits_up_to();
-  if (wanted == 0) return true;
-  if (can_count_from_index()) {
-    for (size_t i = 0; i < context_.snapshot.segment_count(); ++i) total_ += *weight_->count(i);
-    return true;
+void ShardSearcher::count_matches() {
+  if (total_is_known_ || request_.track_total_hits_up_to() == 0) return;
+  if (!can_count_from_index()) return run_pass(&ShardSearcher::count_slice);
+  for (size_t i = 0; i < context_.snapshot.segment_count(); ++i) total_ += *weight_->count(i);
+}
+
+bool ShardSearcher::count_slice(const Slice& slice) {
+  const SegmentReader& reader = context_.snapshot.segment(slice.segment);
+  const BitSet* live = reader.live_docs();
+  if (enters(slice)) {
+    const auto known = live == nullptr ? weight_->count(slice.segment) : std::nullopt;
+    if (known && slice.from == 0) total_ += *known;
+    matches_ = known ? nullptr : weight_->scorer(slice.segment);
   }
+  if (matches_ == nullptr) return true;
+  const bool by_batches = !weight_->cheap_to_count() && matches_->cost() < reader.max_doc() / kVerySparseRatio;
   std::array<uint64_t, kCountWindow / 64> words;
-  for (size_t s = 0; s < context_.snapshot.segment_count(); ++s) {
-    const SegmentReader& reader = context_.snapshot.segment(s);
-    const BitSet* live = reader.live_docs();
-    if (auto known = weight_->count(s); known && live == nullptr) {
-      total_ += *known;
+  for (uint32_t from = slice.from, to; from < slice.to; from = to) {
+    if (total_ > request_.track_total_hits_up_to()) {
+      total_is_lower_bound_ = true;
+      return false;
+    }
+    to = by_batches ? slice.to : std::min(from + kCountWindow, slice.to);
+    if (by_batches) {
+      total_ += count_by_batches(*matches_, live, from, to);
       continue;
     }
-    auto scorer = weight_->scorer(s);
-    if (scorer == nullptr) continue;
-    bool by_batches = !weight_->cheap_to_count() && scorer->cost() < reader.max_doc() / kVerySparseRatio;
-    uint32_t width = by_batches ? kDocsPerDeadlineCheck : kCountWindow;
-    for (uint32_t from = 0; from < reader.max_doc(); from += width) {
-      if (from % kDocsPerDeadlineCheck == 0 && context_.deadline->expired()) return false;
-      if (total_ > wanted) {
-        total_is_lower_bound_ = true;
-        return true;
-      }
-      uint32_t to = std::min(from + width, reader.max_doc());
-      if (by_batches) {
-        total_ += count_by_batches(*scorer, reader.live_docs(), from, to);
-        continue;
-      }
-      words.fill(0);
-      scorer->into_bit_set(from, to, words.data());
-      for (uint32_t w = 0; w < (to - from + 63) / 64; ++w) {
-        uint64_t word = live == nullptr ? words[w] : words[w] & live->words()[from / 64 + w];
-        total_ += static_cast<uint64_t>(std::popcount(word));
-      }
+    words.fill(0);
+    matches_->into_bit_set(from, to, words.data());
+    for (uint32_t w = 0; w < (to - from + 63) / 64; ++w) {
+      uint64_t word = live == nullptr ? words[w] : words[w] & live->words()[from / 64 + w];
+      total_ += static_cast<uint64_t>(std::popcount(word));
     }
   }
   return true;
@@ -100,80 +91,96 @@ uint64_t ShardSearcher::count_by_batches(Scorer& scorer, const BitSet* live, uin
   return sum;
 }
 
-bool ShardSearcher::aggregate_matches(const Weight& weight) {
-  for (size_t s = 0; s < context_.snapshot.segment_count(); ++s) {
-    const SegmentReader& reader = context_.snapshot.segment(s);
-    const BitSet* live = reader.live_docs();
-    if (weight.count(s) == reader.max_doc()) {  // aggregations can then read what the segment knows
-      total_ += reader.live_doc_count();
-      if (!aggregator_->collect_segment(s)) return false;
+bool ShardSearcher::aggregate_slice(const Slice& slice) {
+  const SegmentReader& reader = context_.snapshot.segment(slice.segment);
+  const BitSet* live = reader.live_docs();
+  if (enters(slice)) {
+    const Weight& weight = unfiltered_ != nullptr ? *unfiltered_ : *weight_;
+    all_match_ = weight.count(slice.segment) == reader.max_doc();
+    matches_ = all_match_ ? nullptr : weight.scorer(slice.segment);
+    if (matches_ != nullptr) aggregator_->begin_segment(slice.segment);
+  }
+  if (all_match_) {  // aggregations can then read what the segment knows
+    if (slice.from == 0) total_ += reader.live_doc_count();
+    aggregator_->collect_live(slice.segment, slice.from, slice.to);
+  }
+  if (matches_ == nullptr) return true;
+  const bool sparse = matches_->cost() < reader.max_doc() / kSparseRatio;
+  std::array<uint64_t, kBatch / 64> words;
+  std::array<uint32_t, kBatch> docs;
+  for (uint32_t from = slice.from; from < slice.to;) {
+    if (sparse) {
+      uint32_t count = matches_->next_batch(from, slice.to, docs.data(), nullptr);
+      count = drop_deleted(live, docs.data(), nullptr, count);
+      total_ += count;
+      if (count != 0) aggregator_->collect({docs.data(), count});
       continue;
     }
-    auto scorer = weight.scorer(s);
-    if (scorer == nullptr) continue;
-    aggregator_->begin_segment(s);
-    bool sparse = scorer->cost() < reader.max_doc() / kSparseRatio;
-    std::array<uint64_t, kBatch / 64> words;
-    std::array<uint32_t, kBatch> docs;
-    for (uint32_t from = 0, next_check = 0; from < reader.max_doc();) {
-      if (from >= next_check) {
-        if (context_.deadline->expired()) return false;
-        next_check = from + kDocsPerDeadlineCheck;
-      }
-      if (sparse) {
-        uint32_t count = scorer->next_batch(from, reader.max_doc(), docs.data(), nullptr);
-        count = drop_deleted(live, docs.data(), nullptr, count);
-        total_ += count;
-        aggregator_->collect({docs.data(), count});
-        continue;
-      }
-      uint32_t to = std::min(from + kBatch, reader.max_doc());
-      words.fill(0);
-      scorer->into_bit_set(from, to, words.data());
-      uint32_t count = (to - from + 63) / 64;
-      for (uint32_t w = 0; live != nullptr && w < count; ++w) words[w] &= live->words()[from / 64 + w];
-      DocWindow window{from, to - from, words.data(), count_bits(words.data(), count)};
-      total_ += window.count;
-      aggregator_->collect_window(window);
-      from = to;
-    }
+    uint32_t to = std::min(from + kBatch, slice.to);
+    words.fill(0);
+    matches_->into_bit_set(from, to, words.data());
+    uint32_t count = (to - from + 63) / 64;
+    for (uint32_t w = 0; live != nullptr && w < count; ++w) words[w] &= live->words()[from / 64 + w];
+    DocWindow window{from, to - from, words.data(), count_bits(words.data(), count)};
+    total_ += window.count;
+    aggregator_->collect_window(window);
+    from = to;
   }
   return true;
 }
 
-bool ShardSearcher::collect_competitive(bool counting) {
-  if (!top_scores_) return true;
+bool ShardSearcher::top_scores_slice(const Slice& slice) {
+  const float max_score = weight_->max_score();
+  auto skips = [&] { return top_scores_->full() && !counts_hits_; };
+  auto is_complete = [&] { return skips() && max_score <= top_scores_->min_competitive_score(); };
+  if (enters(slice)) matches_ = weight_->scorer(slice.segment);
+  if (matches_ == nullptr) return true;
+  const BitSet* live = context_.snapshot.segment(slice.segment).live_docs();
+  const uint32_t base = context_.snapshot.base_of(slice.segment);
   std::array<uint32_t, kBatch> docs;
   std::array<double, kBatch> scores;
-  uint32_t width = kFirstWindow;
-  const float max_score = weight_->max_score();
-  auto is_complete = [&] {
-    return top_scores_->full() && !counting && max_score <= top_scores_->min_competitive_score();
-  };
-  for (size_t s = 0; s < context_.snapshot.segment_count() && !is_complete(); ++s) {
-    const SegmentReader& reader = context_.snapshot.segment(s);
-    auto scorer = weight_->scorer(s);
-    if (scorer == nullptr) continue;
-    uint32_t base = context_.snapshot.base_of(s);
-    for (uint32_t window = 0; window < reader.max_doc(); window += kDocsPerDeadlineCheck) {
-      if (context_.deadline->expired()) return false;
-      uint32_t end = std::min(window + kDocsPerDeadlineCheck, reader.max_doc());
-      for (uint32_t from = window; from < end;) {
-        if (is_complete()) return true;
-        if (top_scores_->full() && !counting) scorer->set_min_competitive_score(top_scores_->min_competitive_score());
-        // Windows are small until there is a minimum competitive score, unless all matches are counted.
-        uint32_t limit = counting || top_scores_->full() || end - from <= width ? end : from + width;
-        if (!top_scores_->full()) width = std::min(width * 2, kDocsPerDeadlineCheck);
-        uint32_t count = scorer->next_batch(from, limit, docs.data(), scores.data());
-        count = drop_deleted(reader.live_docs(), docs.data(), scores.data(), count);
-        if (counting) {
-          total_ += count;
-          counting = total_ <= request_.track_total_hits_up_to();
-          total_is_lower_bound_ = !counting;
-        }
-        collect_hits({docs.data(), count}, scores.data(), base);
-      }
+  for (uint32_t from = slice.from; from < slice.to && !is_complete();) {
+    if (skips()) matches_->set_min_competitive_score(top_scores_->min_competitive_score());
+    // Windows are small until there is a minimum competitive score, unless all matches are counted.
+    uint32_t limit = counts_hits_ || top_scores_->full() || slice.to - from <= window_ ? slice.to : from + window_;
+    if (!top_scores_->full()) window_ = std::min(window_ * 2, kDocsPerDeadlineCheck);
+    uint32_t count = matches_->next_batch(from, limit, docs.data(), scores.data());
+    count = drop_deleted(live, docs.data(), scores.data(), count);
+    if (counts_hits_) {
+      total_ += count;
+      counts_hits_ = total_ <= request_.track_total_hits_up_to();
+      total_is_lower_bound_ = !counts_hits_;
     }
+    collect_hits({docs.data(), count}, scores.data(), base);
+  }
+  return !is_complete();
+}
+
+bool ShardSearcher::collect_slice(const Slice& slice) {
+  const SegmentReader& reader = context_.snapshot.segment(slice.segment);
+  const BitSet* live = reader.live_docs();
+  if (enters(slice)) {
+    matches_ = weight_->max_count(slice.segment) == 0 ? nullptr : weight_->scorer(slice.segment);
+    if (matches_ == nullptr) return true;
+    if (post_filter_ != nullptr) post_matches_ = post_filter_->scorer(slice.segment);
+    if (aggregating_ != nullptr) aggregating_->begin_segment(slice.segment);
+    if (top_fields_ != nullptr) {
+      top_fields_->end_segment();
+      top_fields_->begin_segment(slice.segment, context_.snapshot.base_of(slice.segment));
+    }
+  }
+  if (matches_ == nullptr) return true;
+  std::array<uint32_t, kBatch> docs;
+  std::array<double, kBatch> score_buffer;
+  double* scores = scores_needed_ ? score_buffer.data() : nullptr;
+  // With deleted documents, a bit set is faster: it is intersected with the live documents. Without them, listing
+  // matches is faster.
+  const bool use_bit_sets = scores == nullptr && live != nullptr && matches_->cost() >= reader.max_doc() / kSparseRatio;
+  for (uint32_t from = slice.from; from < slice.to;) {
+    const uint32_t count = use_bit_sets ? next_live_batch(*matches_, *live, from, slice.to, docs.data())
+                                        : drop_deleted(live, docs.data(), scores,
+                                                       matches_->next_batch(from, slice.to, docs.data(), scores));
+    if (count != 0 && !collect_batch(slice.segment, docs.data(), scores, count)) return false;
   }
   return true;
 }
@@ -183,35 +190,29 @@ bool ShardSearcher::can_skip_by_sort() const {
   return request_.sort().empty() ? weight_->can_prune() : !report_scores_ && top_fields_->has_bounds();
 }
 
-bool ShardSearcher::collect_all() {
-  const bool skips = can_skip_by_sort() && aggregating_ == nullptr;
-  if (skips && !total_is_known_ && (request_.track_total_hits_up_to() == 0 || counts_separately())) {
-    if (!count_matches()) return false;
+void ShardSearcher::collect_skipping() {
+  if (!total_is_known_ && (request_.track_total_hits_up_to() == 0 || counts_separately())) {
+    count_matches();
     total_is_known_ = true;
   }
-  std::vector<size_t> order(context_.snapshot.segment_count());
-  std::iota(order.begin(), order.end(), 0);
-  for (size_t s : skips ? top_fields_->order_segments(context_.snapshot) : order) {
+  for (size_t s : top_fields_->order_segments(context_.snapshot)) {
     const uint32_t max_doc = context_.snapshot.segment(s).max_doc();
     if (max_doc == 0 || weight_->max_count(s) == 0) continue;
-    if (top_fields_ != nullptr) top_fields_->begin_segment(s, context_.snapshot.base_of(s));
-    const bool may_skip = skips && has_counted_enough();
-    bool more = true;
+    top_fields_->begin_segment(s, context_.snapshot.base_of(s));
+    const bool may_skip = has_counted_enough();
+    bool in_time = true;
     if (may_skip && !top_fields_->may_compete(0, max_doc - 1)) {
       total_is_lower_bound_ |= !total_is_known_;
     } else if (auto scorer = weight_->scorer(s)) {
-      if (post_filter_ != nullptr) post_matches_ = post_filter_->scorer(s);
-      if (aggregating_ != nullptr) aggregating_->begin_segment(s);
       // A sparse query collects all its matches, because reading the zone map would cost more.
       const bool is_dense = scorer->cost() >= max_doc / (2 * ZoneMap::kDocs) || request_.sort().empty();
-      more = may_skip && is_dense && !scores_needed_ && top_fields_->prefers_later_docs(max_doc)
-                 ? collect_backwards(s, std::move(scorer))
-                 : collect_forwards(s, *scorer, skips && is_dense);
+      in_time = may_skip && is_dense && !scores_needed_ && top_fields_->prefers_later_docs(max_doc)
+                    ? collect_backwards(s, std::move(scorer))
+                    : collect_forwards(s, *scorer, is_dense);
     }
-    if (top_fields_ != nullptr) top_fields_->end_segment();
-    if (!more) return false;
+    top_fields_->end_segment();
+    if (!in_time) return;
   }
-  return true;
 }
 
 bool ShardSearcher::collect_forwards(size_t segment, Scorer& scorer, bool skips) {
@@ -220,10 +221,6 @@ bool ShardSearcher::collect_forwards(size_t segment, Scorer& scorer, bool skips)
   std::array<uint32_t, kBatch> docs;
   std::array<double, kBatch> score_buffer;
   double* scores = scores_needed_ ? score_buffer.data() : nullptr;
-  // With deleted documents, a bit set is faster: it is intersected with the live documents. Without them, listing
-  // matches is faster.
-  const bool use_bit_sets =
-      scores == nullptr && !skips && reader.live_docs() != nullptr && scorer.cost() >= max_doc / kSparseRatio;
   for (uint32_t from = 0, next_check = 0; from < max_doc;) {
     if (from >= next_check) {
       if (context_.deadline->expired()) return false;
@@ -238,14 +235,9 @@ bool ShardSearcher::collect_forwards(size_t segment, Scorer& scorer, bool skips)
         scorer.set_min_competitive_score(*score);
       if (from >= max_doc) break;
     }
-    uint32_t count;
-    if (use_bit_sets) {
-      count = next_live_batch(scorer, reader.live_docs(), from, end, docs.data());
-    } else {
-      count = scorer.next_batch(from, end, docs.data(), scores);
-      count = drop_deleted(reader.live_docs(), docs.data(), scores, count);
-    }
-    if (count != 0 && !collect_batch(segment, docs.data(), scores, count)) return false;
+    const uint32_t count =
+        drop_deleted(reader.live_docs(), docs.data(), scores, scorer.next_batch(from, end, docs.data(), scores));
+    if (count != 0) collect_batch(segment, docs.data(), scores, count);
   }
   return true;
 }

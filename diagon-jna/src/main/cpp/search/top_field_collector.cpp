@@ -174,11 +174,11 @@ void TopFieldCollector::collect_step(std::span<const uint32_t> docs, const doubl
 }
 
 void TopFieldCollector::end_segment() {
-  for (uint32_t owner : opened_) merge(owners_[owner]);
+  for (uint32_t owner : opened_) close(owners_[owner]);
   opened_.clear();
 }
 
-void TopFieldCollector::merge(Hits& hits) {
+void TopFieldCollector::close(Hits& hits) {
   std::vector<FieldDoc>& all = hits.earlier;
   std::sort(hits.heap.begin(), hits.heap.end(), [&](const Entry& a, const Entry& b) { return before(hits, a, b); });
   size_t middle = all.size();
@@ -188,6 +188,22 @@ void TopFieldCollector::merge(Hits& hits) {
       segment_keys_[f]->value(keys_at(hits, entry.slot)[f], *hit.key.add_values());
     all.push_back(std::move(hit));
   }
+  keep_best(all, middle);
+  hits.in_segment = false;
+  hits.heap.clear();
+  hits.slots.clear();
+}
+
+void TopFieldCollector::merge(TopFieldCollector& other) {
+  if (owners_.empty()) owners_.resize(1);
+  std::vector<FieldDoc>& all = owners_[0].earlier;
+  const size_t middle = all.size();
+  std::ranges::move(other.top_docs(), std::back_inserter(all));
+  hit_count_ += all.size() - middle;
+  keep_best(all, middle);
+}
+
+void TopFieldCollector::keep_best(std::vector<FieldDoc>& all, size_t middle) {
   std::inplace_merge(all.begin(), all.begin() + static_cast<std::ptrdiff_t>(middle), all.end(),
                      [&](const FieldDoc& a, const FieldDoc& b) {
                        for (int f = 0; f < a.key.values_size(); ++f) {
@@ -200,9 +216,6 @@ void TopFieldCollector::merge(Hits& hits) {
   remove_duplicates(all);
   if (all.size() > size_) all.resize(size_);
   hit_count_ -= before_removal - all.size();
-  hits.in_segment = false;
-  hits.heap.clear();
-  hits.slots.clear();
 }
 
 std::vector<FieldDoc> TopFieldCollector::top_docs(uint32_t owner) {

@@ -47,6 +47,8 @@ class TopFieldCollector {
   // Collects docs[i] for owners[i]; null: all for owner 0. scores may be null.
   virtual void collect(std::span<const uint32_t> docs, const double* scores, const uint32_t* owners = nullptr);
   virtual void end_segment();
+  // Takes the hits of owner 0 from a collector of other documents. Neither is within a segment.
+  void merge(TopFieldCollector& other);
   std::vector<FieldDoc> top_docs(uint32_t owner = 0);
   // Forgets all hits.
   void clear() {
@@ -91,7 +93,9 @@ class TopFieldCollector {
     return open(owner);
   }
   Hits& open(uint32_t owner);
-  void merge(Hits& hits);
+  void close(Hits& hits);
+  // Merges the sorted hits before `middle` with those from there on, and keeps the first ones.
+  void keep_best(std::vector<FieldDoc>& all, size_t middle);
   // The keys that a hit of owner 0 has to precede in the current segment; null: none yet.
   virtual const int64_t* last_keys() const {
     const Hits& hits = owners_[0];

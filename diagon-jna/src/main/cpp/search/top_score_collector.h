@@ -32,6 +32,14 @@ class TopScoreCollector {
     hits_.push_back({score, doc});
     if (hits_.size() == (full_ ? 2 * size_t{size_} : size_)) drop_worse();
   }
+  // Adds the hits of a collector of other documents.
+  void merge(const TopScoreCollector& other) {
+    std::vector<ScoreDoc> all = std::move(hits_);
+    all.insert(all.end(), other.hits_.begin(), other.hits_.end());
+    std::ranges::sort(all, {}, &ScoreDoc::doc);
+    *this = TopScoreCollector(size_);
+    for (const ScoreDoc& hit : all) collect(hit.score, hit.doc);
+  }
   bool empty() const noexcept { return hits_.empty(); }
   // Requires at least one hit.
   float max_score() const noexcept { return std::min_element(hits_.begin(), hits_.end(), better)->score; }

@@ -92,6 +92,7 @@ void merge_stored(const std::vector<Segment>& inputs, const DocMap& doc_map, Rec
       records.add(input.stored.source(doc));
     else if (!input.is_copied)
       records.add(input.records.record(doc));
+    input.records.release_large_block();
   });
   records.finish();
   stored.finish();

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "base/error.h"
+#include "store/format_limits.h"
 
 namespace diagon {
 
@@ -52,8 +53,7 @@ OccurrenceLog::ByTerm OccurrenceLog::by_term(const std::vector<uint32_t>& order)
     result.ends.push_back(result.ends.back() + next[term]);
     next[term] = begin;
   }
-  if (result.ends.back() > UINT32_MAX)
-    throw Error(ErrorCode::kIllegalState, "a field has more than 2^32 terms in buffered documents");
+  format_limits::buffered_tokens.check(result.ends.back());
   result.occurrences = std::make_unique_for_overwrite<Occurrence[]>(result.ends.back());
   each([&](uint32_t term, uint32_t doc, uint32_t position) { result.occurrences[next[term]++] = {doc, position}; });
   return result;

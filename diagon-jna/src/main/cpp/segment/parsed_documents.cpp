@@ -310,12 +310,20 @@ class ParsedDocuments::Builder final : public FieldSink {
     };
     counts_.resize(std::max(counts_.size(), schema.fields().size()));
     column_values_.clear();
+    std::map<const NestedDef*, uint32_t> seen;  // nested documents up to `counted`
+    uint32_t counted = 0;
     for (const Value& value : own_values()) {
       if (is_in_column(value)) column_values_.push_back({value.field, value.number, out_.bytes(value.range)});
+      const NestedDef* nested = value.field->nested;
+      if (value.kind != Value::Kind::kVector || value.document < std::max(counted, 1u) || nested->outer != nullptr)
+        continue;
+      while (counted < value.document) ++seen[nested_of(++counted).definition];
+      column_values_.push_back({value.field, 0, out_.bytes(value.range), seen[nested] - 1});
     }
     for (const ColumnValue& value : column_values_) counts_[value.field->number] = 0;
-    for (const ColumnValue& value : column_values_) ++counts_[value.field->number];
-    std::erase_if(column_values_, [this](const ColumnValue& value) { return counts_[value.field->number] > 1; });
+    for (const ColumnValue& value : column_values_) counts_[value.field->number] += value.nested ? 0 : 1;
+    std::erase_if(column_values_,
+                  [this](const ColumnValue& value) { return !value.nested && counts_[value.field->number] > 1; });
   }
 
   ParsedDocuments& out_;
@@ -351,19 +359,19 @@ bool ParsedDocuments::add(const Schema& schema, StoredDocument& document, const 
     }
   } undo{*this};
   try {
-    std::optional<AllocationGuard> guard;
-    if (!options.acknowledged) guard.emplace();
+    // The mapping of an acknowledged document may have grown since. If it does not fit, its shard fails, not its node.
+    const AllocationGuard guard(options.acknowledged ? AllocationGuard::Work::kEssential
+                                                     : AllocationGuard::Work::kRequest);
     if (builder_ == nullptr) builder_ = std::make_unique<Builder>(*this);
     if (!builder_->build(schema, document, options, missing)) return false;
     // Indexing and flushing must not fail halfway, so their memory is checked now.
-    if (guard)
-      guard->admit((values_.size() - undo.values + tokens_.size() - undo.tokens) * kMaxIndexedBytes +
-                   3 * (bytes_.size() - undo.bytes));
+    AllocationGuard::admit((values_.size() - undo.values + tokens_.size() - undo.tokens) * kMaxIndexedBytes +
+                           3 * (bytes_.size() - undo.bytes));
     builder_->add_document(schema, document);
     return true;
   } catch (const std::bad_alloc&) {
-    if (options.acknowledged) throw;
     builder_ = nullptr;
+    if (options.acknowledged) throw;
     throw Error(ErrorCode::kCircuitBreaking, kMemoryExhausted);
   }
 }

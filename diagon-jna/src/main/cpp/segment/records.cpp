@@ -8,12 +8,15 @@
 #include <atomic>
 #include <mutex>
 
+#include "base/allocation_guard.h"
 #include "base/error.h"
 #include "encoding/packing.h"
 
 namespace diagon {
 namespace {
 
+// Such a record has a block of its own.
+constexpr size_t kLargeRecordBytes = 256 << 10;
 constexpr size_t kBlockBytes = 3 * 1024, kDenseBlockBytes = 8 * 1024, kBlockBytesWithoutDictionary = 16 * 1024;
 // A record is found by skipping those before it in its block.
 constexpr uint64_t kMaxBlockDocs = 512;
@@ -102,6 +105,7 @@ std::shared_ptr<const std::string> RecordReader::decompress(uint64_t block) cons
       dictionary_.size() == 0
           ? nullptr
           : digested_.get([this] { return std::make_unique<Dictionary>(dictionary_.read()); }).digested.get();
+  const AllocationGuard guard(AllocationGuard::Work::kEssential);  // a forged frame may claim 2 GB
   auto bytes = std::make_shared<std::string>(size, '\0');
   thread_local std::unique_ptr<ZSTD_DCtx, size_t (*)(ZSTD_DCtx*)> context(ZSTD_createDCtx(), ZSTD_freeDCtx);
   if (ZSTD_decompress_usingDDict(context.get(), bytes->data(), size, compressed.data(), compressed.size(), digested) !=
@@ -125,6 +129,12 @@ std::string_view RecordCursor::record(uint32_t doc) {
   for (; next_ < doc && !rest_.empty(); ++next_) take_string(rest_);
   ++next_;
   return take_string(rest_);
+}
+
+void RecordCursor::release_large_block() noexcept {
+  if (block_ == nullptr || block_->size() < kLargeRecordBytes) return;
+  block_ = nullptr;
+  end_ = 0;
 }
 
 struct RecordWriter::Compressor {
@@ -165,6 +175,7 @@ RecordWriter::RecordWriter(SectionWriter& out, const RecordOptions& options, uin
 RecordWriter::~RecordWriter() = default;
 
 void RecordWriter::add(std::string_view record) {
+  if (record.size() >= kLargeRecordBytes) flush_block();
   append_string(record, block_);
   if (++block_docs_ == kMaxBlockDocs || block_.size() >= block_bytes_) flush_block();
 }

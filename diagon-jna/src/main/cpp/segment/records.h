@@ -67,6 +67,8 @@ class RecordCursor {
   RecordCursor(const RecordReader& reader, Cache cache) : reader_(reader), cache_(cache) {}
   // Valid until the next call.
   std::string_view record(uint32_t doc);
+  // Ends the last record. A merge has a cursor for each input, and must not hold a large document of each.
+  void release_large_block() noexcept;
 
  private:
   const RecordReader& reader_;

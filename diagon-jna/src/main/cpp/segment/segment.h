@@ -47,7 +47,7 @@ class SegmentCore {
     committed_ = true;
   }
   const StoredFieldsReader& stored() const {
-    return stored_.get([this] { return std::make_unique<StoredFieldsReader>(*file_, fields_); });
+    return stored_.get([this] { return std::make_unique<StoredFieldsReader>(*file_, fields_, nested_); });
   }
   const SegmentFields& fields() const noexcept { return fields_; }
   // In ascending order of paths.

@@ -144,7 +144,9 @@ class SourceCutter {
         done_ = end;
         continue;
       }
-      if (hole == Hole::kVector || values_.empty() || take_string(shape) != values_[0].field->name) return false;
+      if (values_.empty() || values_[0].field->vector || hole == Hole::kVector || hole == Hole::kNestedVector ||
+          take_string(shape) != values_[0].field->name)
+        return false;
       Printed buffer;
       const std::string_view printed = print(values_[0], hole, buffer);
       if (source_.substr(done_, printed.size()) != printed) return false;
@@ -192,6 +194,7 @@ class SourceCutter {
     shape_ += static_cast<char>(hole);
     if (hole == Hole::kUncut) return append_string(source_.substr(begin, end - begin), record_);
     append_string(values_[value].field->name, shape_);
+    if (hole == Hole::kNestedVector) append_vint(*values_[value].nested, shape_);
     values_ = values_.subspan(value + 1);
   }
 
@@ -205,13 +208,14 @@ class SourceCutter {
     add_hole(begin, end, Hole::kUncut, 0);
   }
 
-  // An array is one value, so that its length does not change the shape. A single scalar in it may be cut. Returns
-  // where the scan goes on.
+  // An array is one value, so that its length does not change the shape. A single scalar in it may be cut, and
+  // so may the vectors of its objects. Returns where the scan goes on.
   size_t array(size_t begin) {
     const size_t end = end_of_array(begin), first = skip_spaces(begin + 1);
     for (size_t i = 0; i < std::min(values_.size(), kLookahead); ++i) {
+      if (values_[i].nested && first < end && source_[first] == '{') return first;
       if (!is_vector(values_[i], first, end)) continue;
-      add_hole(begin, end, Hole::kVector, i);
+      add_hole(begin, end, values_[i].nested ? Hole::kNestedVector : Hole::kVector, i);
       return end;
     }
     if (first < end && (source_[first] == '"' || begins_scalar(source_[first])) &&
@@ -260,33 +264,53 @@ void cut_source(std::string_view source, std::span<const ColumnValue> values, st
   record.clear();
 }
 
-SourceShape::SourceShape(std::string_view shape, const SegmentFields& fields)
+SourceShape::SourceShape(std::string_view shape, const SegmentFields& fields,
+                         const std::vector<NestedDocuments>& nested)
     : is_whole_(shape.empty()), needs_record_(is_whole_) {
   if (shape.size() > kMaxShapeBytes) fail_corrupt("the shape of a source is too large");
   for (text_ += take_string(shape); !shape.empty(); text_ += take_string(shape)) {
-    Part part{text_.size(), static_cast<Hole>(shape.front()), nullptr, nullptr};
+    Part part{text_.size(), static_cast<Hole>(shape.front())};
     shape.remove_prefix(1);
     bool fits = true;
     if (part.hole == Hole::kUncut) {
       needs_record_ = true;
-    } else if (part.hole == Hole::kVector) {
-      part.vectors = fields.vectors(take_string(shape));
+    } else if (part.hole == Hole::kVector || part.hole == Hole::kNestedVector) {
+      const std::string_view name = take_string(shape);
+      if (part.hole == Hole::kVector) {
+        part.vectors = fields.vectors(name);
+      } else if (const auto found =
+                     std::ranges::find_if(nested, [name](const auto& each) { return each.fields.vectors(name); });
+                 found != nested.end()) {
+        part.nested = &*found;
+        part.vectors = found->fields.vectors(name);
+        part.nested_index = static_cast<uint32_t>(take_vint(shape));
+      }
       fits = part.vectors != nullptr && part.vectors->type().data_type == v1::VectorMapping::FLOAT;
     } else {
       part.column = fields.stored_column(take_string(shape));
       fits = part.column != nullptr && (part.column->kind == Column::Kind::kOrdinal) == (part.hole < Hole::kVector);
     }
     if (!fits) fail_corrupt("the shape of a source names a field that its segment lacks");
-    if (part.column != nullptr && part.column->max_code == 0)
+    // A constant becomes a part of the text, unless that grows too much.
+    if (part.column != nullptr && part.column->max_code == 0) {
       append_value(part, 0, text_);
-    else
-      parts_.push_back(part);
+      if (text_.size() <= kMaxShapeBytes) continue;
+      text_.resize(part.text_end);
+    }
+    parts_.push_back(part);
   }
+  text_.shrink_to_fit();
 }
 
 void SourceShape::append_value(const Part& part, uint32_t doc, std::string& out) {
   Printed buffer;
-  if (part.hole == Hole::kVector) {
+  if (part.nested != nullptr) {
+    const std::span<const uint32_t> parents = part.nested->parents();
+    const size_t at = static_cast<size_t>(std::ranges::lower_bound(parents, doc) - parents.begin()) + part.nested_index;
+    if (at >= parents.size()) fail_corrupt("a document lacks a nested document of its source");
+    doc = static_cast<uint32_t>(at);
+  }
+  if (part.vectors != nullptr) {
     const auto ordinal = part.vectors->ordinal(doc);
     if (!ordinal) fail_corrupt("a document lacks the vector of its source");
     const auto* floats = reinterpret_cast<const float*>(part.vectors->values(*ordinal));

@@ -1,6 +1,7 @@
 #pragma once
 
 #include <cstdint>
+#include <optional>
 #include <span>
 #include <string>
 #include <string_view>
@@ -10,6 +11,7 @@
 
 namespace diagon {
 
+class NestedDocuments;
 class SegmentFields;
 class VectorField;
 
@@ -35,19 +37,22 @@ enum class Hole : uint8_t {
   kFloat,
   kDoubleWithPoint,  // a whole number ends with ".0"
   kFloatWithPoint,
-  kDay,        // 2024-05-17
-  kTime = 16,  // 2024-05-17T08:30:00, changed by the flags in the three lowest bits
+  kDay,           // 2024-05-17
+  kNestedVector,  // the name is followed by a variable-length integer: see ColumnValue::nested
+  kTime = 16,     // 2024-05-17T08:30:00, changed by the flags in the three lowest bits
 };
 inline constexpr uint8_t kTimeHasMillis = 1, kTimeHasZone = 2, kTimeHasSpace = 4;
 
 // A larger shape is rarely shared.
 inline constexpr size_t kMaxShapeBytes = 16 * 1024;
 
-// The only value that a document has in the column, or among the vectors, of a field.
+// The only value that a document has in the column, or among the vectors, of a field. Or the vector of one of its
+// nested documents of the first level.
 struct ColumnValue {
   const FieldDef* field;
   int64_t number;
-  std::string_view bytes;  // of a term or a vector
+  std::string_view bytes;            // of a term or a vector
+  std::optional<uint32_t> nested{};  // the number of earlier nested documents with the same path and parent
 };
 
 // Replaces `shape` and `record` by those of the source. The values are in the order of the source. The source may be
@@ -57,8 +62,9 @@ void cut_source(std::string_view source, std::span<const ColumnValue> values, st
 // A shape with the columns of one segment, which must outlive it. Immutable. Throws kCorruptIndex if they do not fit.
 class SourceShape {
  public:
-  SourceShape(std::string_view shape, const SegmentFields& fields);
+  SourceShape(std::string_view shape, const SegmentFields& fields, const std::vector<NestedDocuments>& nested);
 
+  size_t memory_bytes() const noexcept { return sizeof(*this) + text_.capacity() + parts_.capacity() * sizeof(Part); }
   bool needs_record() const noexcept { return needs_record_; }
   // Starts the reads for all values of the document, so that they do not wait for each other on a cold disk.
   void start_reads(uint32_t doc) const;
@@ -68,8 +74,10 @@ class SourceShape {
   struct Part {
     size_t text_end;  // of the bytes before the hole
     Hole hole;
-    const Column* column;
-    const VectorField* vectors;
+    uint32_t nested_index = 0;
+    const Column* column = nullptr;
+    const VectorField* vectors = nullptr;
+    const NestedDocuments* nested = nullptr;
   };
 
   static void append_value(const Part& part, uint32_t doc, std::string& out);

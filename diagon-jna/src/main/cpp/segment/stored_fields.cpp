@@ -3,13 +3,15 @@
 #include <algorithm>
 #include <numeric>
 
+#include "base/allocation_guard.h"
 #include "base/error.h"
+#include "base/memory.h"
 #include "segment/segment_fields.h"
 
 namespace diagon {
 namespace {
 
-// Shapes are not compressed, and those of hits stay in memory.
+// Shapes are not compressed.
 constexpr size_t kMaxShapes = 4096, kMaxBytesOfShapes = 4 << 20;
 // A smaller segment keeps even a shape of one document, because the segments that it is merged with may have it too.
 constexpr uint32_t kFewDocuments = 1024;
@@ -64,8 +66,20 @@ void StoredFieldsWriter::finish() {
   terms_.finish("s/term", out_);
 }
 
-StoredFieldsReader::StoredFieldsReader(const SectionFile& file, const SegmentFields& fields)
+// The shapes of hits stay in memory with their segment, up to a sixteenth of the engine's memory. Beyond that, a hit
+// binds its shape again, which takes a few microseconds.
+struct StoredFieldsReader::CachedShape : SourceShape {
+  explicit CachedShape(SourceShape shape) : SourceShape(std::move(shape)) { total_bytes += memory_bytes(); }
+  ~CachedShape() { total_bytes -= memory_bytes(); }
+  static bool has_room() noexcept { return native_memory::limit() == 0 || total_bytes < native_memory::limit() / 16; }
+
+  static inline std::atomic<uint64_t> total_bytes{0};
+};
+
+StoredFieldsReader::StoredFieldsReader(const SectionFile& file, const SegmentFields& fields,
+                                       const std::vector<NestedDocuments>& nested)
     : fields_(fields),
+      nested_(nested),
       ids_(file, fields.max_doc()),
       records_(file, fields.max_doc()),
       shapes_(file.section("s/shapes")),
@@ -75,8 +89,10 @@ StoredFieldsReader::StoredFieldsReader(const SectionFile& file, const SegmentFie
       versions_(file.section("s/version"), fields.max_doc()),
       terms_(file.section("s/term"), fields.max_doc()) {
   if (shape_ends_.empty() || shape_ends_.size() > kMaxShapes) fail_corrupt("a segment has the wrong number of shapes");
-  bound_shapes_ = std::make_unique<Lazy<SourceShape>[]>(shape_ends_.size());
+  bound_shapes_ = std::make_unique<Lazy<CachedShape>[]>(shape_ends_.size());
 }
+
+StoredFieldsReader::~StoredFieldsReader() = default;
 
 std::string StoredFieldsReader::routing(uint32_t doc) const {
   const Column* column = fields_.stored_column("_routing");
@@ -91,8 +107,14 @@ std::string_view StoredFieldsReader::shape(size_t number) const {
 
 std::string StoredFieldsReader::source(uint32_t doc) const {
   const uint64_t number = doc_shapes_[doc];
+  const AllocationGuard guard(AllocationGuard::Work::kEssential);  // a forged shape may repeat a long term
+  const Lazy<CachedShape>& cached = bound_shapes_[number];
+  auto bind = [&] { return SourceShape(shape(number), fields_, nested_); };
+  std::optional<SourceShape> uncached;
   const SourceShape& bound =
-      bound_shapes_[number].get([&] { return std::make_unique<SourceShape>(shape(number), fields_); });
+      cached.find() == nullptr && !CachedShape::has_room()
+          ? uncached.emplace(bind())
+          : static_cast<const SourceShape&>(cached.get([&] { return std::make_unique<CachedShape>(bind()); }));
   RecordCursor records(records_, RecordCursor::Cache::kUse);
   const std::string_view record = bound.needs_record() ? records.record(doc) : std::string_view();
   try {

@@ -63,7 +63,8 @@ class StoredFieldsWriter {
 // Every method may throw kCorruptIndex. Thread-safe. The arguments of the constructor must outlive it.
 class StoredFieldsReader {
  public:
-  StoredFieldsReader(const SectionFile& file, const SegmentFields& fields);
+  StoredFieldsReader(const SectionFile& file, const SegmentFields& fields, const std::vector<NestedDocuments>& nested);
+  ~StoredFieldsReader();
 
   const IdReader& ids() const noexcept { return ids_; }
   const RecordReader& records() const noexcept { return records_; }
@@ -80,12 +81,14 @@ class StoredFieldsReader {
 
  private:
   const SegmentFields& fields_;
+  const std::vector<NestedDocuments>& nested_;
   IdReader ids_;
   RecordReader records_;
   Section shapes_;
   std::span<const uint32_t> shape_ends_;
   PackedLongs doc_shapes_, seq_nos_, versions_, terms_;
-  std::unique_ptr<Lazy<SourceShape>[]> bound_shapes_;
+  struct CachedShape;
+  std::unique_ptr<Lazy<CachedShape>[]> bound_shapes_;
 };
 
 }  // namespace diagon

@@ -19,13 +19,11 @@ bool WriteBuffer::add(const Schema& schema, StoredDocument document, const Parse
 
 void WriteBuffer::follow_mapping(const Schema& schema) {
   const size_t numbers = schema.fields().size() + ParsedDocuments::kMetadataFields;
-  if (mapping_version_ == schema.mapping().version() && !by_nested_.empty() &&
-      by_nested_[0]->by_number.size() == numbers)
-    return;
+  if (mapping_version_ == schema.mapping().version() && by_number_.size() == numbers) return;
   mapping_version_ = schema.mapping().version();
   by_nested_.assign(schema.nested().size() + 1, &fields_[""]);
   for (const auto& [path, nested] : schema.nested()) by_nested_[nested.number] = &fields_[path];
-  for (Fields* fields : by_nested_) fields->by_number.assign(numbers, nullptr);
+  by_number_.assign(numbers, {});
 }
 
 void WriteBuffer::index(const ParsedDocuments& documents, size_t number) {
@@ -40,8 +38,8 @@ void WriteBuffer::index(const ParsedDocuments& documents, size_t number) {
   }
   for (const ParsedDocuments::Value& value : documents.values(document.values)) {
     const auto [fields, doc] = places_[value.document];
-    FieldBuffer*& buffer = fields->by_number[value.field->number + ParsedDocuments::kMetadataFields];
-    if (buffer == nullptr) {
+    auto& [last_fields, buffer] = by_number_[value.field->number + ParsedDocuments::kMetadataFields];
+    if (std::exchange(last_fields, fields) != fields) {
       auto& owner = fields->by_name[value.field->name];
       if (owner == nullptr) owner = std::make_unique<FieldBuffer>(*value.field);
       buffer = owner.get();

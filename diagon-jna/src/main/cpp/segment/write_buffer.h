@@ -48,7 +48,6 @@ class WriteBuffer {
   struct Fields {
     std::vector<uint32_t> parents;  // only of nested documents
     std::map<std::string, std::unique_ptr<FieldBuffer>, std::less<>> by_name;
-    std::vector<FieldBuffer*> by_number;  // the metadata fields come first
   };
   // Where a value is added: a document, or a nested one.
   struct Place {
@@ -79,8 +78,10 @@ class WriteBuffer {
 
   uint64_t mapping_version_ = 0;    // the mapping that the numbers of fields and nested objects belong to
   std::vector<Fields*> by_nested_;  // by NestedDef::number
-  std::vector<Place> places_;       // of the document that is being indexed and its nested documents
-  ParsedDocuments parsed_;          // for add()
+  // By number of the field, the metadata fields first: where its last value was added.
+  std::vector<std::pair<const Fields*, FieldBuffer*>> by_number_;
+  std::vector<Place> places_;  // of the document that is being indexed and its nested documents
+  ParsedDocuments parsed_;     // for add()
 };
 
 }  // namespace diagon

@@ -44,7 +44,8 @@ class Shard {
   // Without index_query, percolator fields are not indexed. `prepared` may be null.
   v1::WriteBatchResult write(v1::WriteBatch batch, QueryIndexer index_query = nullptr,
                              PreparedBatch* prepared = nullptr);
-  v1::GetResponse get(const v1::GetRequest& request);
+  // Ignores `refresh`, which the caller does.
+  v1::GetResponse get(const v1::GetRequest& request) const;
   bool refresh();
   // Commits all operations. Returns the sequence number up to which every operation is in the commit.
   int64_t flush();
@@ -172,6 +173,9 @@ class Shard {
   std::shared_ptr<const ShardSnapshot> snapshot_;
 };
 
+// Calls `get` for the documents of the request, up to its max_source_bytes.
+using DocumentGetter = std::function<void(const v1::GetRequest::Document&, v1::GetResponse::Document&)>;
+v1::GetResponse answer_gets(const v1::GetRequest& request, const DocumentGetter& get);
 // Writes a document into the response of a get, or the failure of its version check.
 void answer_get(const v1::GetRequest::Document& wanted, StoredDocument found, v1::GetResponse::Document& answer);
 

@@ -255,7 +255,6 @@ void answer_get(const v1::GetRequest::Document& wanted, StoredDocument found, v1
 
 void Shard::answer(const v1::GetRequest::Document& wanted, bool realtime, v1::GetResponse::Document& answer) const {
   const IdKey id(wanted.id());
-  answer.set_id(wanted.id());
   if (!realtime) {
     const auto searchable = snapshot();
     for (const Segment& segment : searchable->segments() | std::views::reverse) {
@@ -277,28 +276,26 @@ void Shard::answer(const v1::GetRequest::Document& wanted, bool realtime, v1::Ge
   }
 }
 
-v1::GetResponse Shard::get(const v1::GetRequest& request) {
-  if (request.refresh()) refresh();
+v1::GetResponse answer_gets(const v1::GetRequest& request, const DocumentGetter& get) {
   v1::GetResponse response;
-  size_t source_bytes = 0;
+  size_t total = 0;
   for (const auto& wanted : request.documents()) {
     v1::GetResponse::Document& document = *response.add_documents();
-    try {
-      std::optional<NoDiskWait> scope;
-      if (request.no_wait()) scope.emplace();
-      answer(wanted, !request.has_realtime() || request.realtime(), document);
-    } catch (const WorkerThreadRequired&) {
-      response.set_busy(true);
-      break;
-    }
-    source_bytes += document.source().size();
-    if (request.max_source_bytes() > 0 && source_bytes > request.max_source_bytes()) {
-      response.set_next_source_bytes(document.source().size());
+    document.set_id(wanted.id());
+    get(wanted, document);
+    const size_t bytes = document.source().size() + document.stored_fields().size();
+    if (request.max_source_bytes() > 0 && (total += bytes) > request.max_source_bytes()) {
+      response.set_next_source_bytes(bytes);
       response.mutable_documents()->RemoveLast();
       break;
     }
   }
   return response;
+}
+
+v1::GetResponse Shard::get(const v1::GetRequest& request) const {
+  const bool realtime = !request.has_realtime() || request.realtime();
+  return answer_gets(request, [&](const auto& wanted, auto& document) { answer(wanted, realtime, document); });
 }
 
 }  // namespace diagon

@@ -40,6 +40,7 @@ bool is_in_memory(std::string_view bytes) {
 
 NoDiskWait::NoDiskWait() noexcept { ++no_wait_scopes; }
 NoDiskWait::~NoDiskWait() { --no_wait_scopes; }
+bool NoDiskWait::is_active() noexcept { return no_wait_scopes > 0; }
 
 void Pages::set_loader(Loader loader) noexcept { block_loader = loader; }
 

@@ -64,6 +64,8 @@ class NoDiskWait {
   NoDiskWait() noexcept;
   ~NoDiskWait();
   NoDiskWait(const NoDiskWait&) = delete;
+
+  static bool is_active() noexcept;
 };
 
 }  // namespace diagon

@@ -1,6 +1,7 @@
 #include "base/memory.h"
 
 #include <gtest/gtest.h>
+#include <malloc.h>
 
 #include "base/allocation_guard.h"
 #include "base/error.h"
@@ -53,6 +54,14 @@ TEST_F(MemoryTest, ARequestFailsIfTheProcessExceedsTheLimit) {
   request.reserve(400, "buckets");
   EXPECT_THROW(request.reserve(1, "buckets"), Error);  // exceeds the limit of the request
   EXPECT_EQ(native_memory::bytes(MemoryCategory::kRequests), 500u);
+}
+
+TEST_F(MemoryTest, ASmallRequestPassesWhenLargeOnesFillTheLimit) {
+  native_memory::set_limit(256'000);
+  MemoryBudget large, small;
+  large.reserve(256'000, "buckets");
+  small.reserve(1000, "top hits");
+  EXPECT_THROW(small.reserve(1, "top hits"), Error);
 }
 
 TEST_F(MemoryTest, BufferedDocumentsAreWrittenWhenTheyUseAQuarterOfTheLimit) {
@@ -108,6 +117,67 @@ TEST_F(MemoryTest, ADocumentThatItsMappingMultipliesFailsAlone) {
   const v1::WriteBatchResult written = shard.write(batch);
   EXPECT_EQ(written.results(0).failure().code(), static_cast<int32_t>(ErrorCode::kCircuitBreaking));
   EXPECT_EQ(written.results(1).outcome(), v1::WriteResult::CREATED);
+}
+
+TEST_F(MemoryTest, AnAcknowledgedDocumentThatDoesNotFitFailsItsBatch) {
+  TemporaryDirectory directory;
+  Shard shard(directory.path(), v1::ShardConfig());
+  v1::WriteBatch batch;
+  batch.set_origin(v1::HISTORY);
+  batch.add_operations()->set_id("a");
+  batch.mutable_operations(0)->set_source("{\"text\":\"" + std::string(20'000'000, 'x') + "\"}");
+  AllocationGuard::set_process_limit(1);
+  EXPECT_THROW(shard.write(batch), std::bad_alloc);
+}
+
+// Returns the bytes that the work has allocated and not freed.
+int64_t kept_bytes(const std::function<void()>& work) {
+  auto allocated = [] { return static_cast<int64_t>(mallinfo2().uordblks + mallinfo2().hblkhd); };
+  const int64_t before = allocated();
+  work();
+  return allocated() - before;
+}
+
+TEST_F(MemoryTest, ShapesOfHitsKeepNoLongConstants) {
+  TemporaryDirectory directory;
+  v1::ShardConfig config;
+  auto* field = config.mutable_mapping()->add_properties();
+  field->set_name("tag");
+  field->set_type(v1::KEYWORD);
+  Shard shard(directory.path(), config);
+  v1::WriteBatch batch;
+  v1::GetRequest get;
+  for (size_t i = 0; i < 300; ++i) {
+    batch.add_operations()->set_id(std::to_string(i));
+    batch.mutable_operations()->rbegin()->set_source("{" + std::string(i, ' ') + "\"tag\":\"" +
+                                                     std::string(30'000, 'x') + "\"}");
+    get.add_documents()->set_id(std::to_string(i));
+    get.mutable_documents()->rbegin()->set_source(true);
+  }
+  shard.write(batch);
+  shard.refresh();
+  native_memory::set_limit(1'000'000);
+  EXPECT_LT(kept_bytes([&] { EXPECT_EQ(shard.get(get).documents(299).source(), batch.operations(299).source()); }),
+            100'000);
+  get.set_max_source_bytes(100'000);
+  EXPECT_EQ(shard.get(get).documents_size(), 3);
+}
+
+TEST_F(MemoryTest, AWriteBufferGrowsLinearlyWithTheMapping) {
+  TemporaryDirectory directory;
+  v1::ShardConfig config;
+  for (int i = 0; i < 2000; ++i) {
+    auto* field = config.mutable_mapping()->add_properties();
+    field->set_name("n" + std::to_string(i));
+    field->set_type(v1::NESTED);
+    field->add_properties()->set_name("tag");
+    field->mutable_properties(0)->set_type(v1::KEYWORD);
+  }
+  Shard shard(directory.path(), config);
+  v1::WriteBatch batch;
+  batch.add_operations()->set_id("a");
+  batch.mutable_operations(0)->set_source("{}");
+  EXPECT_LT(kept_bytes([&] { shard.write(batch); }), 2'000'000);
 }
 
 #endif

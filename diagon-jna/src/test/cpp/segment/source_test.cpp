@@ -137,6 +137,51 @@ TEST_F(SourceTest, EverySourceComesBackByteForByte) {
   expect_all_sources();
 }
 
+TEST_F(SourceTest, VectorsOfNestedDocumentsAreStoredOnce) {
+  for (const char* path : {"notes", "chunks"}) {
+    auto& nested = *config_.mutable_mapping()->add_properties();
+    nested.set_name(path);
+    nested.set_type(v1::NESTED);
+    auto& vector = *nested.add_properties();
+    vector.set_name("v");
+    vector.set_type(v1::KNN_VECTOR);
+    vector.mutable_vector()->set_dimension(16);
+    vector.mutable_vector()->set_m(4);
+    vector.mutable_vector()->set_ef_construction(4);
+  }
+  config_.add_index_sort()->set_field("f2");
+  shard_.reset();
+  const TemporaryDirectory directory;
+  shard_ = std::make_unique<Shard>(directory.path(), config_);
+  auto objects = [&] {
+    std::string all;
+    for (size_t count = pick(4); count > 0; --count) {
+      all += pick(5) == 0 ? "{\"v\":null" : "{\"v\":[0.5";
+      for (int i = 1; i < 16 && !all.ends_with("null"); ++i)
+        all += "," + std::to_string(pick(9000)) + (i == 15 ? ".25]" : ".5");
+      all += count > 1 ? "}," : "}";
+    }
+    return "[" + all + "]";
+  };
+  for (int segment = 0; segment < 3; ++segment) {
+    v1::WriteBatch batch;
+    for (int i = 0; i < 100; ++i) {
+      auto& operation = *batch.add_operations();
+      operation.set_id(std::to_string(pick(250)));
+      operation.set_source("{\"chunks\":" + objects() + ",\"f2\":" + std::to_string(pick(9)) +
+                           ",\"notes\":" + objects() + "}");
+      sources_[operation.id()] = operation.source();
+    }
+    shard_->write(batch);
+    shard_->refresh();
+    expect_all_sources();
+  }
+  shard_->force_merge(1, false);
+  expect_all_sources();
+  EXPECT_LT(shard_->snapshot()->segments()[0].core()->stored().records().meta().bytes, 20 * sources_.size());
+  shard_.reset();
+}
+
 TEST_F(SourceTest, AFullShardRefusesDocuments) {
   shard_.reset();
   config_.set_max_docs(50);

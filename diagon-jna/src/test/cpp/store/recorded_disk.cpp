@@ -8,6 +8,7 @@
 #include <cstdarg>
 #include <fstream>
 #include <functional>
+#include <utility>
 
 namespace diagon {
 namespace {
@@ -57,6 +58,7 @@ void RecordedDisk::opened(int descriptor, const char* path, int flags) {
 }
 
 ssize_t RecordedDisk::before_write(int descriptor, size_t bytes) {
+  if (on_write_) std::exchange(on_write_, nullptr)();
   if (!room_ || !descriptors_.contains(descriptor)) return static_cast<ssize_t>(bytes);
   if (*room_ == 0) return -1;
   size_t fits = std::min(*room_, bytes);

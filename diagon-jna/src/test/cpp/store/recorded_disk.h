@@ -3,6 +3,7 @@
 #include <sys/types.h>
 
 #include <cstdint>
+#include <functional>
 #include <map>
 #include <memory>
 #include <optional>
@@ -30,6 +31,8 @@ class RecordedDisk {
   // Fails writes with ENOSPC after this many more bytes.
   void fill_after(size_t bytes) { room_ = bytes; }
   void make_room() { room_.reset(); }
+  // Runs the action once, in the middle of the next system call that writes.
+  void on_next_write(std::function<void()> action) { on_write_ = std::move(action); }
 
   // Writes a possible state after a power failure before this system call to an empty directory.
   void cut(size_t calls, std::mt19937& random, const std::string& target) const;
@@ -59,6 +62,7 @@ class RecordedDisk {
   std::vector<Call> calls_;
   std::map<int, std::string> descriptors_;  // file names by descriptor; empty for the directory
   std::optional<size_t> room_;
+  std::function<void()> on_write_;
 };
 
 }  // namespace diagon

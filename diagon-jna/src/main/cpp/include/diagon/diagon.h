@@ -17,7 +17,7 @@
 #define DIAGON_API __attribute__((visibility("default")))
 #define DIAGON_OK 0
 /* Changes whenever the signature or the meaning of a function changes. */
-#define DIAGON_ABI_VERSION 10
+#define DIAGON_ABI_VERSION 11
 
 #ifdef __cplusplus
 extern "C" {
@@ -190,6 +190,8 @@ DIAGON_API int64_t diagon_memory_bytes(int32_t category) DIAGON_NOEXCEPT;
  * more than a quarter of it, they are written as segments. Large requests also fail while the resident memory
  * of the process, without mapped files, exceeds process_bytes. 0 means no limit. */
 DIAGON_API void diagon_memory_limit(int64_t bytes, int64_t process_bytes) DIAGON_NOEXCEPT;
+/* A long search starts helper threads while fewer threads than this search. The default is 1. */
+DIAGON_API void diagon_search_threads(int32_t threads) DIAGON_NOEXCEPT;
 
 #ifdef __cplusplus
 }

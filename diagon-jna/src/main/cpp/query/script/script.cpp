@@ -22,6 +22,8 @@ void call_host(ScriptCall& call) {
 
 void set_script_host(diagon_script_host next) noexcept { host = next; }
 
+bool has_script_host() noexcept { return host != nullptr; }
+
 void require_script_host() {
   if (host == nullptr) throw Error(ErrorCode::kScriptHostRequired, "scripts can not run here");
 }

@@ -12,6 +12,7 @@ namespace diagon {
 class ScriptCall;
 
 void set_script_host(diagon_script_host host) noexcept;
+bool has_script_host() noexcept;
 // Fails with kScriptHostRequired if this thread has no host.
 void require_script_host();
 

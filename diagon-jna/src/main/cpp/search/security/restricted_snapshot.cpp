@@ -118,18 +118,12 @@ std::shared_ptr<const Snapshot> restrict_snapshot(const Snapshot& shard, const s
 }
 
 v1::GetResponse get_restricted(Shard& shard, const v1::GetRequest& request) {
-  v1::GetResponse response;
-  response.set_busy(request.no_wait());  // building the view may take long
-  if (response.busy()) return response;
-  if (request.refresh()) shard.refresh();
+  if (NoDiskWait::is_active()) throw WorkerThreadRequired();  // building the view may take long
   const auto snapshot = shard.snapshot();
   const auto view = restrict_snapshot(*snapshot, request.restriction());
-  for (const auto& wanted : request.documents()) {
-    auto& answer = *response.add_documents();
-    answer.set_id(wanted.id());
+  return answer_gets(request, [&](const auto& wanted, auto& answer) {
     if (auto found = find_document(*view, wanted)) answer_get(wanted, *found, answer);
-  }
-  return response;
+  });
 }
 
 }  // namespace diagon

@@ -8,7 +8,7 @@ import com.sun.jna.NativeLibrary;
  */
 final class DiagonLibrary {
     /** {@code DIAGON_ABI_VERSION} of the header that this class was written for. */
-    private static final int ABI_VERSION = 10;
+    private static final int ABI_VERSION = 11;
 
     static {
         Native.register(DiagonLibrary.class, NativeLibrary.getInstance("diagon"));
@@ -110,4 +110,6 @@ final class DiagonLibrary {
     static native long diagon_memory_bytes(int category);
 
     static native void diagon_memory_limit(long bytes, long processBytes);
+
+    static native void diagon_search_threads(int threads);
 }

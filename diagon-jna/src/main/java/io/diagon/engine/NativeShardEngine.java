@@ -98,6 +98,11 @@ public final class NativeShardEngine implements ShardEngine {
         DiagonLibrary.diagon_memory_limit(bytes, processBytes);
     }
 
+    /** Lets a long search start helper threads while fewer threads than this search in the process. */
+    public static void limitSearchThreads(int threads) {
+        DiagonLibrary.diagon_search_threads(threads);
+    }
+
     @Override
     public void applyMapping(IndexMapping mapping) {
         try (NativeCall call = new NativeCall()) {
@@ -146,7 +151,8 @@ public final class NativeShardEngine implements ShardEngine {
     public GetResponse get(GetRequest request) {
         return exchange(
                 request,
-                (address, length, out) -> DiagonLibrary.diagon_shard_get(shard, address, length, out),
+                (address, length, out) ->
+                        NativeTexts.readingPages(() -> DiagonLibrary.diagon_shard_get(shard, address, length, out)),
                 GetResponse.parser());
     }
 

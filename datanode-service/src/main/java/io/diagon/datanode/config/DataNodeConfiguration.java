@@ -53,7 +53,8 @@ class DataNodeConfiguration {
             case NATIVE ->
                 NativeEngines.load(
                         properties.limits().nativeMemoryBytes(),
-                        properties.nativeMemory().processLimit());
+                        properties.nativeMemory().processLimit(),
+                        properties.limits().searchThreads());
             case MEMORY -> new MemoryEngines();
         };
     }

@@ -11,13 +11,16 @@ import java.nio.file.Path;
 /** The C++ engine in this process. */
 public final class NativeEngines implements EngineProvider {
     /**
-     * Loads the native library, and limits the memory that all shards hold outside the heap.
+     * Loads the native library, and limits the memory that all shards hold outside the heap. A long search uses idle processors, up to
+     * {@code searchThreads}.
      *
      * @throws IllegalStateException if there is no library for this platform
      */
-    public static NativeEngines load(long memoryLimitBytes, long processLimitBytes) {
+    public static NativeEngines load(long memoryLimitBytes, long processLimitBytes, int searchThreads) {
         try {
             NativeShardEngine.limitMemory(memoryLimitBytes, processLimitBytes);
+            NativeShardEngine.limitSearchThreads(
+                    Math.min(searchThreads, Runtime.getRuntime().availableProcessors()));
             return new NativeEngines();
         } catch (UnsatisfiedLinkError e) {
             throw new IllegalStateException(

@@ -9,7 +9,6 @@ import io.diagon.datanode.shard.IndexShard;
 import io.diagon.datanode.shard.ShardCounters;
 import io.diagon.datanode.shard.ShardRegistry;
 import io.diagon.datanode.shard.ShardState;
-import io.diagon.error.ErrorCode;
 import io.diagon.error.GrpcFailures;
 import io.diagon.error.SearchException;
 import io.diagon.protocol.node.NodeGetRequest.ShardGet;
@@ -27,11 +26,10 @@ import java.util.concurrent.Executor;
  */
 public final class ShardReader {
     private static final long WAIT_MILLIS = 5_000;
-    /** Documents for each call of the engine: few at first, and more while they are small. */
-    private static final int FIRST_DOCUMENTS = 8;
+    /** What one call of the engine reads at most, unless one document is larger. */
+    private static final int PART_DOCUMENTS = 1024;
 
-    private static final int MOST_DOCUMENTS = 1024;
-    private static final int SMALL_BYTES = 256 << 10;
+    private static final int PART_BYTES = 256 << 10;
 
     private final ShardRegistry shards;
     private final PrimaryGroups groups;
@@ -89,11 +87,11 @@ public final class ShardReader {
             return true;
         }
         long start = System.nanoTime();
-        GetRequest request = get.getRequest().toBuilder().setNoWait(!mayWait).build();
+        GetRequest request = get.getRequest();
         GetResponse response = mayWait
                 ? read(shard, request, memory)
                 : shortTasks.tryOnEventLoop(kind(get), () -> read(shard, request, memory));
-        if (response == null || response.getBusy()) {
+        if (response == null) {
             return false;
         }
         if (response.getDocumentsCount() == 1) {
@@ -167,8 +165,10 @@ public final class ShardReader {
                 .orElse(-1);
     }
 
-    private static GetRequest part(GetRequest request, int from, int to) {
+    private static GetRequest part(GetRequest request, int from, long maxBytes) {
+        int to = Math.min(from + PART_DOCUMENTS, request.getDocumentsCount());
         return request.toBuilder()
+                .setMaxSourceBytes(to - from == 1 ? 0 : maxBytes)
                 .clearRefresh()
                 .clearDocuments()
                 .addAllDocuments(request.getDocumentsList().subList(from, to))
@@ -183,27 +183,14 @@ public final class ShardReader {
             if (request.getRefresh()) {
                 shard.maintenance().refresh();
             }
-            int count = FIRST_DOCUMENTS;
+            long nextBytes = 0;
             while (response.getDocumentsCount() < request.getDocumentsCount() && !memory.portionIsFull()) {
-                int from = response.getDocumentsCount();
-                int to = Math.min(from + count, request.getDocumentsCount());
-                GetResponse part;
-                try {
-                    part = shard.maintenance().guarded(() -> shard.engine().get(part(request, from, to)));
-                } catch (SearchException large) {
-                    if (large.code() != ErrorCode.CIRCUIT_BREAKING || count == 1) {
-                        throw large;
-                    }
-                    count = 1;
-                    continue;
-                }
-                if (part.getBusy()) {
-                    return part;
-                }
-                int bytes = part.getSerializedSize();
-                memory.addDocuments(bytes);
+                GetRequest rest = part(request, response.getDocumentsCount(), Math.max(PART_BYTES, nextBytes));
+                GetResponse part =
+                        shard.maintenance().guarded(() -> shard.engine().get(rest));
+                memory.addDocuments(part.getSerializedSize());
                 response.addAllDocuments(part.getDocumentsList());
-                count = bytes < SMALL_BYTES ? Math.min(2 * count, MOST_DOCUMENTS) : FIRST_DOCUMENTS;
+                nextBytes = part.getNextSourceBytes();
             }
             return response.build();
         } finally {

@@ -25,6 +25,7 @@ import java.util.concurrent.atomic.AtomicLong;
 public final class FakeEngine implements ShardEngine {
     private final AtomicLong seqNo = new AtomicLong();
     private final AtomicLong generation = new AtomicLong(1);
+    private final AtomicInteger waitingSegments = new AtomicInteger();
     private final AtomicInteger searches = new AtomicInteger();
     private final AtomicInteger openSearchers = new AtomicInteger();
     private volatile CountDownLatch entered = new CountDownLatch(0);
@@ -111,7 +112,16 @@ public final class FakeEngine implements ShardEngine {
 
     @Override
     public EngineStats stats() {
-        return EngineStats.newBuilder().setCommittedSeqNo(-1).setMaxSeqNo(-1).build();
+        return EngineStats.newBuilder()
+                .setCommittedSeqNo(-1)
+                .setMaxSeqNo(-1)
+                .setWaitingSegments(waitingSegments.getAndUpdate(left -> Math.max(0, left - 1)))
+                .build();
+    }
+
+    /** Each call of {@link #stats} reports one segment less. */
+    public void setWaitingSegments(int segments) {
+        waitingSegments.set(segments);
     }
 
     @Override

@@ -1,6 +1,7 @@
 package io.diagon.datanode.shard;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
@@ -16,6 +17,20 @@ class ShardMaintenanceTest {
         ShardMaintenance maintenance = shard.openedCopy().maintenance();
         maintenance.finish();
         assertThat(maintenance.awaitRefresh(TimeUnit.HOURS.toMillis(1))).isTrue();
+        shard.close(false);
+    }
+
+    @Test
+    void writesWaitUntilTheMergesHaveCaughtUp(@TempDir Path data) {
+        FakeEngine engine = new FakeEngine();
+        IndexShard shard = OpenShards.open(data, OpenShards.id(0), engine);
+        ShardMaintenance maintenance = shard.openedCopy().maintenance();
+        engine.setWaitingSegments(103);
+        shard.readStats();
+
+        assertThatThrownBy(() -> maintenance.awaitMerges(-1)).hasMessage("merges are behind, waiting segments [103]");
+        maintenance.awaitMerges(TimeUnit.HOURS.toMillis(1));
+        assertThat(shard.recentStats().getWaitingSegments()).isEqualTo(100);
         shard.close(false);
     }
 }

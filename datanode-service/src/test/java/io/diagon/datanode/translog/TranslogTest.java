@@ -37,6 +37,36 @@ class TranslogTest {
     }
 
     @Test
+    void largeBatchesAreCompressedInFramesThatAreDamagedAlone() throws IOException {
+        List<WriteOperation> written = new ArrayList<>(operations(0, 30_000));
+        written.set(
+                10_000,
+                written.get(10_000).toBuilder()
+                        .setSource(ByteString.copyFrom(new byte[300_000]))
+                        .build());
+        try (Translog log = open()) {
+            log.sync(log.append(written));
+        }
+        List<WriteOperation> replayed = new ArrayList<>();
+        try (Translog log = open()) {
+            log.replay(4_999, replayed::add);
+        }
+        assertThat(replayed).isEqualTo(written.subList(5_000, 30_000));
+        byte[] bytes = Files.readAllBytes(file(1));
+        assertThat(bytes.length)
+                .isLessThan(written.stream()
+                                .mapToInt(WriteOperation::getSerializedSize)
+                                .sum()
+                        / 2);
+
+        bytes[100] ^= 1;
+        Files.write(file(1), bytes);
+        List<WriteOperation> saved = new ArrayList<>();
+        assertThat(DamagedLog.read(directory, saved::add)).isTrue();
+        assertThat(saved).hasSizeBetween(20_000, 29_999).isEqualTo(written.subList(30_000 - saved.size(), 30_000));
+    }
+
+    @Test
     void aFlippedBitCostsADamagedLogOneOperationAtMost() throws IOException {
         try (Translog log = open()) {
             log.append(operations(0, 3));

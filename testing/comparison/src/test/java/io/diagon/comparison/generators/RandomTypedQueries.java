@@ -2,11 +2,13 @@ package io.diagon.comparison.generators;
 
 import java.util.List;
 import java.util.Map;
+import java.util.regex.Pattern;
 
 /** Query strings as people type them: random pieces of both syntaxes, which often are not well-formed. They search {@link RandomDocuments}. */
 public final class RandomTypedQueries extends RandomParts {
 
     private static final List<String> CHARACTERS = List.of("+-!(){}[]^\"~*?:\\/<>=&|.,'_@#é1 ".split(""));
+    private static final Pattern FUZZY_AMONG_WORDS = Pattern.compile("\\w~.* \\w|\\w .*\\w~");
     private static final List<String> PIECES = List.of(
             " AND ",
             " OR ",
@@ -82,12 +84,15 @@ public final class RandomTypedQueries extends RandomParts {
                                 p("phrase_slop", () -> 1),
                                 p("enable_position_increments", () -> false),
                                 p("type", () -> one(List.of("most_fields", "phrase", "cross_fields")))));
+        Map<String, Object> query = Map.of(isSimple ? "simple_query_string" : "query_string", options);
+        // Only the scores of that difference depend on chance, so the matches are still compared.
+        boolean dropsScores = FUZZY_AMONG_WORDS.matcher(text).find() && random.avoids("fuzzy-words-with-one-term");
         return json(Map.of(
                 "size",
                 400,
                 "_source",
                 false,
                 "query",
-                Map.of(isSimple ? "simple_query_string" : "query_string", options)));
+                dropsScores ? Map.of("constant_score", Map.of("filter", query)) : query));
     }
 }
