@@ -1,5 +1,6 @@
 #include "search/slices.h"
 
+#include <google/protobuf/io/zero_copy_stream_impl_lite.h>
 #include <gtest/gtest.h>
 
 #include <mutex>
@@ -60,7 +61,14 @@ class SlicesTest : public testing::Test {
     v1::TopHits& hits = *response.mutable_top_hits();
     if (hits.total_hits() > request.track_total_hits_up_to()) hits.set_total_hits(request.track_total_hits_up_to() + 1);
     hits.clear_total_is_lower_bound();
-    return response.SerializeAsString();
+    std::string bytes;
+    {
+      google::protobuf::io::StringOutputStream stream(&bytes);
+      google::protobuf::io::CodedOutputStream out(&stream);
+      out.SetSerializationDeterministic(true);  // sorts the entries of maps
+      response.SerializeToCodedStream(&out);
+    }
+    return bytes;
   }
 
   static inline std::unique_ptr<fuzz::TemporaryShard> shard_;
@@ -102,7 +110,7 @@ TEST_F(SlicesTest, TheErrorOfAHelperFailsTheSearchButNotThatOfItsStart) {
 
 TEST_F(SlicesTest, HelpersDoNotChangeTheResponse) {
   const unsigned first = test_seed();
-  for (unsigned seed = first; seed < first + test_volume(1500u, 30'000u); ++seed) {
+  for (unsigned seed = first; seed < first + test_volume(4000u, 100'000u); ++seed) {
     v1::ShardSearchRequest request = fuzz::RequestGenerator(seed).search();
     request.clear_fetch();
     if (seed % 2 == 0) request.clear_query();
