@@ -14,6 +14,7 @@ void BucketOrds::make_row(uint32_t owner) {
   reserve_memory(context_, range_ * sizeof(uint32_t));
   if (owner >= rows_.size()) rows_.resize(owner + size_t{1});
   rows_[owner].assign(range_, 0);
+  cells_ += range_;
 }
 
 size_t BucketOrds::slot_of(uint32_t owner, int64_t key) const noexcept {
@@ -52,7 +53,8 @@ void BucketOrds::count_all(std::span<const uint32_t> places, const uint32_t* own
 }
 
 uint32_t BucketOrds::add(uint32_t owner, int64_t key) {
-  reserve_memory(context_, kBytes);
+  constexpr size_t kReservedAtOnce = 16;  // threads share the counter of memory
+  if (keys_.size() % kReservedAtOnce == 0) reserve_memory(context_, kReservedAtOnce * kBytes);
   owners_.push_back(owner);
   keys_.push_back(key);
   counts.push_back(0);

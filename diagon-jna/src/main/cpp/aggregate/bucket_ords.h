@@ -57,13 +57,15 @@ class BucketOrds {
   std::vector<uint64_t> counts;
 
  private:
-  // Owner 0 always has an array. Other owners have one only if the range is small.
-  static constexpr uint64_t kSmallRange = 4096;
+  // Owner 0 always has an array. Other owners have one if the range is small, or while all arrays are smaller than the
+  // number of matches: clearing them then costs less than hashing.
+  static constexpr uint64_t kSmallRange = 4096, kMostCells = 4 << 20;
   static constexpr uint32_t kMostRows = 1024;
 
   bool has_row(uint32_t owner) {
     if (owner < rows_.size() && !rows_[owner].empty()) return true;
-    if (owner != 0 && (range_ > kSmallRange || owner >= kMostRows)) return false;
+    const bool fits = range_ <= kSmallRange || cells_ + range_ <= std::min(context_.max_matches, kMostCells);
+    if (owner != 0 && (!fits || owner >= kMostRows)) return false;
     make_row(owner);
     return true;
   }
@@ -75,7 +77,7 @@ class BucketOrds {
 
   const AggregationContext& context_;
   int64_t first_ = 0;
-  uint64_t range_ = 0;
+  uint64_t range_ = 0, cells_ = 0;           // the size of one array, and of all
   std::vector<std::vector<uint32_t>> rows_;  // [owner][key - first_]: bucket + 1, or 0
   std::vector<uint32_t> owners_;             // by bucket, like keys_
   std::vector<int64_t> keys_;

@@ -5,6 +5,7 @@
 
 #include "aggregate/aggregator.h"
 #include "aggregate/values_source.h"
+#include "base/also_avx2.h"
 #include "base/error.h"
 #include "columns/code_kernels.h"
 #include "columns/compensated_sum.h"
@@ -36,6 +37,16 @@ CodeTotals totals_of(const Column& column, const DocWindow& window) {
   alignas(64) std::array<uint64_t, kBatch> codes;
   column.codes.read(window.from, window.size, codes.data());
   return code_kernels().total_64(codes.data(), window.words, window.size);
+}
+
+// Of the signed 32-bit values base + code.
+DIAGON_ALSO_AVX2 uint64_t sum_of_squares(std::span<const uint32_t> codes, uint32_t base) noexcept {
+  uint64_t sum = 0;
+  for (uint32_t code : codes) {
+    const int64_t value = static_cast<int32_t>(base + code);
+    sum += static_cast<uint64_t>(value * value);
+  }
+  return sum;
 }
 
 class StatsAggregator final : public Aggregator {
@@ -75,7 +86,7 @@ class StatsAggregator final : public Aggregator {
   }
 
   bool try_collect_window(const DocWindow& window) override {
-    if (extended_) return false;
+    if (extended_) return try_add_small_integers(window);
     if (column_ == nullptr) {
       add_missing(window.count);
       return true;
@@ -144,8 +155,9 @@ class StatsAggregator final : public Aggregator {
 
  private:
   struct Totals {
-    uint64_t sum = 0;
-    uint32_t count = 0, min = UINT32_MAX, max = 0;
+    static constexpr uint64_t kOne = uint64_t{1} << 48;  // more than the sum of a batch
+    uint64_t count_and_sum = 0;                          // count * kOne + sum, so that a value takes one store
+    uint32_t min = UINT32_MAX, max = 0;
   };
 
   void add_values(uint32_t owner, uint64_t count, int64_t min, int64_t max, double sum) {
@@ -175,6 +187,23 @@ class StatsAggregator final : public Aggregator {
     for (uint64_t code : wide_.codes) sum.add(code);
     add_codes(sum, count, is_double() ? sum_of_doubles(wide_.codes) : sum_of(sum, *column_, count));
     add_missing(docs.size() - count);
+  }
+  // The squares of integers below 2^25 are exact doubles, and those of a window have an exact sum of 64 bits.
+  bool try_add_small_integers(const DocWindow& window) {
+    constexpr int64_t kSmall = 1 << 25;
+    if (column_ == nullptr || column_->kind != Column::Kind::kLong || !column_->is_dense() || !column_->is_narrow() ||
+        column_->min < -kSmall || column_->max > kSmall)
+      return false;
+    alignas(64) std::array<uint32_t, kBatch + kCodePadding> codes;
+    std::array<uint64_t, kBatch / 64> all{};
+    select_codes(*column_, window, codes.data());
+    set_first_bits(all.data(), window.count);
+    const CodeTotals totals = code_kernels().total_32(codes.data(), all.data(), window.count);
+    add_codes(totals, window.count, sum_of(totals, *column_, window.count));
+    const uint64_t squares = sum_of_squares({codes.data(), window.count}, static_cast<uint32_t>(column_->base));
+    squares_[0].add(static_cast<double>(squares >> 32 << 32));
+    squares_[0].add(static_cast<double>(static_cast<uint32_t>(squares)));
+    return true;
   }
   // For owner 0, if documents have at most one value.
   void add_squares(std::span<const uint32_t> docs) {
@@ -219,19 +248,22 @@ class StatsAggregator final : public Aggregator {
   template <typename T>
   void add_totals(const T* codes, OwnedDocs all, uint32_t owners) {
     totals_.assign(owners, Totals{});
+    Totals* const by_owner = totals_.data();
     for (size_t i = 0; i < all.docs.size(); ++i) {
       auto code = static_cast<uint32_t>(codes[i]);
-      Totals& totals = totals_[all.owners[i]];
-      ++totals.count;
-      totals.sum += code;
-      totals.min = std::min(totals.min, code);
-      totals.max = std::max(totals.max, code);
+      Totals& totals = by_owner[all.owners[i]];
+      totals.count_and_sum += Totals::kOne + code;
+      if (code < totals.min) [[unlikely]]
+        totals.min = code;
+      if (code > totals.max) [[unlikely]]
+        totals.max = code;
     }
     for (uint32_t owner = 0; owner < owners; ++owner) {
       const Totals& totals = totals_[owner];
-      if (totals.count == 0) continue;
-      add_values(owner, totals.count, column_->base + totals.min, column_->base + totals.max,
-                 sum_of({totals.min, totals.max, totals.sum, 0}, *column_, totals.count));
+      const uint64_t count = totals.count_and_sum / Totals::kOne, sum = totals.count_and_sum % Totals::kOne;
+      if (count == 0) continue;
+      add_values(owner, count, column_->base + totals.min, column_->base + totals.max,
+                 sum_of({totals.min, totals.max, sum, 0}, *column_, count));
     }
   }
 

@@ -17,14 +17,6 @@ ZoneMap::ZoneMap(Section section, uint32_t max_doc, uint64_t max_code)
   if (section.size() != 0) bounds_ = PackedLongs(section, 2 * uint64_t{zones_ + groups_of(zones_)}, max_code);
 }
 
-void ZoneMap::read_zones(uint32_t first, uint32_t count, CodeBounds* out) const {
-  if (bounds_.size() == 0) return void(std::fill_n(out, count, CodeBounds{0, max_code_}));
-  std::array<uint64_t, kMaxRead> least, greatest;
-  bounds_.read(first, count, least.data());
-  bounds_.read(bounds_.size() / 2 + first, count, greatest.data());
-  for (uint32_t i = 0; i < count; ++i) out[i] = {least[i], greatest[i]};
-}
-
 CodeBounds ZoneMap::of_docs(uint32_t first, uint32_t last) const {
   constexpr uint32_t kFewZones = 4;
   if (first == 0 && last + 1 == max_doc_) return {0, max_code_};

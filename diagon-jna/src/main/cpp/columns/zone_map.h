@@ -30,17 +30,31 @@ struct CodeBounds {
 class ZoneMap {
  public:
   static constexpr uint32_t kDocs = 128, kGroupDocs = 4096;
-  // The zones that kGroupDocs neighbouring documents touch.
-  static constexpr uint32_t kMaxRead = kGroupDocs / kDocs + 1;
 
   ZoneMap(Section section, uint32_t max_doc, uint64_t max_code);
 
   CodeBounds zone(uint32_t number) const { return at(number); }
   CodeBounds group(uint32_t number) const { return at(uint64_t{zones_} + number); }
-  // Writes those of `count` zones, at most kMaxRead, from `first` on.
-  void read_zones(uint32_t first, uint32_t count, CodeBounds* out) const;
   // Returns bounds for the documents from `first` to `last`. They may be wider than necessary.
   CodeBounds of_docs(uint32_t first, uint32_t last) const;
+
+  // Reads zones that are mostly near each other.
+  class Cursor {
+   public:
+    explicit Cursor(const ZoneMap& map) : map_(map), least_(map.bounds_), greatest_(map.bounds_) {}
+
+    CodeBounds zone(uint32_t number) {
+      if (map_.bounds_.size() == 0) return {0, map_.max_code_};
+      return {least_[number], greatest_[map_.bounds_.size() / 2 + number]};
+    }
+    CodeBounds of_docs(uint32_t first, uint32_t last) {
+      return first / kDocs == last / kDocs ? zone(first / kDocs) : map_.of_docs(first, last);
+    }
+
+   private:
+    const ZoneMap& map_;
+    PackedLongs::Cursor least_, greatest_;
+  };
 
  private:
   CodeBounds at(uint64_t index) const {

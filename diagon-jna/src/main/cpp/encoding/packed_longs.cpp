@@ -200,7 +200,6 @@ void PackedLongs::read(uint64_t from, size_t count, T* out) const {
 template <typename T>
 void PackedLongs::gather(std::span<const uint32_t> indexes, T* out) const {
   if (headers_ == nullptr) return void(std::fill_n(out, indexes.size(), static_cast<T>(constant_)));
-  std::array<T, kPackedBlock> values;
   for (size_t i = 0; i < indexes.size();) {
     const uint32_t block = indexes[i] / kPackedBlock, first = block * kPackedBlock;
     if (i + kReadsPerDecode >= indexes.size() || indexes[i + kReadsPerDecode] - first >= kPackedBlock) {
@@ -217,8 +216,18 @@ void PackedLongs::gather(std::span<const uint32_t> indexes, T* out) const {
       i += kPackedBlock;
       continue;
     }
-    decode(block, values.data());
-    for (; i < indexes.size() && indexes[i] - first < kPackedBlock; ++i) out[i] = values[indexes[i] - first];
+    auto pick = [&]<typename Decoded>(Decoded) {
+      std::array<Decoded, kPackedBlock> values;
+      decode(block, values.data());
+      for (; i + 4 <= indexes.size(); i += 4) {
+        const uint32_t a = indexes[i] - first, b = indexes[i + 1] - first, c = indexes[i + 2] - first,
+                       d = indexes[i + 3] - first;
+        if ((a | b | c | d) >= kPackedBlock) break;
+        out[i] = values[a], out[i + 1] = values[b], out[i + 2] = values[c], out[i + 3] = values[d];
+      }
+      for (; i < indexes.size() && indexes[i] - first < kPackedBlock; ++i) out[i] = values[indexes[i] - first];
+    };
+    limit_ <= UINT32_MAX ? pick(uint32_t{}) : pick(T{});
   }
 }
 

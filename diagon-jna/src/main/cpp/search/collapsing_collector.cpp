@@ -62,12 +62,15 @@ void CollapsingCollector::collect(std::span<const uint32_t> docs, const double* 
   Hits& hits = owners_[0];
   const size_t fields = comparators_.size();
   read_batch(docs, scores);
+  std::optional<PackedLongs::Cursor> codes;
+  if (column_ != nullptr && column_->is_dense()) codes.emplace(column_->codes);
   for (size_t i = 0; i < docs.size(); ++i) {
     if (batch_[i] > hits.max_first_key) continue;
     // With equal keys the earlier document wins.
     if (!worst_.empty() && compare_batch(i, worst_.data()) >= 0) continue;
     if (!after_keys_.empty() && compare_batch(i, after_keys_.data()) <= 0) continue;
-    auto [place, added] = places_.try_emplace(group_of(column_, docs[i]), hits.heap.size());
+    const Group group = codes ? column_->value_of((*codes)[docs[i]]) : group_of(column_, docs[i]);
+    auto [place, added] = places_.try_emplace(group, hits.heap.size());
     if (added) {
       hits.heap.push_back({0, 0, hits.heap.size()});
       hits.slots.resize(hits.slots.size() + fields);

@@ -35,17 +35,29 @@ struct KeyBounds {
   int64_t least = INT64_MIN, greatest = INT64_MAX;
 };
 
-// SegmentSortKeys::bounds for a column, which may be null. key_of(code) ascends or descends.
-template <typename F>
-KeyBounds bounds_in_column(const Column* column, uint32_t first, uint32_t last, int64_t missing_key, F&& key_of) {
-  if (column == nullptr) return {missing_key, missing_key};
-  if (!column->zones) return {};
-  const CodeBounds codes = column->zones->of_docs(first, last);
-  if (codes.least > codes.greatest) return {missing_key, missing_key};
-  const int64_t one = key_of(codes.least), other = key_of(codes.greatest),
-                third = column->is_dense() ? one : missing_key;
-  return {std::min({one, other, third}), std::max({one, other, third})};
-}
+// SegmentSortKeys::bounds for a column, which may be null.
+class ColumnKeyBounds {
+ public:
+  explicit ColumnKeyBounds(const Column* column) : column_(column) {
+    if (column != nullptr && column->zones) zones_.emplace(*column->zones);
+  }
+
+  // key_of(code) ascends or descends.
+  template <typename F>
+  KeyBounds of(uint32_t first, uint32_t last, int64_t missing_key, F&& key_of) const {
+    if (column_ == nullptr) return {missing_key, missing_key};
+    if (!zones_) return {};
+    const CodeBounds codes = zones_->of_docs(first, last);
+    if (codes.least > codes.greatest) return {missing_key, missing_key};
+    const int64_t one = key_of(codes.least), other = key_of(codes.greatest),
+                  third = column_->is_dense() ? one : missing_key;
+    return {std::min({one, other, third}), std::max({one, other, third})};
+  }
+
+ private:
+  const Column* column_;
+  mutable std::optional<ZoneMap::Cursor> zones_;
+};
 
 // Maps the documents of one segment to integer sort keys. Lower keys sort first. Keys are comparable within the segment
 // only.

@@ -154,8 +154,8 @@ class NumberKeys final : public SegmentSortKeys {
 
   KeyBounds bounds(uint32_t first, uint32_t last) const override {
     if (nested_ != nullptr || conversion_ != nullptr) return {};
-    return bounds_in_column(column_, first, last, order_.key(order_.missing),
-                            [this](uint64_t code) { return order_.key(column_->value_of(code)); });
+    return bounds_.of(first, last, order_.key(order_.missing),
+                      [this](uint64_t code) { return order_.key(column_->value_of(code)); });
   }
 
   void value(int64_t key, v1::SortValue& out) const override {
@@ -209,6 +209,7 @@ class NumberKeys final : public SegmentSortKeys {
   bool has_floats() const { return field_.type == v1::FLOAT || field_.type == v1::HALF_FLOAT; }
 
   const Column* column_;
+  const ColumnKeyBounds bounds_{column_};
   std::unique_ptr<const NestedValues> nested_;
   NumberOrder order_;
   const FieldDef& field_;

@@ -68,8 +68,7 @@ class StringKeys final : public SegmentSortKeys {
   }
   KeyBounds bounds(uint32_t first, uint32_t last) const override {
     if (nested_ != nullptr) return {};
-    return bounds_in_column(column_, first, last, missing_,
-                            [this](uint64_t code) { return key_of_ordinal(column_->value_of(code)); });
+    return bounds_.of(first, last, missing_, [this](uint64_t code) { return key_of_ordinal(column_->value_of(code)); });
   }
   void value(int64_t key, v1::SortValue& out) const override {
     if (key == missing_) {
@@ -100,6 +99,7 @@ class StringKeys final : public SegmentSortKeys {
   }
 
   const Column* column_;
+  const ColumnKeyBounds bounds_{column_};
   std::unique_ptr<const NestedValues> nested_;
   const StringOrder& order_;
   bool ip_;

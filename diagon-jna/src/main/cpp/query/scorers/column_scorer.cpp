@@ -48,7 +48,7 @@ constexpr uint64_t kFarApart = 32;
 class RangeScorer final : public WindowScorer {
  public:
   RangeScorer(const Column& column, CodeBounds range, uint64_t cost)
-      : WindowScorer(column.max_doc, cost), column_(column), range_(range) {}
+      : WindowScorer(column.max_doc, cost), column_(column), range_(range), zones_(*column.zones) {}
 
   uint32_t next_batch(uint32_t& from, uint32_t limit, uint32_t* docs, double* scores) override {
     constexpr uint32_t kGroup = ZoneMap::kGroupDocs;
@@ -76,16 +76,15 @@ class RangeScorer final : public WindowScorer {
   // The zone map tells which documents match completely or not at all. Only the other zones are compared, neighbours
   // together.
   void evaluate(uint32_t from, uint32_t to, uint64_t* words) override {
-    const CodeBounds whole = column_.zones->of_docs(from, to - 1);
-    if (!range_.overlaps(whole)) return;
-    if (range_.contains(whole)) return mark_present(column_, from, to, words);
-    const uint32_t first = from / ZoneMap::kDocs;
-    std::array<CodeBounds, ZoneMap::kMaxRead> zones;
-    column_.zones->read_zones(first, (to - 1) / ZoneMap::kDocs - first + 1, zones.data());
+    if (to - from > kBatch / 4) {
+      const CodeBounds whole = column_.zones->of_docs(from, to - 1);
+      if (!range_.overlaps(whole)) return;
+      if (range_.contains(whole)) return mark_present(column_, from, to, words);
+    }
     uint32_t begin = from;
     for (uint32_t at = from, next; at < to; at = next) {
       next = std::min((at / ZoneMap::kDocs + 1) * ZoneMap::kDocs, to);
-      const CodeBounds& zone = zones[at / ZoneMap::kDocs - first];
+      const CodeBounds zone = zones_.zone(at / ZoneMap::kDocs);
       if (range_.overlaps(zone) && !range_.contains(zone)) continue;
       compare(begin, at, words + (begin - from) / 64);
       begin = next;
@@ -118,6 +117,7 @@ class RangeScorer final : public WindowScorer {
 
   const Column& column_;
   const CodeBounds range_;
+  ZoneMap::Cursor zones_;
 };
 
 // Narrows the range to the values of the column. Returns false if no value is left.

@@ -35,12 +35,13 @@ ConjunctionScorer::ConjunctionScorer(std::vector<RequiredClause> required, std::
   if (lead_ == required_.size() || required_[lead_].scorer->cost() / 16 > required_[0].scorer->cost()) lead_ = 0;
   uint64_t rarest = required_[0].scorer->cost();
   window_size_ = rarest * 32 >= max_doc ? kBatch : kMaxWindow;
-  use_bit_sets_ = rarest * 1024 >= max_doc && required_.size() > 1;
+  use_bit_sets_ = rarest * 1024 >= max_doc &&
+                  (required_.size() > 1 || prohibited_ == nullptr || prohibited_->cost() / kMaxCostRatio <= rarest);
   for (size_t i = 0; i < required_.size(); ++i)
     use_bit_sets_ = use_bit_sets_ && required_[i].scorer->can_reread_window() &&
                     required_[i].scorer->cost() / kMaxCostRatio <= rarest;
   // If the lead is the only scoring clause, it skips more without bit sets.
-  use_bit_sets_for_top_ = use_bit_sets_ && !(scoring_.size() == 1 && required_[lead_].scoring);
+  use_bit_sets_for_top_ = use_bit_sets_ && required_.size() > 1 && !(scoring_.size() == 1 && required_[lead_].scoring);
 }
 
 uint32_t ConjunctionScorer::advance(uint32_t target) {
