@@ -30,13 +30,16 @@ inline v1::ShardConfig config() {
   add("flag", v1::BOOLEAN);
   add("when", v1::DATE);
   add("address", v1::IP);
-  add_vector_field(*config.mutable_mapping());
+  add_vector_field(mapping);
+  add("parts", v1::NESTED);
+  *mapping.mutable_properties()->rbegin()->add_properties() = mapping.properties(mapping.properties_size() - 2);
   return config;
 }
 
 inline std::string document(int i) {
   std::string n = std::to_string(i);
-  return "{\"body\":\"the quick brown fox " + n + " jumps w" + std::to_string(i % 7) + "\",\"tag\":[\"t" +
+  const std::string parts = i % 3 == 1 ? "\"parts\":[{\"vector\":[1," + n + "]},{},{\"vector\":[2,3]}]," : "";
+  return "{" + parts + "\"body\":\"the quick brown fox " + n + " jumps w" + std::to_string(i % 7) + "\",\"tag\":[\"t" +
          std::to_string(i % 5) + "\",\"all\"],\"number\":" + n + ",\"price\":[" + n +
          ".5,1e3],\"flag\":" + (i % 2 == 0 ? "true" : "false") +
          ",\"when\":" + std::to_string(1'600'000'000'000 + i * 86'400'000LL) + ",\"address\":\"10.0.0." +

@@ -344,8 +344,8 @@ void SourceShape::start_reads(uint32_t doc) const {
       return false;
     }
   };
-  constexpr int kRounds = 4;
-  for (int round = 0; round < kRounds && (std::erase_if(waiting, is_read), !waiting.empty()); ++round) {
+  constexpr int kPagesOfValue = 4;
+  for (int round = 0; round < kPagesOfValue && (std::erase_if(waiting, is_read), !waiting.empty()); ++round) {
     append_value(*waiting.back(), doc, ignored);
     waiting.pop_back();
   }
