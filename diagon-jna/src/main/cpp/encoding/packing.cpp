@@ -7,12 +7,14 @@
 namespace diagon {
 namespace {
 
-// One row of an interleaved block. Every CPU that the engine runs on has such vectors.
-using Row = uint32_t __attribute__((vector_size(16), aligned(4), may_alias));
+// One row of an interleaved block. Every CPU that the engine runs on has such vectors. It is a typedef, because clang
+// ignores the alignment of an alias.
+typedef uint32_t Row __attribute__((vector_size(16), aligned(4), may_alias));
 constexpr uint32_t kRows = kPackedBlock / 4;
 
 template <uint32_t kBits>
-void unpack_rows(const Row* __restrict words, uint32_t add, uint32_t limit, Row* __restrict out) noexcept {
+void unpack_rows(const uint32_t* __restrict packed, uint32_t add, uint32_t limit, uint32_t* __restrict out) noexcept {
+  const Row* words = reinterpret_cast<const Row*>(packed);
   const Row limits = Row{} + limit;
 #pragma GCC unroll 32
   for (uint32_t row = 0; row < kRows; ++row) {
@@ -21,7 +23,7 @@ void unpack_rows(const Row* __restrict words, uint32_t add, uint32_t limit, Row*
     if (shift + kBits > 32) values |= words[word + 1] << (32 - shift);
     if (shift + kBits != 32) values &= static_cast<uint32_t>((uint64_t{1} << kBits) - 1);
     values += add;
-    out[row] = values < limits ? values : limits;
+    reinterpret_cast<Row*>(out)[row] = values < limits ? values : limits;
   }
 }
 
@@ -70,7 +72,7 @@ void pack_interleaved(const uint32_t* values, uint32_t bits, std::vector<uint32_
 
 void unpack_interleaved(const uint32_t* words, uint32_t bits, uint32_t add, uint32_t limit, uint32_t* out) noexcept {
   static constexpr auto by_bits = unpackers(std::make_integer_sequence<uint32_t, 33>());
-  by_bits[bits](reinterpret_cast<const Row*>(words), add, limit, reinterpret_cast<Row*>(out));
+  by_bits[bits](words, add, limit, out);
 }
 
 }  // namespace diagon

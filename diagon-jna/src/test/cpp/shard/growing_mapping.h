@@ -16,7 +16,7 @@ inline void add_missing(google::protobuf::RepeatedPtrField<v1::FieldMapping>& fi
     }
     if (known == nullptr)
       *fields.Add() = field;
-    else if (known->type() == v1::OBJECT && field.type() == v1::OBJECT)
+    else if (known->type() == v1::NESTED || (known->type() == v1::OBJECT && field.type() == v1::OBJECT))
       add_missing(*known->mutable_properties(), field.properties());
   }
 }
