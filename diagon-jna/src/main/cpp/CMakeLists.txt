@@ -128,7 +128,7 @@ if(DIAGON_TESTS)
   # -Wno-dangling-else: EXPECT_* under an if without braces is not ambiguous.
   # -Wno-maybe-uninitialized: gcc 12 has false positives in <regex> with sanitizers.
   target_compile_options(diagon_test_objects PRIVATE -Wall -Wextra -Werror -Wno-dangling-else ${gcc_warnings}
-                         $<$<CONFIG:Asan,Tsan>:-Wno-maybe-uninitialized> $<$<CONFIG:Release>:-O0>)
+                         $<$<CONFIG:Asan,Tsan>:-Wno-maybe-uninitialized> -O0)
   target_link_libraries(diagon_test_objects PRIVATE diagon_objects GTest::gtest)
   # The engine comes first, because the linker keeps the first copy of an inline function. So the tests run the optimized one.
   add_executable(diagon_tests $<TARGET_OBJECTS:diagon_objects> $<TARGET_OBJECTS:diagon_proto> $<TARGET_OBJECTS:diagon_test_objects>)
