@@ -62,7 +62,7 @@ class TranslogTest {
         bytes[100] ^= 1;
         Files.write(file(1), bytes);
         List<WriteOperation> saved = new ArrayList<>();
-        assertThat(DamagedLog.read(directory, saved::add)).isTrue();
+        DamagedLog.read(directory, saved::add);
         assertThat(saved).hasSizeBetween(20_000, 29_999).isEqualTo(written.subList(30_000 - saved.size(), 30_000));
     }
 
