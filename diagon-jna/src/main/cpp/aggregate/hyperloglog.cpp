@@ -90,16 +90,15 @@ uint64_t HyperLogLog::add_sparse(uint64_t hash) {
   hashes_.push_back(hash);
   uint64_t grown = (hashes_.capacity() - before) * sizeof(uint64_t);
   if (hashes_.size() - distinct_ < std::max<size_t>(max_hashes(), 64)) return grown;
-  deduplicate();
-  // The registers take no more memory than the hashes did.
-  if (hashes_.size() > max_hashes()) to_registers();
+  compact();  // the registers take no more memory than the hashes did
   return grown;
 }
 
-void HyperLogLog::deduplicate() {
+void HyperLogLog::compact() {
   std::sort(hashes_.begin(), hashes_.end());
   hashes_.erase(std::unique(hashes_.begin(), hashes_.end()), hashes_.end());
   distinct_ = hashes_.size();
+  if (distinct_ > max_hashes()) to_registers();
 }
 
 void HyperLogLog::to_registers() {
@@ -109,11 +108,8 @@ void HyperLogLog::to_registers() {
 }
 
 double HyperLogLog::estimate() {
-  if (registers_.empty()) {
-    deduplicate();
-    if (hashes_.size() <= max_hashes()) return static_cast<double>(hashes_.size());
-    to_registers();
-  }
+  compact();
+  if (registers_.empty()) return static_cast<double>(hashes_.size());
   uint32_t ranks = 64 - precision_;
   std::vector<double> counts(ranks + 2);
   for (char rank : registers_) ++counts[std::min<uint32_t>(static_cast<uint8_t>(rank), ranks + 1)];
@@ -126,10 +122,7 @@ double HyperLogLog::estimate() {
 
 void HyperLogLog::write(v1::CardinalityPartial& out) {
   out.set_precision(precision_);
-  if (registers_.empty()) {
-    deduplicate();
-    if (hashes_.size() > max_hashes()) to_registers();
-  }
+  compact();
   if (registers_.empty())
     out.mutable_hashes()->Add(hashes_.begin(), hashes_.end());
   else

@@ -37,7 +37,8 @@ class HyperLogLog {
 
  private:
   uint64_t add_sparse(uint64_t hash);
-  void deduplicate();
+  // Removes duplicate hashes. Switches to registers if too many remain.
+  void compact();
   void to_registers();
   void add_register(uint64_t hash) noexcept {
     size_t index = hash >> (64 - precision_);

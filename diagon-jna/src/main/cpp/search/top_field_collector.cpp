@@ -188,7 +188,7 @@ void TopFieldCollector::close(Hits& hits) {
       segment_keys_[f]->value(keys_at(hits, entry.slot)[f], *hit.key.add_values());
     all.push_back(std::move(hit));
   }
-  keep_best(all, middle);
+  merge_sorted(all, middle);
   hits.in_segment = false;
   hits.heap.clear();
   hits.slots.clear();
@@ -200,10 +200,10 @@ void TopFieldCollector::merge(TopFieldCollector& other) {
   const size_t middle = all.size();
   std::ranges::move(other.top_docs(), std::back_inserter(all));
   hit_count_ += all.size() - middle;
-  keep_best(all, middle);
+  merge_sorted(all, middle);
 }
 
-void TopFieldCollector::keep_best(std::vector<FieldDoc>& all, size_t middle) {
+void TopFieldCollector::merge_sorted(std::vector<FieldDoc>& all, size_t middle) {
   std::inplace_merge(all.begin(), all.begin() + static_cast<std::ptrdiff_t>(middle), all.end(),
                      [&](const FieldDoc& a, const FieldDoc& b) {
                        for (int f = 0; f < a.key.values_size(); ++f) {

@@ -95,7 +95,7 @@ class TopFieldCollector {
   Hits& open(uint32_t owner);
   void close(Hits& hits);
   // Merges the sorted hits before `middle` with those from there on, and keeps the first ones.
-  void keep_best(std::vector<FieldDoc>& all, size_t middle);
+  void merge_sorted(std::vector<FieldDoc>& all, size_t middle);
   // The keys that a hit of owner 0 has to precede in the current segment; null: none yet.
   virtual const int64_t* last_keys() const {
     const Hits& hits = owners_[0];

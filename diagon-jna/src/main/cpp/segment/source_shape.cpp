@@ -144,9 +144,7 @@ class SourceCutter {
         done_ = end;
         continue;
       }
-      if (values_.empty() || values_[0].field->vector || hole == Hole::kVector || hole == Hole::kNestedVector ||
-          take_string(shape) != values_[0].field->name)
-        return false;
+      if (values_.empty() || values_[0].field->vector || take_string(shape) != values_[0].field->name) return false;
       Printed buffer;
       const std::string_view printed = print(values_[0], hole, buffer);
       if (source_.substr(done_, printed.size()) != printed) return false;
