@@ -312,7 +312,6 @@ int32_t diagon_shard_get(diagon_shard shard, const uint8_t* request, int64_t req
   return guarded([&] {
     const auto open = shards().get(shard);
     const auto get = decode<GetRequest>(request, request_length);
-    if (get.refresh()) open->refresh();
     const diagon::AllocationGuard guard;
     write_response(get.restriction().empty() ? open->get(get) : diagon::get_restricted(*open, get), out);
   });
@@ -431,4 +430,6 @@ void diagon_memory_limit(int64_t bytes, int64_t process_bytes) noexcept {
   // arena. With lower thresholds, the kernel would have to clear new pages for every search that needs more memory.
   mallopt(M_MMAP_THRESHOLD, 4 << 20);
   mallopt(M_TRIM_THRESHOLD, 8 << 20);
+  // A bulk frees thousands of small strings. In fast bins, the next large allocation would visit each of them again.
+  mallopt(M_MXFAST, 0);
 }

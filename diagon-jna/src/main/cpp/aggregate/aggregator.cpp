@@ -12,6 +12,8 @@ namespace {
 
 // The memory of one aggregation's result for one bucket.
 constexpr uint64_t kAnswerBytes = 256;
+// Only the first siblings share their statistics, so that thousands of siblings do not take quadratic time.
+constexpr size_t kMaxShared = 32;
 
 }  // namespace
 
@@ -74,14 +76,13 @@ static std::unique_ptr<Aggregator> make_any(const v1::Aggregation& a, const Aggr
     case v1::Aggregation::kRange: return a.range().ip() ? make_ip_range(a, context) : make_range(a, context);
     case v1::Aggregation::kFilters:
       return a.filters().single_bucket_type() == "global" ? make_global(a, context) : make_filters(a, context);
-    case v1::Aggregation::kAvg: return make_stats(a.avg(), "avg", false, context);
-    case v1::Aggregation::kMin: return make_stats(a.min(), "min", false, context);
-    case v1::Aggregation::kMax: return make_stats(a.max(), "max", false, context);
-    case v1::Aggregation::kSum: return make_stats(a.sum(), "sum", false, context);
+    case v1::Aggregation::kAvg:
+    case v1::Aggregation::kMin:
+    case v1::Aggregation::kMax:
+    case v1::Aggregation::kSum:
+    case v1::Aggregation::kStats:
+    case v1::Aggregation::kExtendedStats: return make_stats(a, context);
     case v1::Aggregation::kValueCount: return make_value_count(a.value_count(), context);
-    case v1::Aggregation::kStats: return make_stats(a.stats(), "stats", false, context);
-    case v1::Aggregation::kExtendedStats:
-      return make_stats(a.extended_stats().source(), "extended_stats", true, context);
     case v1::Aggregation::kPercentiles: return make_percentiles(a.percentiles(), "percentiles", context);
     case v1::Aggregation::kPercentileRanks: return make_percentiles(a.percentile_ranks(), "percentile_ranks", context);
     case v1::Aggregation::kMedianAbsoluteDeviation:
@@ -111,7 +112,10 @@ SubAggregators::SubAggregators(const Aggregations& aggregations, const Aggregati
     : context_(context) {
   for (const auto& aggregation : aggregations) {
     names_.push_back(aggregation.name());
-    aggregators_.push_back(make_aggregator(aggregation, context));
+    std::unique_ptr<Aggregator> shared;
+    for (size_t i = 0; !shared && context.profiler == nullptr && i < std::min(aggregators_.size(), kMaxShared); ++i)
+      shared = share_stats(aggregation, aggregations[static_cast<int>(i)], *aggregators_[i]);
+    aggregators_.push_back(shared ? std::move(shared) : make_aggregator(aggregation, context));
   }
   for (size_t i = 0; i < context.snapshot.segment_count(); ++i)
     has_doc_counts_ |= context.snapshot.segment(i).column("_doc_count") != nullptr;
@@ -150,6 +154,30 @@ void SubAggregators::collect_window(const DocWindow& window) {
     listed = true;
     aggregator->collect({docs.data(), window.count}, nullptr);
   }
+}
+
+void SubAggregators::collect_bucket(const DocWindow& window, uint32_t bucket) {
+  if (window.count == 0) return;
+  std::vector<uint32_t> docs, buckets;  // not on the stack, because sub-aggregations may be nested deeply
+  auto list = [&] {
+    if (!docs.empty()) return;
+    docs.resize(window.word_count() * 64);
+    docs.resize(list_bits(window.words, window.word_count(), window.from, docs.data()));
+    buckets.assign(window.count, bucket);
+  };
+  if (doc_counts_ != nullptr) {
+    list();
+    return collect(docs, buckets.data());
+  }
+  for (Aggregator* aggregator : collecting_) {
+    if (aggregator->try_collect_bucket(window, bucket)) continue;
+    list();
+    aggregator->collect(docs, buckets.data());
+  }
+}
+
+bool SubAggregators::prefers_windows() const {
+  return std::ranges::all_of(aggregators_, [](const auto& aggregator) { return aggregator->prefers_windows(); });
 }
 
 bool SubAggregators::skip_precomputed(bool precomputes) {

@@ -15,6 +15,7 @@
 #include "diagon/v1/partial_aggregation.pb.h"
 #include "query/context.h"
 #include "query/scorer.h"
+#include "query/scorers/window_scorer.h"
 
 namespace diagon {
 
@@ -35,6 +36,15 @@ struct DocWindow {
         zone.count += static_cast<uint32_t>(std::popcount(zone.words[w]));
       if (zone.count != 0) f(zone);
     }
+  }
+  // Calls try_zone like each_zone. If it returns false, calls collect with the list of that zone's documents.
+  template <typename TryZone, typename Collect>
+  void each_zone_or_list(TryZone&& try_zone, Collect&& collect) const {
+    each_zone([&](const DocWindow& zone) {
+      if (try_zone(zone)) return;
+      std::array<uint32_t, kPackedBlock> docs;
+      collect(std::span<const uint32_t>(docs.data(), list_bits(zone.words, zone.word_count(), zone.from, docs.data())));
+    });
   }
 };
 
@@ -103,6 +113,11 @@ class Aggregator {
   virtual void collect(std::span<const uint32_t> docs, const uint32_t* owners) = 0;
   // Collects a window for owner 0. Returns false, and collects nothing, if the aggregator needs a list of documents.
   virtual bool try_collect_window(const DocWindow& /*window*/) { return false; }
+  // The same for a sub-aggregation: all documents of the window are in the bucket `owner` of its parent.
+  virtual bool try_collect_bucket(const DocWindow& /*window*/, uint32_t /*owner*/) { return false; }
+  // Whether try_collect_bucket mostly succeeds, and windows and batches may arrive in any order. A parent may then pass
+  // the same range of documents once for each of its buckets.
+  virtual bool prefers_windows() const { return false; }
   // Collects all documents of a segment without deleted documents for owner 0, from metadata of the segment instead of
   // each document. Whether that is possible does not depend on what was collected before.
   virtual bool can_precompute_segment() const { return false; }
@@ -143,6 +158,9 @@ class SubAggregators {
   void collect(std::span<const uint32_t> docs, const uint32_t* buckets);
   // Collects the window for bucket 0.
   void collect_window(const DocWindow& window);
+  // Collects documents that are all in one bucket of the parent aggregation.
+  void collect_bucket(const DocWindow& window, uint32_t bucket);
+  bool prefers_windows() const;
   // The aggregators that can precompute the segment ignore the documents collected until the next one. Returns whether
   // all can. precomputes: false if another thread does it.
   bool skip_precomputed(bool precomputes);
@@ -220,9 +238,12 @@ std::unique_ptr<Aggregator> make_adjacency_matrix(const v1::Aggregation& aggrega
                                                   const AggregationContext& context);
 std::unique_ptr<Aggregator> make_global(const v1::Aggregation& aggregation, const AggregationContext& context);
 std::unique_ptr<Aggregator> make_ip_range(const v1::Aggregation& aggregation, const AggregationContext& context);
-// avg, min, max, sum and stats. extended: also the variance.
-std::unique_ptr<Aggregator> make_stats(const v1::ValueSource& source, const char* name, bool extended,
-                                       const AggregationContext& context);
+// avg, min, max, sum, stats and extended_stats.
+std::unique_ptr<Aggregator> make_stats(const v1::Aggregation& aggregation, const AggregationContext& context);
+// Returns an aggregator that collects nothing, and reports the statistics of `collector`, the aggregator of `earlier`.
+// Returns null unless both aggregations are avg, min, max, sum or stats of the same values.
+std::unique_ptr<Aggregator> share_stats(const v1::Aggregation& aggregation, const v1::Aggregation& earlier,
+                                        Aggregator& collector);
 std::unique_ptr<Aggregator> make_value_count(const v1::ValueSource& source, const AggregationContext& context);
 // percentiles, percentile_ranks and median_absolute_deviation.
 std::unique_ptr<Aggregator> make_percentiles(const v1::PercentilesAggregation& aggregation, const char* name,

@@ -1,5 +1,7 @@
 #include <algorithm>
 #include <array>
+#include <deque>
+#include <ranges>
 
 #include "aggregate/aggregator.h"
 #include "aggregate/bucket_ords.h"
@@ -55,7 +57,7 @@ class AutoDateHistogramAggregator final : public Aggregator {
     if (owners == nullptr)
       matches.owners.add_many(0, docs.size());
     else
-      matches.owners.add_all({owners, docs.size()});
+      matches.owners.add_all(std::span(owners, docs.size()));
     reserve_memory(context_,
                    3 * (matches.docs.bytes() + matches.owners.bytes() - before));  // with the copies of count()
     make_room(spans_, owners == nullptr ? 0 : std::ranges::max(std::span(owners, docs.size())), context_);
@@ -64,6 +66,19 @@ class AutoDateHistogramAggregator final : public Aggregator {
       span.min = std::min(span.min, millis);
       span.max = std::max(span.max, millis);
     });
+  }
+
+  bool prefers_windows() const override { return sub_aggregators_.prefers_windows(); }
+  bool try_collect_window(const DocWindow& window) override { return try_collect_bucket(window, 0); }
+  bool try_collect_bucket(const DocWindow& window, uint32_t owner) override {
+    if (column_ == nullptr || !column_->is_dense() || column_->kind != Column::Kind::kLong ||
+        window.count < kMinWindowDocs || !prefers_windows())
+      return false;
+    reserve_memory(context_, sizeof(OwnedWindow));
+    make_room(spans_, owner, context_);
+    windows_.push_back({segment_, owner, window.from, window.size, window.count, time_bounds(window), {}});
+    std::copy_n(window.words, window.word_count(), windows_.back().words.begin());
+    return true;
   }
 
   void result(uint32_t owner, v1::PartialAggregation& out) override {
@@ -88,6 +103,20 @@ class AutoDateHistogramAggregator final : public Aggregator {
 
  private:
   static constexpr uint32_t kMostBuckets = 1 << 16;
+  // Fewer documents take less memory as a list.
+  static constexpr uint32_t kMinWindowDocs = 64;
+
+  struct TimeBounds {
+    int64_t min, max;
+  };
+  struct OwnedWindow {
+    size_t segment;
+    uint32_t owner, from, size, count;
+    TimeBounds times;  // may be wider than those of its documents
+    std::array<uint64_t, kBatch / 64> words;
+
+    DocWindow docs() const noexcept { return {from, size, words.data(), count}; }
+  };
 
   // Documents that follow each other, and few owners, take a few bits each.
   struct Matches {
@@ -132,45 +161,92 @@ class AutoDateHistogramAggregator final : public Aggregator {
 
   void count() {
     counted_ = true;
-    std::vector<DateRounding> roundings;
     for (const Unit& unit : kUnits) {
       v1::DateHistogramAggregation rounding;
       rounding.set_calendar_unit(unit.unit);
       if (spec_.has_time_zone()) *rounding.mutable_time_zone() = spec_.time_zone();
-      roundings.emplace_back(rounding);
+      roundings_.emplace_back(rounding);
+    }
+    // In logs, only the first and the last windows of an owner are read here.
+    for (const OwnedWindow& window : windows_) {
+      if (window.times.min < spans_[window.owner].min) extend_span(window);
+    }
+    for (const OwnedWindow& window : windows_ | std::views::reverse) {
+      if (window.times.max > spans_[window.owner].max) extend_span(window);
     }
     for (Span& span : spans_) span.unit = span.min > span.max ? first_unit() : unit_of(span);
     for (size_t segment = 0; segment < matches_.size(); ++segment) {
-      if (matches_[segment] == nullptr) continue;
-      const uint64_t size = matches_[segment]->docs.size();
-      SectionWriter out;
-      matches_[segment]->docs.finish("docs", out);
-      matches_[segment]->owners.finish("owners", out);
-      matches_[segment] = nullptr;
-      const auto file = SectionFile::of_written(out);
-      const PackedLongs all_docs(file->section("docs"), size, UINT32_MAX),
-          all_owners(file->section("owners"), size, UINT32_MAX);
       column_ = source_.column(segment);
-      sub_aggregators_.begin_segment(segment);
-      std::array<uint32_t, kBatch> docs, owners;
-      for (uint64_t from = 0; from < size; from += kBatch) {
-        if (context_.deadline->expired()) return;
-        const size_t batch = std::min<uint64_t>(kBatch, size - from);
-        all_docs.read(from, batch, docs.data());
-        all_owners.read(from, batch, owners.data());
-        count_batch({docs.data(), batch}, owners.data(), roundings);
-      }
+      auto has_window = [&] { return !windows_.empty() && windows_.front().segment == segment; };
+      if (matches_[segment] != nullptr || has_window()) sub_aggregators_.begin_segment(segment);
+      if (matches_[segment] != nullptr) count_matches(std::move(matches_[segment]));
+      for (; has_window() && !context_.deadline->expired(); windows_.pop_front()) count_window(windows_.front());
     }
   }
 
-  void count_batch(std::span<const uint32_t> docs, const uint32_t* owners, std::vector<DateRounding>& roundings) {
+  TimeBounds time_bounds(const DocWindow& window) const {
+    const CodeBounds codes = column_->zones->of_docs(window.from, window.from + window.size - 1);
+    return {millis_of(column_->value_of(codes.least)), millis_of(column_->value_of(codes.greatest))};
+  }
+  void extend_span(const OwnedWindow& window) {
+    const Column& column = *source_.column(window.segment);
+    const CodeTotals codes =
+        code_kernels().total_64(codes_.read_range(column, window.from, window.size), window.words.data(), window.size);
+    Span& span = spans_[window.owner];
+    span.min = std::min(span.min, millis_of(column.value_of(codes.least)));
+    span.max = std::max(span.max, millis_of(column.value_of(codes.most)));
+  }
+
+  void count_window(const OwnedWindow& window) {
+    if (try_count_as_one_bucket(window.docs(), window.times, window.owner)) return;
+    std::array<uint32_t, ZoneMap::kDocs> owners;
+    owners.fill(window.owner);
+    window.docs().each_zone_or_list(
+        [&](const DocWindow& zone) { return try_count_as_one_bucket(zone, time_bounds(zone), window.owner); },
+        [&](std::span<const uint32_t> docs) { count_batch(docs, owners.data()); });
+  }
+  bool try_count_as_one_bucket(const DocWindow& window, TimeBounds times, uint32_t owner) {
+    Span& span = spans_[owner];
+    if (span.bucket == kNoBucket || times.min < span.from || times.max >= span.to) {
+      DateRounding& rounding = roundings_[span.unit];
+      int64_t first, last;
+      rounding.key_of(times.min, first);
+      rounding.key_of(times.max, last);
+      if (first != last || !rounding.ascends()) return false;
+      find_bucket(owner, times.min);
+    }
+    buckets_.counts[span.bucket] += window.count;
+    sub_aggregators_.collect_bucket(window, span.bucket);
+    return true;
+  }
+
+  void count_matches(std::unique_ptr<Matches> matches) {
+    const uint64_t size = matches->docs.size();
+    SectionWriter out;
+    matches->docs.finish("docs", out);
+    matches->owners.finish("owners", out);
+    matches = nullptr;
+    const auto file = SectionFile::of_written(out);
+    const PackedLongs all_docs(file->section("docs"), size, UINT32_MAX),
+        all_owners(file->section("owners"), size, UINT32_MAX);
+    std::array<uint32_t, kBatch> docs, owners;
+    for (uint64_t from = 0; from < size; from += kBatch) {
+      if (context_.deadline->expired()) return;
+      const size_t batch = std::min<uint64_t>(kBatch, size - from);
+      all_docs.read(from, batch, docs.data());
+      all_owners.read(from, batch, owners.data());
+      count_batch({docs.data(), batch}, owners.data());
+    }
+  }
+
+  void count_batch(std::span<const uint32_t> docs, const uint32_t* owners) {
     const bool is_single = column_ == nullptr || !column_->multi_valued();
     std::vector<uint32_t> matched, buckets;
     size_t last = SIZE_MAX;
     each_time(column_, docs, [&](size_t i, int64_t millis) {
       Span& span = spans_[owners[i]];
       const uint32_t before = span.bucket;
-      if (millis < span.from || millis >= span.to) find_bucket(owners[i], millis, roundings[span.unit]);
+      if (millis < span.from || millis >= span.to) find_bucket(owners[i], millis);
       if (!is_single && std::exchange(last, i) == i && span.bucket == before)
         return;  // a document counts once per bucket
       ++buckets_.counts[span.bucket];
@@ -181,8 +257,9 @@ class AutoDateHistogramAggregator final : public Aggregator {
     sub_aggregators_.collect(matched, buckets.data());
   }
 
-  [[gnu::noinline]] void find_bucket(uint32_t owner, int64_t millis, DateRounding& rounding) {
+  [[gnu::noinline]] void find_bucket(uint32_t owner, int64_t millis) {
     Span& span = spans_[owner];
+    DateRounding& rounding = roundings_[span.unit];
     int64_t key;
     rounding.key_of(millis, key);
     span.bucket = buckets_.find_or_add(owner, rounding.start_of(key));
@@ -200,6 +277,9 @@ class AutoDateHistogramAggregator final : public Aggregator {
   const Column* column_ = nullptr;
   std::vector<std::unique_ptr<Matches>> matches_;  // by segment
   std::vector<Span> spans_;                        // by owner
+  std::deque<OwnedWindow> windows_;                // the other matches, in the order of their segments
+  std::vector<DateRounding> roundings_;            // by unit
+  BatchCodes<uint64_t> codes_;
   bool counted_ = false;
 };
 

@@ -3,7 +3,7 @@
 #include <cstring>
 
 #include "aggregate/aggregator.h"
-#include "aggregate/hyperloglog.h"
+#include "aggregate/term_hashes.h"
 #include "aggregate/values_source.h"
 #include "columns/column.h"
 
@@ -21,16 +21,12 @@ class CardinalityAggregator final : public Aggregator {
     add_seen();
     column_ = source_.column(segment);
     max_doc_ = context_.snapshot.segment(segment).max_doc();
-    uint32_t terms = column_ != nullptr && source_.is_string() ? column_->terms.size() : 0;
-    seen_.assign((terms + size_t{63}) / 64, 0);
     hashes_ = nullptr;
     hashed_ = 0;
   }
   bool can_precompute_segment() const override { return source_.is_string() && !has_range_sets(); }
   void precompute_segment() override {
-    std::fill(seen_.begin(), seen_.end(), ~uint64_t{0});
-    if (uint32_t rest = column_ == nullptr ? 0 : column_->terms.size() % 64; rest != 0)
-      seen_.back() = (uint64_t{1} << rest) - 1;
+    if (column_ != nullptr) add_all_terms();
     if (source_.missing_term() && (column_ == nullptr || column_->docs_with_value < max_doc_))
       add(0, murmur3_64(*source_.missing_term()));
   }
@@ -46,7 +42,8 @@ class CardinalityAggregator final : public Aggregator {
 
   void collect(std::span<const uint32_t> docs, const uint32_t* owners) override {
     if (has_range_sets()) return collect_range_sets(docs, owners);
-    bool terms = owners == nullptr && source_.is_string();
+    const bool terms = owners == nullptr && source_.is_string() && column_ != nullptr;
+    if (terms && !prepare_seen(docs.size())) return;
     each_value(
         column_, docs,
         [&](size_t i, int64_t value) {
@@ -62,6 +59,15 @@ class CardinalityAggregator final : public Aggregator {
           else if (source_.missing())
             add(owner_at(owners, i), hash_number(*source_.missing()));
         });
+  }
+
+  bool try_collect_window(const DocWindow& window) override {
+    if (!source_.is_string() || column_ == nullptr || !column_->is_dense()) return false;
+    if (!prepare_seen(window.count)) return true;
+    std::array<uint32_t, kBatch + kCodePadding> ordinals;
+    select_codes(*column_, window, ordinals.data());
+    for (uint32_t i = 0; i < window.count; ++i) see(ordinals[i]);
+    return true;
   }
 
   void result(uint32_t owner, v1::PartialAggregation& out) override {
@@ -91,14 +97,25 @@ class CardinalityAggregator final : public Aggregator {
   }
 
   void see(uint32_t ordinal) { seen_[ordinal / 64] |= uint64_t{1} << (ordinal % 64); }
+  // Prepares seen_ for more documents. Returns false if they can add nothing, because all terms were seen.
+  bool prepare_seen(size_t docs) {
+    seen_.resize((column_->terms.size() + size_t{63}) / 64);
+    if (source_.missing_term() || (unchecked_docs_ += docs) < column_->terms.size()) return true;
+    if (has_seen_all_ || (has_seen_all_ = count_bits(seen_.data(), seen_.size()) == column_->terms.size()))
+      return false;
+    unchecked_docs_ = 0;
+    return true;
+  }
+  void add_all_terms() { reserve_memory(context_, sketch_of(0).merge(TermHashes::of(*column_).sketch(precision_))); }
   // Adds each term in seen_ to the sketch once and clears seen_.
   void add_seen() {
-    uint64_t distinct = 0;
-    for (uint64_t word : seen_) distinct += static_cast<uint64_t>(std::popcount(word));
-    if (distinct != 0) {
+    const uint32_t distinct = count_bits(seen_.data(), seen_.size());
+    if (distinct != 0 && distinct == column_->terms.size()) {
+      add_all_terms();
+    } else if (distinct != 0) {
       HyperLogLog& sketch = sketch_of(0);
       reserve_memory(context_, sketch.expect_distinct(distinct));
-      if (distinct > column_->terms.size() / 8) hashes_ = column_->term_hashes(murmur3_64);
+      if (distinct > column_->terms.size() / 8) hashes_ = TermHashes::of(*column_).by_ordinal();
       for (size_t i = 0; i < seen_.size(); ++i) {
         for (uint64_t word = seen_[i]; word != 0; word &= word - 1) {
           auto ordinal = static_cast<uint32_t>(i * 64 + static_cast<size_t>(std::countr_zero(word)));
@@ -108,10 +125,11 @@ class CardinalityAggregator final : public Aggregator {
     }
     // Called again for the result of each owner; the bits must be added only once.
     seen_.clear();
+    has_seen_all_ = false;
   }
   // Once an eighth of the segment's terms is hashed, hashes of all terms are computed and cached with the column.
   uint64_t hash_term(uint32_t ordinal) {
-    if (hashes_ == nullptr && ++hashed_ > column_->terms.size() / 8) hashes_ = column_->term_hashes(murmur3_64);
+    if (hashes_ == nullptr && ++hashed_ > column_->terms.size() / 8) hashes_ = TermHashes::of(*column_).by_ordinal();
     return hashes_ == nullptr ? murmur3_64(column_->term(ordinal)) : hashes_[ordinal];
   }
   uint64_t hash_number(int64_t value) const {
@@ -143,7 +161,9 @@ class CardinalityAggregator final : public Aggregator {
   uint32_t precision_;
   const Column* column_ = nullptr;
   uint32_t max_doc_ = 0;
-  std::vector<uint64_t> seen_;  // by ordinal: terms that owner 0 has collected but not added to its sketch yet
+  std::vector<uint64_t> seen_;   // by ordinal: terms that owner 0 has collected but not added to its sketch yet
+  uint64_t unchecked_docs_ = 0;  // collected since seen_ was last counted
+  bool has_seen_all_ = false;
   const uint64_t* hashes_ = nullptr;
   uint32_t hashed_ = 0;  // number of terms of the segment that were hashed one by one
   std::vector<std::unique_ptr<HyperLogLog>> sketches_;

@@ -5,7 +5,6 @@
 #include "aggregate/composite_keys.h"
 #include "aggregate/deferred_docs.h"
 #include "base/error.h"
-#include "query/scorers/window_scorer.h"
 
 namespace diagon {
 namespace {
@@ -64,11 +63,8 @@ class CompositeAggregator final : public Aggregator {
     if (key != nullptr || window.size <= ZoneMap::kDocs) return key != nullptr;
     // In logs, the key changes in few of the zones.
     if (keys_.only_key(window.from, window.from + ZoneMap::kDocs - 1) == nullptr) return false;
-    window.each_zone([this](const DocWindow& zone) {
-      if (try_collect_window(zone)) return;
-      std::array<uint32_t, ZoneMap::kDocs> docs;
-      collect({docs.data(), list_few_bits(zone.words, zone.word_count(), zone.from, docs.data())}, nullptr);
-    });
+    window.each_zone_or_list([this](const DocWindow& zone) { return try_collect_window(zone); },
+                             [this](std::span<const uint32_t> docs) { collect(docs, nullptr); });
     return true;
   }
 

@@ -142,13 +142,6 @@ void CompositeKeys::write_formats(v1::TermsPartial& out) const {
   for (const Part& part : parts_) *out.add_formats() = part.source->format().value_or(v1::ValueFormat());
 }
 
-size_t KeyTable::slot_of(const uint64_t* key) const noexcept {
-  uint64_t hash = 0;
-  for (size_t i = 0; i < words_; ++i) hash = (hash ^ key[i]) * 0x9E3779B97F4A7C15 ^ (hash >> 29);
-  hash = (hash ^ (hash >> 32)) * 0xBF58476D1CE4E5B9;
-  return (hash ^ (hash >> 29)) & (slots_.size() - 1);
-}
-
 uint32_t KeyTable::find(const uint64_t* key) const {
   if (slots_.empty()) return 0;
   for (size_t slot = slot_of(key); slots_[slot] != 0; slot = (slot + 1) & (slots_.size() - 1)) {
@@ -157,19 +150,23 @@ uint32_t KeyTable::find(const uint64_t* key) const {
   return static_cast<uint32_t>(size());
 }
 
-uint32_t KeyTable::find_or_add(const uint64_t* key) {
+uint32_t KeyTable::probe_or_add(const uint64_t* key) {
   uint32_t found = find(key);
   if (found < size()) return found;
-  if ((size() + 1) * 2 > slots_.size()) grow();
+  // A small table is mostly empty, because a collision costs a mispredicted branch.
+  constexpr size_t kSmallSlots = 4096;
+  if ((size() + 1) * (slots_.size() < kSmallSlots ? 16 : 2) > slots_.size()) grow();
   size_t slot = slot_of(key);
   while (slots_[slot] != 0) slot = (slot + 1) & (slots_.size() - 1);
   keys_.insert(keys_.end(), key, key + words_);
   slots_[slot] = found + 1;
+  ++size_;
   return found;
 }
 
 void KeyTable::clear() {
   keys_.clear();
+  size_ = 0;
   std::fill(slots_.begin(), slots_.end(), 0);
 }
 

@@ -123,18 +123,30 @@ class KeyTable {
  public:
   KeyTable(size_t words, const AggregationContext& context) : words_(words), context_(context) {}
 
-  size_t size() const noexcept { return keys_.size() / words_; }
+  size_t size() const noexcept { return size_; }
   const uint64_t* key(uint32_t number) const noexcept { return keys_.data() + number * words_; }
-  uint32_t find_or_add(const uint64_t* key);
+  uint32_t find_or_add(const uint64_t* key) {
+    if (words_ == 1 && !slots_.empty()) {  // the usual case: the key is in the slot of its hash
+      const uint32_t entry = slots_[slot_of(key)];
+      if (entry != 0 && keys_[entry - 1] == *key) return entry - 1;
+    }
+    return probe_or_add(key);
+  }
   // Returns size() if the key is not in the table.
   uint32_t find(const uint64_t* key) const;
   void clear();
 
  private:
-  size_t slot_of(const uint64_t* key) const noexcept;
+  size_t slot_of(const uint64_t* key) const noexcept {
+    uint64_t hash = 0;
+    for (size_t i = 0; i < words_; ++i) hash = (hash ^ key[i]) * 0x9E3779B97F4A7C15 ^ (hash >> 29);
+    hash = (hash ^ (hash >> 32)) * 0xBF58476D1CE4E5B9;
+    return (hash ^ (hash >> 29)) & (slots_.size() - 1);
+  }
+  uint32_t probe_or_add(const uint64_t* key);
   void grow();
 
-  size_t words_;
+  size_t words_, size_ = 0;
   const AggregationContext& context_;
   std::vector<uint64_t> keys_;
   std::vector<uint32_t> slots_;  // hash table: number + 1, or 0

@@ -46,6 +46,12 @@ class FixedBuckets {
     for (size_t i = 0; i < kept; ++i) ++counts_[buckets_[i]];
     flush();
   }
+  // Adds a window to a slot of owner 0. Several slots may get the same range of documents only if prefers_windows().
+  void add_window(const DocWindow& window, uint32_t slot) {
+    root_counts()[slot] += window.count;
+    sub_aggregators_.collect_bucket(window, slot);
+  }
+  bool prefers_windows() const { return sub_aggregators_.prefers_windows(); }
   // Passes the documents of the batch to the sub-aggregations. Must be called at the end of each batch.
   void flush() {
     sub_aggregators_.collect(docs_, buckets_.data());

@@ -76,6 +76,7 @@ class HistogramAggregator final : public Aggregator {
   }
 
   bool try_collect_window(const DocWindow& window) override {
+    if (!sub_aggregators_.empty()) return has_places() && try_collect_runs(ValueWindow(*column_, window).docs());
     if (counts_.empty() || (column_ != nullptr && column_->multi_valued())) return false;
     const uint32_t values = column_ == nullptr ? 0 : count_window(ValueWindow(*column_, window).docs());
     add_missing(window.count - values);
@@ -255,6 +256,22 @@ class HistogramAggregator final : public Aggregator {
                      group = column_->zones->group(doc / ZoneMap::kGroupDocs);
     return zone.least <= zone.greatest && zone.greatest - zone.least < (group.greatest - group.least) / 8;
   }
+  // Passes windows or zones that are in one bucket on as bit sets. Returns false if few are.
+  bool try_collect_runs(const DocWindow& window) {
+    if (window.count == 0) return true;
+    const auto [first, last] = places_of(window.from, window.from + window.size - 1);
+    if (first == last) {
+      const uint32_t bucket = buckets_.find_or_add(0, first_ + static_cast<int64_t>(first));
+      buckets_.counts[bucket] += window.count;
+      sub_aggregators_.collect_bucket(window, bucket);
+      return true;
+    }
+    if (last - first >= window.size / kLongRun || !sub_aggregators_.prefers_windows() || !has_long_runs(window.from))
+      return false;
+    window.each_zone_or_list([this](const DocWindow& zone) { return try_collect_runs(zone); },
+                             [this](std::span<const uint32_t> docs) { collect_single(docs, nullptr); });
+    return true;
+  }
   // Counts the documents of the window, all of which have a value. Returns their number.
   uint32_t count_window(const DocWindow& window) {
     if (window.count == 0) return 0;
@@ -349,7 +366,7 @@ class HistogramAggregator final : public Aggregator {
         });
       }
       if (in) add_documents(0, key, end - at);
-      step = end - at;
+      step = end - at - 1;
       at = end;
     }
   }

@@ -69,7 +69,7 @@ uint64_t murmur3_64(std::string_view bytes) noexcept {
 uint32_t HyperLogLog::precision_for(uint32_t threshold) noexcept {
   auto entries = static_cast<uint64_t>(std::ceil(threshold / 0.75));
   auto bits = static_cast<uint32_t>(64 - std::countl_zero(entries * 4));
-  return std::clamp(bits, 4u, 18u);
+  return std::clamp(bits, 4u, kMaxPrecision);
 }
 
 uint64_t HyperLogLog::expect_distinct(uint64_t distinct) {
@@ -81,7 +81,8 @@ uint64_t HyperLogLog::expect_distinct(uint64_t distinct) {
 uint64_t HyperLogLog::merge(const HyperLogLog& other) {
   uint64_t grown = other.registers_.empty() ? 0 : expect_distinct(UINT64_MAX);
   for (uint64_t hash : other.hashes_) grown += add(hash);
-  for (size_t i = 0; i < other.registers_.size(); ++i) registers_[i] = std::max(registers_[i], other.registers_[i]);
+  std::transform(other.registers_.begin(), other.registers_.end(), registers_.begin(), registers_.begin(),
+                 [](char a, char b) { return std::max(a, b); });
   return grown;
 }
 

@@ -17,6 +17,8 @@ uint64_t murmur3_64(std::string_view bytes) noexcept;
 // few, so that small counts are exact.
 class HyperLogLog {
  public:
+  static constexpr uint32_t kMaxPrecision = 18;
+
   explicit HyperLogLog(uint32_t precision) : precision_(precision) {}
 
   // Returns by how many bytes the memory grew.

@@ -18,7 +18,10 @@ class MultiTermsAggregator final : public Aggregator {
         keys_(spec_.key_sources(), "multi_terms", context),
         table_(keys_.words(), context),
         buckets_(context),
-        sub_aggregators_(aggregation.sub_aggregations(), context) {}
+        sub_aggregators_(aggregation.sub_aggregations(), context) {
+    constexpr uint64_t kKeysInArray = 16 * 1024;
+    if (context.is_top_level(aggregation)) buckets_.use_range(0, std::min(kKeysInArray, context.max_matches));
+  }
 
   void begin_segment(size_t segment) override {
     keys_.begin_segment(segment);

@@ -7,6 +7,7 @@
 #include "base/error.h"
 #include "columns/code_kernels.h"
 #include "columns/sorted_values.h"
+#include "postings/kernels.h"
 #include "values/date.h"
 #include "values/geo_point.h"
 
@@ -71,7 +72,8 @@ class RangeAggregator final : public Aggregator {
   }
 
   bool try_collect_window(const DocWindow& window) override {
-    if (code_ranges_.empty() || !buckets_.counts_only() || !column_->is_narrow()) return false;
+    if (code_ranges_.empty() || !column_->is_narrow()) return false;
+    if (!buckets_.counts_only()) return try_split(ValueWindow(*column_, window).docs());
     std::array<uint32_t, kBatch + kCodePadding> codes;
     ValueWindow with(*column_, window);
     select_codes(*column_, with.docs(), codes.data());
@@ -166,6 +168,25 @@ class RangeAggregator final : public Aggregator {
       for (Code code : codes) in += static_cast<Code>(code - from) <= last ? 1 : 0;
       counts[r] += in;
     }
+  }
+
+  // Passes the documents of each range on as a bit set. That reads the whole window once for each range, but with
+  // vectors. A list reads only the matches, one by one.
+  bool try_split(const DocWindow& window) {
+    constexpr uint64_t kCodesPerListedDoc = 12;
+    if (window.count * kCodesPerListedDoc < code_ranges_.size() * window.size || !buckets_.prefers_windows())
+      return false;
+    const uint32_t* codes = narrow_.read_range(*column_, window.from, window.size);
+    for (uint32_t r = 0; r < code_ranges_.size(); ++r) {
+      const auto [from, to] = code_ranges_[r];
+      if (from >= to) continue;
+      std::array<uint64_t, kBatch / 64> words{};
+      kernels().in_range_32(codes, static_cast<uint32_t>(from), static_cast<uint32_t>(to - 1 - from), window.size,
+                            words.data());
+      for (uint32_t w = 0; w < window.word_count(); ++w) words[w] &= window.words[w];
+      buckets_.add_window({window.from, window.size, words.data(), count_bits(words.data(), window.word_count())}, r);
+    }
+    return true;
   }
 
   // Returns false if a document may be in several buckets that are not only counted.

@@ -28,17 +28,6 @@ double sum_of(const CodeTotals& codes, const Column& column, uint64_t count) noe
   return static_cast<double>(base * static_cast<__int128>(count) + above);
 }
 
-CodeTotals totals_of(const Column& column, const DocWindow& window) {
-  if (column.is_narrow()) {
-    alignas(64) std::array<uint32_t, kBatch> codes;
-    column.codes.read(window.from, window.size, codes.data());
-    return code_kernels().total_32(codes.data(), window.words, window.size);
-  }
-  alignas(64) std::array<uint64_t, kBatch> codes;
-  column.codes.read(window.from, window.size, codes.data());
-  return code_kernels().total_64(codes.data(), window.words, window.size);
-}
-
 // Of the signed 32-bit values base + code.
 DIAGON_ALSO_AVX2 uint64_t sum_of_squares(std::span<const uint32_t> codes, uint32_t base) noexcept {
   uint64_t sum = 0;
@@ -86,17 +75,14 @@ class StatsAggregator final : public Aggregator {
   }
 
   bool try_collect_window(const DocWindow& window) override {
-    if (extended_) return try_add_small_integers(window);
-    if (column_ == nullptr) {
-      add_missing(window.count);
-      return true;
-    }
-    // Codes of doubles cannot be summed up.
-    if (column_->multi_valued() || is_double()) return false;
-    ValueWindow with(*column_, window);
-    CodeTotals codes = totals_of(*column_, with.docs());
-    add_codes(codes, with.docs().count, sum_of(codes, *column_, with.docs().count));
-    add_missing(window.count - with.docs().count);
+    return extended_ ? try_add_small_integers(window) : try_collect_bucket(window, 0);
+  }
+  // Codes of doubles cannot be summed up.
+  bool prefers_windows() const override { return !extended_ && !is_double(); }
+  bool try_collect_bucket(const DocWindow& window, uint32_t owner) override {
+    if (!prefers_windows() || (column_ != nullptr && column_->multi_valued())) return false;
+    const uint32_t values = column_ == nullptr ? 0 : add_window(ValueWindow(*column_, window).docs(), owner);
+    add_missing(window.count - values, owner);
     return true;
   }
 
@@ -169,15 +155,23 @@ class StatsAggregator final : public Aggregator {
     stats.max = std::max(stats.max, source_.to_double(max));
     stats.sum.add(sum);
   }
-  void add_missing(uint64_t documents) {
+  void add_missing(uint64_t documents, uint32_t owner = 0) {
     if (!source_.missing() || documents == 0) return;
     int64_t value = *source_.missing();
-    add_values(0, documents, value, value, source_.to_double(value) * static_cast<double>(documents));
+    add_values(owner, documents, value, value, source_.to_double(value) * static_cast<double>(documents));
   }
   // Adds `count` values with the given codes and sum.
-  void add_codes(const CodeTotals& codes, uint64_t count, double sum) {
-    auto base = static_cast<uint64_t>(column_->base);
-    add_values(0, count, static_cast<int64_t>(base + codes.least), static_cast<int64_t>(base + codes.most), sum);
+  void add_codes(const CodeTotals& codes, uint64_t count, double sum, uint32_t owner = 0) {
+    add_values(owner, count, column_->value_of(codes.least), column_->value_of(codes.most), sum);
+  }
+  // All documents of the window have a value. Returns their number.
+  uint32_t add_window(const DocWindow& window, uint32_t owner) {
+    const CodeTotals codes =
+        column_->is_narrow()
+            ? code_kernels().total_32(narrow_.read_range(*column_, window.from, window.size), window.words, window.size)
+            : code_kernels().total_64(wide_.read_range(*column_, window.from, window.size), window.words, window.size);
+    add_codes(codes, window.count, sum_of(codes, *column_, window.count), owner);
+    return window.count;
   }
   bool is_double() const noexcept { return source_.kind() == Column::Kind::kDouble; }
   void add_all(std::span<const uint32_t> docs) {
@@ -285,77 +279,57 @@ class StatsAggregator final : public Aggregator {
   std::vector<Totals> totals_;  // of the current batch, by owner
 };
 
-class ValueCountAggregator final : public Aggregator {
+// Reports the statistics that a sibling collects.
+class SharedStats final : public Aggregator {
  public:
-  ValueCountAggregator(const v1::ValueSource& source, const AggregationContext& context)
-      : context_(context),
-        source_(source, context, "value_count", Accepts::kAll),
-        counts_docs_(source_.field() != nullptr && source_.field()->is_range()) {}
+  SharedStats(Aggregator& collector, std::string_view name) : collector_(collector), name_(name) {}
 
-  void begin_segment(size_t segment) override {
-    column_ = source_.column(segment);
-    max_doc_ = context_.snapshot.segment(segment).max_doc();
-  }
+  void begin_segment(size_t) override {}
+  void collect(std::span<const uint32_t>, const uint32_t*) override {}
+  bool try_collect_window(const DocWindow&) override { return true; }
+  bool try_collect_bucket(const DocWindow&, uint32_t) override { return true; }
+  bool prefers_windows() const override { return true; }
   bool can_precompute_segment() const override { return true; }
-  void precompute_segment() override {
-    uint64_t values = column_ == nullptr ? 0 : counts_docs_ ? column_->docs_with_value : column_->value_count;
-    if (source_.missing() || source_.missing_term())
-      values += max_doc_ - (column_ == nullptr ? 0 : column_->docs_with_value);
-    if (counts_.empty()) counts_.resize(1);
-    counts_[0] += values;
-  }
   bool can_merge() const override { return true; }
-  void merge(Aggregator& other, std::span<const uint32_t> owners) override {
-    merge_by_owner(counts_, static_cast<ValueCountAggregator&>(other).counts_, owners, context_,
-                   [](uint64_t& a, uint64_t b) { a += b; });
-  }
-  bool try_collect_window(const DocWindow& window) override {
-    if (column_ != nullptr && column_->multi_valued()) return false;
-    uint32_t values = column_ == nullptr ? 0 : ValueWindow(*column_, window).docs().count;
-    if (source_.missing() || source_.missing_term()) values = window.count;
-    if (counts_.empty()) counts_.resize(1);
-    counts_[0] += values;
-    return true;
-  }
-  void collect(std::span<const uint32_t> docs, const uint32_t* owners) override {
-    size_t last = SIZE_MAX;
-    auto add = [&](size_t i, int64_t) {
-      if (counts_docs_ && std::exchange(last, i) == i) return;
-      make_room(counts_, owner_at(owners, i), context_);
-      ++counts_[owner_at(owners, i)];
-    };
-    bool missing = source_.missing() || source_.missing_term();
-    each_value(column_, docs, add, [&](size_t i) {
-      if (missing) add(i, 0);
-    });
-  }
-  void result(uint32_t owner, v1::PartialAggregation& out) override {
-    out.mutable_stats()->set_count(owner < counts_.size() ? counts_[owner] : 0);
-    out.mutable_stats()->set_min(std::numeric_limits<double>::infinity());
-    out.mutable_stats()->set_max(-std::numeric_limits<double>::infinity());
-  }
-  double metric(uint32_t owner, std::string_view) const override {
-    return owner < counts_.size() ? static_cast<double>(counts_[owner]) : 0;
+  void result(uint32_t owner, v1::PartialAggregation& out) override { collector_.result(owner, out); }
+  double metric(uint32_t owner, std::string_view property) const override {
+    return collector_.metric(owner, property.empty() || property == "value" ? name_ : property);
   }
 
  private:
-  const AggregationContext& context_;
-  ValuesSource source_;
-  const bool counts_docs_;  // all ranges of a document are one value
-  const Column* column_ = nullptr;
-  uint32_t max_doc_ = 0;
-  std::vector<uint64_t> counts_;
+  Aggregator& collector_;
+  std::string_view name_;
 };
+
+// The type and the values of an aggregation that a StatsAggregator runs. The values are null for all others.
+std::pair<const char*, const v1::ValueSource*> stats_source(const v1::Aggregation& aggregation) {
+  switch (aggregation.kind_case()) {
+    case v1::Aggregation::kAvg: return {"avg", &aggregation.avg()};
+    case v1::Aggregation::kMin: return {"min", &aggregation.min()};
+    case v1::Aggregation::kMax: return {"max", &aggregation.max()};
+    case v1::Aggregation::kSum: return {"sum", &aggregation.sum()};
+    case v1::Aggregation::kStats: return {"stats", &aggregation.stats()};
+    case v1::Aggregation::kExtendedStats: return {"extended_stats", &aggregation.extended_stats().source()};
+    default: return {};
+  }
+}
 
 }  // namespace
 
-std::unique_ptr<Aggregator> make_stats(const v1::ValueSource& source, const char* name, bool extended,
-                                       const AggregationContext& context) {
-  return std::make_unique<StatsAggregator>(source, name, extended, context);
+std::unique_ptr<Aggregator> make_stats(const v1::Aggregation& aggregation, const AggregationContext& context) {
+  const auto [name, source] = stats_source(aggregation);
+  return std::make_unique<StatsAggregator>(*source, name, aggregation.has_extended_stats(), context);
 }
 
-std::unique_ptr<Aggregator> make_value_count(const v1::ValueSource& source, const AggregationContext& context) {
-  return std::make_unique<ValueCountAggregator>(source, context);
+std::unique_ptr<Aggregator> share_stats(const v1::Aggregation& aggregation, const v1::Aggregation& earlier,
+                                        Aggregator& collector) {
+  auto is_plain = [](const v1::Aggregation& each) {
+    return stats_source(each).second != nullptr && !each.has_extended_stats() && each.script_fields().empty();
+  };
+  if (!is_plain(aggregation) || !is_plain(earlier)) return nullptr;
+  const auto [name, source] = stats_source(aggregation);
+  if (source->SerializeAsString() != stats_source(earlier).second->SerializeAsString()) return nullptr;
+  return std::make_unique<SharedStats>(collector, name);
 }
 
 }  // namespace diagon

@@ -6,6 +6,7 @@
 #include <optional>
 #include <span>
 #include <string>
+#include <tuple>
 #include <vector>
 
 #include "columns/column.h"
@@ -97,14 +98,26 @@ class BatchCodes {
   OwnedDocs read(const Column& column, OwnedDocs all) {
     const OwnedDocs with = with_values(column, all, docs_, owners_);
     codes.resize(with.docs.size());
+    range_ = {};
     column.codes.gather(with.docs, codes.data());
     return with;
+  }
+  // Returns the codes of `size` documents, with or without a value. Decodes nothing if the last call had the same
+  // range.
+  const T* read_range(const Column& column, uint32_t from, uint32_t size) {
+    if (const std::tuple range(column.id, from, size); range != range_) {
+      codes.resize(size);
+      column.codes.read(from, size, codes.data());
+      range_ = range;
+    }
+    return codes.data();
   }
 
   std::vector<T> codes;
 
  private:
   std::vector<uint32_t> docs_, owners_;
+  std::tuple<uint64_t, uint32_t, uint32_t> range_;  // the arguments of read_range, while `codes` has its result
 };
 
 }  // namespace diagon

@@ -25,6 +25,11 @@ class BitSet {
   uint32_t size() const noexcept { return size_; }
   bool get(uint32_t i) const noexcept { return (words_[i >> 6] >> (i & 63)) & 1; }
   void set(uint32_t i) noexcept { words_[i >> 6] |= uint64_t{1} << (i & 63); }
+  // Sets the bits [from, to).
+  void set_range(uint32_t from, uint32_t to) noexcept {
+    for (; from < to; from = (from | 63) + 1)
+      words_[from >> 6] |= (to - from >= 64 ? ~uint64_t{0} : (uint64_t{1} << (to - from)) - 1) << (from & 63);
+  }
   void clear(uint32_t i) noexcept { words_[i >> 6] &= ~(uint64_t{1} << (i & 63)); }
 
   uint32_t count() const noexcept { return count_bits(words_.data(), words_.size()); }

@@ -4,17 +4,11 @@
 #include <cmath>
 
 #include "base/error.h"
-#include "base/memory.h"
 #include "columns/column_writer.h"
 #include "store/format_limits.h"
 
 namespace diagon {
 namespace {
-
-struct TermHashes final : ColumnIndex {
-  std::vector<uint64_t> by_ordinal;
-  TrackedMemory held{MemoryCategory::kOrdinals};
-};
 
 uint64_t next_column_id() {
   static std::atomic<uint64_t> last{0};
@@ -55,17 +49,6 @@ Column::Column(const SectionFile& file, std::string_view field, uint32_t documen
     sorted.emplace(codes);
   else if (file.has(prefix + "sorted"))
     sorted.emplace(PackedLongs(file.section(prefix + "sorted"), value_count, max_code, lowest));
-}
-
-const uint64_t* Column::term_hashes(uint64_t (*hash)(std::string_view) noexcept) const {
-  const ColumnIndex& hashes = hashes_.get([&] {
-    auto made = std::make_unique<TermHashes>();
-    made->by_ordinal.reserve(terms.size());
-    for (TermIterator each(terms); each.next();) made->by_ordinal.push_back(hash(each.term()));
-    made->held.set(terms.size() * sizeof(uint64_t));
-    return made;
-  });
-  return static_cast<const TermHashes&>(hashes).by_ordinal.data();
 }
 
 int64_t to_sortable(double value) noexcept {

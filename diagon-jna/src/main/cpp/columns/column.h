@@ -20,6 +20,8 @@ namespace diagon {
 // An index of the values of a column, which a query builds on first use.
 class ColumnIndex {
  public:
+  enum Kind { kShapes, kTermHashes, kKinds };
+
   virtual ~ColumnIndex() = default;
 };
 
@@ -88,13 +90,10 @@ class Column {
   }
   std::string term(int64_t ordinal) const { return terms.term(static_cast<uint32_t>(ordinal)); }
 
-  // Returns the hash of each term by ordinal, 8 bytes per term. They are computed on first use, and kept as long as the
-  // column. `hash` must always be the same.
-  const uint64_t* term_hashes(uint64_t (*hash)(std::string_view) noexcept) const;
-  // Returns the index, and creates it if there is none. It is kept as long as the column. `create` must always be the
-  // same.
-  const ColumnIndex& index(std::unique_ptr<const ColumnIndex> (*create)(const Column&)) const {
-    return index_.get([&] { return create(*this); });
+  // Returns the index of a kind, and creates it if there is none. It is kept as long as the column. A kind always has
+  // the same `create`.
+  const ColumnIndex& index(ColumnIndex::Kind of, std::unique_ptr<const ColumnIndex> (*create)(const Column&)) const {
+    return indexes_[of].get([&] { return create(*this); });
   }
 
  private:
@@ -102,7 +101,7 @@ class Column {
 
   bool is_dense_;
   PackedLongs present_, offsets_;
-  Lazy<ColumnIndex> hashes_, index_;
+  std::array<Lazy<ColumnIndex>, ColumnIndex::kKinds> indexes_;
 };
 
 // Reads the values of documents that are mostly near each other.

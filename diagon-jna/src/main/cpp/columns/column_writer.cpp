@@ -49,6 +49,41 @@ void ColumnWriter::add(uint32_t doc, int64_t value) {
   if (sorted_) sorted_->add(stored);
 }
 
+void ColumnWriter::add_run(uint32_t doc, std::span<const int64_t> values) {
+  const bool takes_zones = kind_ == Column::Kind::kOrdinal && !multi_valued_;
+  for (uint32_t i = 0; i < values.size();) {
+    if (takes_zones && doc + i == next_doc_ && next_doc_ % ZoneMap::kDocs == 0 && values.size() - i >= ZoneMap::kDocs) {
+      add_zone_of_ordinals(&values[i]);
+      i += ZoneMap::kDocs;
+    } else {
+      add(doc + i, values[i]);
+      ++i;
+    }
+  }
+}
+
+// The zone begins at next_doc_.
+void ColumnWriter::add_zone_of_ordinals(const int64_t* ordinals) {
+  std::array<uint64_t, ZoneMap::kDocs> stored;
+  for (size_t i = 0; i < stored.size(); ++i) stored[i] = in_unsigned_order(Column::Kind::kOrdinal, ordinals[i]);
+  const auto [least, greatest] = min_and_max(stored);
+  if (least == greatest)
+    codes_.add_many(least, stored.size());
+  else
+    codes_.add_all<uint64_t>(stored);
+  zones_.add(next_doc_, least);
+  zones_.add(next_doc_, greatest);
+  least_ = std::min(least_, least);
+  greatest_ = std::max(greatest_, greatest);
+  ascends_ = ascends_ && least >= last_ && (least == greatest || std::ranges::is_sorted(stored));
+  last_ = stored.back();
+  if (next_doc_ != 0) present_.add(present_word_);
+  present_.add_many(present_word_ = UINT64_MAX, ZoneMap::kDocs / 64 - 1);
+  values_ += ZoneMap::kDocs;
+  docs_ += ZoneMap::kDocs;
+  next_doc_ += ZoneMap::kDocs;
+}
+
 void ColumnWriter::finish(std::string_view field, uint32_t max_doc) {
   if (values_ == 0) return;
   format_limits::column_values.check(values_);

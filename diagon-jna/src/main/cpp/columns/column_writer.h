@@ -47,11 +47,14 @@ class ColumnWriter {
 
   // Documents ascend, and so do the values of each.
   void add(uint32_t doc, int64_t value);
+  // Adds one value to each document from `doc` on. It is faster than add() for ordinals.
+  void add_run(uint32_t doc, std::span<const int64_t> values);
   // Writes nothing if there is no value.
   void finish(std::string_view field, uint32_t max_doc);
 
  private:
   void skip_to(uint32_t doc, uint64_t filler);
+  void add_zone_of_ordinals(const int64_t* ordinals);
 
   const Column::Kind kind_;
   const bool multi_valued_;

@@ -20,9 +20,7 @@ class SortedValues {
   // place, and false from there on. Fast if the result is about `step` places away.
   template <typename Holds>
   uint64_t skip_while(uint64_t from, uint64_t step, Holds&& holds) const {
-    for (step = std::max<uint64_t>(step, 1); from + step < codes.size() && holds(codes[from + step]); step *= 2)
-      from += step + 1;
-    return codes.partition_point(from, std::min(from + step, codes.size()), holds);
+    return codes.partition_point_near(from, codes.size(), from + step, holds);
   }
   // Returns the number of codes that are at most `code`.
   uint64_t count_up_to(uint64_t code) const {

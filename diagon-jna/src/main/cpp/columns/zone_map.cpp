@@ -19,12 +19,21 @@ ZoneMap::ZoneMap(Section section, uint32_t max_doc, uint64_t max_code)
 
 CodeBounds ZoneMap::of_docs(uint32_t first, uint32_t last) const {
   constexpr uint32_t kFewZones = 4;
-  if (first == 0 && last + 1 == max_doc_) return {0, max_code_};
+  if (bounds_.size() == 0 || (first == 0 && last + 1 == max_doc_)) return {0, max_code_};
   CodeBounds all;
   if (last / kDocs - first / kDocs < kFewZones) {
     for (uint32_t each = first / kDocs; each <= last / kDocs; ++each) all.add(zone(each));
-  } else {
+  } else if (last / kGroupDocs - first / kGroupDocs < kFewZones) {
     for (uint32_t each = first / kGroupDocs; each <= last / kGroupDocs; ++each) all.add(group(each));
+  } else {
+    std::array<uint64_t, kPackedBlock> least, greatest;
+    for (uint64_t at = zones_ + first / kGroupDocs, end = zones_ + last / kGroupDocs + 1; at < end;
+         at += kPackedBlock) {
+      const size_t count = std::min<uint64_t>(kPackedBlock, end - at);
+      bounds_.read(at, count, least.data());
+      bounds_.read(bounds_.size() / 2 + at, count, greatest.data());
+      for (size_t i = 0; i < count; ++i) all.add({least[i], greatest[i]});
+    }
   }
   return all;
 }

@@ -30,6 +30,8 @@ struct CodeBounds {
 class ZoneMap {
  public:
   static constexpr uint32_t kDocs = 128, kGroupDocs = 4096;
+  // of_docs decodes the groups of so many documents together, in the time of about five single groups.
+  static constexpr uint32_t kSpanDocs = 32 * kGroupDocs;
 
   ZoneMap(Section section, uint32_t max_doc, uint64_t max_code);
 

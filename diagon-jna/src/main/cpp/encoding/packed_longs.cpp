@@ -51,19 +51,23 @@ DIAGON_ALSO_AVX2 void widen(const uint32_t* __restrict low, const uint32_t* __re
   }
 }
 
+DIAGON_ALSO_AVX2 std::pair<uint64_t, uint64_t> find_min_and_max(std::span<const uint64_t> values) noexcept {
+  uint64_t least = UINT64_MAX, most = 0;
+  for (uint64_t value : values) {
+    least = std::min(least, value);
+    most = std::max(most, value);
+  }
+  return {least, most};
+}
+
 DIAGON_ALSO_AVX2 void limit_block(uint64_t limit, uint64_t* values) noexcept {
   for (uint32_t i = 0; i < kPackedBlock; ++i) values[i] = std::min(values[i], limit);
 }
 
 }  // namespace
 
-void PackedLongsWriter::add_all(std::span<const uint32_t> values) {
-  while (!values.empty()) {
-    const size_t filled = size_ % kPackedBlock, taken = std::min(kPackedBlock - filled, values.size());
-    std::copy_n(values.begin(), taken, pending_.begin() + filled);
-    values = values.subspan(taken);
-    if ((size_ += taken) % kPackedBlock == 0) flush(kPackedBlock);
-  }
+std::pair<uint64_t, uint64_t> min_and_max(std::span<const uint64_t> values) noexcept {
+  return find_min_and_max(values);
 }
 
 void PackedLongsWriter::add_many(uint64_t value, uint64_t count) {
@@ -86,11 +90,7 @@ void PackedLongsWriter::add_header(const PackedHeader& header, bool is_constant)
 
 void PackedLongsWriter::flush(uint32_t count) {
   const std::span<const uint64_t> values(pending_.data(), count);
-  uint64_t least = UINT64_MAX, most = 0;
-  for (uint64_t value : values) {
-    least = std::min(least, value);
-    most = std::max(most, value);
-  }
+  const auto [least, most] = min_and_max(values);
   PackedHeader header{least, 0, 0, 0};
   uint64_t spread = most - least;
   if (spread > UINT32_MAX) {

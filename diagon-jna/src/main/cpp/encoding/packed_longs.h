@@ -36,6 +36,9 @@ struct PackedGroup {
 };
 static_assert(sizeof(PackedHeader) == 16);
 
+// The least and the greatest of some values.
+std::pair<uint64_t, uint64_t> min_and_max(std::span<const uint64_t> values) noexcept;
+
 class PackedLongsWriter {
  public:
   explicit PackedLongsWriter(Spool spool = {}) : data_(std::move(spool)) {}
@@ -44,7 +47,15 @@ class PackedLongsWriter {
     pending_[size_++ % kPackedBlock] = value;
     if (size_ % kPackedBlock == 0) flush(kPackedBlock);
   }
-  void add_all(std::span<const uint32_t> values);
+  template <typename T>
+  void add_all(std::span<const T> values) {
+    while (!values.empty()) {
+      const size_t filled = size_ % kPackedBlock, taken = std::min(kPackedBlock - filled, values.size());
+      std::copy_n(values.begin(), taken, pending_.begin() + filled);
+      values = values.subspan(taken);
+      if ((size_ += taken) % kPackedBlock == 0) flush(kPackedBlock);
+    }
+  }
   void add_many(uint64_t value, uint64_t count);
   uint64_t size() const noexcept { return size_; }
   // Without the last block.
@@ -104,6 +115,20 @@ class PackedLongs {
         to = middle;
     }
     return from;
+  }
+
+  // The same, but faster if the result is near `guess`: the steps away from it double.
+  template <typename Holds>
+  uint64_t partition_point_near(uint64_t from, uint64_t to, uint64_t guess, Holds&& holds) const {
+    if (from >= to) return from;
+    guess = std::clamp(guess, from, to - 1);
+    uint64_t step = 1;
+    if (holds((*this)[guess])) {
+      for (; step < to - guess && holds((*this)[guess + step]); step *= 2) guess += step;
+      return partition_point(guess + 1, std::min(guess + step, to), holds);
+    }
+    for (; step <= guess - from && !holds((*this)[guess - step]); step *= 2) guess -= step;
+    return partition_point(step <= guess - from ? guess - step + 1 : from, guess, holds);
   }
 
   // Reads values that are mostly near each other. Decodes a whole block once it is read several times.

@@ -161,12 +161,17 @@ inline TermDictionary::Entry TermDictionary::read_first(uint32_t block, const ui
   return {0, take(at, size)};
 }
 
-inline TermDictionary::Entry TermDictionary::read_next(const uint8_t*& at) const {
+inline TermDictionary::Head TermDictionary::read_head(const uint8_t*& at) const {
   if (at == end()) return {};
   const size_t upper = *at >> 4, lower = *at & 15;
   ++at;
   const uint64_t shared = upper == kEscape ? read_vint(at, end()) : upper + meta_.prefix_base;
   const uint64_t size = lower == kEscape ? read_vint(at, end()) : lower + meta_.suffix_base;
+  return {shared, size};
+}
+
+inline TermDictionary::Entry TermDictionary::read_next(const uint8_t*& at) const {
+  const auto [shared, size] = read_head(at);
   return {shared, take(at, size)};
 }
 
@@ -184,23 +189,44 @@ inline std::string_view TermDictionary::suffix_of(const Entry& entry, std::strin
   return buffer;
 }
 
-void TermDictionary::append_term(uint32_t ordinal, std::string& out) const {
-  // The entries that the term has bytes of: each shares less with its predecessor than the next one does.
-  std::array<Entry, kTermsPerBlock> parts;
-  const uint8_t* at;
-  parts[0] = read_first(ordinal / kTermsPerBlock, at);
-  size_t count = 1;
-  for (uint32_t i = ordinal % kTermsPerBlock; i > 0; --i) {
-    const Entry entry = read_next(at);
-    while (count > 0 && parts[count - 1].shared >= entry.shared) --count;
-    parts[count++] = entry;
+TermDictionary::Place TermDictionary::locate(uint32_t ordinal) const {
+  const uint8_t* block = reinterpret_cast<const uint8_t*>(terms_.data()) + blocks_[ordinal / kTermsPerBlock];
+  __builtin_prefetch(block);
+  return {block, ordinal % kTermsPerBlock};
+}
+
+void TermDictionary::append_term(Place place, std::string& out) const {
+  constexpr size_t kUsualBlockBytes = 384;
+  const uint8_t *at = place.block, *verified = at, *const limit = end();
+  auto need_next_head = [&] {
+    if (verified - at >= static_cast<ptrdiff_t>(kMaxEntryHead) || verified == limit) return;
+    const uint8_t* to = at + std::min(kUsualBlockBytes, static_cast<size_t>(limit - at));
+    terms_.need(verified, static_cast<size_t>(to - verified));
+    verified = to;
+  };
+  struct Part {
+    const uint8_t* suffix;
+    size_t shared, size;
+  };
+  std::array<Part, kTermsPerBlock> parts;
+  for (uint32_t i = 0; need_next_head(), i <= place.index; ++i) {
+    const auto [shared, size] = i == 0 ? Head{0, read_vint(at, limit)} : read_head(at);
+    parts[i] = {at, shared, std::min(size, static_cast<uint64_t>(limit - at))};
+    at += parts[i].size;
   }
-  const size_t begin = out.size();
-  for (size_t i = 0; i < count; ++i) {
-    const size_t wanted = i + 1 < count ? parts[i + 1].shared - parts[i].shared : SIZE_MAX / 2;
-    // A byte takes at most two codes.
-    append_suffix({0, parts[i].suffix.substr(0, symbols_ == nullptr ? wanted : 2 * wanted)}, out);
-    if (i + 1 < count && out.size() - begin > parts[i + 1].shared) out.resize(begin + parts[i + 1].shared);
+  // The term has bytes of an entry only if all later entries share more with their predecessors.
+  std::array<uint8_t, kTermsPerBlock> chosen;
+  size_t count = 0;
+  for (size_t i = place.index + 1, least = SIZE_MAX; i-- > 0; least = std::min(least, parts[i].shared)) {
+    chosen[count] = static_cast<uint8_t>(i);
+    count += parts[i].shared < least ? 1 : 0;
+  }
+  for (const size_t begin = out.size(); count-- > 0;) {
+    const Part& part = parts[chosen[count]];
+    const size_t until = count > 0 ? parts[chosen[count - 1]].shared : SIZE_MAX / 2;
+    const size_t wanted = (until - part.shared) * (symbols_ == nullptr ? 1 : 2);  // a byte takes at most two codes
+    append_suffix({0, {reinterpret_cast<const char*>(part.suffix), std::min(part.size, wanted)}}, out);
+    if (out.size() - begin > until) out.erase(begin + until);
   }
 }
 
@@ -247,7 +273,7 @@ bool TermIterator::next() {
   } else {
     const TermDictionary::Entry entry = dictionary_->read_next(at_);
     shared_ = std::min(entry.shared, term_.size());
-    term_.resize(shared_);
+    term_.erase(shared_);
     dictionary_->append_suffix(entry, term_);
   }
   ++next_;

@@ -85,10 +85,16 @@ class TermDictionary {
 
   uint32_t size() const noexcept { return meta_.count; }
   const PackedLongs& doc_freqs() const noexcept { return doc_freqs_; }
-  void append_term(uint32_t ordinal, std::string& out) const;
+  // Reading a term takes two steps. Locating several terms first lets their cache misses overlap.
+  struct Place {
+    const uint8_t* block;
+    uint32_t index;
+  };
+  Place locate(uint32_t ordinal) const;
+  void append_term(Place place, std::string& out) const;
   std::string term(uint32_t ordinal) const {
     std::string text;
-    append_term(ordinal, text);
+    append_term(locate(ordinal), text);
     return text;
   }
   std::optional<uint32_t> find(std::string_view term) const;
@@ -98,12 +104,17 @@ class TermDictionary {
  private:
   friend class TermIterator;
 
+  struct Head {
+    uint64_t shared, size;
+  };
   struct Entry {
     size_t shared = 0;
     std::string_view suffix;  // as it is stored
   };
 
   uint32_t block_count() const noexcept { return static_cast<uint32_t>(blocks_.size()); }
+  // Moves `at` to the suffix of an entry that is not the first of its block.
+  Head read_head(const uint8_t*& at) const;
   // These move `at`, which is within the section, behind the entry.
   Entry read_first(uint32_t block, const uint8_t*& at) const;
   Entry read_next(const uint8_t*& at) const;

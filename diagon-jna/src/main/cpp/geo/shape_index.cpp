@@ -4,6 +4,7 @@ namespace diagon {
 
 const ShapeIndex& ShapeIndex::of(const Column& column) {
   return static_cast<const ShapeIndex&>(column.index(
+      kShapes,
       [](const Column& source) -> std::unique_ptr<const ColumnIndex> { return std::make_unique<ShapeIndex>(source); }));
 }
 

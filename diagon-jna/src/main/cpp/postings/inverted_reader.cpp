@@ -33,6 +33,13 @@ uint64_t sum(const uint32_t* freqs, uint32_t count) {
 
 uint64_t packed_words(uint32_t count, uint32_t bits) { return (uint64_t{count} * bits + 31) / 32; }
 
+uint64_t position_block_count(const PostingsList& list) {
+  return (list.total_term_freq + kPositionBlock - 1) / kPositionBlock;
+}
+uint64_t first_position_word(const PostingsList& list, uint64_t block) {
+  return uint64_t{4} * (list.position_blocks[block] >> kPositionBitsBits);
+}
+
 const uint8_t* unsigned_bytes(const char* bytes) { return reinterpret_cast<const uint8_t*>(bytes); }
 
 // Verifies `count` words of a section, `offset` words after `first`.
@@ -128,13 +135,13 @@ PostingsList InvertedReader::list(const TermPostings& term, Reads reads) const {
     list.bytes = begin;
     list.bytes_end = end;
   } else {
-    read_long(list, begin, end, reads);
+    read_long(list, begin, end);
   }
   if (!is_trusted_) check_once(term.ordinal, list);
   return list;
 }
 
-void InvertedReader::read_long(PostingsList& list, const uint8_t* at, const uint8_t* end, Reads reads) const {
+void InvertedReader::read_long(PostingsList& list, const uint8_t* at, const uint8_t* end) const {
   const uint64_t impacts = read_vint(at, end);
   auto words_at = [&](const Section& section) {
     const uint64_t word = read_vint(at, end);
@@ -154,9 +161,17 @@ void InvertedReader::read_long(PostingsList& list, const uint8_t* at, const uint
   list.group_impacts = reinterpret_cast<const Impact*>(next += list.block_impacts / 2 * n);
   list.first_positions = next + group_words;
   list.words = words_at(words_);
-  if (reads != Reads::kPositions) return;
+  // Each call starts all reads of its range at once. The last block is small, and left to the checks.
+  need_words(headers_, list.last_docs, 0,
+             static_cast<uint64_t>(list.first_positions - list.last_docs) + (has_positions ? n : 0));
+  need_words(words_, list.words, 0, list.references[n - 1].word + uint64_t{kPaddingWords});
+  if (!list.has_positions) return;
   list.position_blocks = words_at(position_blocks_);
   list.position_words = words_at(position_words_);
+  if (list.total_term_freq == 0 || list.total_term_freq > UINT32_MAX) fail();
+  need_words(position_blocks_, list.position_blocks, 0, position_block_count(list));
+  need_words(position_words_, list.position_words, 0,
+             first_position_word(list, position_block_count(list) - 1) + kPaddingWords);
 }
 
 // Its gaps take no bits, so the blocks need only their headers.
@@ -202,9 +217,6 @@ bool InvertedReader::is_consistent_short(const PostingsList& list) const {
 // Checks what readers rely on: documents ascend and are less than max_doc, frequencies add up, and the data is within
 // its section.
 bool InvertedReader::is_consistent_long(const PostingsList& list) const {
-  need_words(headers_, list.last_docs, 0,
-             static_cast<uint64_t>(list.first_positions - list.last_docs) + (has_positions ? list.block_count : 0));
-  need_words(words_, list.words, 0, list.references[list.block_count - 1].word);  // starts all reads at once
   uint32_t docs[kPostingsBlock], freqs[kPostingsBlock + kKernelPadding];
   uint64_t total = 0;
   for (uint32_t block = 0; block < list.block_count; ++block) {
@@ -233,17 +245,13 @@ bool InvertedReader::is_consistent_long(const PostingsList& list) const {
 
 // Positions are not decoded, since any value is safe.
 bool InvertedReader::has_valid_positions(const PostingsList& list) const {
-  if (list.total_term_freq > UINT32_MAX) return false;
-  const uint64_t blocks = (list.total_term_freq + kPositionBlock - 1) / kPositionBlock;
-  need_words(position_blocks_, list.position_blocks, 0, blocks);
-  auto begin_of = [&](uint64_t block) { return uint64_t{4} * (list.position_blocks[block] >> kPositionBitsBits); };
-  need_words(position_words_, list.position_words, 0, begin_of(blocks - 1));  // starts all reads at once
-  for (uint64_t block = 0; block < blocks; ++block) {
+  for (uint64_t block = 0; block < position_block_count(list); ++block) {
     const uint32_t bits = list.position_blocks[block] & ((1u << kPositionBitsBits) - 1);
     const auto count =
         static_cast<uint32_t>(std::min<uint64_t>(kPositionBlock, list.total_term_freq - block * kPositionBlock));
     if (bits > kMaxBits) return false;
-    need_words(position_words_, list.position_words, begin_of(block), packed_words(count, bits) + kPaddingWords);
+    need_words(position_words_, list.position_words, first_position_word(list, block),
+               packed_words(count, bits) + kPaddingWords);
   }
   return true;
 }

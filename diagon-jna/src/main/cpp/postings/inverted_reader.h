@@ -29,7 +29,7 @@ class InvertedReader final : public InvertedField {
  private:
   // Returns the verified bytes of the section `lists` from an offset on, at most `most`.
   std::string_view list_bytes(uint64_t offset, uint64_t most) const;
-  void read_long(PostingsList& list, const uint8_t* at, const uint8_t* end, Reads reads) const;
+  void read_long(PostingsList& list, const uint8_t* at, const uint8_t* end) const;
   void read_full(PostingsList& list) const;
   void check_once(uint32_t ordinal, const PostingsList& list) const;
   bool is_consistent_short(const PostingsList& list) const;

@@ -45,6 +45,21 @@ void InvertedWriter::add_occurrences(uint32_t freq, const uint32_t* positions) {
   }
 }
 
+void InvertedWriter::add_docs(std::span<const uint32_t> docs, uint32_t base) {
+  while (!docs.empty()) {
+    const size_t count = std::min<size_t>(kPostingsBlock - pending_, docs.size());
+    uint32_t* added = docs_ + pending_;
+    for (size_t i = 0; i < count; ++i) added[i] = base + docs[i];
+    if (added[count - 1] - added[0] == count - 1) {
+      seen_.set_range(added[0], added[count - 1] + 1);
+    } else {
+      for (size_t i = 0; i < count; ++i) seen_.set(added[i]);
+    }
+    docs = docs.subspan(count);
+    if ((pending_ += static_cast<uint32_t>(count)) == kPostingsBlock) flush_block();
+  }
+}
+
 void InvertedWriter::flush_positions() {
   size_t at = 0;
   // Only the last block of a list may be shorter. It is written at the end of the term, when no posting is pending.

@@ -37,6 +37,9 @@ class InvertedWriter {
     docs_[pending_] = doc;
     if (++pending_ == kPostingsBlock) flush_block();
   }
+  bool has_freqs() const noexcept { return stats_.has_freqs != 0; }
+  // Adds base + doc for each document. Only for a field without frequencies.
+  void add_docs(std::span<const uint32_t> docs, uint32_t base);
   // The postings since the last call are those of this term. Returns false, and leaves it out, if there are none.
   // Throws kIllegalState if the list exceeds a limit of the format.
   bool end_term(std::string_view term);

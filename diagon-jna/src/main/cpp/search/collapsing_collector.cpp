@@ -56,6 +56,10 @@ void CollapsingCollector::begin_segment(size_t segment, uint32_t base) {
   column_ = snapshot_.segment(segment).column(field_->name);
   places_.clear();
   worst_.clear();
+  // A segment has at most one group for each code, and one without a value.
+  const uint64_t codes = column_ == nullptr ? 0 : std::min<uint64_t>(column_->max_code, size_) + 1;
+  wanted_ = std::min<uint64_t>(size_, codes + (column_ != nullptr && column_->is_dense() ? 0 : 1));
+  if (column_ != nullptr && column_->multi_valued()) wanted_ = size_;  // no skip may hide the error
 }
 
 void CollapsingCollector::collect(std::span<const uint32_t> docs, const double* scores, const uint32_t*) {
@@ -82,20 +86,25 @@ void CollapsingCollector::collect(std::span<const uint32_t> docs, const double* 
     entry.doc = docs[i];
     entry.score = scores == nullptr ? 0 : static_cast<float>(scores[i]);
     for (size_t f = 0; f < fields; ++f) hits.slots[entry.slot * fields + f] = batch_[f * kBatch + i];
+    ++changes_;
     if (hits.heap.size() >= 2 * size_t{size_}) keep_best();
   }
+  // A new bound costs time for each group, and lets the search skip more documents.
+  constexpr size_t kGroupsPerChange = 16;
+  if (hits.heap.size() >= wanted_ && changes_ * kGroupsPerChange >= wanted_) keep_best();
 }
 
 // Drops the groups that can not be among the top hits any more.
 void CollapsingCollector::keep_best() {
   Hits& hits = owners_[0];
   const size_t fields = comparators_.size();
-  auto last = hits.heap.begin() + size_ - 1;
+  auto last = hits.heap.begin() + static_cast<ptrdiff_t>(wanted_) - 1;
   std::nth_element(hits.heap.begin(), last, hits.heap.end(),
                    [&](const Entry& a, const Entry& b) { return before(hits, a, b); });
   worst_.assign(keys_at(hits, last->slot), keys_at(hits, last->slot) + fields);
-  hit_count_ -= hits.heap.size() - size_;
-  hits.heap.resize(size_);
+  hit_count_ -= hits.heap.size() - wanted_;
+  hits.heap.resize(wanted_);
+  changes_ = 0;
   std::vector<int64_t> slots;
   places_.clear();
   for (size_t i = 0; i < hits.heap.size(); ++i) {

@@ -38,6 +38,8 @@ class CollapsingCollector final : public TopFieldCollector {
   const Column* column_ = nullptr;
   std::unordered_map<Group, size_t> places_;  // the place of each group of the segment in Hits::heap, which is no heap
   std::vector<int64_t> worst_;                // see last_keys
+  size_t wanted_ = 0;                         // the most groups that the segment can add to the top hits
+  size_t changes_ = 0;                        // of the hits since keep_best
 };
 
 }  // namespace diagon

@@ -204,8 +204,8 @@ void ShardSearcher::aggregate_separately() {
 }
 
 bool ShardSearcher::counts_separately() const {
-  return can_count_from_index() ||
-         (weight_->cheap_to_count() && !has_few_matches(*weight_, context_, request_.track_total_hits_up_to()));
+  return (weight_->cheap_to_count() && !has_few_matches(*weight_, context_, request_.track_total_hits_up_to())) ||
+         can_count_from_index();
 }
 
 void ShardSearcher::collect_top_scores() {

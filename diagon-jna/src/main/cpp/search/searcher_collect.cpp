@@ -46,8 +46,16 @@ bool ShardSearcher::all_matches_are_hits() const {
 
 void ShardSearcher::count_matches() {
   if (total_is_known_ || request_.track_total_hits_up_to() == 0) return;
-  if (!can_count_from_index()) return run_pass(&ShardSearcher::count_slice);
-  for (size_t i = 0; i < context_.snapshot.segment_count(); ++i) total_ += *weight_->count(i);
+  for (size_t i = 0; i < context_.snapshot.segment_count(); ++i) {
+    total_is_lower_bound_ = total_ > request_.track_total_hits_up_to();
+    if (total_is_lower_bound_) return;
+    const auto known = context_.snapshot.segment(i).live_docs() == nullptr ? weight_->count(i) : std::nullopt;
+    if (!known) {
+      total_ = 0;
+      return run_pass(&ShardSearcher::count_slice);
+    }
+    total_ += *known;
+  }
 }
 
 bool ShardSearcher::count_slice(const Slice& slice) {
@@ -105,7 +113,7 @@ bool ShardSearcher::aggregate_slice(const Slice& slice) {
     aggregator_->collect_live(slice.segment, slice.from, slice.to);
   }
   if (matches_ == nullptr) return true;
-  const bool sparse = matches_->cost() < reader.max_doc() / kSparseRatio;
+  bool sparse = matches_->cost() < reader.max_doc() / kSparseRatio;
   std::array<uint64_t, kBatch / 64> words;
   std::array<uint32_t, kBatch> docs;
   for (uint32_t from = slice.from; from < slice.to;) {
@@ -114,6 +122,8 @@ bool ShardSearcher::aggregate_slice(const Slice& slice) {
       count = drop_deleted(live, docs.data(), nullptr, count);
       total_ += count;
       if (count != 0) aggregator_->collect({docs.data(), count});
+      // The matches of a time range are few in the segment, but dense in this slice.
+      sparse = count < kBatch / 2 || from % kBatch != 0 || from - docs[0] > kBatch;
       continue;
     }
     uint32_t to = std::min(from + kBatch, slice.to);
@@ -197,13 +207,13 @@ void ShardSearcher::collect_skipping() {
   }
   for (size_t s : top_fields_->order_segments(context_.snapshot)) {
     const uint32_t max_doc = context_.snapshot.segment(s).max_doc();
-    if (max_doc == 0 || weight_->max_count(s) == 0) continue;
+    if (max_doc == 0) continue;
     top_fields_->begin_segment(s, context_.snapshot.base_of(s));
     const bool may_skip = has_counted_enough();
     bool in_time = true;
     if (may_skip && !top_fields_->may_compete(0, max_doc - 1)) {
       total_is_lower_bound_ |= !total_is_known_;
-    } else if (auto scorer = weight_->scorer(s)) {
+    } else if (auto scorer = weight_->max_count(s) == 0 ? nullptr : weight_->scorer(s)) {
       // A sparse query collects all its matches, because reading the zone map would cost more.
       const bool is_dense = scorer->cost() >= max_doc / (2 * ZoneMap::kDocs) || request_.sort().empty();
       in_time = may_skip && is_dense && !scores_needed_ && top_fields_->prefers_later_docs(max_doc)
@@ -252,6 +262,8 @@ bool ShardSearcher::collect_backwards(size_t segment, std::unique_ptr<Scorer> sc
   std::vector<uint64_t> words;
   uint64_t groups = 1;
   for (uint32_t end = reader.max_doc(), begin; end > 0; end = begin) {
+    begin = (end - 1) / ZoneMap::kSpanDocs * ZoneMap::kSpanDocs;
+    if (end % ZoneMap::kSpanDocs == 0 && !top_fields_->may_compete(begin, end - 1)) continue;
     begin = (end - 1) / kGroup * kGroup;
     if (!top_fields_->may_compete(begin, end - 1)) continue;
     for (uint64_t left = groups; --left > 0 && begin > 0 && top_fields_->may_compete(begin - kGroup, begin - 1);)

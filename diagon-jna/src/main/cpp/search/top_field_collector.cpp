@@ -82,6 +82,10 @@ uint32_t TopFieldCollector::next_competitive(uint32_t from, uint32_t limit, uint
   auto end_of = [limit](uint32_t doc, uint32_t size) { return std::min((doc / size + 1) * size, limit); };
   auto zone_competes = [&](uint32_t doc) { return may_compete(doc, end_of(doc, ZoneMap::kDocs) - 1); };
   while (from < limit) {
+    if (from % ZoneMap::kSpanDocs == 0 && !may_compete(from, end_of(from, ZoneMap::kSpanDocs) - 1)) {
+      from = end_of(from, ZoneMap::kSpanDocs);
+      continue;
+    }
     const uint32_t group_end = end_of(from, ZoneMap::kGroupDocs);
     if (!may_compete(from, group_end - 1)) from = group_end;
     while (from < group_end && !zone_competes(from)) from = end_of(from, ZoneMap::kDocs);

@@ -109,7 +109,13 @@ void FieldBuffer::write(std::string_view name, uint32_t max_doc, const std::vect
     write_terms(name, max_doc, order, values, out);
   if (has_column_) {
     ColumnWriter column(kind_, multi_valued, out);
-    for (const auto& [doc, value] : values) column.add(doc, value);
+    if (!multi_valued && values.size() == max_doc) {
+      std::vector<int64_t> run(max_doc);
+      std::ranges::transform(values, run.begin(), &DocValue::value);
+      column.add_run(0, run);
+    } else {
+      for (const auto& [doc, value] : values) column.add(doc, value);
+    }
     column.finish(name, max_doc);
   }
   if (!vector_type_) return;
@@ -136,6 +142,10 @@ void FieldBuffer::write_terms(std::string_view name, uint32_t max_doc, const std
   InvertedWriter writer(out, max_doc, options_, {});
   for (size_t ordinal = 0, at = 0; ordinal < order.size(); ++ordinal) {
     if (ordinal + kAhead < order.size()) terms_.prefetch(order[ordinal + kAhead]);
+    if (!writer.has_freqs()) {
+      writer.add_docs(std::span(docs).subspan(at, ends[ordinal] - at), 0);
+      at = ends[ordinal];
+    }
     for (; at < ends[ordinal]; ++at) writer.add_posting(docs[at], 1, nullptr);
     writer.end_term(terms_.term(order[ordinal]));
   }

@@ -107,6 +107,13 @@ class FieldMerger {
   void copy_postings(uint32_t input, uint32_t ordinal, bool with_positions, InvertedWriter& writer) {
     const InvertedReader& field = *inverted_[input];
     PostingsCursor postings(field.list(field.at(ordinal), InvertedField::Reads::kPositions));
+    if (!writer.has_freqs() && doc_map_.is_ascending() && doc_map_.keeps_all(input)) {
+      for (uint32_t block = 0; block < postings.block_count(); ++block) {
+        postings.to_block(block);
+        writer.add_docs({postings.docs(), postings.block_size()}, doc_map_.new_doc(input, 0));
+      }
+      return;
+    }
     positions_.clear();
     for (uint32_t doc = postings.next(); doc != kNoMoreDocs; doc = postings.next()) {
       const uint32_t target = doc_map_.new_doc(input, doc);
@@ -155,10 +162,36 @@ class FieldMerger {
         *kind_,
         std::ranges::any_of(columns_, [](const Column* each) { return each != nullptr && each->multi_valued(); }),
         out_);
-    for_each_value([&](uint32_t target, uint32_t input, int64_t value) {
-      writer.add(target, has_terms ? ordinals_[input][static_cast<size_t>(value)] : value);
-    });
+    bool copies_runs = doc_map_.is_ascending();
+    for (size_t i = 0; i < columns_.size(); ++i)
+      copies_runs &= columns_[i] == nullptr || (columns_[i]->is_dense() && doc_map_.keeps_all(i));
+    if (copies_runs) {
+      for (size_t i = 0; i < columns_.size(); ++i) {
+        if (columns_[i] != nullptr) copy_column(i, writer);
+      }
+    } else {
+      for_each_value([&](uint32_t target, uint32_t input, int64_t value) {
+        writer.add(target, has_terms ? ordinals_[input][static_cast<size_t>(value)] : value);
+      });
+    }
     writer.finish(name_, doc_map_.max_doc());
+  }
+
+  // Each document of the input has one value, and none is deleted or moved.
+  void copy_column(size_t input, ColumnWriter& writer) const {
+    constexpr uint32_t kRun = 2048;
+    const Column& column = *columns_[input];
+    const uint32_t* ordinals = kind_ == Column::Kind::kOrdinal ? ordinals_[input].data() : nullptr;
+    std::array<uint64_t, kRun> codes;
+    std::array<int64_t, kRun> values;
+    for (uint32_t doc = 0, count; doc < column.max_doc; doc += count) {
+      const uint32_t target = doc_map_.new_doc(input, doc);
+      count = std::min(kRun - target % kRun, column.max_doc - doc);
+      column.codes.read(doc, count, codes.data());
+      for (uint32_t i = 0; i < count; ++i)
+        values[i] = ordinals != nullptr ? ordinals[codes[i]] : column.value_of(codes[i]);
+      writer.add_run(target, {values.data(), count});
+    }
   }
 
   const std::string_view name_;

@@ -79,6 +79,7 @@ struct RecordReader::Dictionary {
 
 RecordReader::RecordReader(const SectionFile& file, uint32_t max_doc)
     : id_(next_reader_id()),
+      max_doc_(max_doc),
       meta_(file.value<RecordsMeta>("s/records/meta")),
       dictionary_(file.section("s/records/dictionary")),
       blocks_(file.section("s/records/blocks")) {
@@ -116,9 +117,9 @@ std::shared_ptr<const std::string> RecordReader::decompress(uint64_t block) cons
 
 std::string_view RecordCursor::record(uint32_t doc) {
   if (doc < next_ || doc >= end_) {
-    const uint64_t block = reader_.first_docs_.partition_point(1, reader_.meta_.blocks, [doc](uint64_t first) {
-      return first <= doc;
-    }) - 1;
+    const uint64_t blocks = reader_.meta_.blocks, guess = doc * blocks / reader_.max_doc_;
+    const uint64_t block =
+        reader_.first_docs_.partition_point_near(1, blocks, guess, [doc](uint64_t first) { return first <= doc; }) - 1;
     auto decompress = [&] { return reader_.decompress(block); };
     end_ = 0;
     block_ = cache_ == Cache::kUse ? BlockCache::get(reader_.id_, block, decompress) : decompress();

@@ -51,6 +51,7 @@ class RecordReader {
   std::shared_ptr<const std::string> decompress(uint64_t block) const;
 
   const uint64_t id_;  // unique in this process
+  const uint32_t max_doc_;
   RecordsMeta meta_;
   Section dictionary_, blocks_;
   PackedLongs offsets_, first_docs_;

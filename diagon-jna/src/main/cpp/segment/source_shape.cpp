@@ -319,7 +319,7 @@ void SourceShape::append_value(const Part& part, uint32_t doc, std::string& out)
   }
   const int64_t value = part.column->first_value(doc);
   if (part.hole == Hole::kTerm)
-    part.column->terms.append_term(static_cast<uint32_t>(value), out);
+    part.column->terms.append_term(part.column->terms.locate(static_cast<uint32_t>(value)), out);
   else
     out += part.hole == Hole::kIpv4 ? print_ipv4(part.column->term(value), buffer)
                                     : print_number(part.hole, value, buffer);
@@ -350,18 +350,33 @@ void SourceShape::start_reads(uint32_t doc) const {
 }
 
 std::string SourceShape::rebuild(uint32_t doc, std::string_view record) const {
-  constexpr size_t kUsualValueBytes = 24;
+  constexpr size_t kUsualValueBytes = 32;
   if (is_whole_) return std::string(record);
   std::string source;
   source.reserve(text_.size() + record.size() + kUsualValueBytes * parts_.size());
   size_t done = 0;
-  for (const Part& part : parts_) {
-    source.append(text_, done, part.text_end - done);
-    done = part.text_end;
-    if (part.hole == Hole::kUncut)
-      source += take_string(record);
-    else
-      append_value(part, doc, source);
+  // A term costs up to five cache misses in a row. Those of different terms overlap if each step has a loop of its own.
+  constexpr size_t kPartsAtOnce = 32;
+  std::array<uint32_t, kPartsAtOnce> ordinals;
+  std::array<TermDictionary::Place, kPartsAtOnce> places;
+  for (size_t first = 0; first < parts_.size(); first += kPartsAtOnce) {
+    const auto parts = std::span(parts_).subspan(first, std::min(kPartsAtOnce, parts_.size() - first));
+    for (size_t i = 0; i < parts.size(); ++i) {
+      if (parts[i].hole == Hole::kTerm) ordinals[i] = static_cast<uint32_t>(parts[i].column->first_value(doc));
+    }
+    for (size_t i = 0; i < parts.size(); ++i) {
+      if (parts[i].hole == Hole::kTerm) places[i] = parts[i].column->terms.locate(ordinals[i]);
+    }
+    for (size_t i = 0; i < parts.size(); ++i) {
+      source.append(text_.data() + done, parts[i].text_end - done);
+      done = parts[i].text_end;
+      if (parts[i].hole == Hole::kTerm)
+        parts[i].column->terms.append_term(places[i], source);
+      else if (parts[i].hole == Hole::kUncut)
+        source += take_string(record);
+      else
+        append_value(parts[i], doc, source);
+    }
   }
   source.append(text_, done);
   return source;

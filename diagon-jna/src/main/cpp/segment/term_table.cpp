@@ -7,7 +7,7 @@ namespace diagon {
 namespace {
 
 struct SortKey {
-  uint64_t first;  // the first twelve bytes, which nearly always decide
+  uint64_t first;  // the first twelve bytes that may differ, which nearly always decide
   uint32_t second;
   uint32_t number;
 };
@@ -42,8 +42,15 @@ void sort_keys(SortKey* keys, SortKey* other, size_t count, size_t depth, Less l
 
 std::vector<uint32_t> TermTable::sorted() const {
   std::vector<SortKey> keys(terms_.size()), other(terms_.size());
+  // The keys leave out the bytes that all terms begin with, such as a directory or a date.
+  std::string_view common = terms_.empty() ? "" : terms_[0].text();
+  for (size_t i = 1; i < terms_.size() && !common.empty(); ++i) {
+    if (!terms_[i].text().starts_with(common))
+      common = {common.begin(), std::ranges::mismatch(common, terms_[i].text()).in1};
+  }
   for (uint32_t i = 0; i < keys.size(); ++i) {
-    TermKey::Prefix prefix = terms_[i].prefix();
+    const TermKey::Prefix prefix =
+        (common.empty() ? terms_[i] : TermKey(terms_[i].text().substr(common.size()))).prefix();
     keys[i] = {prefix.first, prefix.second, i};
   }
   sort_keys(keys.data(), other.data(), keys.size(), 0, [this](const SortKey& a, const SortKey& b) {

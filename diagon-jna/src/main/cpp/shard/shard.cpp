@@ -11,6 +11,8 @@ namespace diagon {
 namespace {
 
 constexpr int64_t kTombstoneMillis = 60'000;
+// The kernel seldom evicts a page this soon after a read. A shorter time would cost more system calls.
+constexpr std::chrono::seconds kPageLifetime{10};
 
 int64_t wall_millis() {
   using namespace std::chrono;
@@ -71,7 +73,12 @@ void Shard::replace_schema_locked(std::shared_ptr<const Schema> schema) {
 }
 
 std::shared_ptr<const ShardSnapshot> Shard::snapshot() const {
+  const auto now = std::chrono::steady_clock::now();
   std::lock_guard lock(snapshot_mutex_);
+  if (now - pages_expired_ > kPageLifetime) {
+    pages_expired_ = now;
+    for (const Segment& segment : snapshot_->segments()) segment.core()->file().expire_pages();
+  }
   return snapshot_;
 }
 

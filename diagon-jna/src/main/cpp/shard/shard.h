@@ -2,6 +2,7 @@
 
 #include <array>
 #include <atomic>
+#include <chrono>
 #include <cstdint>
 #include <map>
 #include <memory>
@@ -171,6 +172,7 @@ class Shard {
   const std::shared_ptr<RecentOrdinals> recent_ordinals_ = std::make_shared<RecentOrdinals>();
   std::shared_ptr<const Schema> schema_;
   std::shared_ptr<const ShardSnapshot> snapshot_;
+  mutable std::chrono::steady_clock::time_point pages_expired_ = std::chrono::steady_clock::now();  // by snapshot()
 };
 
 // Calls `get` for the documents of the request, up to its max_source_bytes.

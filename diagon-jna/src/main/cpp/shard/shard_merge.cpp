@@ -9,6 +9,8 @@ namespace {
 
 // A merge runs beside another one only if that has this many times its bytes.
 constexpr uint64_t kSmallMergeRatio = 8;
+// As in Lucene, smaller merges are not throttled. They are so many that they would keep the rate at its minimum.
+constexpr uint64_t kMinThrottledBytes = 50 << 20;
 
 std::vector<Segment> segments_in(const std::vector<Segment>& all, const MergeRange& range) {
   return {all.begin() + static_cast<ptrdiff_t>(range.begin), all.begin() + static_cast<ptrdiff_t>(range.end)};
@@ -43,7 +45,7 @@ bool Shard::merge_next(bool throttled) {
   const std::vector<Segment> all = copy_segments_locked(), inputs = segments_in(all, due[0]);
   for (const Segment& input : inputs) running.inputs.push_back(input.core().get());
   running.bytes = due[0].bytes;
-  if (throttled && &running == &first)
+  if (throttled && &running == &first && running.bytes >= kMinThrottledBytes)
     running.rate.adapt(due.size() > 1);
   else
     running.rate.remove_limit();

@@ -255,8 +255,8 @@ void answer_get(const v1::GetRequest::Document& wanted, StoredDocument found, v1
 
 void Shard::answer(const v1::GetRequest::Document& wanted, bool realtime, v1::GetResponse::Document& answer) const {
   const IdKey id(wanted.id());
+  const auto searchable = snapshot();  // also expires the pages that a realtime get reads
   if (!realtime) {
-    const auto searchable = snapshot();
     for (const Segment& segment : searchable->segments() | std::views::reverse) {
       if (const auto doc = segment.find_live(id))
         return answer_get(wanted, segment.document(*doc, wanted.source()), answer);

@@ -15,6 +15,8 @@ namespace {
 
 // The most pages that a scan reads ahead, and that a thread verifies at once if it may not wait.
 constexpr size_t kMaxPagesAhead = 64;
+// A divisor of 64. More pages save system calls in a scan, but the kernel looks each one up.
+constexpr size_t kRenewedTogether = 16;
 // The kernel ignores the part of an advice that exceeds its read-ahead, which is at least this much.
 constexpr size_t kAdviceBytes = 128 * 1024;
 
@@ -62,8 +64,33 @@ void Pages::fetch(Storage storage, const std::string& path, const char* file, st
   }
 }
 
-Pages::Pages(Storage storage, std::string path, std::string_view body)
-    : storage_(storage), path_(std::move(path)), body_(body), verified_(count(body.size()) / 64 + 1) {}
+Pages::Pages(Storage storage, std::string path, std::string_view body, bool is_written)
+    : storage_(storage),
+      path_(std::move(path)),
+      body_(body),
+      verified_(count(body.size()) / 64 + 1),
+      ready_(verified_.size()) {
+  for (size_t i = 0; is_written && i < ready_.size(); ++i) ready_[i] = verified_[i] = UINT64_MAX;
+}
+
+void Pages::expire() const noexcept {
+  for (size_t i = 0; storage_ == Storage::kMapped && i < ready_.size(); ++i)
+    ready_[i].store(0, std::memory_order_relaxed);
+}
+
+// Asks the kernel about an expired page. The same system call mostly renews its neighbours too.
+bool Pages::is_ready(size_t page) const {
+  if (has(ready_, page)) return true;
+  if (storage_ != Storage::kMapped || !has(verified_, page)) return false;
+  for (const size_t pages : {kRenewedTogether, size_t{1}}) {
+    const size_t first = page / pages * pages;
+    if (!is_in_memory(bytes_of(first, first + pages))) continue;
+    ready_[page / 64] |= verified_[page / 64] & ((uint64_t{1} << pages) - 1) << first % 64;
+    return true;
+  }
+  verified_[page / 64] &= ~(uint64_t{1} << page % 64);
+  return false;
+}
 
 std::string_view Pages::bytes_of(size_t first, size_t end) const noexcept {
   return body_.substr(first * kBytes, (end - first) * kBytes);
@@ -73,21 +100,28 @@ std::string_view Pages::checksums_of(size_t first, size_t end) const noexcept {
   return {body_.data() + body_.size() + first * sizeof(uint32_t), (end - first) * sizeof(uint32_t)};
 }
 
-void Pages::read(size_t first, size_t end) const {
-  while (first < end && is_verified(first)) ++first;
-  while (first < end && is_verified(end - 1)) --end;
-  if (first == end) return;
-  // Verified pages directly before these are the sign of a scan. It reads as many ahead, like the kernel does.
+void Pages::read(size_t offset, size_t size) const {
+  if (size == 0) return;
+  size_t first = offset / kBytes, end = count(offset + size);
+  while (first < end && is_ready(first)) first += ready_[first / 64] == UINT64_MAX ? 64 - first % 64 : 1;
+  if (first >= end) return;
+  // Each evicted page must be noticed before the reads bring it back.
+  size_t last = first;
+  for (size_t page = first + 1; page < end; ++page) last = is_ready(page) ? last : page;
+  end = last + 1;
+  // Ready pages directly before these are the sign of a scan. It reads as many ahead, like the kernel does.
   size_t ahead = 0;
-  while (storage_ == Storage::kMapped && ahead < std::min(first, kMaxPagesAhead) && is_verified(first - 1 - ahead))
+  while (storage_ == Storage::kMapped && ahead < std::min(first, kMaxPagesAhead) && has(ready_, first - 1 - ahead))
     ++ahead;
+  const size_t fetched_end = std::min<size_t>(end + (ahead < 4 ? 0 : ahead), count(body_.size()));
+  for (size_t page = end; page < fetched_end; ++page) is_ready(page);
   fetch(storage_, path_, body_.data(), checksums_of(first, end));
-  fetch(storage_, path_, body_.data(), bytes_of(first, end + (ahead < 4 ? 0 : ahead)));
+  fetch(storage_, path_, body_.data(), bytes_of(first, fetched_end));
   if (no_wait_scopes > 0 && storage_ == Storage::kMapped &&
       (end - first > kMaxPagesAhead || !is_in_memory(bytes_of(first, end)) || !is_in_memory(checksums_of(first, end))))
     throw WorkerThreadRequired();
   for (size_t page = first; page < end; ++page) {
-    if (!is_verified(page)) verify(page);
+    if (!has(verified_, page)) verify(page);
   }
 }
 
@@ -96,7 +130,7 @@ void Pages::verify(size_t page) const {
   std::memcpy(&expected, checksums_of(page, page + 1).data(), sizeof(expected));
   if (checksum(bytes_of(page, page + 1)) != expected)
     fail_corrupt("checksum does not match in [" + path_ + "]: [page " + std::to_string(page) + "]");
-  verified_[page / 64].fetch_or(uint64_t{1} << (page % 64), std::memory_order_release);
+  for (Bits* bits : {&verified_, &ready_}) (*bits)[page / 64] |= uint64_t{1} << page % 64;
 }
 
 void Pages::verify() const {

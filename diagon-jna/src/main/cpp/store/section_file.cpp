@@ -162,10 +162,11 @@ void SectionFile::open(const std::string& what, Pages::Storage storage, bool is_
   body_size_ = at + size;
   if (at > footer || size > footer - at || body_size_ + Pages::count(body_size_) * sizeof(uint32_t) != footer)
     corrupt("directory is out of bounds", std::to_string(at));
-  pages_ = std::make_unique<Pages>(storage, what_, bytes_.substr(0, body_size_));
-  if (!is_trusted) untrusted_ = pages_.get();
+  pages_ = std::make_unique<Pages>(storage, what_, bytes_.substr(0, body_size_), is_trusted);
+  is_trusted_ = is_trusted;
+  if (!is_trusted || storage != Pages::Storage::kMemory) checked_ = pages_.get();
   if (!is_trusted && storage != Pages::Storage::kRemote && bytes_.size() <= kSmallFileBytes) verify();
-  read_directory(Section(bytes_.substr(at, size), untrusted_).read());
+  read_directory(Section(bytes_.substr(at, size), checked_, is_trusted_).read());
 }
 
 void SectionFile::read_directory(std::string_view directory) {
@@ -191,7 +192,7 @@ void SectionFile::verify() const {
 
 Section SectionFile::section(std::string_view name) const {
   auto found = std::ranges::lower_bound(sections_, name, {}, &Entry::first);
-  return found == sections_.end() || found->first != name ? Section() : Section(found->second, untrusted_);
+  return found == sections_.end() || found->first != name ? Section() : Section(found->second, checked_, is_trusted_);
 }
 
 std::span<const SectionFile::Entry> SectionFile::starting_with(std::string_view prefix) const {
@@ -221,7 +222,8 @@ uint64_t SectionFile::bytes_of(std::string_view prefix) const {
 std::shared_ptr<const SectionFile> SectionFile::with_prefix(std::string_view prefix) const {
   std::shared_ptr<SectionFile> part(new SectionFile);
   part->what_ = what_;
-  part->untrusted_ = untrusted_;
+  part->checked_ = checked_;
+  part->is_trusted_ = is_trusted_;
   for (const auto& [name, bytes] : starting_with(prefix))
     part->sections_.emplace_back(name.substr(prefix.size()), bytes);
   return part;

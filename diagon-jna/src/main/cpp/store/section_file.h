@@ -82,7 +82,8 @@ class SectionWriter {
 class Section {
  public:
   Section() = default;
-  Section(std::string_view bytes, const Pages* pages) : bytes_(bytes), pages_(pages) {}
+  Section(std::string_view bytes, const Pages* pages, bool is_trusted)
+      : bytes_(bytes), pages_(pages), is_trusted_(is_trusted) {}
 
   size_t size() const noexcept { return bytes_.size(); }
   // Call need() before reading from here.
@@ -99,11 +100,12 @@ class Section {
   }
   std::string_view read() const { return read(0, size()); }
   // Whether this process wrote the file, so that readers need not check its content.
-  bool is_trusted() const noexcept { return pages_ == nullptr; }
+  bool is_trusted() const noexcept { return is_trusted_; }
 
  private:
   std::string_view bytes_;
   const Pages* pages_ = nullptr;
+  bool is_trusted_ = true;
 };
 
 // An open section file, in memory or mapped. Immutable. The functions that open one throw kCorruptIndex if its footer
@@ -151,6 +153,8 @@ class SectionFile {
   std::string_view bytes() const noexcept { return bytes_; }
   // Reads the whole file. Throws kCorruptIndex if any byte is damaged.
   void verify() const;
+  // See Pages::expire.
+  void expire_pages() const noexcept { pages_->expire(); }
 
  private:
   using Entry = std::pair<std::string_view, std::string_view>;  // name and bytes
@@ -170,8 +174,9 @@ class SectionFile {
   std::string_view bytes_;
   size_t body_size_ = 0;  // of the sections and the directory
   std::unique_ptr<const Pages> pages_;
-  const Pages* untrusted_ = nullptr;  // pages_, or null if the file is trusted
-  std::vector<Entry> sections_;       // in ascending order
+  const Pages* checked_ = nullptr;  // pages_, or null if the file was written to memory
+  bool is_trusted_ = false;
+  std::vector<Entry> sections_;  // in ascending order
 };
 
 }  // namespace diagon

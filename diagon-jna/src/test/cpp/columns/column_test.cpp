@@ -51,6 +51,27 @@ TEST(ColumnTest, ValuesOfADocumentAreSorted) {
   }
 }
 
+TEST(ColumnTest, RunsAreWrittenLikeSingleValues) {
+  std::mt19937 random(test_seed());
+  for (int round = 0; round < 200; ++round) {
+    SectionWriter of_runs, of_values;
+    ColumnWriter runs(Column::Kind::kOrdinal, false, of_runs), singles(Column::Kind::kOrdinal, false, of_values);
+    uint32_t doc = 0;
+    for (unsigned count = 1 + random() % 4; count > 0; --count) {
+      doc += random() % 3 == 0 ? 32 * (random() % 9) : 0;
+      std::vector<int64_t> values(random() % 2 == 0 ? 256 : random() % 700);
+      const unsigned spread = random() % 2 == 0 ? 1 : 1000;
+      for (int64_t& value : values) value = doc + random() % spread;
+      if (random() % 2 == 0) std::ranges::sort(values);
+      runs.add_run(doc, values);
+      for (int64_t value : values) singles.add(doc++, value);
+    }
+    runs.finish("", doc + round % 2);
+    singles.finish("", doc + round % 2);
+    ASSERT_TRUE(of_runs.finish() == of_values.finish()) << "round " << round;
+  }
+}
+
 TEST(ColumnTest, UnsignedValuesAreOrderedAsUnsigned) {
   const ColumnInMemory stored(Column::Kind::kUnsigned, {{0, -1}, {0, 1}}, {}, 1);
   EXPECT_EQ(stored.column->min, 1);

@@ -16,7 +16,7 @@ namespace {
 TEST(ZoneMapTest, ZonesHaveTheMinimumAndMaximumOfTheirDocuments) {
   std::mt19937_64 random(test_seed());
   for (uint64_t spread : {uint64_t{200}, uint64_t{60'000}, uint64_t{4'000'000'000}, uint64_t{1} << 40}) {
-    for (uint32_t docs : {1u, 127u, 128u, 129u, 10'000u}) {
+    for (uint32_t docs : {1u, 127u, 128u, 129u, 30'000u}) {
       std::vector<DocValue> values;
       std::vector<std::optional<int64_t>> model(docs);
       for (uint32_t doc = 0; doc < docs; ++doc) {

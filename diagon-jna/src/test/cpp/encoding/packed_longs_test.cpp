@@ -2,6 +2,7 @@
 
 #include <gtest/gtest.h>
 
+#include <numeric>
 #include <random>
 
 #include "suite.h"
@@ -42,6 +43,19 @@ TEST(PackedLongsTest, RunsOfAnyWidthAndSlopeRoundTrip) {
     for (size_t i = 0; i < indexes.size(); ++i) ASSERT_EQ(gathered[i], numbers[indexes[i]]);
     packed.read(numbers.size() - rest.size(), rest.size(), rest.data());
     ASSERT_TRUE(std::equal(rest.rbegin(), rest.rend(), numbers.rbegin()));
+  }
+}
+
+TEST(PackedLongsTest, AnyGuessFindsThePartitionPoint) {
+  std::vector<uint64_t> numbers(40);
+  std::iota(numbers.begin(), numbers.end(), 0);
+  const auto file = packed_file(numbers);
+  const PackedLongs packed(file->section("n"), numbers.size());
+  for (uint64_t point = 0; point < 45; ++point) {
+    for (uint64_t guess = 0; guess < 45; ++guess) {
+      ASSERT_EQ(packed.partition_point_near(3, 40, guess, [point](uint64_t each) { return each < point; }),
+                std::clamp<uint64_t>(point, 3, 40));
+    }
   }
 }
 

@@ -169,7 +169,6 @@ public final class ShardReader {
         int to = Math.min(from + PART_DOCUMENTS, request.getDocumentsCount());
         return request.toBuilder()
                 .setMaxSourceBytes(to - from == 1 ? 0 : maxBytes)
-                .clearRefresh()
                 .clearDocuments()
                 .addAllDocuments(request.getDocumentsList().subList(from, to))
                 .build();

@@ -91,9 +91,6 @@ public final class InMemoryShardEngine implements ShardEngine {
     @Override
     public synchronized GetResponse get(GetRequest request) {
         UnsupportedFeatures.check(request);
-        if (request.getRefresh()) {
-            refresh();
-        }
         boolean realtime = !request.hasRealtime() || request.getRealtime();
         return documents.get(request, realtime ? null : searchable);
     }
