@@ -46,10 +46,12 @@ class CompositeAggregator final : public Aggregator {
     if (!keys_.may_have_between(docs.front(), docs.back(), least, greatest())) return;
     docs = keys_.competitive(docs, greatest());
     if (docs.empty()) return;
+    if (sub_aggregators_.empty())
+      return keys_.count_keys(docs, greatest(),
+                              [this](const uint64_t* key, uint32_t documents) { count(key, documents); });
     size_t last = SIZE_MAX;
     keys_.each_key(docs, greatest(), [&](size_t i, const uint64_t* key) {
-      if (!count(key, 1) || sub_aggregators_.empty()) return;
-      if (std::exchange(last, i) != i) deferred_.add(segment_, docs[i]);
+      if (count(key, 1) && std::exchange(last, i) != i) deferred_.add(segment_, docs[i]);
     });
   }
 
@@ -118,7 +120,8 @@ class CompositeAggregator final : public Aggregator {
     if (bucket == counts_.size()) counts_.push_back(0);
     counts_[bucket] += documents;
     // The first pruning comes as soon as the page is full, so that the next documents have a bound.
-    if (counts_.size() >= 2 * (greatest_.empty() ? size_ : std::max(size_, kMinPrune)) || ++unpruned_ == kMaxUnpruned)
+    if (counts_.size() >= 2 * (greatest_.empty() ? size_ : std::max(size_, kMinPrune)) ||
+        (unpruned_ < kMaxUnpruned && (unpruned_ += documents) >= kMaxUnpruned))
       prune();
     return true;
   }

@@ -44,6 +44,18 @@ CompositeKeys::CompositeKeys(const google::protobuf::RepeatedPtrField<v1::KeySou
   words_ = word + size_t{1};
 }
 
+bool CompositeKeys::read(std::span<const uint32_t> docs) {
+  for (const Part& part : parts_) part.source->read(docs);
+  if (words_ != 1 || !std::ranges::all_of(parts_, [](const Part& part) { return part.source->is_dense(); }))
+    return false;
+  key_.assign(docs.size(), 0);
+  for (const Part& part : parts_) {
+    std::transform(key_.begin(), key_.end(), part.source->all_codes().begin(), key_.begin(),
+                   [word_of = part.first_word()](uint64_t key, uint64_t code) { return key | word_of(code); });
+  }
+  return true;
+}
+
 bool CompositeKeys::may_have_between(uint32_t first, uint32_t last, const uint64_t* least,
                                      const uint64_t* greatest) const {
   const Part& lead = parts_.front();
@@ -74,11 +86,7 @@ std::span<const uint32_t> CompositeKeys::competitive(std::span<const uint32_t> d
   if (greatest == nullptr || lead.word != 0) return docs;
   lead.source->read(docs);
   competitive_.clear();
-  auto competes = [&](uint64_t code) {
-    uint64_t first_word = 0;
-    lead.put(code, &first_word);
-    return first_word <= greatest[0];
-  };
+  auto competes = [word_of = lead.first_word(), most = greatest[0]](uint64_t code) { return word_of(code) <= most; };
   if (lead.source->is_dense()) {
     const std::span<const uint64_t> codes = lead.source->all_codes();
     competitive_.resize(docs.size());

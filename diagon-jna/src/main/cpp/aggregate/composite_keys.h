@@ -33,19 +33,21 @@ class CompositeKeys {
   // Calls add(i, key) for each key of docs[i]. Leaves out keys above `greatest` if they are many; null: none.
   template <typename F>
   void each_key(std::span<const uint32_t> docs, const uint64_t* greatest, F&& add) {
-    for (const Part& part : parts_) part.source->read(docs);
-    // Mostly a key is one word, and each document has one value of each source.
-    if (words_ == 1 && std::ranges::all_of(parts_, [](const Part& part) { return part.source->is_dense(); })) {
-      key_.assign(docs.size(), 0);
-      for (const Part& part : parts_) {
-        const std::span<const uint64_t> codes = part.source->all_codes();
-        for (size_t i = 0; i < docs.size(); ++i) part.put(codes[i], &key_[i]);
-      }
-      for (size_t i = 0; i < docs.size(); ++i) add(i, static_cast<const uint64_t*>(&key_[i]));
-      return;
+    if (!read(docs)) return combine_all(docs.size(), greatest, add);
+    for (size_t i = 0; i < docs.size(); ++i) add(i, static_cast<const uint64_t*>(&key_[i]));
+  }
+  // Calls add(key, documents) for the keys of each_key. Equal keys share a call if few keys are possible.
+  template <typename F>
+  void count_keys(std::span<const uint32_t> docs, const uint64_t* greatest, F&& add) {
+    auto add_one = [&](size_t, const uint64_t* key) { add(key, 1); };
+    const uint32_t shift = parts_.back().shift;
+    if (words_ != 1 || UINT64_MAX >> shift >= docs.size()) return each_key(docs, greatest, add_one);
+    if (!read(docs)) return combine_all(docs.size(), greatest, add_one);
+    std::vector<uint32_t> counts((UINT64_MAX >> shift) + 1);
+    for (uint64_t key : key_) ++counts[key >> shift];
+    for (uint64_t i = 0; i < counts.size(); ++i) {
+      if (const uint64_t key = i << shift; counts[i] != 0) add(&key, counts[i]);
     }
-    key_.assign(words_ * (parts_.size() + 1), 0);
-    for (size_t i = 0; i < docs.size(); ++i) combine(0, i, greatest, add);
   }
   // Whether documents from `first` to `last` may have keys between two others. Null: no limit.
   bool may_have_between(uint32_t first, uint32_t last, const uint64_t* least, const uint64_t* greatest) const;
@@ -76,12 +78,27 @@ class CompositeKeys {
     uint64_t flag(bool missing) const noexcept { return missing == missing_last ? 1 : 0; }
     uint64_t mask() const noexcept { return bits == 64 ? UINT64_MAX : (uint64_t{1} << bits) - 1; }
     uint64_t field_of(uint64_t code) const noexcept { return descending ? source->max_code() - code : code; }
+    // Returns a function from a code to its bits in word 0. It has copies of the members, so that loops vectorize.
+    auto first_word() const noexcept {
+      const uint64_t flags = missing_bucket ? flag(false) << flag_shift : 0, flip = descending ? UINT64_MAX : 0;
+      return [flags, flip, add = descending ? source->max_code() + 1 : 0, by = uint64_t{shift}](uint64_t code) {
+        return flags | ((code ^ flip) + add) << by;
+      };
+    }
     void put(uint64_t code, uint64_t* key) const noexcept {
       if (missing_bucket) key[flag_word] |= flag(false) << flag_shift;
       key[word] |= field_of(code) << shift;
     }
   };
 
+  // Reads the codes of all sources. Mostly a key is one word, and each document has one value of each source. Then this
+  // returns true, and key_ has the key of each document.
+  bool read(std::span<const uint32_t> docs);
+  template <typename F>
+  void combine_all(size_t docs, const uint64_t* greatest, F&& add) {
+    key_.assign(words_ * (parts_.size() + 1), 0);
+    for (size_t i = 0; i < docs; ++i) combine(0, i, greatest, add);
+  }
   // Adds the keys of docs[i] that begin with those of the parts before `p`.
   template <typename F>
   void combine(size_t p, size_t i, const uint64_t* greatest, F&& add) {

@@ -29,6 +29,11 @@ class MultiTermsAggregator final : public Aggregator {
   }
 
   void collect(std::span<const uint32_t> docs, const uint32_t* owners) override {
+    if (owners == nullptr && sub_aggregators_.empty()) {
+      return keys_.count_keys(docs, nullptr, [this](const uint64_t* key, uint32_t documents) {
+        buckets_.counts[buckets_.find_or_add(0, table_.find_or_add(key))] += documents;
+      });
+    }
     matched_.clear();
     matched_buckets_.clear();
     keys_.each_key(docs, nullptr, [&](size_t i, const uint64_t* key) {

@@ -10,6 +10,8 @@
 #include <hwy/foreach_target.h>
 #include <hwy/highway.h>
 
+#include "base/compress_lanes.h"
+
 HWY_BEFORE_NAMESPACE();
 namespace diagon {
 namespace HWY_NAMESPACE {
@@ -21,9 +23,7 @@ const CodeKernels* codes() { return &scalar_code_kernels(); }
 
 namespace {
 
-namespace hn = hwy::HWY_NAMESPACE;
-
-using Codes = hn::CappedTag<uint32_t, 16>;
+using Codes = Lanes32;
 using WideCodes = hn::CappedTag<uint64_t, 8>;
 
 template <class D>
@@ -35,24 +35,6 @@ HWY_INLINE hn::Mask<D> mask_of(D d, uint64_t bits) {
 
 HWY_INLINE hn::Vec<Codes> load(Codes d, const uint32_t* codes) { return hn::LoadU(d, codes); }
 HWY_INLINE hn::Vec<WideCodes> load(WideCodes d, const uint64_t* codes) { return hn::LoadU(d, codes); }
-
-#if HWY_TARGET <= HWY_AVX3
-
-// Writes the codes whose bits are set in `word`. load_from(i) loads 16 of the 64 codes, starting with the i-th.
-template <typename F>
-HWY_INLINE uint32_t select_word(uint64_t word, uint32_t* HWY_RESTRICT out, F&& load_from) {
-  const Codes d;
-  // The four stores do not depend on each other. Each may write beyond its codes, and the next one overwrites that.
-  const auto first = hn::Compress(load_from(0), mask_of(d, word));
-  const auto second = hn::Compress(load_from(16), mask_of(d, word >> 16));
-  const auto third = hn::Compress(load_from(32), mask_of(d, word >> 32));
-  const auto fourth = hn::Compress(load_from(48), mask_of(d, word >> 48));
-  hn::StoreU(first, d, out);
-  hn::StoreU(second, d, out + hwy::PopCount(word & 0xFFFF));
-  hn::StoreU(third, d, out + hwy::PopCount(word & 0xFFFFFFFF));
-  hn::StoreU(fourth, d, out + hwy::PopCount(word & 0xFFFFFFFFFFFF));
-  return static_cast<uint32_t>(hwy::PopCount(word));
-}
 
 uint32_t select(const uint32_t* HWY_RESTRICT codes, const uint64_t* HWY_RESTRICT words, uint32_t count,
                 uint32_t* HWY_RESTRICT out) {
@@ -68,15 +50,6 @@ uint32_t select(const uint32_t* HWY_RESTRICT codes, const uint64_t* HWY_RESTRICT
   }
   return found;
 }
-
-#else
-
-// Without AVX-512, vectors cannot be compressed.
-uint32_t select(const uint32_t* codes, const uint64_t* words, uint32_t count, uint32_t* out) {
-  return scalar_code_kernels().select_32(codes, words, count, out);
-}
-
-#endif
 
 uint32_t divide(const uint64_t* HWY_RESTRICT codes, const uint64_t* HWY_RESTRICT words, uint32_t count,
                 const Division& by, uint32_t* HWY_RESTRICT out) {
@@ -99,12 +72,10 @@ uint32_t divide(const uint64_t* HWY_RESTRICT codes, const uint64_t* HWY_RESTRICT
       found += 64;
       continue;
     }
-#if HWY_TARGET <= HWY_AVX3
     if (from + 64 <= count) {
       found += select_word(word, out + found, [&](uint32_t i) HWY_ATTR { return shifted(codes + from + i); });
       continue;
     }
-#endif
     for (; word != 0; word &= word - 1) {
       uint64_t code = codes[from + static_cast<uint32_t>(__builtin_ctzll(word))];
       out[found++] = static_cast<uint32_t>((code + by.add) >> by.before);

@@ -60,6 +60,11 @@ DIAGON_ALSO_AVX2 std::pair<uint64_t, uint64_t> find_min_and_max(std::span<const 
   return {least, most};
 }
 
+DIAGON_ALSO_AVX2 void add_line(uint32_t slope, uint32_t limit, uint32_t* values) noexcept {
+  for (uint32_t i = 0, rise = 0; i < kPackedBlock; ++i, rise += slope)
+    values[i] = std::min(values[i] + static_cast<uint32_t>(static_cast<int32_t>(rise) >> 7), limit);
+}
+
 DIAGON_ALSO_AVX2 void limit_block(uint64_t limit, uint64_t* values) noexcept {
   for (uint32_t i = 0; i < kPackedBlock; ++i) values[i] = std::min(values[i], limit);
 }
@@ -162,9 +167,7 @@ void PackedLongs::decode(uint64_t number, uint32_t* out) const {
   const auto slope = static_cast<uint32_t>(block.header.slope);
   // The differences of values that fit into 32 bits have neither upper bits nor a shift.
   unpack_interleaved(block.words, std::min(block.bits, 32u), add, slope == 0 ? limit : UINT32_MAX, out);
-  if (slope == 0) return;
-  for (uint32_t i = 0; i < kPackedBlock; ++i)
-    out[i] = std::min(out[i] + static_cast<uint32_t>(static_cast<int32_t>(slope * i) >> 7), limit);
+  if (slope != 0) add_line(slope, limit, out);
 }
 
 void PackedLongs::decode(uint64_t number, uint64_t* out) const {

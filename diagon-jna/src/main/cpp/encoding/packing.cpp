@@ -4,6 +4,10 @@
 #include <bit>
 #include <utility>
 
+#ifdef __x86_64__
+#include <immintrin.h>
+#endif
+
 namespace diagon {
 namespace {
 
@@ -27,8 +31,41 @@ void unpack_rows(const uint32_t* __restrict packed, uint32_t add, uint32_t limit
   }
 }
 
+#ifdef __x86_64__
+// The same for two rows at once. They begin in one word or in two neighbours.
+template <uint32_t kBits>
+[[gnu::target("avx2")]] void unpack_pairs(const uint32_t* __restrict packed, uint32_t add, uint32_t limit,
+                                          uint32_t* __restrict out) noexcept {
+  const __m256i mask = _mm256_set1_epi32(static_cast<int>((uint64_t{1} << kBits) - 1));
+  const __m256i adds = _mm256_set1_epi32(static_cast<int>(add)), limits = _mm256_set1_epi32(static_cast<int>(limit));
+  auto load = [packed](uint32_t lower, uint32_t upper) __attribute__((target("avx2"), always_inline)) {
+    const void* words = packed + 4 * lower;
+    return lower == upper ? _mm256_broadcastsi128_si256(_mm_loadu_si128(static_cast<const __m128i*>(words)))
+                          : _mm256_loadu_si256(static_cast<const __m256i*>(words));
+  };
+#pragma GCC unroll 16
+  for (uint32_t row = 0; row < kRows; row += 2) {
+    const uint32_t first = row * kBits, second = first + kBits;
+    const int a = first % 32, b = second % 32, c = 32 - a, d = 32 - b;
+    __m256i values = _mm256_setzero_si256();
+    if (kBits != 0)
+      values = _mm256_srlv_epi32(load(first / 32, second / 32), _mm256_setr_epi32(a, a, a, a, b, b, b, b));
+    // The words with the last bits. If a row has no second word, the mask removes what this adds to it.
+    if (a + kBits > 32 || b + kBits > 32) {
+      values |= _mm256_sllv_epi32(load((second - 1) / 32, (second + kBits - 1) / 32),
+                                  _mm256_setr_epi32(c, c, c, c, d, d, d, d));
+    }
+    _mm256_storeu_si256(reinterpret_cast<__m256i*>(out + 4 * row),
+                        _mm256_min_epu32(_mm256_add_epi32(values & mask, adds), limits));
+  }
+}
+#endif
+
 template <uint32_t... kBits>
-constexpr auto unpackers(std::integer_sequence<uint32_t, kBits...>) {
+auto unpackers(std::integer_sequence<uint32_t, kBits...>) noexcept {
+#ifdef __x86_64__
+  if (__builtin_cpu_supports("avx2")) return std::array{unpack_pairs<kBits>...};
+#endif
   return std::array{unpack_rows<kBits>...};
 }
 
@@ -71,7 +108,7 @@ void pack_interleaved(const uint32_t* values, uint32_t bits, std::vector<uint32_
 }
 
 void unpack_interleaved(const uint32_t* words, uint32_t bits, uint32_t add, uint32_t limit, uint32_t* out) noexcept {
-  static constexpr auto by_bits = unpackers(std::make_integer_sequence<uint32_t, 33>());
+  static const auto by_bits = unpackers(std::make_integer_sequence<uint32_t, 33>());
   by_bits[bits](words, add, limit, out);
 }
 

@@ -11,6 +11,8 @@
 #include <hwy/foreach_target.h>
 #include <hwy/highway.h>
 
+#include "base/compress_lanes.h"
+
 HWY_BEFORE_NAMESPACE();
 namespace diagon {
 namespace HWY_NAMESPACE {
@@ -19,8 +21,6 @@ namespace HWY_NAMESPACE {
 const Kernels* all() { return &scalar_kernels(); }
 
 #else
-
-namespace hn = hwy::HWY_NAMESPACE;
 
 using Four = hn::FixedTag<uint32_t, 4>;
 using FourOf = hn::Vec<Four>;
@@ -120,9 +120,8 @@ void deposit(const uint64_t* chosen, const uint64_t* words, uint32_t count, uint
 
 uint32_t list_bits(const uint64_t* HWY_RESTRICT words, uint32_t count, uint32_t base, uint32_t* HWY_RESTRICT docs) {
   const hn::CappedTag<uint32_t, 16> d;
-  // Words with at most this many bits are decoded bit by bit, which is faster than compressing vectors. Without 16
-  // lanes, that is every word.
-  const size_t few = hn::Lanes(d) == 16 ? 4 : 64;
+  // Words with at most this many bits are decoded bit by bit, which is faster than compressing vectors.
+  const size_t few = 64 / hn::Lanes(d);
   // Created outside the loop, because it is stored lane by lane.
   const auto steps = hn::Iota(d, 0);
   uint32_t found = 0;
@@ -138,19 +137,8 @@ uint32_t list_bits(const uint64_t* HWY_RESTRICT words, uint32_t count, uint32_t 
       found += static_cast<uint32_t>(bits);
       continue;
     }
-    // The four stores do not depend on each other, because the word alone determines their offsets.
-    const auto list_quarter = [&](uint32_t i) HWY_ATTR {
-      const uint64_t these = word >> i;
-      uint8_t bytes[8];
-      std::memcpy(bytes, &these, sizeof(bytes));
-      return hn::Compress(hn::Add(hn::Set(d, base + i), steps), hn::LoadMaskBits(d, bytes));
-    };
-    const auto first = list_quarter(0), second = list_quarter(16), third = list_quarter(32), last = list_quarter(48);
-    hn::StoreU(first, d, docs + found);
-    hn::StoreU(second, d, docs + found + hwy::PopCount(word & 0xFFFF));
-    hn::StoreU(third, d, docs + found + hwy::PopCount(word & 0xFFFFFFFF));
-    hn::StoreU(last, d, docs + found + hwy::PopCount(word & 0xFFFFFFFFFFFF));
-    found += static_cast<uint32_t>(hwy::PopCount(word));
+    const auto first = hn::Add(hn::Set(d, base), steps);
+    found += select_word(word, docs + found, [&](uint32_t i) HWY_ATTR { return hn::Add(first, hn::Set(d, i)); });
   }
   return found;
 }
@@ -261,11 +249,8 @@ uint32_t select_freqs(const uint32_t* HWY_RESTRICT freqs, const uint64_t* HWY_RE
       sum = hn::Add(sum, hn::IfThenZeroElse(in_first_two, hn::TableLookupLanes(sum, from_two_back)));
     sum = hn::Add(sum, before);
     const uint64_t these = chosen[i / 64] >> (i % 64) & ((uint64_t{1} << kLanes) - 1);
-    uint8_t bytes[8];
-    std::memcpy(bytes, &these, sizeof(bytes));
-    const auto mask = hn::LoadMaskBits(d, bytes);
-    hn::StoreU(hn::Compress(freq, mask), d, chosen_freqs + found);
-    hn::StoreU(hn::Compress(hn::Sub(sum, freq), mask), d, starts + found);
+    hn::StoreU(compress_lanes(freq, these), d, chosen_freqs + found);
+    hn::StoreU(compress_lanes(hn::Sub(sum, freq), these), d, starts + found);
     found += static_cast<uint32_t>(hwy::PopCount(these));
     before = hn::TableLookupLanes(sum, from_last);
   }

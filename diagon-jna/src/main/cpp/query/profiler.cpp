@@ -86,6 +86,7 @@ class ProfiledWeight final : public Weight {
     return scorer == nullptr ? nullptr : std::make_unique<ProfiledScorer>(std::move(scorer), part_);
   }
   std::optional<uint64_t> count(size_t segment) const override { return weight_->count(segment); }
+  uint64_t min_count(size_t segment) const override { return weight_->min_count(segment); }
   uint64_t max_count(size_t segment) const override { return weight_->max_count(segment); }
   bool can_prune() const override { return weight_->can_prune(); }
   bool cheap_to_count() const override { return weight_->cheap_to_count(); }

@@ -97,6 +97,8 @@ class Weight {
   // The number of matches in the segment, including deleted documents, if it is known without reading postings or
   // columns.
   virtual std::optional<uint64_t> count(size_t /*segment*/) const { return std::nullopt; }
+  // A lower bound on the number of matches in the segment, including deleted documents.
+  virtual uint64_t min_count(size_t segment) const { return count(segment).value_or(0); }
   // An upper bound on the number of matches in the segment, including deleted documents.
   virtual uint64_t max_count(size_t segment) const { return count(segment).value_or(UINT64_MAX); }
   // Whether the scorers skip non-competitive documents after set_min_competitive_score.

@@ -16,7 +16,7 @@ constexpr uint32_t kDocsPerDeadlineCheck = 1 << 16;
 constexpr uint32_t kCountWindow = 4 * kBatch;
 // Matches are read as bit sets if at least one document in this many matches. Postings blocks of sparser terms are
 // stored as doc id lists, so listing ids is cheaper than filling a bit set.
-constexpr uint64_t kSparseRatio = 6;
+constexpr uint64_t kSparseRatio = 8;
 // For counting: matches are listed only if finding them is costly and at most one document in this many matches.
 constexpr uint64_t kVerySparseRatio = 64;
 
@@ -46,16 +46,21 @@ bool ShardSearcher::all_matches_are_hits() const {
 
 void ShardSearcher::count_matches() {
   if (total_is_known_ || request_.track_total_hits_up_to() == 0) return;
-  for (size_t i = 0; i < context_.snapshot.segment_count(); ++i) {
-    total_is_lower_bound_ = total_ > request_.track_total_hits_up_to();
-    if (total_is_lower_bound_) return;
-    const auto known = context_.snapshot.segment(i).live_docs() == nullptr ? weight_->count(i) : std::nullopt;
-    if (!known) {
-      total_ = 0;
-      return run_pass(&ShardSearcher::count_slice);
-    }
-    total_ += *known;
+  // The index often knows the count, or a lower bound that is high enough.
+  uint64_t least = 0;
+  bool is_exact = true;
+  size_t segment = 0;
+  for (; segment < context_.snapshot.segment_count() && least <= request_.track_total_hits_up_to(); ++segment) {
+    const SegmentReader& reader = context_.snapshot.segment(segment);
+    const uint64_t deleted = reader.max_doc() - reader.live_doc_count();
+    const std::optional<uint64_t> known = weight_->count(segment);
+    least += std::max(known ? *known : weight_->min_count(segment), deleted) - deleted;
+    is_exact &= known && reader.live_docs() == nullptr;
   }
+  is_exact &= segment == context_.snapshot.segment_count();
+  if (!is_exact && least <= request_.track_total_hits_up_to()) return run_pass(&ShardSearcher::count_slice);
+  total_ = least;
+  total_is_lower_bound_ = !is_exact;
 }
 
 bool ShardSearcher::count_slice(const Slice& slice) {

@@ -34,7 +34,7 @@ FieldBuffer::FieldBuffer(const FieldDef& field)
 void FieldBuffer::add(uint32_t doc, const ParsedDocuments::Value& value, const ParsedDocuments& documents) {
   using Kind = ParsedDocuments::Value::Kind;
   switch (value.kind) {
-    case Kind::kTerm: return add_term(doc, documents.bytes(value.range));
+    case Kind::kTerm: return add_term(doc, {documents.bytes(value.range), static_cast<uint32_t>(value.number)});
     case Kind::kNumber: return values_.push_back({doc, value.number});
     case Kind::kText:
       begin_postings(doc);
@@ -66,16 +66,15 @@ void FieldBuffer::add_tokens(std::span<const ParsedDocuments::Token> tokens, con
     const size_t count = std::min(probes.size(), tokens.size() - first);
     for (size_t i = 0; i < count; ++i) {
       probes[i] = TermTable::Probe(documents.bytes(tokens[first + i].bytes));
-      terms_.prefetch_slot(probes[i]);
+      terms_.prefetch_slot(probes[i].hash);
     }
-    for (size_t i = 0; i < count; ++i) terms_.prefetch_term(probes[i]);
+    for (size_t i = 0; i < count; ++i) terms_.prefetch_term(probes[i].hash);
     for (size_t i = 0; i < count; ++i) log_.add(terms_.intern(probes[i]), tokens[first + i].position);
   }
 }
 
-void FieldBuffer::add_term(uint32_t doc, std::string_view term) {
-  // Many fields of logs have only one value.
-  const uint32_t number = terms_.size() == 1 && terms_.term(0) == term ? 0 : terms_.intern(term);
+void FieldBuffer::add_term(uint32_t doc, const TermTable::Probe& term) {
+  const uint32_t number = terms_.intern(term);
   const bool is_logged = has_terms_ && (options_.freqs || has_norms_);
   if (is_logged) {
     const uint32_t position = begin_postings(doc);

@@ -25,6 +25,7 @@ class FieldBuffer {
   // Documents ascend, except for terms without frequencies.
   void add(uint32_t doc, const ParsedDocuments::Value& value, const ParsedDocuments& documents);
 
+  const TermTable& terms() const noexcept { return terms_; }
   size_t memory_bytes() const noexcept {
     return terms_.memory_bytes() + log_.memory_bytes() + lengths_.size() + vectors_.size() +
            values_.size() * sizeof(DocValue);
@@ -36,7 +37,7 @@ class FieldBuffer {
              SectionWriter& out) const;
 
  private:
-  void add_term(uint32_t doc, std::string_view term);
+  void add_term(uint32_t doc, const TermTable::Probe& term);
   void add_tokens(std::span<const ParsedDocuments::Token> tokens, const ParsedDocuments& documents);
   // Returns the length of the field in the document so far.
   uint32_t begin_postings(uint32_t doc);

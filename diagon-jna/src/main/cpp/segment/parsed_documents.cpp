@@ -1,4 +1,3 @@
-// Over 400 lines, because the steps from the values of a document to its indexed form share their buffers.
 #include "segment/parsed_documents.h"
 
 #include <algorithm>
@@ -12,6 +11,7 @@
 #include "mapping/source_filter.h"
 #include "segment/source_shape.h"
 #include "segment/stored_fields.h"
+#include "segment/term_table.h"
 
 namespace diagon {
 namespace {
@@ -170,7 +170,8 @@ class ParsedDocuments::Builder final : public FieldSink {
   }
   void add(const Value& value) { out_.values_.push_back(value); }
   void add_term(const FieldDef& field, uint32_t document, std::string_view term) {
-    add({&field, 0, keep(term), document, field.vector ? Value::Kind::kVector : Value::Kind::kTerm});
+    if (field.vector) return add({&field, 0, keep(term), document, Value::Kind::kVector});
+    add({&field, TermKey(term).hash(), keep(term), document, Value::Kind::kTerm});
   }
   // For a field that has neither a length nor a column.
   void add_name(const FieldDef& field, uint32_t document) {

@@ -32,7 +32,7 @@ class ParsedDocuments {
     enum class Kind : uint8_t { kTerm, kNumber, kText, kFeature, kVector };
 
     const FieldDef* field;
-    int64_t number;  // of a kNumber; the length of a kText; the frequency of a kFeature
+    int64_t number;  // of a kNumber; TermKey::hash of a kTerm; the length of a kText; the frequency of a kFeature
     Range range;     // of tokens for a kText, which stands for all texts of its field and document; otherwise of bytes
     uint32_t document;  // 0: the document itself; otherwise one more than the index of a nested one
     Kind kind;

@@ -17,7 +17,10 @@ namespace {
 
 // Such a record has a block of its own.
 constexpr size_t kLargeRecordBytes = 256 << 10;
-constexpr size_t kBlockBytes = 3 * 1024, kDenseBlockBytes = 8 * 1024, kBlockBytesWithoutDictionary = 16 * 1024;
+// The time to decompress a block grows with its compressed size, and small blocks compress worse. So prose gets small
+// blocks, which cost it a few percent of space, and repetitive records get large ones.
+constexpr RecordBlockSize kBlocks{1 << 10, 8 << 10, 512}, kDenseBlocks{8 << 10, 16 << 10, 2 << 10},
+    kBlocksWithoutDictionary{16 << 10, 16 << 10, 0};
 // A record is found by skipping those before it in its block.
 constexpr uint64_t kMaxBlockDocs = 512;
 // Segments without a dictionary are soon merged, and the merge compresses better.
@@ -27,29 +30,40 @@ constexpr uint64_t kMinCopiedBlocks = 8;
 
 // For fewer bytes of records, a copy of the dictionary costs more than it saves. For fewer, none is trained.
 constexpr uint64_t kMinBytesWithDictionary = 256 << 10, kMinTrainedBytes = 2 << 20;
-constexpr size_t kDictionaryBytes = 32 << 10, kSampleBytes = 1 << 20, kMaxSampleOfRecord = 4 << 10;
+constexpr size_t kDictionaryBytes = 32 << 10, kSampleBytes = 1 << 20, kMaxSampleOfRecord = 4 << 10,
+                 kSampleBlockBytes = 3 << 10;
 
 uint64_t next_reader_id() {
   static std::atomic<uint64_t> last{0};
   return ++last;
 }
 
-// Holds 2,048 blocks for all segments of the process. A new block replaces the oldest of its set.
+// Holds 2,048 blocks for all segments of the process. A new block replaces the oldest of its set. Its bytes stay only
+// from its second read on: most blocks are read once, and their memory is best reused while the processor caches it.
 class BlockCache {
  public:
   template <typename F>
   static std::shared_ptr<const std::string> get(uint64_t reader, uint64_t block, F&& decompress) {
+    thread_local Entry last;  // the hits of a scroll share blocks
+    if (last.reader == reader && last.block == block) return last.bytes;
     static std::array<Set, kSets> sets;
     const uint64_t mixed = (reader * 0x9E3779B97F4A7C15ULL) ^ (block * 0xC2B2AE3D27D4EB4FULL);
     Set& set = sets[(mixed ^ (mixed >> 32)) % kSets];
+    auto find = [&] {
+      return std::ranges::find_if(set.entries,
+                                  [&](const Entry& each) { return each.reader == reader && each.block == block; });
+    };
     std::unique_lock lock(set.mutex);
-    for (const Entry& entry : set.entries) {
-      if (entry.reader == reader && entry.block == block) return entry.bytes;
-    }
+    if (const auto entry = find(); entry != set.entries.end() && entry->bytes != nullptr) return entry->bytes;
     lock.unlock();
     std::shared_ptr<const std::string> bytes = decompress();
+    if (bytes->size() > kMaxBytes) return bytes;
+    last = {reader, block, bytes};
     lock.lock();
-    if (bytes->size() <= kMaxBytes) set.entries[set.next++ % set.entries.size()] = {reader, block, bytes};
+    if (const auto entry = find(); entry != set.entries.end())
+      entry->bytes = bytes;
+    else
+      set.entries[set.next++ % set.entries.size()] = {reader, block, nullptr};
     return bytes;
   }
 
@@ -59,7 +73,7 @@ class BlockCache {
 
   struct Entry {
     uint64_t reader = 0, block = 0;
-    std::shared_ptr<const std::string> bytes;
+    std::shared_ptr<const std::string> bytes;  // null if the block was read once
   };
   struct Set {
     std::mutex mutex;
@@ -165,9 +179,9 @@ struct RecordWriter::Compressor {
 RecordWriter::RecordWriter(SectionWriter& out, const RecordOptions& options, uint64_t bytes)
     : out_(out),
       dictionary_(bytes < kMinBytesWithDictionary ? std::string_view() : options.dictionary),
-      block_bytes_(dictionary_.empty()                          ? kBlockBytesWithoutDictionary
-                   : options.level < RecordOptions::kDenseLevel ? kBlockBytes
-                                                                : kDenseBlockBytes),
+      sizes_(dictionary_.empty()                          ? kBlocksWithoutDictionary
+             : options.level < RecordOptions::kDenseLevel ? kBlocks
+                                                          : kDenseBlocks),
       compressor_(std::make_unique<Compressor>(options.level, dictionary_)) {
   if (!dictionary_.empty()) out_.add("s/records/dictionary", dictionary_);
   out_.begin("s/records/blocks");
@@ -190,7 +204,9 @@ void RecordWriter::add_block(std::string_view frame, uint64_t docs) {
 
 void RecordWriter::flush_block() {
   if (block_docs_ == 0) return;
-  add_block(compressor_->compress(block_), std::exchange(block_docs_, 0));
+  const std::string_view frame = compressor_->compress(block_);
+  add_block(frame, std::exchange(block_docs_, 0));
+  block_bytes_ = std::clamp(sizes_.compressed * block_.size() / frame.size(), sizes_.min, sizes_.max);
   meta_.bytes += block_.size();
   block_.clear();
 }
@@ -231,7 +247,7 @@ std::string train_dictionary(const std::vector<std::pair<const RecordReader*, ui
     for (uint64_t doc = 0; doc < size && sample.size() < 2 * kSampleBytes; doc += step) {
       const std::string_view record = records.record(static_cast<uint32_t>(doc)).substr(0, kMaxSampleOfRecord);
       // A sample is about a block, so that the dictionary has the statistics of blocks.
-      if (sizes.empty() || sizes.back() >= kBlockBytes) sizes.push_back(0);
+      if (sizes.empty() || sizes.back() >= kSampleBlockBytes) sizes.push_back(0);
       const size_t before = sample.size();
       append_string(record, sample);
       sizes.back() += sample.size() - before;

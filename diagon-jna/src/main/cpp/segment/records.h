@@ -79,6 +79,11 @@ class RecordCursor {
   uint64_t next_ = 0, end_ = 0;
 };
 
+// A block ends after `min` to `max` bytes, so that it compresses to about `compressed` bytes.
+struct RecordBlockSize {
+  size_t min, max, compressed;
+};
+
 class RecordWriter {
  public:
   // Starts the section of blocks, so `out` takes no other section until finish(). `bytes` is about the size of all
@@ -100,7 +105,8 @@ class RecordWriter {
 
   SectionWriter& out_;
   const std::string_view dictionary_;
-  const size_t block_bytes_;
+  const RecordBlockSize sizes_;
+  size_t block_bytes_ = sizes_.min;  // of the next block
   std::unique_ptr<Compressor> compressor_;
   RecordsMeta meta_{};
   PackedLongsWriter offsets_, first_docs_;

@@ -89,15 +89,16 @@ class TermTable {
   struct Probe {
     Probe() = default;
     explicit Probe(std::string_view term) noexcept : key(term), hash(key.hash()) {}
+    Probe(std::string_view term, uint32_t known_hash) noexcept : key(term), hash(known_hash) {}
     TermKey key;
     uint32_t hash = 0;
   };
-  void prefetch_slot(const Probe& probe) const noexcept {
-    if (!slots_.empty()) __builtin_prefetch(&slots_[probe.hash & (slots_.size() - 1)]);
+  void prefetch_slot(uint32_t hash) const noexcept {
+    if (!slots_.empty()) __builtin_prefetch(&slots_[hash & (slots_.size() - 1)]);
   }
-  void prefetch_term(const Probe& probe) const noexcept {
+  void prefetch_term(uint32_t hash) const noexcept {
     if (slots_.empty()) return;
-    uint64_t slot = slots_[probe.hash & (slots_.size() - 1)];
+    uint64_t slot = slots_[hash & (slots_.size() - 1)];
     if (slot != 0) __builtin_prefetch(&terms_[number_in(slot)]);
   }
 

@@ -29,6 +29,17 @@ void WriteBuffer::follow_mapping(const Schema& schema) {
 void WriteBuffer::index(const ParsedDocuments& documents, size_t number) {
   const ParsedDocuments::Document& document = documents[number];
   follow_mapping(*document.schema);
+  // A lookup of a keyword has two cache misses. They are started one and two documents ahead.
+  auto prefetch = [&](size_t ahead, void (TermTable::*step)(uint32_t) const noexcept) {
+    if (number + ahead >= documents.size() || documents[number + ahead].schema != document.schema) return;
+    for (const ParsedDocuments::Value& value : documents.values(documents[number + ahead].values)) {
+      const auto& [fields, buffer] = by_number_[value.field->number + ParsedDocuments::kMetadataFields];
+      if (value.kind == ParsedDocuments::Value::Kind::kTerm && buffer != nullptr)
+        (buffer->terms().*step)(static_cast<uint32_t>(value.number));
+    }
+  };
+  prefetch(2, &TermTable::prefetch_slot);
+  prefetch(1, &TermTable::prefetch_term);
   places_.assign(1, {by_nested_[0], static_cast<uint32_t>(sources_.size())});
   for (const auto& [definition, parent] : documents.nested(document.nested)) {
     Fields* fields = by_nested_[definition->number];

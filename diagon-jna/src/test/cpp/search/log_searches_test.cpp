@@ -102,6 +102,51 @@ TEST_F(LogSearchesTest, AggregationsOfBitSetsEqualThoseOfLists) {
   }
 }
 
+TEST_F(LogSearchesTest, ACountFromTheIndexIsNeverTooHigh) {
+  add_segment(2000, false);
+  for (int n = 0; n < 200; ++n) fixture_.remove(std::to_string(pick(docs_)));
+  add_segment(2000, true);
+  for (int round = 0; round < 1000; ++round) {
+    v1::ShardSearchRequest search;
+    auto& all = *search.mutable_query()->mutable_bool_();
+    for (auto* clauses : {all.mutable_must(), all.mutable_filter(), all.mutable_should(), all.mutable_must_not()}) {
+      for (int n = pick(3); n > 0; --n) {
+        if (const v1::ShardSearchRequest other = request(); other.has_query()) *clauses->Add() = other.query();
+      }
+    }
+    search.set_track_total_hits_up_to(UINT64_MAX);
+    const uint64_t exact = search_each_match(search).top_hits().total_hits();
+    search.set_track_total_hits_up_to(1 + static_cast<uint64_t>(pick(1500)));
+    const v1::TopHits hits = fixture_.search(search).top_hits();
+    ASSERT_LE(hits.total_hits(), exact);
+    ASSERT_GE(hits.total_hits(), hits.total_is_lower_bound() ? search.track_total_hits_up_to() + 1 : exact);
+  }
+}
+
+TEST_F(LogSearchesTest, CountedKeysEqualTheKeysOfEachDocument) {
+  add_segment(20'000, false);
+  add_segment(5000, true);
+  for (int round = 0; round < 60; ++round) {
+    v1::ShardSearchRequest search = request();
+    v1::Aggregation& a = *search.add_aggregations();
+    const bool is_composite = pick(2) == 0;
+    const auto size = static_cast<uint32_t>(1 + pick(30));
+    is_composite ? a.mutable_composite()->set_size(size) : a.mutable_terms()->set_shard_size(size);
+    for (int n = 1 + pick(3); n > 0; --n) {
+      v1::KeySource& source =
+          is_composite ? *a.mutable_composite()->add_sources() : *a.mutable_terms()->add_key_sources();
+      source.mutable_terms()->set_field(pick(4) == 0 ? "number" : "tag");
+      source.set_descending(is_composite && pick(2) == 0);
+      source.set_missing_bucket(is_composite && pick(2) == 0);
+    }
+    const v1::TermsPartial counted = fixture_.search(search).aggregations(0).terms();
+    draw(*a.add_sub_aggregations(), 0);  // needs each document
+    v1::TermsPartial expected = search_each_match(search).aggregations(0).terms();
+    for (auto& bucket : *expected.mutable_buckets()) bucket.clear_sub_aggregations();
+    ASSERT_TRUE(counted.SerializeAsString() == expected.SerializeAsString()) << "round " << round;
+  }
+}
+
 TEST_F(LogSearchesTest, SortsSkipSpansOfALargeSegment) {
   for (int segment = 0; segment < 3; ++segment) add_segment(ZoneMap::kSpanDocs * 3 / 4 + 1, false);
   fixture_.shard().force_merge(1, false);

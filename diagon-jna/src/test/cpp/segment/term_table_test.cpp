@@ -51,8 +51,8 @@ TEST(TermTableTest, AnEmptyTableHasNothing) {
   EXPECT_EQ(table.find(""), TermTable::kNone);
   EXPECT_TRUE(table.sorted().empty());
   TermTable::Probe probe("a");
-  table.prefetch_slot(probe);
-  table.prefetch_term(probe);
+  table.prefetch_slot(probe.hash);
+  table.prefetch_term(probe.hash);
 }
 
 }  // namespace

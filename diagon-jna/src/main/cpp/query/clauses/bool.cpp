@@ -150,6 +150,17 @@ class BoolWeight final : public Weight {
         std::bind_front(&ScriptClauses::apply, std::make_shared<ScriptClauses>(std::move(scripts))));
   }
 
+  uint64_t min_count(size_t segment) const override {
+    if (clauses_.minimum_should_match > 1) return 0;
+    // Each clause excludes at most so many documents.
+    const uint64_t max_doc = snapshot_.segment(segment).max_doc();
+    uint64_t excluded = 0, best_should = clauses_.minimum_should_match == 0 ? max_doc : 0;
+    for (const auto& weight : clauses_.must) excluded += max_doc - weight->min_count(segment);
+    for (const auto& weight : clauses_.filter) excluded += max_doc - weight->min_count(segment);
+    for (const auto& weight : clauses_.must_not) excluded += std::min(weight->max_count(segment), max_doc);
+    for (const auto& weight : clauses_.should) best_should = std::max(best_should, weight->min_count(segment));
+    return best_should - std::min(excluded, best_should);
+  }
   uint64_t max_count(size_t segment) const override {
     uint64_t bound = UINT64_MAX;
     for (const auto& weight : clauses_.must) bound = std::min(bound, weight->max_count(segment));

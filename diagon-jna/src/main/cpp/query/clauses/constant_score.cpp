@@ -24,13 +24,18 @@ class FilterWeight final : public Weight {
   FilterWeight(MakeScorer make, CountMatches count, bool is_cheap)
       : make_(std::move(make)), count_(std::move(count)), is_cheap_(is_cheap) {}
   std::unique_ptr<Scorer> scorer(size_t segment) const override { return make_(segment); }
-  std::optional<uint64_t> count(size_t segment) const override { return count_ ? count_(segment) : std::nullopt; }
+  std::optional<uint64_t> count(size_t segment) const override {
+    // A search asks several times, and the count of a range takes two binary searches.
+    if (count_ && counted_.first != segment) counted_ = {segment, count_(segment)};
+    return counted_.second;
+  }
   bool cheap_to_count() const override { return is_cheap_; }
 
  private:
   MakeScorer make_;
   CountMatches count_;
   bool is_cheap_;
+  mutable std::pair<size_t, std::optional<uint64_t>> counted_{SIZE_MAX, std::nullopt};  // the last segment
 };
 
 class MatchAllWeight final : public Weight {
@@ -95,6 +100,7 @@ class ConstantScoreWeight final : public Weight {
     return filter == nullptr ? nullptr : std::make_unique<ConstantScoreScorer>(std::move(filter), score_);
   }
   std::optional<uint64_t> count(size_t segment) const override { return filter_->count(segment); }
+  uint64_t min_count(size_t segment) const override { return filter_->min_count(segment); }
   uint64_t max_count(size_t segment) const override { return filter_->max_count(segment); }
   // All scores are equal, so the search can stop once it has enough hits.
   bool can_prune() const override { return true; }
