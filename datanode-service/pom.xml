@@ -48,6 +48,10 @@
       <artifactId>spring-boot-starter-grpc-client</artifactId>
     </dependency>
     <dependency>
+      <groupId>io.netty</groupId>
+      <artifactId>netty-transport-classes-epoll</artifactId>
+    </dependency>
+    <dependency>
       <groupId>io.diagon</groupId>
       <artifactId>diagon-jna</artifactId>
     </dependency>

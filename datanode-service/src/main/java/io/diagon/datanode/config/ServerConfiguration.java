@@ -56,11 +56,16 @@ class ServerConfiguration {
     }
 
     @Bean
-    <B extends ServerBuilder<B>> ServerBuilderCustomizer<B> serverSettings(DataNode node) {
+    ServerEventLoops serverEventLoops() {
+        return new ServerEventLoops();
+    }
+
+    @Bean
+    <B extends ServerBuilder<B>> ServerBuilderCustomizer<B> serverSettings(DataNode node, ServerEventLoops loops) {
         return builder -> {
             node.configure(builder);
             if (builder instanceof NettyServerBuilder network) {
-                network.flowControlWindow(FLOW_CONTROL_WINDOW_BYTES);
+                loops.serve(network.flowControlWindow(FLOW_CONTROL_WINDOW_BYTES));
             }
         };
     }

@@ -332,6 +332,9 @@ final class ShardFanOut<R> {
             long hedgeDelayNanos = hedges || hedging == null
                     ? Hedging.NEVER
                     : hedging.onRequest(group.node().getId());
+            if (group.shards().stream().allMatch(shard -> attempts(shard).nextCopy() == null)) {
+                hedgeDelayNanos = Hedging.NEVER; // a late request would move to another thread in vain
+            }
             InFlightCall sent =
                     new InFlightCall(group, call(group, hedges), hedges, hedgeDelayNanos, new WaitingResponse(memory));
             inFlight.add(sent);
