@@ -6,6 +6,7 @@
 
 #include <algorithm>
 #include <array>
+#include <cerrno>
 #include <cstring>
 
 #include "base/error.h"
@@ -36,6 +37,13 @@ bool is_in_memory(std::string_view bytes) {
   resident.fill(1);
   return ::mincore(const_cast<char*>(bytes.data()), bytes.size(), resident.data()) == 0 &&
          std::ranges::all_of(resident, [](unsigned char flags) { return (flags & 1) != 0; });
+}
+
+// Waits until the bytes are in memory. Returns false where reading them would raise SIGBUS: the disk has failed, or the
+// file was truncated. Kernels before Linux 5.14 reject the advice, and then this returns true.
+bool can_read(std::string_view bytes) {
+  bytes = aligned(bytes);
+  return ::madvise(const_cast<char*>(bytes.data()), bytes.size(), MADV_POPULATE_READ) == 0 || errno != EFAULT;
 }
 
 }  // namespace
@@ -126,6 +134,8 @@ void Pages::read(size_t offset, size_t size) const {
 }
 
 void Pages::verify(size_t page) const {
+  if (storage_ == Storage::kMapped && !(can_read(bytes_of(page, page + 1)) && can_read(checksums_of(page, page + 1))))
+    throw Error(ErrorCode::kIo, "cannot read file [" + path_ + "]: [page " + std::to_string(page) + "]");
   uint32_t expected;
   std::memcpy(&expected, checksums_of(page, page + 1).data(), sizeof(expected));
   if (checksum(bytes_of(page, page + 1)) != expected)

@@ -11,16 +11,20 @@
 namespace diagon {
 namespace {
 
-TEST(PagesTest, APageOfAWrittenFileIsVerifiedWhenItComesBackFromTheDisk) {
-  constexpr size_t kPages = 200, kDamaged = 150 * Pages::kBytes;
-  const TemporaryDirectory directory;
-  const std::string path = directory.path() + "/file";
+std::shared_ptr<const SectionFile> write_pages(const std::string& path) {
   FileWriter writer(path);
   SectionWriter sections(writer);
-  sections.add("bytes", std::string(kPages * Pages::kBytes, 'a'));
+  sections.add("bytes", std::string(200 * Pages::kBytes, 'a'));
   sections.finish();
   writer.close();
-  const auto file = SectionFile::map_written(path, path);
+  return SectionFile::map_written(path, path);
+}
+
+TEST(PagesTest, APageOfAWrittenFileIsVerifiedWhenItComesBackFromTheDisk) {
+  constexpr size_t kDamaged = 150 * Pages::kBytes;
+  const TemporaryDirectory directory;
+  const std::string path = directory.path() + "/file";
+  const auto file = write_pages(path);
   const Section section = file->section("bytes");
   auto read_without_waiting = [&] {
     const NoDiskWait scope;
@@ -45,6 +49,17 @@ TEST(PagesTest, APageOfAWrittenFileIsVerifiedWhenItComesBackFromTheDisk) {
   EXPECT_THROW(read_without_waiting(), WorkerThreadRequired);
   EXPECT_EQ(section.read(kDamaged - 2, 2), "aa");
   EXPECT_THROW(section.read(kDamaged - 1, 2), Error);
+}
+
+TEST(PagesTest, AnUnreadablePageIsAnError) {
+  if (::madvise(nullptr, 0, MADV_POPULATE_READ) != 0) GTEST_SKIP() << "the kernel is older than Linux 5.14";
+  const TemporaryDirectory directory;
+  const std::string path = directory.path() + "/file";
+  const auto file = write_pages(path);
+  const Section section = file->section("bytes");
+  std::filesystem::resize_file(path, Pages::kBytes);
+  file->expire_pages();
+  EXPECT_THROW(section.read(150 * Pages::kBytes, 1), Error);
 }
 
 }  // namespace
