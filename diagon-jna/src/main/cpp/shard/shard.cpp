@@ -149,10 +149,6 @@ bool Shard::refresh_exclusively(Commit* commit) {
     const std::lock_guard writing(write_mutex_), state(state_mutex_);
     check_open_locked();
     if (commit != nullptr) {
-      const int64_t oldest = wall_millis() - kTombstoneMillis;
-      std::erase_if(tombstones_, [&](const auto& entry) {
-        return entry.second.millis < oldest && entry.second.seq_no <= checkpoint_;
-      });
       commit->checkpoint = checkpoint_;
       commit->max_seq_no = max_seq_no_;
       commit->tombstones = tombstones_;
@@ -229,6 +225,11 @@ int64_t Shard::flush() {
   const std::lock_guard committing(commit_mutex_);
   std::unique_lock state(state_mutex_);
   check_open_locked();
+  const int64_t oldest = wall_millis() - kTombstoneMillis;
+  auto is_expired = [&](const auto& entry) {
+    return entry.second.millis < oldest && entry.second.seq_no <= checkpoint_;
+  };
+  if (std::erase_if(tombstones_, is_expired) != 0) uncommitted_ = true;
   if (!uncommitted_ && checkpoint_ == committed_ && commit_generation_ > 0) return committed_;
   state.unlock();
   Commit commit;

@@ -27,6 +27,9 @@ public final class MaintenanceScheduler {
 
     private static final Duration RELEASE_AFTER = Duration.ofSeconds(5);
 
+    /** The engine keeps the tombstone of a deleted document for a minute. */
+    private static final Duration PRUNE_AFTER = Duration.ofSeconds(65);
+
     private enum Kind {
         REFRESH,
         FLUSH,
@@ -35,6 +38,7 @@ public final class MaintenanceScheduler {
         MERGE,
         /** Merges new segments while a large merge runs. */
         SMALL_MERGE,
+        PRUNE_TOMBSTONES,
         RELEASE
     }
 
@@ -120,8 +124,14 @@ public final class MaintenanceScheduler {
         if (isStale.test(Kind.RELEASE) && work.nanosSinceLastWrite() > RELEASE_AFTER.toNanos()) {
             run(shard, Kind.RELEASE, now, RELEASE_AFTER, work::releaseLog);
         }
+        if (isStale.test(Kind.PRUNE_TOMBSTONES)
+                && !isStale.test(Kind.FLUSH)
+                && work.nanosSinceLastWrite() > PRUNE_AFTER.toNanos()) {
+            run(shard, Kind.PRUNE_TOMBSTONES, now, IDLE, work::pruneTombstones);
+        }
         // The release of the log syncs it too.
-        if (Stream.of(Kind.FLUSH, Kind.STATS, Kind.MERGE, Kind.RELEASE).noneMatch(isStale)) {
+        if (Stream.of(Kind.FLUSH, Kind.STATS, Kind.MERGE, Kind.RELEASE, Kind.PRUNE_TOMBSTONES)
+                .noneMatch(isStale)) {
             own.settled = changes;
         }
     }

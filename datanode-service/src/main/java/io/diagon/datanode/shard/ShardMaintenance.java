@@ -134,6 +134,16 @@ public final class ShardMaintenance {
         }
     }
 
+    /** Lets the engine commit again if its last commit has expired tombstones. They may take more space than the deleted documents did. */
+    void pruneTombstones() {
+        flushLock.lock();
+        try {
+            var _ = guarded(engine::flush);
+        } finally {
+            flushLock.unlock();
+        }
+    }
+
     /** Commits a shard that is about to close. Writes that wait for a refresh get one first, because no scheduled refresh comes any more. */
     public void finish() {
         finishing = true;
