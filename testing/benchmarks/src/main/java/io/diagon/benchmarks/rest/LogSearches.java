@@ -16,7 +16,12 @@ record LogSearches(long documents) {
     static final List<Kind> KINDS = List.of(
             hits("term", "{'term': {'host.name': '$host'}}", "'_score'"),
             hits("time range", "$period", "'_score'"),
-            hits("number range", "{'range': {'http.bytes': {'gte': $bytes}}}", "'_score'"),
+            hits("number range", "$large", "'_score'"),
+            hits(
+                    "term and range",
+                    "{'bool': {'filter': [{'term': {'service.name': '$service'}}, $large]}}",
+                    "'_score'"),
+            hits("term or range", "{'bool': {'should': [{'term': {'host.name': '$host'}}, $large]}}", "'_score'"),
             hits("words", "{'query_string': {'query': 'message:($word $word $word)'}}", "'_score'"),
             hits("filtered words", "{'bool': {'filter': [$period, {'match': {'message': '$word'}}]}}", "'_score'"),
             hits("phrase", "{'match_phrase': {'message': '$word $word'}}", "{'@timestamp': 'desc'}"),
@@ -26,7 +31,13 @@ record LogSearches(long documents) {
             hits("sort by a number", "{'term': {'service.name': '$service'}}", "{'http.bytes': 'desc'}"),
             hits("sort by a keyword", "$period", "{'trace.id': 'asc'}"),
             new Kind("search after", "{'sort': {'@timestamp': 'desc'}, 'search_after': [$time]}"),
+            new Kind("page of 1,000", "{'size': 1000, 'sort': '@timestamp', 'search_after': [$time]}"),
+            new Kind(
+                    "collapse", "{'query': {'match': {'message': '$word $word'}}, 'collapse': {'field': 'host.name'}}"),
             buckets("hours", "'date_histogram': {'field': '@timestamp', 'calendar_interval': 'hour'}"),
+            buckets(
+                    "hours with metrics",
+                    "'date_histogram': {'field': '@timestamp', 'fixed_interval': '1h'}, 'aggs': {'b': {'avg': {'field': 'http.millis'}}, 'c': {'max': {'field': 'http.millis'}}}"),
             buckets("auto histogram", "'auto_date_histogram': {'field': '@timestamp', 'buckets': 20}"),
             buckets("ranges", "'range': {'field': 'http.bytes', 'ranges': [{'to': $bytes}, {'from': $bytes}]}"),
             buckets(
@@ -68,6 +79,7 @@ record LogSearches(long documents) {
             case "service" -> "service-" + random.nextInt(LogLines.SERVICES);
             case "word" -> LogLines.word(LogLines.skewed(random, LogLines.WORDS));
             case "bytes" -> String.valueOf(random.nextInt(100_000));
+            case "large" -> "{'range': {'http.bytes': {'gte': " + random.nextInt(100_000) + "}}}";
             case "time" -> String.valueOf(time);
             case "period" ->
                 "{'range': {'@timestamp': {'gte': " + (time - random.nextLong(span)) + ", 'lt': " + time + "}}}";

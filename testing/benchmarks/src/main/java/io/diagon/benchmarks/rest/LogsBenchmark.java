@@ -28,6 +28,7 @@ public final class LogsBenchmark {
     private final int documents;
     private final int queries;
     private final long seed;
+    private final List<String> differences = new ArrayList<>();
 
     private LogsBenchmark(Arguments arguments) {
         documents = arguments.number("docs");
@@ -37,7 +38,7 @@ public final class LogsBenchmark {
 
     public static void main(String[] arguments) throws IOException, InterruptedException {
         LogsBenchmark benchmark =
-                new LogsBenchmark(Arguments.parse(Map.of("docs", "5000000", "queries", "200", "seed", "1"), arguments));
+                new LogsBenchmark(Arguments.parse(Map.of("docs", "5000000", "queries", "100", "seed", "1"), arguments));
         System.out.println(Machine.description());
         try (SearchServer baseline = OpenSearchServer.start(1, "2g");
                 SearchServer diagon = DiagonServer.start(1)) {
@@ -51,9 +52,11 @@ public final class LogsBenchmark {
 
     private void run(Sides<SearchServer> servers) throws IOException, InterruptedException {
         Sides<Load> loads = new Sides<>(load(servers.baseline()), load(servers.diagon()));
+        System.err.println(loads);
         List<Figure> searches = new ArrayList<>();
         for (LogSearches.Kind kind : LogSearches.KINDS) {
             searches.add(search(servers, kind));
+            System.err.println(searches.getLast());
         }
         Tables tables = new Tables("OpenSearch");
         System.out.println(tables.figures(List.of(
@@ -70,6 +73,10 @@ public final class LogsBenchmark {
                         .mapToDouble(each -> Math.log(each.ratio()))
                         .average()
                         .orElseThrow()));
+        if (!differences.isEmpty()) {
+            differences.forEach(System.err::println);
+            throw new IllegalStateException("answers differ [" + differences.size() + "]");
+        }
     }
 
     private static Figure cost(String name, Sides<Double> values) {
@@ -145,7 +152,7 @@ public final class LogsBenchmark {
                 String difference = comparison.difference(
                         timed(baseline, request, micros.baseline()), timed(diagon, request, micros.diagon()));
                 if (difference != null) {
-                    throw new IllegalStateException("the answers differ in " + difference + ": " + body);
+                    differences.add(difference + ": " + body);
                 }
             }
         }
