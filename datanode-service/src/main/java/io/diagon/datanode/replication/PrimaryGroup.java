@@ -298,6 +298,16 @@ public final class PrimaryGroup {
         requireEnoughInSync();
     }
 
+    /** Holds a write back so that recovering copies catch up, for at most half of its timeout. See {@link CatchUpThrottle}. */
+    public void awaitRecoveries(int operations, long timeoutMillis) {
+        long deadline = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(timeoutMillis) / 2;
+        List<ReplicaSender> all;
+        synchronized (this) {
+            all = List.copyOf(senders.values());
+        }
+        all.forEach(sender -> sender.throttle().acquire(operations, deadline));
+    }
+
     private synchronized void requireEnoughInSync() {
         requirePrimary();
         int present = tracker.inSync().size();

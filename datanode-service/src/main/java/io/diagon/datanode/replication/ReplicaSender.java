@@ -42,6 +42,7 @@ final class ReplicaSender implements Runnable {
     private final String allocationId;
     private final ReplicaConnections connections;
     private final FileSender files;
+    private final CatchUpThrottle throttle = new CatchUpThrottle(System::nanoTime);
     private final ReentrantLock lock = new ReentrantLock();
     private final Condition changed = lock.newCondition();
     /** Null: the copy has no node. It can only be removed then. */
@@ -60,6 +61,10 @@ final class ReplicaSender implements Runnable {
 
     void node(@Nullable Node present) {
         node = present;
+    }
+
+    CatchUpThrottle throttle() {
+        return throttle;
     }
 
     /** Wakes the thread, because there may be work. */
@@ -118,6 +123,8 @@ final class ReplicaSender implements Runnable {
             }
             failingSince = 0;
             sendOperations(stream, position + 1);
+        } finally {
+            throttle.end();
         }
     }
 
@@ -146,6 +153,9 @@ final class ReplicaSender implements Runnable {
         while (!closed) {
             boolean answered = takeAnswers(stream);
             boolean inSync = group.markInSync(allocationId);
+            if (group.isInSync(allocationId)) {
+                throttle.end();
+            }
             List<WriteOperation> operations = stream.underWay() < BATCHES_UNDER_WAY ? read(next) : List.of();
             long checkpoint = group.globalCheckpoint();
             long refresh = group.refreshAsked();
@@ -187,6 +197,9 @@ final class ReplicaSender implements Runnable {
             }
             any = true;
             group.advanceCheckpoint(allocationId, answer.getAppended().getLocalCheckpoint());
+            if (!group.isInSync(allocationId)) {
+                throttle.onReplayed(answer.getAppended().getLocalCheckpoint());
+            }
             if (answer.getAppended().getRefreshRound() > 0) {
                 group.refreshed(allocationId, answer.getAppended().getRefreshRound());
             }

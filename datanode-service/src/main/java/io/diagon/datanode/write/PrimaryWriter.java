@@ -71,6 +71,7 @@ public final class PrimaryWriter {
             IndexShard shard = shards.awaitStarted(bulk.getShard(), timeout);
             PrimaryGroup group = groups.of(shard, timeout);
             group.awaitCopies(bulk.getWaitForActiveShards(), timeout);
+            group.awaitRecoveries(bulk.getOperationsCount(), timeout);
             shard.maintenance().awaitMerges(timeout);
             batch = new PrimaryBatch(
                     shard,
