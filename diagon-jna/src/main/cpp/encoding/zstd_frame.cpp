@@ -10,7 +10,7 @@ namespace diagon {
 
 std::string compress_frame(std::string_view bytes) {
   // A negative level leaves literals uncompressed. The translog is short-lived, and a write waits for it.
-  constexpr int kLevel = -3;
+  constexpr int kLevel = -1;
   std::string frame(ZSTD_compressBound(bytes.size()), '\0');
   const size_t size = ZSTD_compress(frame.data(), frame.size(), bytes.data(), bytes.size(), kLevel);
   if (ZSTD_isError(size)) throw std::bad_alloc();  // the frame has room, so only memory can be lacking

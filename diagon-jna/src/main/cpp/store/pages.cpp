@@ -113,7 +113,7 @@ void Pages::read(size_t offset, size_t size) const {
   size_t first = offset / kBytes, end = count(offset + size);
   while (first < end && is_ready(first)) first += ready_[first / 64] == UINT64_MAX ? 64 - first % 64 : 1;
   if (first >= end) return;
-  // Each evicted page must be noticed before the reads bring it back.
+  // Each evicted page must be noticed before the reads bring it back. So is_ready also asks for the pages ahead.
   size_t last = first;
   for (size_t page = first + 1; page < end; ++page) last = is_ready(page) ? last : page;
   end = last + 1;
