@@ -47,6 +47,12 @@ void need_words(const Section& section, const uint32_t* first, uint64_t offset, 
   section.read(static_cast<uint64_t>(reinterpret_cast<const char*>(first) - section.data()) + 4 * offset, 4 * count);
 }
 
+// Asks for the blocks of a list. The last one starts at the word `last`, and has at most `most` words.
+void need_blocks(const Section& section, const uint32_t* first, uint64_t last, uint64_t most) {
+  const auto left = static_cast<uint64_t>(section.data() + section.size() - reinterpret_cast<const char*>(first)) / 4;
+  need_words(section, first, 0, std::min(last + most + kPaddingWords, left));
+}
+
 class Terms final : public TermCursor {
  public:
   explicit Terms(const InvertedReader& field) : field_(field), walk_(field.dictionary()) {}
@@ -84,7 +90,9 @@ InvertedReader::InvertedReader(const SectionFile& file, std::string_view field, 
   has_impacts_ = stats.has_impacts();
   repeats_positions = stats.repeats_positions != 0;
   if (doc_count == 0 || doc_count > max_doc || ((has_positions || has_features) && !has_freqs)) fail();
-  if (stats.has_norms != 0) norms = unsigned_bytes(file.section(prefix_ + "norms").read(0, max_doc).data());
+  if (stats.has_norms == 0) return;
+  norm_bytes = file.section(prefix_ + "norms");
+  if (norm_bytes.size() < max_doc) fail();
 }
 
 void InvertedReader::fail() const { fail_corrupt("inverted index is inconsistent [" + prefix_ + "]"); }
@@ -161,17 +169,17 @@ void InvertedReader::read_long(PostingsList& list, const uint8_t* at, const uint
   list.group_impacts = reinterpret_cast<const Impact*>(next += list.block_impacts / 2 * n);
   list.first_positions = next + group_words;
   list.words = words_at(words_);
-  // Each call starts all reads of its range at once. The last block is small, and left to the checks.
+  // Each call starts all reads of its range at once.
   need_words(headers_, list.last_docs, 0,
              static_cast<uint64_t>(list.first_positions - list.last_docs) + (has_positions ? n : 0));
-  need_words(words_, list.words, 0, list.references[n - 1].word + uint64_t{kPaddingWords});
+  need_blocks(words_, list.words, list.references[n - 1].word, 2 * kMaxBitWords + kPostingsBlock);
   if (!list.has_positions) return;
   list.position_blocks = words_at(position_blocks_);
   list.position_words = words_at(position_words_);
   if (list.total_term_freq == 0 || list.total_term_freq > UINT32_MAX) fail();
   need_words(position_blocks_, list.position_blocks, 0, position_block_count(list));
-  need_words(position_words_, list.position_words, 0,
-             first_position_word(list, position_block_count(list) - 1) + kPaddingWords);
+  need_blocks(position_words_, list.position_words, first_position_word(list, position_block_count(list) - 1),
+              kPositionBlock);
 }
 
 // Its gaps take no bits, so the blocks need only their headers.

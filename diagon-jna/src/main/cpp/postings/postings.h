@@ -12,6 +12,7 @@
 
 #include "base/memory.h"
 #include "postings/list.h"
+#include "store/section_file.h"
 
 namespace diagon {
 
@@ -152,8 +153,11 @@ class InvertedField {
   bool has_positions = false;
   bool has_features = false;       // the frequencies are values of features
   bool repeats_positions = false;  // a term occurs more than once at one position
-  // The length of the field in each document, see postings/norm.h. Null if the field has no norms.
-  const uint8_t* norms = nullptr;
+  Section norm_bytes;
+
+  // The length of the field in each document, see postings/norm.h. Null if the field has no norms. Each call asks for
+  // all their pages, so a scorer keeps the result.
+  const uint8_t* norms() const { return reinterpret_cast<const uint8_t*>(norm_bytes.read().data()); }
 
   virtual std::optional<TermPostings> find(std::string_view term) const = 0;
   virtual std::unique_ptr<TermCursor> terms() const = 0;

@@ -54,6 +54,7 @@ class NearestSearch {
     for (uint32_t i = 0; i < context.snapshot.segment_count(); ++i) {
       const VectorField* vectors = vectors_of(context.snapshot.segment(i), field);
       if (vectors == nullptr || context.deadline->expired()) continue;
+      vectors->need_index();
       reserve(vectors->count() / 4);  // for the filter and the visited nodes
       SegmentSearch& segment = segments_.emplace_back(context, i, *vectors, options.filter);
       if (segment.accepted.estimated_count() == 0)

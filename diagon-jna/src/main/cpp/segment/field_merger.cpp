@@ -79,18 +79,19 @@ class FieldMerger {
   void merge_postings() {
     PostingsOptions options;
     std::vector<uint8_t> norms;
+    std::vector<const uint8_t*> input_norms;
     for (const InvertedReader* input : inverted_) {
+      input_norms.push_back(input == nullptr ? nullptr : input->norms());
       if (input == nullptr) continue;
       options.freqs |= input->has_freqs;
       options.positions |= input->has_positions;
       options.features |= input->has_features;
-      if (input->norms != nullptr) norms.resize(doc_map_.max_doc());
+      if (input_norms.back() != nullptr) norms.resize(doc_map_.max_doc());
     }
     if (kind_) options.terms = TermDictionaryWriter::Compression::kIfLarge;
     if (!norms.empty()) {
       doc_map_.for_each([&](uint32_t target, uint32_t input, uint32_t doc) {
-        if (inverted_[input] != nullptr && inverted_[input]->norms != nullptr)
-          norms[target] = inverted_[input]->norms[doc];
+        if (input_norms[input] != nullptr) norms[target] = input_norms[input][doc];
       });
     }
     InvertedWriter writer(out_, doc_map_.max_doc(), options, std::move(norms));
@@ -218,6 +219,7 @@ void merge_vectors(std::string_view field, const FieldInputs& inputs, const DocM
     if (type && *type != source->type())
       fail_corrupt("segments have different kinds of vectors [" + std::string(field) + "]");
     type = source->type();
+    source->need_index();
     graphs[i] = {source->graph(), std::vector<uint32_t>(source->graph().count, Graph::kNoLink)};
   }
   std::vector<DocumentVector> vectors;

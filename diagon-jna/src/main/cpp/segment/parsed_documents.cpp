@@ -316,8 +316,7 @@ class ParsedDocuments::Builder final : public FieldSink {
     for (const Value& value : own_values()) {
       if (is_in_column(value)) column_values_.push_back({value.field, value.number, out_.bytes(value.range)});
       const NestedDef* nested = value.field->nested;
-      if (value.kind != Value::Kind::kVector || value.document < std::max(counted, 1u) || nested->outer != nullptr)
-        continue;
+      if (value.kind != Value::Kind::kVector || value.document < std::max(counted, 1u)) continue;
       while (counted < value.document) ++seen[nested_of(++counted).definition];
       column_values_.push_back({value.field, 0, out_.bytes(value.range), seen[nested] - 1});
     }

@@ -77,7 +77,7 @@ const T* SegmentFields::find(const Fields<T>& fields, std::string_view name) con
 void SegmentFields::verify() const {
   for (std::string_view name : inverted_.names) inverted(name)->verify();
   for (std::string_view name : columns_.names) stored_column(name);
-  for (std::string_view name : vectors_.names) vectors(name)->graph();
+  for (std::string_view name : vectors_.names) vectors(name)->need_index();
 }
 
 const InvertedReader* SegmentFields::inverted(std::string_view field) const { return find(inverted_, field); }

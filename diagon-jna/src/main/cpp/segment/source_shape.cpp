@@ -264,7 +264,7 @@ void cut_source(std::string_view source, std::span<const ColumnValue> values, st
 
 SourceShape::SourceShape(std::string_view shape, const SegmentFields& fields,
                          const std::vector<NestedDocuments>& nested)
-    : is_whole_(shape.empty()), needs_record_(is_whole_) {
+    : nested_(nested), is_whole_(shape.empty()), needs_record_(is_whole_) {
   if (shape.size() > kMaxShapeBytes) fail_corrupt("the shape of a source is too large");
   for (text_ += take_string(shape); !shape.empty(); text_ += take_string(shape)) {
     Part part{text_.size(), static_cast<Hole>(shape.front())};
@@ -300,12 +300,20 @@ SourceShape::SourceShape(std::string_view shape, const SegmentFields& fields,
   text_.shrink_to_fit();
 }
 
-void SourceShape::append_value(const Part& part, uint32_t doc, std::string& out) {
+uint32_t SourceShape::first_nested(const NestedDocuments& nested, uint32_t doc) const {
+  std::vector<std::span<const uint32_t>> levels;
+  for (auto* level = &nested; level != nullptr; level = find_outer(nested_, level->path))
+    levels.push_back(level->parents());
+  for (; !levels.empty(); levels.pop_back())
+    doc = static_cast<uint32_t>(std::ranges::lower_bound(levels.back(), doc) - levels.back().begin());
+  return doc;
+}
+
+void SourceShape::append_value(const Part& part, uint32_t doc, std::string& out) const {
   Printed buffer;
   if (part.nested != nullptr) {
-    const std::span<const uint32_t> parents = part.nested->parents();
-    const size_t at = static_cast<size_t>(std::ranges::lower_bound(parents, doc) - parents.begin()) + part.nested_index;
-    if (at >= parents.size()) fail_corrupt("a document lacks a nested document of its source");
+    const size_t at = size_t{first_nested(*part.nested, doc)} + part.nested_index;
+    if (at >= part.nested->fields.max_doc()) fail_corrupt("a document lacks a nested document of its source");
     doc = static_cast<uint32_t>(at);
   }
   if (part.vectors != nullptr) {

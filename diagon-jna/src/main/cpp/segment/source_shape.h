@@ -47,12 +47,12 @@ inline constexpr uint8_t kTimeHasMillis = 1, kTimeHasZone = 2, kTimeHasSpace = 4
 inline constexpr size_t kMaxShapeBytes = 16 * 1024;
 
 // The only value that a document has in the column, or among the vectors, of a field. Or the vector of one of its
-// nested documents of the first level.
+// nested documents.
 struct ColumnValue {
   const FieldDef* field;
   int64_t number;
   std::string_view bytes;            // of a term or a vector
-  std::optional<uint32_t> nested{};  // the number of earlier nested documents with the same path and parent
+  std::optional<uint32_t> nested{};  // the number of earlier nested documents of the source with the same path
 };
 
 // Replaces `shape` and `record` by those of the source. The values are in the order of the source. The source may be
@@ -80,8 +80,11 @@ class SourceShape {
     const NestedDocuments* nested = nullptr;
   };
 
-  static void append_value(const Part& part, uint32_t doc, std::string& out);
+  // The first nested document at this path that belongs to `doc` or to a later document.
+  uint32_t first_nested(const NestedDocuments& nested, uint32_t doc) const;
+  void append_value(const Part& part, uint32_t doc, std::string& out) const;
 
+  const std::vector<NestedDocuments>& nested_;
   std::string text_;  // with the values of columns that have only one
   std::vector<Part> parts_;
   bool is_whole_, needs_record_;

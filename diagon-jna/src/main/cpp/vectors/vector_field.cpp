@@ -62,9 +62,10 @@ VectorField::VectorField(const SectionFile& file, std::string_view field, uint32
 
 void VectorField::corrupt() const { throw Error(ErrorCode::kCorruptIndex, "vectors are damaged [" + name_ + "]"); }
 
-void VectorField::check_index() const {
+void VectorField::need_index() const {
   code_bytes_.read();
   link_bytes_.read();
+  if (is_index_checked_) return;
   for (uint32_t link : std::span(graph_.links, link_bytes_.size() / sizeof(uint32_t))) {
     if (link >= count_ && link != Graph::kNoLink) corrupt();
   }

@@ -39,15 +39,11 @@ class VectorField {
   }
   bool has_graph() const noexcept { return link_bytes_.size() != 0; }
 
-  // The following need type().has_codes(). The first use of the codes or the graph reads all of both.
-  const Codes& codes() const {
-    if (!is_index_checked_) check_index();
-    return codes_;
-  }
-  const Graph& graph() const {
-    if (!is_index_checked_) check_index();
-    return graph_;
-  }
+  // Asks for all pages of the codes and the graph. A search or a merge calls it before it uses either.
+  void need_index() const;
+  // The following need type().has_codes().
+  const Codes& codes() const noexcept { return codes_; }
+  const Graph& graph() const noexcept { return graph_; }
   std::span<const uint32_t> entries() const noexcept { return entries_; }
   std::span<const float> center() const noexcept { return center_; }
 
@@ -57,7 +53,6 @@ class VectorField {
   void set_cached(bool cached) const noexcept;
 
  private:
-  void check_index() const;
   [[noreturn]] void corrupt() const;
 
   std::string name_;

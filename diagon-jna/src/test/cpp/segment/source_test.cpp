@@ -138,8 +138,11 @@ TEST_F(SourceTest, EverySourceComesBackByteForByte) {
 }
 
 TEST_F(SourceTest, VectorsOfNestedDocumentsAreStoredOnce) {
-  for (const char* path : {"notes", "chunks"}) {
-    auto& nested = *config_.mutable_mapping()->add_properties();
+  auto& pages = *config_.mutable_mapping()->add_properties();
+  pages.set_name("pages");
+  pages.set_type(v1::NESTED);
+  for (const std::string path : {"notes", "chunks"}) {
+    auto& nested = path == "notes" ? *pages.add_properties() : *config_.mutable_mapping()->add_properties();
     nested.set_name(path);
     nested.set_type(v1::NESTED);
     auto& vector = *nested.add_properties();
@@ -169,7 +172,7 @@ TEST_F(SourceTest, VectorsOfNestedDocumentsAreStoredOnce) {
       auto& operation = *batch.add_operations();
       operation.set_id(std::to_string(pick(250)));
       operation.set_source("{\"chunks\":" + objects() + ",\"f2\":" + std::to_string(pick(9)) +
-                           ",\"notes\":" + objects() + "}");
+                           ",\"pages\":[{\"notes\":" + objects() + "},{\"notes\":" + objects() + "}]}");
       sources_[operation.id()] = operation.source();
     }
     shard_->write(batch);

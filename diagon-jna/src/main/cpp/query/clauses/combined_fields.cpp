@@ -82,7 +82,7 @@ class CombinedFieldsWeight final : public Weight {
       const InvertedField* inverted = snapshot_.segment(segment).inverted(field->name);
       if (inverted == nullptr) continue;
       auto found = inverted->find(term_);
-      fields.push_back({weight, inverted->norms, found ? inverted->postings(*found) : nullptr});
+      fields.push_back({weight, inverted->norms(), found ? inverted->postings(*found) : nullptr});
       cost += found ? found->doc_freq : 0;
     }
     if (cost == 0) return nullptr;

@@ -79,7 +79,7 @@ class PhraseWeight final : public Weight {
     matches->seek(doc);
     explain_bm25(*similarity_,
                  {text_, boost_, doc_freqs_, matches->frequency(),
-                  found.field->norms == nullptr ? kNoNorm : found.field->norms[doc]},
+                  found.field->norms() == nullptr ? kNoNorm : found.field->norms()[doc]},
                  doc, out);
   }
 
@@ -115,7 +115,7 @@ class PhraseWeight final : public Weight {
     }
     // The position with the fewest documents leads. The order does not change the score.
     std::stable_sort(positions.begin(), positions.end(), [](const auto& a, const auto& b) { return a.cost < b.cost; });
-    return std::make_unique<PhraseScorer>(std::move(positions), slop_, found.field->norms, *similarity_, weight_);
+    return std::make_unique<PhraseScorer>(std::move(positions), slop_, found.field->norms(), *similarity_, weight_);
   }
 
   std::unique_ptr<Scorer> exact_scorer(const Found& found, size_t segment) const {
@@ -127,7 +127,7 @@ class PhraseWeight final : public Weight {
     }
     std::stable_sort(terms.begin(), terms.end(),
                      [](const auto& a, const auto& b) { return a.list.doc_freq < b.list.doc_freq; });
-    return std::make_unique<ExactPhraseScorer>(terms, snapshot_->segment(segment).max_doc(), found.field->norms,
+    return std::make_unique<ExactPhraseScorer>(terms, snapshot_->segment(segment).max_doc(), found.field->norms(),
                                                *similarity_, weight_);
   }
 

@@ -122,7 +122,7 @@ class ModelWeight final : public Weight {
     auto matches = matches_->scorer(segment);
     if (matches == nullptr) return nullptr;
     const InvertedField* inverted = snapshot_.segment(segment).inverted(field_.name);
-    return std::make_unique<ModelScorer>(std::move(matches), inverted == nullptr ? nullptr : inverted->norms, terms_,
+    return std::make_unique<ModelScorer>(std::move(matches), inverted == nullptr ? nullptr : inverted->norms(), terms_,
                                          boost_);
   }
   std::optional<uint64_t> count(size_t segment) const override { return matches_->count(segment); }

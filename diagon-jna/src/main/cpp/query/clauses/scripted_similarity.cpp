@@ -39,8 +39,8 @@ class ScriptedSimilarityWeight final : public Weight {
     if (matches == nullptr) return nullptr;
     const SegmentReader& reader = context_.snapshot.segment(segment);
     const InvertedField* inverted = reader.inverted(field_.name);
-    auto verify = [this, norms = inverted == nullptr ? nullptr : inverted->norms](uint32_t* docs, double* scores,
-                                                                                  uint32_t count) {
+    auto verify = [this, norms = inverted == nullptr ? nullptr : inverted->norms()](uint32_t* docs, double* scores,
+                                                                                    uint32_t count) {
       if (scores != nullptr) score(norms, {docs, count}, scores);
       return count;
     };

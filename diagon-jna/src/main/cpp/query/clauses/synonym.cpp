@@ -70,7 +70,7 @@ class SynonymWeight final : public Weight {
       cost += postings->doc_freq;
     }
     if (cursors.empty()) return nullptr;
-    return std::make_unique<SynonymScorer>(std::move(cursors), cost, inverted->norms, *similarity_,
+    return std::make_unique<SynonymScorer>(std::move(cursors), cost, inverted->norms(), *similarity_,
                                            boost_ * similarity_->idf(doc_freq_));
   }
   void explain(size_t segment, uint32_t doc, v1::Explanation& out) const override {
@@ -79,7 +79,7 @@ class SynonymWeight final : public Weight {
     matches->seek(doc);
     std::string terms;
     for (const std::string& term : terms_) terms += (terms.empty() ? "" : " ") + term;
-    const uint8_t* norms = snapshot_.segment(segment).inverted(field_)->norms;
+    const uint8_t* norms = snapshot_.segment(segment).inverted(field_)->norms();
     explain_bm25(*similarity_,
                  {"Synonym(" + field_ + ":" + terms + ")",
                   boost_,

@@ -43,7 +43,7 @@ class TermWeight final : public Weight {
   std::unique_ptr<Scorer> scorer(size_t segment) const override {
     const Found& found = found_[segment];
     if (!found.postings) return nullptr;
-    return std::make_unique<TermScorer>(found.field->postings(*found.postings), found.field->norms, *similarity_,
+    return std::make_unique<TermScorer>(found.field->postings(*found.postings), found.field->norms(), *similarity_,
                                         weight_);
   }
   std::optional<uint64_t> count(size_t segment) const override {
@@ -70,7 +70,7 @@ class TermWeight final : public Weight {
                   boost_,
                   {doc_freq_},
                   static_cast<float>(cursor->freq()),
-                  field.norms == nullptr ? kNoNorm : field.norms[doc]},
+                  field.norms() == nullptr ? kNoNorm : field.norms()[doc]},
                  doc, out);
   }
 

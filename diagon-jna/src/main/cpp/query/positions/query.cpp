@@ -124,7 +124,7 @@ class PositionsWeight final : public Weight {
   std::unique_ptr<Scorer> scorer(size_t segment) const override {
     PositionsScore score = score_;
     const InvertedField* inverted = context_.snapshot.segment(segment).inverted(field_);
-    if (inverted != nullptr) score.norms = inverted->norms;
+    if (inverted != nullptr) score.norms = inverted->norms();
     return query_->scorer(context_, segment, root_, score);
   }
   bool cheap_to_count() const override { return false; }

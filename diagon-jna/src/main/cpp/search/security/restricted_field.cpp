@@ -13,7 +13,7 @@ class RestrictedField final : public InvertedField {
     has_positions = all.has_positions;
     repeats_positions = all.repeats_positions;
     has_features = all.has_features;
-    norms = all.norms;
+    norm_bytes = all.norm_bytes;
     const auto& by_doc = all.lengths(visible.size());
     for (uint32_t doc = visible.next_set(0); doc < visible.size(); doc = visible.next_set(doc + 1)) {
       doc_count += by_doc[doc].terms > 0;
