@@ -114,6 +114,21 @@ HandleTable<diagon::PreparedBatch>& prepared_batches() {
   return table;
 }
 
+HandleTable<const diagon::View>& views() {
+  static auto& table = *new HandleTable<const diagon::View>;
+  return table;
+}
+
+HandleTable<const diagon::ViewTransfer>& transfers() {
+  static auto& table = *new HandleTable<const diagon::ViewTransfer>;
+  return table;
+}
+
+diagon::Shard::MergeListener with_handle(diagon_merge_listener listener) {
+  if (listener == nullptr) return nullptr;
+  return [listener](auto merged) { listener(transfers().add(std::move(merged))); };
+}
+
 void ensure_signal_stack() noexcept { thread_local const diagon::SignalStack stack; }
 
 // A callback runs within the AllocationGuard of its caller, so this allocation may fail.
@@ -321,17 +336,60 @@ int32_t diagon_shard_refresh(diagon_shard shard, int32_t* changed) noexcept {
   return guarded([&] { *changed = shards().get(shard)->refresh() ? 1 : 0; });
 }
 
-int32_t diagon_shard_flush(diagon_shard shard, int64_t* committed_seq_no) noexcept {
-  return guarded([&] { *committed_seq_no = shards().get(shard)->flush(); });
-}
-
-int32_t diagon_shard_merge(diagon_shard shard, int32_t* merged) noexcept {
-  return guarded([&] { *merged = shards().get(shard)->merge() ? 1 : 0; });
-}
-
-int32_t diagon_shard_force_merge(diagon_shard shard, int32_t max_num_segments, int32_t only_expunge_deletes) noexcept {
+int32_t diagon_view_open(diagon_shard shard, diagon_view* out, uint64_t* generation, int64_t* checkpoint) noexcept {
   return guarded([&] {
-    shards().get(shard)->force_merge(static_cast<size_t>(std::max(0, max_num_segments)), only_expunge_deletes != 0);
+    auto current = shards().get(shard)->view();
+    *generation = current->generation;
+    *checkpoint = current->checkpoint;
+    *out = views().add(std::move(current));
+  });
+}
+
+int32_t diagon_view_close(diagon_view handle) noexcept {
+  return guarded([&] { views().remove(handle); });
+}
+
+int32_t diagon_shard_commit(diagon_shard shard, diagon_view handle) noexcept {
+  return guarded([&] { shards().get(shard)->commit(*views().get(handle)); });
+}
+
+int32_t diagon_transfer_open(diagon_shard shard, diagon_view handle, diagon_view base, diagon_transfer* out) noexcept {
+  return guarded([&] {
+    *out = transfers().add(
+        shards().get(shard)->transfer(views().get(handle), base == 0 ? diagon::View() : *views().get(base)));
+  });
+}
+
+int32_t diagon_transfer_describe(diagon_transfer transfer, diagon_buffer* out) noexcept {
+  return guarded([&] { write_response(transfers().get(transfer)->description(), out); });
+}
+
+int32_t diagon_transfer_read(diagon_transfer transfer, const uint8_t* file, int64_t file_length, uint64_t offset,
+                             uint64_t length, diagon_buffer* out) noexcept {
+  return guarded([&] { write_bytes(transfers().get(transfer)->read(view(file, file_length), offset, length), out); });
+}
+
+int32_t diagon_transfer_close(diagon_transfer transfer) noexcept {
+  return guarded([&] { transfers().remove(transfer); });
+}
+
+int32_t diagon_shard_install(diagon_shard shard, const uint8_t* description, int64_t description_length,
+                             const uint8_t* path, int64_t path_length) noexcept {
+  return guarded([&] {
+    shards().get(shard)->install(decode<ShardView>(description, description_length),
+                                 std::string(view(path, path_length)));
+  });
+}
+
+int32_t diagon_shard_merge(diagon_shard shard, diagon_merge_listener listener, int32_t* merged) noexcept {
+  return guarded([&] { *merged = shards().get(shard)->merge(with_handle(listener)) ? 1 : 0; });
+}
+
+int32_t diagon_shard_force_merge(diagon_shard shard, int32_t max_num_segments, int32_t only_expunge_deletes,
+                                 diagon_merge_listener listener) noexcept {
+  return guarded([&] {
+    shards().get(shard)->force_merge(static_cast<size_t>(std::max(0, max_num_segments)), only_expunge_deletes != 0,
+                                     with_handle(listener));
   });
 }
 
@@ -350,10 +408,6 @@ int32_t diagon_analyze(const uint8_t* request, int64_t request_length, diagon_bu
 
 int32_t diagon_shard_stats(diagon_shard shard, diagon_buffer* out) noexcept {
   return guarded([&] { write_response(shards().get(shard)->stats(), out); });
-}
-
-int32_t diagon_shard_verify(diagon_shard shard) noexcept {
-  return guarded([&] { shards().get(shard)->verify(); });
 }
 
 int32_t diagon_shard_cache_vectors(diagon_shard shard, int32_t cached) noexcept {

@@ -74,6 +74,7 @@ class Segment final : public SegmentReader {
   Segment(std::shared_ptr<const SegmentCore> core, std::shared_ptr<const BitSet> live);
 
   const std::shared_ptr<const SegmentCore>& core() const noexcept { return core_; }
+  BitSet copy_live_docs() const { return live_ == nullptr ? BitSet(max_doc(), true) : *live_; }
   // Call after clearing a document in the live bits, which only their owner may do.
   void count_deletion() noexcept { --live_count_; }
 

@@ -13,8 +13,7 @@ namespace {
 uint32_t mix(uint32_t block) { return std::rotl(block * 0xcc9e2d51u, 15) * 0x1b873593u; }
 
 std::shared_ptr<const BitSet> routed_documents(const Segment& segment, const v1::CombineRequest& request) {
-  auto live = segment.live_docs() == nullptr ? std::make_shared<BitSet>(segment.max_doc(), true)
-                                             : std::make_shared<BitSet>(*segment.live_docs());
+  auto live = std::make_shared<BitSet>(segment.copy_live_docs());
   const StoredFieldsReader& stored = segment.core()->stored();
   const int64_t slots = request.routing_shards();
   for (uint32_t doc = 0; slots > 0 && doc < segment.max_doc(); ++doc) {
@@ -53,12 +52,12 @@ void combine(const v1::CombineRequest& request) {
   combined.generation = 1;
   for (const std::string& directory : request.source_directories()) {
     Commit source = read_commit(directory, true);
-    combined.checkpoint = combined.max_seq_no = std::max(combined.max_seq_no, source.max_seq_no);
-    combined.tombstones.merge(source.tombstones);
+    combined.checkpoint = std::max(combined.checkpoint, source.checkpoint);
+    std::ranges::move(source.tombstones, std::back_inserter(combined.tombstones));
     for (const Segment& segment : source.segments) {
       auto live = routed_documents(segment, request);
       if (live->count() == 0) continue;
-      std::string name = segment_name(combined.next_segment++), path = segment_path(request.directory(), name);
+      std::string name = new_segment_name(combined.next_segment++), path = segment_path(request.directory(), name);
       link_file(segment_path(directory, segment.core()->name()), path);
       combined.segments.emplace_back(std::make_shared<const SegmentCore>(name, SectionFile::map(path)),
                                      live->count() == live->size() ? nullptr : live);
@@ -68,6 +67,7 @@ void combine(const v1::CombineRequest& request) {
   for (const Segment& segment : combined.segments) docs += segment.max_doc();
   if (docs > kMaxDocs)
     reject_argument("number of documents in the shard cannot exceed [" + std::to_string(kMaxDocs) + "]");
+  std::ranges::stable_sort(combined.tombstones, {}, [](const Tombstone& each) { return each.numbers.seq_no; });
   write_commit(request.directory(), combined);
 }
 

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <cstring>
+#include <random>
 
 #include "base/error.h"
 #include "store/directory.h"
@@ -11,15 +12,8 @@ namespace {
 
 constexpr const char* kCommitFile = "commit";
 
-std::string segment_file(const std::string& name) { return name + ".seg"; }
 std::string live_file(const std::string& name, uint64_t generation) {
   return name + "." + std::to_string(generation) + ".live";
-}
-
-std::string_view id_of(std::string_view ids, size_t begin, size_t end) {
-  if (begin > end || end > ids.size())
-    throw Error(ErrorCode::kCorruptIndex, "ids of deleted documents are malformed [" + std::to_string(end) + "]");
-  return ids.substr(begin, end - begin);
 }
 
 BitSet read_live(const SectionFile& file, const SegmentCore& core) {
@@ -38,15 +32,13 @@ BitSet read_live(const SectionFile& file, const SegmentCore& core) {
 bool has_valid_numbers(const Commit& commit) {
   constexpr int64_t kMaxOperations = INT64_MAX / 2;
   constexpr uint64_t kMaxSegments = 8'000'000'000;  // names have ten digits
-  if (commit.checkpoint < -1 || commit.checkpoint > commit.max_seq_no || commit.max_seq_no > kMaxOperations ||
-      commit.next_segment > kMaxSegments)
-    return false;
+  if (commit.checkpoint < -1 || commit.checkpoint > kMaxOperations || commit.next_segment > kMaxSegments) return false;
   uint64_t docs = 0;
   for (const Segment& segment : commit.segments) {
-    if (segment.core()->name() >= segment_name(commit.next_segment)) return false;
+    if (segment_number(segment.core()->name()) >= commit.next_segment) return false;
     docs += segment.max_doc();
   }
-  return docs < UINT32_MAX;  // a replica may have more deleted documents than its primary
+  return docs < UINT32_MAX;  // a replay may exceed kMaxDocs
 }
 
 struct SegmentEntry {
@@ -56,7 +48,8 @@ struct SegmentEntry {
 std::vector<std::pair<std::string, SegmentEntry>> segment_entries(const SectionFile& commit) {
   std::vector<std::pair<std::string, SegmentEntry>> entries;
   for (std::string_view name : commit.children("segment/"))
-    entries.emplace_back(name, commit.value<SegmentEntry>("segment/" + std::string(name)));
+    entries.emplace_back(segment_name_of(segment_file(std::string(name))),
+                         commit.value<SegmentEntry>("segment/" + std::string(name)));
   std::ranges::stable_sort(entries, {}, [](const auto& entry) { return entry.second.position; });
   return entries;
 }
@@ -88,11 +81,10 @@ Commit read(const std::string& directory, bool required, Reading reading, std::v
   auto file = SectionFile::map(path);
   file->verify();
   auto head = file->array<int64_t>("head");
-  if (head.size() != 4) throw Error(ErrorCode::kCorruptIndex, "commit is malformed [" + path + "]");
+  if (head.size() != 3) throw Error(ErrorCode::kCorruptIndex, "commit is malformed [" + path + "]");
   commit.generation = static_cast<uint64_t>(head[0]);
   commit.next_segment = static_cast<uint64_t>(head[1]);
   commit.checkpoint = head[2];
-  commit.max_seq_no = head[3];
   for (const auto& [name, entry] : segment_entries(*file)) {
     try {
       commit.segments.push_back(read_segment(directory, name, entry.live_generation, reading));
@@ -102,14 +94,8 @@ Commit read(const std::string& directory, bool required, Reading reading, std::v
                          "]: " + error.what());
     }
   }
-  auto tombstones = file->array<Tombstone>("tombstones");
-  auto id_ends = file->array<uint64_t>("tombstone_id_ends");
-  std::string_view ids = file->section("tombstone_ids").read();
-  if (tombstones.size() != id_ends.size() || !has_valid_numbers(commit))
-    throw Error(ErrorCode::kCorruptIndex, "commit is malformed [" + path + "]");
-  for (size_t i = 0, begin = 0; i < tombstones.size(); begin = id_ends[i++]) {
-    commit.tombstones.emplace(id_of(ids, begin, id_ends[i]), tombstones[i]);
-  }
+  commit.tombstones = read_tombstones(*file);
+  if (!has_valid_numbers(commit)) throw Error(ErrorCode::kCorruptIndex, "commit is malformed [" + path + "]");
   return commit;
 }
 
@@ -136,7 +122,27 @@ void remove_others(const std::string& directory, const std::vector<std::string>&
 }  // namespace
 
 constexpr uint64_t kFirstSegment = 1'000'000'000;  // names have the same length, so that they sort by number
-std::string segment_name(uint64_t number) { return "s" + std::to_string(kFirstSegment + number); }
+std::string random_file_id() {
+  std::random_device random;
+  std::string id;
+  for (uint64_t bits = uint64_t{random()} << 32 | random(); id.size() < 16; bits >>= 4)
+    id += "0123456789abcdef"[bits % 16];
+  return id;
+}
+
+std::string new_segment_name(uint64_t number) {
+  return "s" + std::to_string(kFirstSegment + number) + "-" + random_file_id();
+}
+
+std::string segment_file(const std::string& name) { return name + ".seg"; }
+
+std::string segment_name_of(std::string_view file) {
+  if (file.size() != 32 || file[0] != 's' || file.find_first_not_of("0123456789", 1) != 11 || file[11] != '-' ||
+      file.find_first_not_of("0123456789abcdef", 12) != 28 || !file.ends_with(".seg"))
+    fail_corrupt("the name of a segment is malformed");
+  return std::string(file.substr(0, 28));
+}
+
 uint64_t segment_number(const std::string& name) { return std::stoull(name.substr(1)) - kFirstSegment; }
 std::string segment_path(const std::string& directory, const std::string& name) {
   return directory + "/" + segment_file(name);
@@ -176,7 +182,7 @@ void remove_unused(const std::string& directory, const std::vector<std::string>&
 void write_commit(const std::string& directory, const Commit& commit) {
   SectionWriter out;
   std::vector<int64_t> head{static_cast<int64_t>(commit.generation), static_cast<int64_t>(commit.next_segment),
-                            commit.checkpoint, commit.max_seq_no};
+                            commit.checkpoint};
   out.add_array("head", head);
   std::vector<SegmentCore::CommittedDeletions> deletions;
   for (const Segment& segment : commit.segments) {
@@ -186,7 +192,7 @@ void write_commit(const std::string& directory, const Commit& commit) {
     if (const uint32_t deleted = segment.max_doc() - segment.live_doc_count(); deleted != count) {  // it only grows
       generation = commit.generation;
       count = deleted;
-      const BitSet& live = *segment.live_docs();
+      const BitSet live = segment.copy_live_docs();
       SectionWriter bits;
       bits.add("live", {reinterpret_cast<const char*>(live.words()), live.word_count() * sizeof(uint64_t)});
       const std::string path = directory + "/" + live_file(name, generation);
@@ -195,17 +201,7 @@ void write_commit(const std::string& directory, const Commit& commit) {
     }
     out.add_value("segment/" + name, SegmentEntry{generation, segment.live_doc_count(), deletions.size() - 1});
   }
-  std::vector<Tombstone> tombstones;
-  std::vector<uint64_t> id_ends;
-  std::string ids;
-  for (const auto& [id, tombstone] : commit.tombstones) {
-    tombstones.push_back(tombstone);
-    ids += id;
-    id_ends.push_back(ids.size());
-  }
-  out.add_array("tombstones", tombstones);
-  out.add_array("tombstone_id_ends", id_ends);
-  out.add("tombstone_ids", ids);
+  write_tombstones(commit.tombstones, out);
   sync_directory(directory);  // makes the names of the new files durable
   replace_file(directory, kCommitFile, out.finish());
   for (size_t i = 0; i < deletions.size(); ++i) commit.segments[i].core()->mark_committed(deletions[i]);

@@ -1,7 +1,6 @@
 #pragma once
 
 #include <cstdint>
-#include <map>
 #include <memory>
 #include <optional>
 #include <set>
@@ -10,22 +9,14 @@
 #include <vector>
 
 #include "segment/segment.h"
+#include "shard/tombstones.h"
 
 namespace diagon {
-
-// The last deletion of a document id. It keeps the version of the id, and prevents operations that arrive late from
-// restoring the document.
-struct Tombstone {
-  int64_t seq_no = 0;
-  int64_t version = 0;
-  int64_t primary_term = 0;
-  int64_t millis = 0;  // time of the deletion
-};
 
 // The files of a shard. All of them are section files, see store/section_file.h.
 //
 //   commit                    the last commit point
-//   <name>.seg                a segment; written once. Names are "s" and an ascending number of ten digits
+//   <name>.seg                a segment; written once. See new_segment_name
 //   <name>.<generation>.live  the live documents of a segment since the commit of this generation. Missing if all are
 //   live
 //   *.tmp                     unfinished files
@@ -38,11 +29,9 @@ struct Tombstone {
 //
 // The sections of `commit`:
 //
-//   head                 i64: generation, number of the next segment, checkpoint, highest sequence number
+//   head                 i64: generation, number of the next segment, checkpoint
 //   segment/<name>       u64: generation of the .live file, or 0; live documents; position among the segments
-//   tombstones           a Tombstone for each deleted id
-//   tombstone_id_ends    u64: the end of each id in tombstone_ids
-//   tombstone_ids        the ids, one after the other
+//   tombstones…          see write_tombstones
 //
 // A .live file has one section, `live`: u64 words with one bit per document, which is set if the document is live.
 //
@@ -65,13 +54,19 @@ struct Tombstone {
 struct Commit {
   uint64_t generation = 0;
   uint64_t next_segment = 0;
-  int64_t checkpoint = -1;  // every operation up to this sequence number is in the commit
-  int64_t max_seq_no = -1;
+  int64_t checkpoint = -1;  // the commit has exactly the operations up to this sequence number
   std::vector<Segment> segments;
-  std::map<std::string, Tombstone, std::less<>> tombstones;
+  std::vector<Tombstone> tombstones;
 };
 
-std::string segment_name(uint64_t number);
+// Returns 16 random hexadecimal digits.
+std::string random_file_id();
+// Returns "s", ten digits that ascend with the number, "-" and a random id. A segment keeps its name on every node. Two
+// primaries may use the same number, but not the same id.
+std::string new_segment_name(uint64_t number);
+std::string segment_file(const std::string& name);
+// The reverse of segment_file. Throws kCorruptIndex if no segment can have this file.
+std::string segment_name_of(std::string_view file);
 uint64_t segment_number(const std::string& name);
 std::string segment_path(const std::string& directory, const std::string& name);
 // The file that a refresh or a merge writes until it is finished.

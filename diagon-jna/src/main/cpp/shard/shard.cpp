@@ -10,14 +10,8 @@
 namespace diagon {
 namespace {
 
-constexpr int64_t kTombstoneMillis = 60'000;
 // The kernel seldom evicts a page this soon after a read. A shorter time would cost more system calls.
 constexpr std::chrono::seconds kPageLifetime{10};
-
-int64_t wall_millis() {
-  using namespace std::chrono;
-  return duration_cast<milliseconds>(system_clock::now().time_since_epoch()).count();
-}
 
 bool is_empty(const Segment& segment) { return segment.live_doc_count() == 0; }
 
@@ -37,15 +31,15 @@ Shard::Shard(std::string directory, const v1::ShardConfig& config)
   create_directories(directory_);
   Commit commit = read_commit(directory_, config.committed(), config.remote(),
                               config.drop_damaged_segments() ? &dropped_segments_ : nullptr);
-  uncommitted_ = !dropped_segments_.empty();
+  is_commit_stale_ = commit.generation == 0 || !dropped_segments_.empty();
   segments_ = std::move(commit.segments);
-  tombstones_ = std::move(commit.tombstones);
+  for (Tombstone& tombstone : commit.tombstones) tombstones_.add(std::move(tombstone));
   next_segment_ = commit.next_segment;
   commit_generation_ = commit.generation;
   checkpoint_ = commit.checkpoint;
   committed_ = commit.checkpoint;
-  max_seq_no_ = commit.max_seq_no;
-  publish_current_locked();
+  publish_current_locked(checkpoint_);
+  committed_view_ = view_->generation;
 }
 
 void Shard::apply_mapping(const v1::IndexMapping& mapping) {
@@ -72,13 +66,17 @@ void Shard::replace_schema_locked(std::shared_ptr<const Schema> schema) {
       std::make_shared<const ShardSnapshot>(++generation_, snapshot_->segments(), schema_, name_, recent_ordinals_);
 }
 
-std::shared_ptr<const ShardSnapshot> Shard::snapshot() const {
+void Shard::expire_pages() const {
   const auto now = std::chrono::steady_clock::now();
-  std::lock_guard lock(snapshot_mutex_);
-  if (now - pages_expired_ > kPageLifetime) {
-    pages_expired_ = now;
-    for (const Segment& segment : snapshot_->segments()) segment.core()->file().expire_pages();
-  }
+  const std::lock_guard lock(snapshot_mutex_);
+  if (now - pages_expired_ <= kPageLifetime) return;
+  pages_expired_ = now;
+  for (const Segment& segment : snapshot_->segments()) segment.core()->file().expire_pages();
+}
+
+std::shared_ptr<const ShardSnapshot> Shard::snapshot() const {
+  expire_pages();
+  const std::lock_guard lock(snapshot_mutex_);
   return snapshot_;
 }
 
@@ -94,15 +92,15 @@ void Shard::check_open_locked() const {
 void Shard::close() {
   for (RunningMerge& merge : merges_) merge.rate.stop();  // fails a merge that is waiting to write
   const std::lock_guard merging(merge_mutex_);
-  const std::lock_guard committing(commit_mutex_), refreshing(refresh_mutex_), writing(write_mutex_),
-      state(state_mutex_);
+  const std::lock_guard committing(commit_mutex_), installing(install_mutex_), refreshing(refresh_mutex_),
+      writing(write_mutex_), state(state_mutex_);
   closed_ = true;
 }
 
 std::string Shard::next_segment_name() {
   const std::lock_guard lock(state_mutex_);
   check_open_locked();
-  return segment_name(next_segment_++);
+  return new_segment_name(next_segment_++);
 }
 
 // Returns a copy of the segments. From now on, nobody changes their live documents.
@@ -133,45 +131,41 @@ bool Shard::is_buffer_full(size_t max_bytes) const noexcept {
 void Shard::refresh_if_full(size_t max_bytes) {
   if (!is_buffer_full(max_bytes)) return;
   const std::lock_guard refreshing(refresh_mutex_);
-  if (is_buffer_full(max_bytes)) refresh_exclusively(nullptr);
+  if (is_buffer_full(max_bytes)) refresh_exclusively();
 }
 
 bool Shard::refresh() {
   const std::lock_guard refreshing(refresh_mutex_);
-  return refresh_exclusively(nullptr);
+  return refresh_exclusively();
 }
 
-bool Shard::refresh_exclusively(Commit* commit) {
+bool Shard::refresh_exclusively() {
   const bool is_retry = frozen_.has_value();  // its file could not be written
   if (is_retry) write_frozen();
   std::shared_ptr<const ShardSnapshot> replaced;
   {
     const std::lock_guard writing(write_mutex_), state(state_mutex_);
     check_open_locked();
-    if (commit != nullptr) {
-      commit->checkpoint = checkpoint_;
-      commit->max_seq_no = max_seq_no_;
-      commit->tombstones = tombstones_;
-      uncommitted_ = false;
-    }
     if (buffer_->documents.doc_count() == 0) {
-      if (unpublished_deletions_) replaced = publish_current_locked();
-      if (commit != nullptr) commit->segments = copy_segments_locked();
+      if (unpublished_deletions_) {
+        replaced = publish_current_locked(checkpoint_);
+      } else if (checkpoint_ != view_->checkpoint) {  // only missing documents were deleted
+        const std::lock_guard lock(snapshot_mutex_);
+        next_view_locked(checkpoint_);
+      }
       return is_retry || replaced != nullptr;
     }
     const size_t removed = buffer_->documents.removed().size();
-    frozen_ = {std::exchange(buffer_, std::make_unique<Buffer>()), removed, copy_segments_locked()};
+    frozen_ = {std::exchange(buffer_, std::make_unique<Buffer>()), removed, copy_segments_locked(), checkpoint_};
     buffer_bytes_ = 0;
     unpublished_deletions_ = false;
     segments_changed_locked();
   }
-  std::vector<Segment> published = write_frozen();
-  if (commit != nullptr) commit->segments = std::move(published);
+  write_frozen();
   return true;
 }
 
-// Returns the segments that it has made searchable.
-std::vector<Segment> Shard::write_frozen() {
+void Shard::write_frozen() {
   const WriteBuffer& documents = frozen_->buffer->documents;
   const std::string name = next_segment_name(), path = unfinished_path(directory_, name);
   std::shared_ptr<const SegmentCore> core;
@@ -201,62 +195,30 @@ std::vector<Segment> Shard::write_frozen() {
   finished.swap(frozen_);
   segments_changed_locked();
   // The documents that replace those deleted in the meantime are in the new buffer. So these deletions have to wait.
-  replaced = unpublished_deletions_ ? publish_locked(finished->segments) : publish_current_locked();
-  return snapshot_->segments();
+  replaced = unpublished_deletions_ ? publish_locked(finished->segments, finished->checkpoint)
+                                    : publish_current_locked(finished->checkpoint);
 }
 
-std::shared_ptr<const ShardSnapshot> Shard::publish_current_locked() {
+std::shared_ptr<const ShardSnapshot> Shard::publish_current_locked(int64_t checkpoint) {
   std::erase_if(segments_, is_empty);
   segments_changed_locked();
   unpublished_deletions_ = false;
-  return publish_locked(segments_);
+  return publish_locked(segments_, checkpoint);
 }
 
-std::shared_ptr<const ShardSnapshot> Shard::publish_locked(std::vector<Segment> segments) {
+std::shared_ptr<const ShardSnapshot> Shard::publish_locked(std::vector<Segment> segments, int64_t checkpoint) {
   std::erase_if(segments, is_empty);
   recent_ordinals_->count_snapshot();
   auto next =
       std::make_shared<const ShardSnapshot>(++generation_, std::move(segments), schema_, name_, recent_ordinals_);
   const std::lock_guard lock(snapshot_mutex_);
-  return std::exchange(snapshot_, std::move(next));
+  snapshot_.swap(next);
+  next_view_locked(checkpoint);
+  return next;
 }
 
-int64_t Shard::flush() {
-  const std::lock_guard committing(commit_mutex_);
-  std::unique_lock state(state_mutex_);
-  check_open_locked();
-  const int64_t oldest = wall_millis() - kTombstoneMillis;
-  auto is_expired = [&](const auto& entry) {
-    return entry.second.millis < oldest && entry.second.seq_no <= checkpoint_;
-  };
-  if (std::erase_if(tombstones_, is_expired) != 0) uncommitted_ = true;
-  if (!uncommitted_ && checkpoint_ == committed_ && commit_generation_ > 0) return committed_;
-  state.unlock();
-  Commit commit;
-  try {
-    {
-      const std::lock_guard refreshing(refresh_mutex_);
-      refresh_exclusively(&commit);
-    }
-    commit.generation = commit_generation_ + 1;
-    state.lock();
-    commit.next_segment = next_segment_;
-    state.unlock();
-    write_commit(directory_, commit);
-  } catch (...) {
-    state.lock();
-    uncommitted_ = true;
-    throw;
-  }
-  commit_generation_ = commit.generation;
-  committed_ = commit.checkpoint;
-  // A segment gets its final name and joins segments_ under one lock. So a listed file that is not there now is unused.
-  const std::vector<std::string> listed = list_directory(directory_);
-  state.lock();
-  const std::vector<Segment> current = copy_segments_locked();
-  state.unlock();
-  remove_unused(directory_, listed, commit, current);
-  return committed_;
+void Shard::next_view_locked(int64_t checkpoint) {
+  view_ = std::make_shared<const View>(View{view_->generation + 1, checkpoint, snapshot_->segments()});
 }
 
 void Shard::verify() const {
@@ -324,11 +286,11 @@ v1::EngineStats Shard::stats() const {
   stats.set_segments(searchable->segment_count());
   stats.set_store_bytes(mapped);
   stats.set_mapped_bytes(mapped);
-  stats.set_max_seq_no(max_seq_no_);
   stats.set_committed_seq_no(committed_);
   stats.set_reader_generation(searchable->generation());
   stats.set_commit_generation(commit_generation_);
   const std::lock_guard lock(state_mutex_);
+  stats.set_max_seq_no(checkpoint_);
   stats.set_buffer_docs(buffer_->documents.live_count() + (frozen_ ? frozen_->buffer->documents.live_count() : 0));
   stats.set_buffer_bytes(buffer_bytes_ + (frozen_ ? frozen_->buffer->memory.bytes() : 0));
   stats.set_memory_bytes(stats.buffer_bytes());

@@ -4,11 +4,10 @@
 #include <atomic>
 #include <chrono>
 #include <cstdint>
-#include <map>
+#include <functional>
 #include <memory>
 #include <mutex>
 #include <optional>
-#include <set>
 #include <shared_mutex>
 #include <string>
 #include <string_view>
@@ -24,6 +23,7 @@
 #include "shard/commit.h"
 #include "shard/merge_policy.h"
 #include "shard/prepared_batch.h"
+#include "shard/view.h"
 #include "store/rate_limiter.h"
 
 namespace diagon {
@@ -33,8 +33,13 @@ namespace diagon {
 // Documents are parsed without a lock, and added to the buffer one at a time. A refresh freezes the buffer, and writes
 // its segment while writes go on in a new one. Gets wait only for the lookup of an id. Searches use snapshots, so they
 // never wait.
+//
+// A replica only installs the views of its primary. It may begin to write at any time, without being reopened.
 class Shard {
  public:
+  // Gets a merged segment before a view has it, so that replicas can copy it. The merge waits for the call.
+  using MergeListener = std::function<void(std::shared_ptr<const ViewTransfer>)>;
+
   Shard(std::string directory, const v1::ShardConfig& config);
 
   void apply_mapping(const v1::IndexMapping& mapping);
@@ -48,11 +53,20 @@ class Shard {
   // Ignores `refresh`, which the caller does.
   v1::GetResponse get(const v1::GetRequest& request) const;
   bool refresh();
-  // Commits all operations. Returns the sequence number up to which every operation is in the commit.
+  std::shared_ptr<const View> view() const;
+  // Makes a view of this shard durable, and returns the checkpoint of the commit. A commit deletes the files of earlier
+  // views, so no other one may run between view() and this call.
+  int64_t commit(const View& view);
+  // Refreshes and commits.
   int64_t flush();
+  std::shared_ptr<const ViewTransfer> transfer(std::shared_ptr<const View> view, const View& base) const;
+  // Replaces the view by one of the primary, whose base is the current view or none. The directory `incoming` has the
+  // files that the current view lacks. After a failure the view is unchanged.
+  void install(const v1::ShardView& description, const std::string& incoming);
   // Runs one merge that is due. A second call may run a much smaller one beside it. Returns whether there was one.
-  bool merge();
-  void force_merge(size_t max_segments, bool only_expunge_deletes);
+  bool merge(const MergeListener& listener = nullptr);
+  void force_merge(size_t max_segments, bool only_expunge_deletes, const MergeListener& listener = nullptr);
+  // For a search. Like a get, it first expires the pages if their time is over; see Pages.
   std::shared_ptr<const ShardSnapshot> snapshot() const;
   std::shared_ptr<const Schema> schema() const;
   v1::EngineStats stats() const;
@@ -76,6 +90,7 @@ class Shard {
     std::unique_ptr<Buffer> buffer;
     size_t removed;  // documents of the buffer
     std::vector<Segment> segments;
+    int64_t checkpoint;
   };
   struct SegmentDoc {
     size_t segment;
@@ -84,6 +99,7 @@ class Shard {
   struct RunningMerge {
     std::vector<const SegmentCore*> inputs;  // empty: none is running
     uint64_t bytes = 0;                      // of their live documents
+    std::string output;
     RateLimiter rate;
   };
   // The documents of one write.
@@ -101,30 +117,36 @@ class Shard {
   std::optional<SegmentDoc> find_in_segments_locked(const IdKey& id) const;
   DocVersion find_version_locked(std::string_view id) const;
   void remove_locked(std::string_view id);
-  void mark_processed_locked(int64_t seq_no);
   void answer(const v1::GetRequest::Document& wanted, bool realtime, v1::GetResponse::Document& answer) const;
 
   // ---- shard.cpp ----
   bool is_buffer_full(size_t max_bytes) const noexcept;
   void refresh_if_full(size_t max_bytes);
-  // These two need refresh_mutex_. With a commit, it gets the state of the shard that the refresh makes searchable.
-  bool refresh_exclusively(Commit* commit);
-  std::vector<Segment> write_frozen();
+  // These two need refresh_mutex_.
+  bool refresh_exclusively();
+  void write_frozen();
   // Return the snapshot that they replace. Its last reference may unmap files, so the caller drops it after its locks.
-  std::shared_ptr<const ShardSnapshot> publish_locked(std::vector<Segment> segments);
-  std::shared_ptr<const ShardSnapshot> publish_current_locked();
+  std::shared_ptr<const ShardSnapshot> publish_locked(std::vector<Segment> segments, int64_t checkpoint);
+  std::shared_ptr<const ShardSnapshot> publish_current_locked(int64_t checkpoint);
+  // Needs snapshot_mutex_ too.
+  void next_view_locked(int64_t checkpoint);
   void replace_schema_locked(std::shared_ptr<const Schema> schema);
   void segments_changed_locked();
   std::vector<Segment> copy_segments_locked();
   RecordOptions record_options(const std::vector<Segment>& segments) const;
   std::string next_segment_name();
+  void expire_pages() const;
   void check_open_locked() const;
+
+  // ---- shard_views.cpp ----
+  std::shared_ptr<const SegmentCore> adopt_segment(const std::string& incoming, const std::string& file) const;
 
   // ---- shard_merge.cpp ----
   std::vector<SegmentSize> sizes_locked() const;
-  bool merge_next(bool throttled);
+  bool merge_next(bool throttled, const MergeListener& listener);
+  void begin_merge_locked(RunningMerge& running, const std::vector<Segment>& inputs, uint64_t bytes);
   void run_merge(RunningMerge& running, const std::vector<Segment>& inputs, const std::vector<Segment>& all,
-                 bool reorder);
+                 bool reorder, const MergeListener& listener);
   void replace_inputs_locked(const std::vector<Segment>& inputs, const DocMap& doc_map,
                              std::shared_ptr<const SegmentCore> core);
 
@@ -139,10 +161,11 @@ class Shard {
   // The locks, in the order in which they are taken.
   std::shared_mutex merge_mutex_;      // shared by background merges; a forced one runs alone
   mutable std::mutex commit_mutex_;    // one commit at a time
+  std::mutex install_mutex_;           // keeps a commit from deleting a file that install() uses
   std::mutex refresh_mutex_;           // one refresh at a time
   std::mutex write_mutex_;             // one operation at a time; guards the fields of buffer_
   mutable std::mutex state_mutex_;     // guards the stored documents of the buffers, and the members down to closed_
-  mutable std::mutex snapshot_mutex_;  // guards schema_ and snapshot_
+  mutable std::mutex snapshot_mutex_;  // guards schema_, snapshot_ and view_, whose changes need state_mutex_ too
 
   std::unique_ptr<Buffer> buffer_ = std::make_unique<Buffer>();
   std::optional<Frozen> frozen_;
@@ -154,25 +177,25 @@ class Shard {
   // No segment has an id with this stem and a counter of at least this limit. New generated ids need no other lookup.
   mutable std::optional<std::pair<std::string, uint64_t>> counter_limit_;
   bool unpublished_deletions_ = false;  // segments_ or frozen_ has deletions that searches must not see yet
-  std::map<std::string, Tombstone, std::less<>> tombstones_;
-  int64_t checkpoint_ = -1;
-  std::set<int64_t> processed_ahead_;  // processed operations above the checkpoint
+  Tombstones tombstones_;
+  int64_t checkpoint_ = -1;  // the last operation
   uint64_t next_segment_ = 0;
-  bool uncommitted_ = false;
   std::array<RunningMerge, 2> merges_;
   uint64_t merged_docs_ = 0, merged_bytes_ = 0;  // the inputs of all finished merges
   uint64_t generation_ = 0;
   bool closed_ = false;
 
   std::atomic<uint64_t> buffer_bytes_{0};
-  std::atomic<int64_t> max_seq_no_{-1};
   std::atomic<uint64_t> commit_generation_{0};
   std::atomic<int64_t> committed_{-1};
+  uint64_t committed_view_ = 0;                // its generation; guarded by commit_mutex_, like the next member
+  bool is_commit_stale_ = false;               // the same view needs a new commit
   std::vector<std::string> dropped_segments_;  // see ShardConfig.drop_damaged_segments
   const std::shared_ptr<RecentOrdinals> recent_ordinals_ = std::make_shared<RecentOrdinals>();
   std::shared_ptr<const Schema> schema_;
   std::shared_ptr<const ShardSnapshot> snapshot_;
-  mutable std::chrono::steady_clock::time_point pages_expired_ = std::chrono::steady_clock::now();  // by snapshot()
+  std::shared_ptr<const View> view_ = std::make_shared<const View>();  // has the segments of snapshot_
+  mutable std::chrono::steady_clock::time_point pages_expired_ = std::chrono::steady_clock::now();
 };
 
 // Calls `get` for the documents of the request, up to its max_source_bytes.

@@ -28,12 +28,12 @@ std::vector<SegmentSize> Shard::sizes_locked() const {
   return sizes;
 }
 
-bool Shard::merge() {
+bool Shard::merge(const MergeListener& listener) {
   const std::shared_lock background(merge_mutex_, std::try_to_lock);
-  return background.owns_lock() && merge_next(throttle_merges_);
+  return background.owns_lock() && merge_next(throttle_merges_, listener);
 }
 
-bool Shard::merge_next(bool throttled) {
+bool Shard::merge_next(bool throttled, const MergeListener& listener) {
   std::unique_lock lock(state_mutex_);
   check_open_locked();
   const std::vector<MergeRange> due = due_merges(sizes_locked(), merge_limits_);
@@ -43,23 +43,22 @@ bool Shard::merge_next(bool throttled) {
   if (due.empty() || !running.inputs.empty() || (&running == &second && due[0].bytes > first.bytes / kSmallMergeRatio))
     return false;
   const std::vector<Segment> all = copy_segments_locked(), inputs = segments_in(all, due[0]);
-  for (const Segment& input : inputs) running.inputs.push_back(input.core().get());
-  running.bytes = due[0].bytes;
+  begin_merge_locked(running, inputs, due[0].bytes);
   if (throttled && &running == &first && running.bytes >= kMinThrottledBytes)
     running.rate.adapt(due.size() > 1);
   else
     running.rate.remove_limit();
   lock.unlock();
-  run_merge(running, inputs, all, false);
+  run_merge(running, inputs, all, false, listener);
   return true;
 }
 
-void Shard::force_merge(size_t max_segments, bool only_expunge_deletes) {
+void Shard::force_merge(size_t max_segments, bool only_expunge_deletes, const MergeListener& listener) {
   merges_[0].rate.remove_limit();  // the caller waits, maybe for a merge that is already running
   const std::lock_guard alone(merge_mutex_);
   refresh();
   if (max_segments == 0 && !only_expunge_deletes) {
-    while (merge_next(false)) {
+    while (merge_next(false, listener)) {
     }
     return;
   }
@@ -71,17 +70,22 @@ void Shard::force_merge(size_t max_segments, bool only_expunge_deletes) {
   merges_[0].rate.remove_limit();
   for (const MergeRange& merge : merges) {
     const std::vector<Segment> inputs = segments_in(all, merge);
-    for (const Segment& input : inputs) merges_[0].inputs.push_back(input.core().get());
-    merges_[0].bytes = merge.bytes;
+    begin_merge_locked(merges_[0], inputs, merge.bytes);
     lock.unlock();
-    run_merge(merges_[0], inputs, all, merge_options_.reorder);
+    run_merge(merges_[0], inputs, all, merge_options_.reorder, listener);
     lock.lock();
   }
   lock.unlock();
 }
 
+void Shard::begin_merge_locked(RunningMerge& running, const std::vector<Segment>& inputs, uint64_t bytes) {
+  running.output = new_segment_name(next_segment_++);
+  for (const Segment& input : inputs) running.inputs.push_back(input.core().get());
+  running.bytes = bytes;
+}
+
 void Shard::run_merge(RunningMerge& running, const std::vector<Segment>& inputs, const std::vector<Segment>& all,
-                      bool reorder) {
+                      bool reorder, const MergeListener& listener) {
   struct End {
     std::mutex& mutex;
     RunningMerge& merge;
@@ -90,7 +94,7 @@ void Shard::run_merge(RunningMerge& running, const std::vector<Segment>& inputs,
       merge.inputs.clear();
     }
   } end{state_mutex_, running};
-  const std::string name = next_segment_name(), path = unfinished_path(directory_, name);
+  const std::string name = running.output, path = unfinished_path(directory_, name);
   FileWriter file(path, &running.rate);
   SectionWriter sections(file);
   const DocMap doc_map = merge_segments(inputs, {record_options(all), merge_options_.sort, reorder}, sections);
@@ -100,11 +104,12 @@ void Shard::run_merge(RunningMerge& running, const std::vector<Segment>& inputs,
   try {
     auto core =
         std::make_shared<const SegmentCore>(name, SectionFile::map_written(path, segment_path(directory_, name)));
+    if (listener) listener(transfer(std::make_shared<const View>(View{.segments = {{core, nullptr}}}), {}));
     const std::lock_guard lock(state_mutex_);
     rename_file(path, segment_path(directory_, name));
     replace_inputs_locked(inputs, doc_map, std::move(core));
     // Searches must not see deletions before the documents that replace the deleted ones.
-    if (!unpublished_deletions_ && !frozen_) replaced = publish_current_locked();
+    if (!unpublished_deletions_ && !frozen_) replaced = publish_current_locked(view_->checkpoint);
   } catch (...) {
     remove_file(path);
     throw;
@@ -138,7 +143,6 @@ void Shard::replace_inputs_locked(const std::vector<Segment>& inputs, const DocM
   if (count > 0)
     segments_.emplace(segments_.begin() + *position, std::move(core), count == live->size() ? nullptr : live);
   segments_changed_locked();
-  uncommitted_ = true;
 }
 
 }  // namespace diagon

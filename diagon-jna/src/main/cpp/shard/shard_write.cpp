@@ -70,7 +70,7 @@ std::shared_ptr<PreparedBatch> Shard::prepare(v1::WriteBatch batch, QueryIndexer
   if (is_buffer_full(max_buffer_bytes_)) {
     try {
       const std::unique_lock refreshing(refresh_mutex_, std::try_to_lock);
-      if (refreshing.owns_lock()) refresh_exclusively(nullptr);
+      if (refreshing.owns_lock()) refresh_exclusively();
     } catch (const Error&) {  // a later write or refresh tries again, and reports it
     }
   }
@@ -140,14 +140,12 @@ bool Shard::apply(v1::WriteOperation& operation, const v1::WriteBatch& batch, Pa
   DocNumbers numbers{operation.seq_no(), operation.version(), operation.primary_term()};
   if (primary) {
     check_version(operation, current.exists, current.known, current.numbers);
-    numbers.seq_no = max_seq_no_ + 1;
+    numbers.seq_no = checkpoint_ + 1;
     numbers.primary_term = batch.primary_term();
     if (operation.version_type() == v1::INTERNAL) numbers.version = current.known ? current.numbers.version + 1 : 1;
     if (!is_delete && segment_docs_ + buffer_->documents.doc_count() >= max_docs_)
       reject_argument("number of documents in the shard cannot exceed [" + std::to_string(max_docs_) + "]");
-  } else if (numbers.seq_no <= checkpoint_ || processed_ahead_.contains(numbers.seq_no) ||
-             (current.known && current.numbers.seq_no >= numbers.seq_no)) {
-    mark_processed_locked(numbers.seq_no);
+  } else if (numbers.seq_no <= checkpoint_) {
     result.set_outcome(v1::WriteResult::NOOP);
     result.set_seq_no(numbers.seq_no);
     return true;
@@ -161,17 +159,15 @@ bool Shard::apply(v1::WriteOperation& operation, const v1::WriteBatch& batch, Pa
   }
   if (current.exists) remove_locked(id);
   if (is_delete) {
-    tombstones_[id] = {numbers.seq_no, numbers.version, numbers.primary_term, batch.now_millis()};
+    tombstones_.add({id, numbers, batch.now_millis()});
   } else {
     document.seq_no = numbers.seq_no;
     document.version = numbers.version;
     document.primary_term = numbers.primary_term;
     buffer_->documents.store(std::exchange(document, {}));
     buffer_->memory.set(buffer_bytes_ = buffer_->documents.memory_bytes());
-    if (current.known) tombstones_.erase(id);
   }
-  mark_processed_locked(numbers.seq_no);
-  uncommitted_ = true;
+  checkpoint_ = numbers.seq_no;
   using Result = v1::WriteResult;
   result.set_outcome(is_delete ? (current.exists ? Result::DELETED : Result::NOT_FOUND)
                                : (current.exists ? Result::UPDATED : Result::CREATED));
@@ -204,9 +200,8 @@ Shard::DocVersion Shard::find_version_locked(std::string_view id) const {
     return {true, true, {document->seq_no, document->version, document->primary_term}};
   if (const auto found = find_in_segments_locked(IdKey(id)))
     return {true, true, segments_[found->segment].core()->stored().numbers(found->doc)};
-  const auto deleted = tombstones_.find(id);
-  if (deleted == tombstones_.end()) return {};
-  return {false, true, {deleted->second.seq_no, deleted->second.version, deleted->second.primary_term}};
+  const Tombstone* deleted = tombstones_.find(id);
+  return deleted == nullptr ? DocVersion() : DocVersion{false, true, deleted->numbers};
 }
 
 void Shard::remove_locked(std::string_view id) {
@@ -218,21 +213,11 @@ void Shard::remove_locked(std::string_view id) {
   Segment& segment = segments_[found->segment];
   auto& bits = mutable_live_docs_[segment.core().get()];
   if (!bits) {
-    bits = segment.live_docs() == nullptr ? std::make_shared<BitSet>(segment.max_doc(), true)
-                                          : std::make_shared<BitSet>(*segment.live_docs());
+    bits = std::make_shared<BitSet>(segment.copy_live_docs());
     segment = Segment(segment.core(), bits);
   }
   bits->clear(found->doc);
   segment.count_deletion();
-}
-
-void Shard::mark_processed_locked(int64_t seq_no) {
-  max_seq_no_ = std::max(max_seq_no_.load(), seq_no);
-  if (seq_no == checkpoint_ + 1)
-    ++checkpoint_;
-  else if (seq_no > checkpoint_)
-    processed_ahead_.insert(seq_no);
-  while (processed_ahead_.erase(checkpoint_ + 1) != 0) ++checkpoint_;
 }
 
 void answer_get(const v1::GetRequest::Document& wanted, StoredDocument found, v1::GetResponse::Document& answer) {
@@ -255,8 +240,8 @@ void answer_get(const v1::GetRequest::Document& wanted, StoredDocument found, v1
 
 void Shard::answer(const v1::GetRequest::Document& wanted, bool realtime, v1::GetResponse::Document& answer) const {
   const IdKey id(wanted.id());
-  const auto searchable = snapshot();  // also expires the pages that a realtime get reads
   if (!realtime) {
+    const auto searchable = snapshot();
     for (const Segment& segment : searchable->segments() | std::views::reverse) {
       if (const auto doc = segment.find_live(id))
         return answer_get(wanted, segment.document(*doc, wanted.source()), answer);
@@ -270,9 +255,9 @@ void Shard::answer(const v1::GetRequest::Document& wanted, bool realtime, v1::Ge
     lock.unlock();  // the core is immutable
     return answer_get(wanted, segment.document(found->doc, wanted.source()), answer);
   }
-  if (const auto deleted = tombstones_.find(wanted.id()); deleted != tombstones_.end()) {
-    answer.set_seq_no(deleted->second.seq_no);
-    answer.set_primary_term(deleted->second.primary_term);
+  if (const Tombstone* deleted = tombstones_.find(wanted.id())) {
+    answer.set_seq_no(deleted->numbers.seq_no);
+    answer.set_primary_term(deleted->numbers.primary_term);
   }
 }
 
@@ -294,6 +279,7 @@ v1::GetResponse answer_gets(const v1::GetRequest& request, const DocumentGetter&
 }
 
 v1::GetResponse Shard::get(const v1::GetRequest& request) const {
+  expire_pages();
   const bool realtime = !request.has_realtime() || request.realtime();
   return answer_gets(request, [&](const auto& wanted, auto& document) { answer(wanted, realtime, document); });
 }

@@ -143,11 +143,11 @@ void Pages::verify(size_t page) const {
   for (Bits* bits : {&verified_, &ready_}) (*bits)[page / 64] |= uint64_t{1} << page % 64;
 }
 
-void Pages::verify() const {
-  const size_t end = count(body_.size());
-  fetch(storage_, path_, body_.data(), checksums_of(0, end));
-  for (size_t page = 0; page < end; ++page) {
-    if (page % kMaxPagesAhead == 0) fetch(storage_, path_, body_.data(), bytes_of(page, page + 2 * kMaxPagesAhead));
+void Pages::verify(size_t first, size_t end) const {
+  if (first < end) fetch(storage_, path_, body_.data(), checksums_of(first, end));
+  for (size_t page = first; page < end; ++page) {
+    if ((page - first) % kMaxPagesAhead == 0)
+      fetch(storage_, path_, body_.data(), bytes_of(page, page + 2 * kMaxPagesAhead));
     verify(page);
   }
 }

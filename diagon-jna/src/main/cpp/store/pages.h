@@ -42,8 +42,8 @@ class Pages {
     if (offset % kBytes + size > kBytes || !has(ready_, offset / kBytes)) [[unlikely]]
       read(offset, size);
   }
-  // Verifies all pages again.
-  void verify() const;
+  // Verifies the pages [first, end) again.
+  void verify(size_t first, size_t end) const;
   // No page of a mapped file is ready afterwards.
   void expire() const noexcept;
 

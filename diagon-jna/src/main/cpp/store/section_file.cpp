@@ -183,11 +183,14 @@ void SectionFile::read_directory(std::string_view directory) {
   std::ranges::sort(sections_, {}, &Entry::first);
 }
 
-void SectionFile::verify() const {
-  pages_->verify();
+std::string_view SectionFile::verify(uint64_t offset, uint64_t size) const {
+  const std::string_view part = bytes_.substr(offset, size);
+  pages_->verify(offset / Pages::kBytes, Pages::count(std::min(offset + part.size(), body_size_)));
+  if (offset + part.size() < bytes_.size()) return part;
   const size_t checksum = bytes_.size() - 16;
   if (XXH3_64bits(bytes_.data() + body_size_, checksum - body_size_) != read<uint64_t>(bytes_, checksum))
     corrupt("checksum does not match", "footer");
+  return part;
 }
 
 Section SectionFile::section(std::string_view name) const {

@@ -27,7 +27,7 @@ namespace diagon {
 // All integers are little-endian. The checksum in the footer is the 64-bit xxh3 of the bytes between the directory and
 // itself, so the footer identifies the content of the file. Opening a large file reads only the footer and the
 // directory. A reader accepts only its own version of the format.
-inline constexpr uint32_t kSectionFileVersion = 7;
+inline constexpr uint32_t kSectionFileVersion = 8;
 inline constexpr uint32_t kSectionFileMagic = 0x4E474944;  // "DIGN"
 inline constexpr size_t kFooterBytes = 32;
 
@@ -152,7 +152,9 @@ class SectionFile {
 
   std::string_view bytes() const noexcept { return bytes_; }
   // Reads the whole file. Throws kCorruptIndex if any byte is damaged.
-  void verify() const;
+  void verify() const { verify(0, bytes_.size()); }
+  // Verifies a part of the file again, and returns it. It is shorter than `size` at the end of the file.
+  std::string_view verify(uint64_t offset, uint64_t size) const;
   // See Pages::expire.
   void expire_pages() const noexcept { pages_->expire(); }
 

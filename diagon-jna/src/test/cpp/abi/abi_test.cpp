@@ -50,9 +50,11 @@ TEST(AbiTest, AHandleIsInvalidAfterItsShardIsClosed) {
   uint64_t generation = 0;
   ASSERT_EQ(diagon_searcher_open(shard, &searcher, &generation), DIAGON_OK);
   int64_t committed = -1;
-  ASSERT_EQ(diagon_shard_flush(shard, &committed), DIAGON_OK);
+  diagon_view view = 0;
+  ASSERT_EQ(diagon_view_open(shard, &view, &generation, &committed), DIAGON_OK);
+  ASSERT_EQ(diagon_shard_commit(shard, view), DIAGON_OK);
+  ASSERT_EQ(diagon_view_close(view), DIAGON_OK);
   EXPECT_EQ(committed, 0);
-  EXPECT_EQ(diagon_shard_verify(shard), DIAGON_OK);
 
   ASSERT_EQ(diagon_shard_close(shard), DIAGON_OK);
   EXPECT_EQ(diagon_shard_close(shard), static_cast<int32_t>(ErrorCode::kShardNotFound));

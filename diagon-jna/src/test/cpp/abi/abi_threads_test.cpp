@@ -116,10 +116,16 @@ TEST(AbiThreadsTest, AllFunctionsAreThreadSafeEvenAfterTheShardIsClosed) {
     });
   };
   repeat([&, result = int32_t{0}]() mutable { return diagon_shard_refresh(shard, &result); });
-  repeat([&, result = int32_t{0}]() mutable { return diagon_shard_merge(shard, &result); });
-  repeat([&] { return diagon_shard_force_merge(shard, 1, 0); });
-  repeat([&, result = int64_t{0}]() mutable { return diagon_shard_flush(shard, &result); });
-  repeat([&] { return diagon_shard_verify(shard); });
+  repeat([&, result = int32_t{0}]() mutable { return diagon_shard_merge(shard, nullptr, &result); });
+  repeat([&] { return diagon_shard_force_merge(shard, 1, 0, nullptr); });
+  repeat([&, result = int64_t{0}]() mutable {
+    diagon_view view = 0;
+    uint64_t generation = 0;
+    if (const int32_t code = diagon_view_open(shard, &view, &generation, &result)) return code;
+    const int32_t code = diagon_shard_commit(shard, view);
+    diagon_view_close(view);
+    return code;
+  });
   repeat([&, version = 1]() mutable {
     auto mapping = threads_config().mapping();
     mapping.set_version(++version);
@@ -147,7 +153,6 @@ TEST(AbiThreadsTest, AllFunctionsAreThreadSafeEvenAfterTheShardIsClosed) {
   EXPECT_EQ(write(0), static_cast<int32_t>(ErrorCode::kShardNotFound));
 
   shard = open_shard(directory.path());
-  EXPECT_EQ(diagon_shard_verify(shard), DIAGON_OK);
   EXPECT_EQ(diagon_shard_close(shard), DIAGON_OK);
 }
 

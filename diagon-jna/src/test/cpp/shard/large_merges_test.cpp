@@ -93,13 +93,13 @@ TEST_F(LargeMergesTest, WorkBeyondALimitOfTheFormatFailsAndLosesNothing) {
 
 TEST_F(LargeMergesTest, AFlushWithoutWritesDropsExpiredTombstones) {
   const TemporaryDirectory directory;
-  Commit commit{.generation = 1, .checkpoint = 1, .max_seq_no = 1, .segments = {}, .tombstones = {}};
-  commit.tombstones = {{"old", {0, 1, 1, 1000}}, {"new", {1, 1, 1, INT64_MAX}}};
+  Commit commit{.generation = 1, .checkpoint = 1, .segments = {}, .tombstones = {}};
+  commit.tombstones = {{"old", {0, 1, 1}, 1000}, {"new", {1, 1, 1}, INT64_MAX}};
   write_commit(directory.path(), commit);
   Shard(directory.path(), config()).flush();
   const Commit flushed = read_commit(directory.path(), true);
-  EXPECT_FALSE(flushed.tombstones.contains("old"));
-  EXPECT_TRUE(flushed.tombstones.contains("new"));
+  ASSERT_EQ(flushed.tombstones.size(), 1u);
+  EXPECT_EQ(flushed.tombstones[0].id, "new");
 }
 
 }  // namespace

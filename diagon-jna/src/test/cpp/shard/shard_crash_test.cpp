@@ -190,8 +190,8 @@ TEST(ShardCrashTest, ReplayedOperationsAreAppliedOnce) {
   };
   {
     Shard shard(directory.path(), random_writes_config());
-    replay(shard, {0, 1, 3, 5, 4});
-    EXPECT_EQ(shard.flush(), 1);
+    replay(shard, {0, 1, 2, 1, 0, 3, 4, 5});
+    EXPECT_EQ(shard.flush(), 5);
   }
   EXPECT_EQ(documents_in(directory.path()), (Documents{{"a", "{\"n\":4}"}}));
   Shard shard(directory.path(), random_writes_config());

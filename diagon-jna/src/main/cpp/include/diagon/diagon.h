@@ -17,7 +17,7 @@
 #define DIAGON_API __attribute__((visibility("default")))
 #define DIAGON_OK 0
 /* Changes whenever the signature or the meaning of a function changes. */
-#define DIAGON_ABI_VERSION 11
+#define DIAGON_ABI_VERSION 12
 
 #ifdef __cplusplus
 extern "C" {
@@ -29,6 +29,8 @@ extern "C" {
 typedef uint64_t diagon_shard;
 typedef uint64_t diagon_searcher;
 typedef uint64_t diagon_prepared;
+typedef uint64_t diagon_view;
+typedef uint64_t diagon_transfer;
 
 /*
  * A response. Before the call, data points to a buffer of the caller with length bytes, or it is null and length is 0.
@@ -76,13 +78,33 @@ DIAGON_API int32_t diagon_shard_get(diagon_shard shard, const uint8_t* request, 
                                     diagon_buffer* out) DIAGON_NOEXCEPT;
 /* Makes all writes searchable. Sets *changed to 1 if there is anything new to search, otherwise to 0. */
 DIAGON_API int32_t diagon_shard_refresh(diagon_shard shard, int32_t* changed) DIAGON_NOEXCEPT;
-/* Commits. Every operation up to *committed_seq_no is in the commit; -1 if there is none. */
-DIAGON_API int32_t diagon_shard_flush(diagon_shard shard, int64_t* committed_seq_no) DIAGON_NOEXCEPT;
+/* Opens the current view of the shard; see ShardView. */
+DIAGON_API int32_t diagon_view_open(diagon_shard shard, diagon_view* out, uint64_t* generation,
+                                    int64_t* checkpoint) DIAGON_NOEXCEPT;
+DIAGON_API int32_t diagon_view_close(diagon_view view) DIAGON_NOEXCEPT;
+/* Commits a view of the shard. No other commit may run between diagon_view_open and this call. */
+DIAGON_API int32_t diagon_shard_commit(diagon_shard shard, diagon_view view) DIAGON_NOEXCEPT;
+/* Prepares a view of the shard for a replica that has the earlier view `base`, or none if that is 0. */
+DIAGON_API int32_t diagon_transfer_open(diagon_shard shard, diagon_view view, diagon_view base,
+                                        diagon_transfer* out) DIAGON_NOEXCEPT;
+/* -> ShardView */
+DIAGON_API int32_t diagon_transfer_describe(diagon_transfer transfer, diagon_buffer* out) DIAGON_NOEXCEPT;
+/* Returns at most `length` bytes of a file of the view. Fails with CORRUPT_INDEX if they are damaged. */
+DIAGON_API int32_t diagon_transfer_read(diagon_transfer transfer, const uint8_t* file, int64_t file_length,
+                                        uint64_t offset, uint64_t length, diagon_buffer* out) DIAGON_NOEXCEPT;
+DIAGON_API int32_t diagon_transfer_close(diagon_transfer transfer) DIAGON_NOEXCEPT;
+/* Makes a ShardView of the primary the current view. Moves its new segments out of the directory at `path`. */
+DIAGON_API int32_t diagon_shard_install(diagon_shard shard, const uint8_t* description, int64_t description_length,
+                                        const uint8_t* path, int64_t path_length) DIAGON_NOEXCEPT;
+
+/* Gets a merged segment before a view has it, and closes the transfer. The merge waits for the call. May be null. */
+typedef void (*diagon_merge_listener)(diagon_transfer merged);
 /* Runs the next merge of the merge policy on the calling thread. Sets *merged to 0 if there was nothing to merge.
  * Writes and searches continue during the merge. */
-DIAGON_API int32_t diagon_shard_merge(diagon_shard shard, int32_t* merged) DIAGON_NOEXCEPT;
-DIAGON_API int32_t diagon_shard_force_merge(diagon_shard shard, int32_t max_num_segments,
-                                            int32_t only_expunge_deletes) DIAGON_NOEXCEPT;
+DIAGON_API int32_t diagon_shard_merge(diagon_shard shard, diagon_merge_listener listener,
+                                      int32_t* merged) DIAGON_NOEXCEPT;
+DIAGON_API int32_t diagon_shard_force_merge(diagon_shard shard, int32_t max_num_segments, int32_t only_expunge_deletes,
+                                            diagon_merge_listener listener) DIAGON_NOEXCEPT;
 /* AnalyzeRequest -> AnalyzeResponse */
 DIAGON_API int32_t diagon_shard_analyze(diagon_shard shard, const uint8_t* request, int64_t request_length,
                                         diagon_buffer* out) DIAGON_NOEXCEPT;
@@ -90,8 +112,6 @@ DIAGON_API int32_t diagon_shard_analyze(diagon_shard shard, const uint8_t* reque
 DIAGON_API int32_t diagon_analyze(const uint8_t* request, int64_t request_length, diagon_buffer* out) DIAGON_NOEXCEPT;
 /* -> EngineStats */
 DIAGON_API int32_t diagon_shard_stats(diagon_shard shard, diagon_buffer* out) DIAGON_NOEXCEPT;
-/* Reads every file of the last commit, and verifies its checksum and that its content is consistent. */
-DIAGON_API int32_t diagon_shard_verify(diagon_shard shard) DIAGON_NOEXCEPT;
 /* Reads the codes and graphs of all vectors into the page cache. If cached is 0, asks to drop them from it. */
 DIAGON_API int32_t diagon_shard_cache_vectors(diagon_shard shard, int32_t cached) DIAGON_NOEXCEPT;
 

@@ -81,6 +81,7 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledFuture;
@@ -203,6 +204,9 @@ public final class DataNode implements AutoCloseable {
                 repositories,
                 engines,
                 new BlockCache(settings.snapshots().cacheBytes()));
+        this.connections =
+                new GrpcReplicaConnections(address -> channels.apply(NodeRole.DATA, address), virtualThreads);
+        this.groups = new PrimaryGroups(identity.id(), state::current, shards, connections, master, pools.write());
         this.reconciler = new ShardAssignmentReconciler(
                 identity.id(),
                 state,
@@ -210,15 +214,13 @@ public final class DataNode implements AutoCloseable {
                 shards,
                 commands,
                 pools.recovery()::execute,
-                new ShardAssignmentReconciler.Opening(source, master, metrics, pools.restore()::execute),
+                new ShardAssignmentReconciler.Opening(
+                        source, master, metrics, pools.restore()::execute, key -> groups.reconcile(Set.of(key))),
                 shard -> readers.size(shard) > 0);
-        this.connections =
-                new GrpcReplicaConnections(address -> channels.apply(NodeRole.DATA, address), virtualThreads);
-        this.groups = new PrimaryGroups(identity.id(), state::current, shards, connections, master);
         this.sweep = new ShardSweep(reconciler, groups);
         this.splits = new Splits(state, commands, shards, groups, writes, pools.write());
         this.replication = new ReplicationGrpcService(
-                closed -> new ReplicaSession(shards, writes, pools.write(), diskSpace, closed), virtualThreads);
+                closed -> new ReplicaSession(shards, pools.write(), diskSpace, closed), virtualThreads);
         IndexingPressure pressure = new IndexingPressure(settings.limits().writeBytes(), diskSpace);
         MetricSources sources = new MetricSources(
                 settings.limits(),

@@ -167,7 +167,7 @@ class DamagedCopyTest extends ReplicatedShardFixture {
 
     @Test
     void primaryDoesNotSendDamagedFiles() throws Exception {
-        startMaster(Map.of("index.translog.retention.size", "0b"));
+        startMaster(Map.of());
         Copy first = startPrimary("a", "p");
         write(first);
         flush(first);

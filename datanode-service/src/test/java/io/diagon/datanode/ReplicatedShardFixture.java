@@ -7,6 +7,7 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import io.diagon.datanode.settings.DataNodeSettings;
 import io.diagon.datanode.shard.NativeEngines;
 import io.diagon.datanode.shutdown.ShutdownReason;
+import io.diagon.error.ErrorCode;
 import io.diagon.protocol.common.ShardId;
 import io.diagon.protocol.node.NodeBulkRequest;
 import io.diagon.protocol.node.NodeGetRequest;
@@ -15,6 +16,7 @@ import io.diagon.protocol.node.ShardBulk;
 import io.diagon.protocol.node.ShardBulkResult;
 import io.diagon.protocol.node.ShardResult;
 import io.diagon.protocol.node.ShardWriteServiceGrpc;
+import io.diagon.protocol.shard.EngineStats;
 import io.diagon.protocol.shard.NodeStatsRequest;
 import io.diagon.protocol.shard.ShardAdminServiceGrpc;
 import io.diagon.protocol.shard.ShardRecovery;
@@ -168,11 +170,14 @@ abstract class ReplicatedShardFixture {
 
     /** The number of documents that a search of the copy finds. */
     static long visible(Copy copy) {
+        return engineStats(copy).getDocs();
+    }
+
+    static EngineStats engineStats(Copy copy) {
         return ShardAdminServiceGrpc.newBlockingStub(copy.channel())
                 .stats(NodeStatsRequest.newBuilder().addShards(SHARD).build())
                 .getShards(0)
-                .getEngine()
-                .getDocs();
+                .getEngine();
     }
 
     /** The recovery of the copy, after its end. */
@@ -222,8 +227,13 @@ abstract class ReplicatedShardFixture {
                 .isEmpty();
     }
 
+    /** Refreshes a replica whose view does not cover its log. */
     static GetResponse.Document get(Copy copy, String id) {
         ShardResult result = tryGet(copy, id);
+        if (result.hasFailure() && ErrorCode.of(result.getFailure().getCode()) == ErrorCode.REPLICA_BEHIND) {
+            refresh(copy);
+            result = tryGet(copy, id);
+        }
         assertThat(result.getFailure().getReason()).isEmpty();
         return documents(result).getFirst();
     }

@@ -8,6 +8,10 @@ import ch.qos.logback.core.read.ListAppender;
 import io.diagon.error.ErrorCode;
 import io.diagon.protocol.node.RefreshPolicy;
 import io.diagon.protocol.node.ShardBulkResult;
+import io.diagon.protocol.shard.ForceMergeRequest;
+import io.diagon.protocol.shard.ShardAdminServiceGrpc;
+import io.diagon.protocol.write.WriteResult;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.slf4j.LoggerFactory;
@@ -33,14 +37,14 @@ class ReplicatedShardTest extends ReplicatedShardFixture {
 
     @Test
     void replicaRecoversByFilesWhenTheLogWasTrimmed() throws Exception {
-        startMaster(Map.of("index.translog.retention.size", "0b"));
+        startMaster(Map.of());
         Copy first = startPrimary("a", "p");
         for (int i = 0; i < 50; i++) {
             bulk(first, index("d" + i, "word" + i));
         }
         bulk(first, delete("d7"));
         flush(first);
-        first.node().close(); // drops the operations that it has in memory for replicas
+        first.node().close();
         Copy primary = start("a");
         bulk(primary, index("last", "word"));
 
@@ -52,6 +56,46 @@ class ReplicatedShardTest extends ReplicatedShardFixture {
         assertThat(get(replica, "last").getFound()).isTrue();
         bulk(primary, index("live", "word"));
         assertThat(get(replica, "live").getFound()).isTrue();
+    }
+
+    @Test
+    void replicaGetsMergedSegmentsAndMergesNothing() throws Exception {
+        startMaster(Map.of());
+        Copy primary = startPrimary("a", "p");
+        Copy replica = startReplica("b", "r");
+        for (int i = 0; i < 6; i++) {
+            tryBulk(primary, RefreshPolicy.IMMEDIATE, 0, 30_000, index("d" + i, "word"), index("again", "word"));
+        }
+
+        for (Copy copy : List.of(replica, primary)) {
+            var _ = ShardAdminServiceGrpc.newBlockingStub(copy.channel())
+                    .forceMerge(ForceMergeRequest.newBuilder()
+                            .addShards(SHARD)
+                            .setMaxNumSegments(1)
+                            .build());
+        }
+
+        assertThat(engineStats(replica).getSearchableSegmentsList())
+                .hasSize(1)
+                .isEqualTo(engineStats(primary).getSearchableSegmentsList());
+        assertThat(engineStats(replica).getMergedDocs()).isZero();
+    }
+
+    @Test
+    void promotedReplicaHasTheVersionsOfItsViewAndOfItsLog() throws Exception {
+        startMaster(Map.of("index.refresh_interval", "-1"));
+        Copy first = startPrimary("a", "p");
+        Copy second = startReplica("b", "r");
+        tryBulk(first, RefreshPolicy.IMMEDIATE, 0, 30_000, index("view", "one"), delete("view"), index("log", "one"));
+        bulk(first, delete("log"));
+        assertThat(ErrorCode.of(tryGet(second, "log").getFailure().getCode())).isEqualTo(ErrorCode.REPLICA_BEHIND);
+
+        master.promote("r");
+        awaitWritten(second, index("other", "two"));
+
+        assertThat(bulk(second, index("view", "two"), index("log", "two")).getResultsList())
+                .extracting(WriteResult::getVersion)
+                .containsExactly(3L, 3L);
     }
 
     @Test
@@ -85,6 +129,19 @@ class ReplicatedShardTest extends ReplicatedShardFixture {
         assertThat(result.getSuccessfulCopies()).isEqualTo(1);
         assertThat(result.getFailedCopies()).isEqualTo(1);
         assertThat(master.inSync()).containsExactly("p");
+    }
+
+    @Test
+    void unreachableCopyThatLacksAViewIsRemovedWithoutAWrite() throws Exception {
+        startMaster(Map.of("index.refresh_interval", "-1"));
+        Copy primary = startPrimary("a", "p");
+        Copy replica = startReplica("b", "r");
+        bulk(primary, index("1", "one"));
+        replica.node().close();
+
+        flush(primary);
+
+        master.await(state -> state.getIndices(0).getInSync(0).getAllocationIdsCount() == 1);
     }
 
     @Test

@@ -8,7 +8,7 @@ import com.sun.jna.NativeLibrary;
  */
 final class DiagonLibrary {
     /** {@code DIAGON_ABI_VERSION} of the header that this class was written for. */
-    private static final int ABI_VERSION = 11;
+    private static final int ABI_VERSION = 12;
 
     static {
         Native.register(DiagonLibrary.class, NativeLibrary.getInstance("diagon"));
@@ -68,19 +68,33 @@ final class DiagonLibrary {
 
     static native int diagon_shard_refresh(long shard, long outChanged);
 
-    static native int diagon_shard_flush(long shard, long outCommittedSeqNo);
+    static native int diagon_view_open(long shard, long outView, long outGeneration, long outCheckpoint);
 
-    static native int diagon_shard_merge(long shard, long outMerged);
+    static native int diagon_view_close(long view);
 
-    static native int diagon_shard_force_merge(long shard, int maxNumSegments, int onlyExpungeDeletes);
+    static native int diagon_shard_commit(long shard, long view);
+
+    static native int diagon_transfer_open(long shard, long view, long base, long outTransfer);
+
+    static native int diagon_transfer_describe(long transfer, long outBuffer);
+
+    static native int diagon_transfer_read(
+            long transfer, long file, long fileLength, long offset, long length, long outBuffer);
+
+    static native int diagon_transfer_close(long transfer);
+
+    static native int diagon_shard_install(
+            long shard, long description, long descriptionLength, long path, long pathLength);
+
+    static native int diagon_shard_merge(long shard, long listener, long outMerged);
+
+    static native int diagon_shard_force_merge(long shard, int maxNumSegments, int onlyExpungeDeletes, long listener);
 
     static native int diagon_shard_analyze(long shard, long request, long requestLength, long outBuffer);
 
     static native int diagon_analyze(long request, long requestLength, long outBuffer);
 
     static native int diagon_shard_stats(long shard, long outBuffer);
-
-    static native int diagon_shard_verify(long shard);
 
     static native int diagon_shard_cache_vectors(long shard, int cached);
 

@@ -2,13 +2,9 @@ package io.diagon.engine;
 
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
-import java.lang.foreign.Arena;
 import java.lang.foreign.FunctionDescriptor;
-import java.lang.foreign.Linker;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
-import java.lang.invoke.MethodHandle;
-import java.lang.invoke.MethodHandles;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.function.Supplier;
@@ -31,15 +27,7 @@ public final class NativeBlocks {
                 ValueLayout.JAVA_LONG,
                 ValueLayout.JAVA_LONG,
                 ValueLayout.JAVA_LONG);
-        try {
-            MethodHandle target =
-                    MethodHandles.lookup().findStatic(NativeBlocks.class, "onCall", signature.toMethodType());
-            DiagonLibrary.diagon_set_block_loader(Linker.nativeLinker()
-                    .upcallStub(target, signature, Arena.global())
-                    .address());
-        } catch (ReflectiveOperationException e) {
-            throw new LinkageError("no upcall for blocks", e);
-        }
+        DiagonLibrary.diagon_set_block_loader(Upcalls.addressOf(NativeBlocks.class, signature));
     }
 
     private final Loader loader;

@@ -13,11 +13,8 @@ import io.diagon.protocol.script.ScriptField;
 import io.diagon.protocol.script.ScriptValues;
 import java.lang.foreign.Arena;
 import java.lang.foreign.FunctionDescriptor;
-import java.lang.foreign.Linker;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
-import java.lang.invoke.MethodHandle;
-import java.lang.invoke.MethodHandles;
 import java.util.Objects;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -73,15 +70,7 @@ public final class NativeScripts {
 
     private static long upcall() {
         FunctionDescriptor signature = FunctionDescriptor.of(ValueLayout.JAVA_INT, ValueLayout.JAVA_LONG);
-        try {
-            MethodHandle target =
-                    MethodHandles.lookup().findStatic(NativeScripts.class, "onCall", signature.toMethodType());
-            return Linker.nativeLinker()
-                    .upcallStub(target, signature, Arena.global())
-                    .address();
-        } catch (ReflectiveOperationException e) {
-            throw new LinkageError("no upcall for scripts", e);
-        }
+        return Upcalls.addressOf(NativeScripts.class, signature);
     }
 
     /** Must not throw: an exception that leaves an upcall ends the process. */

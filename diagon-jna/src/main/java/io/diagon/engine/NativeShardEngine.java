@@ -10,6 +10,7 @@ import io.diagon.protocol.shard.CombineRequest;
 import io.diagon.protocol.shard.EngineStats;
 import io.diagon.protocol.shard.FileNames;
 import io.diagon.protocol.shard.ShardConfig;
+import io.diagon.protocol.view.ShardView;
 import io.diagon.protocol.write.GetRequest;
 import io.diagon.protocol.write.GetResponse;
 import io.diagon.protocol.write.WriteBatch;
@@ -17,6 +18,8 @@ import io.diagon.protocol.write.WriteBatchResult;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /** A shard in Diagon, the C++ engine, in this process. A batch, a search or a fetch is one native call. */
 public final class NativeShardEngine implements ShardEngine {
@@ -166,27 +169,62 @@ public final class NativeShardEngine implements ShardEngine {
     }
 
     @Override
-    public long flush() {
+    public EngineView acquireView() {
         try (NativeCall call = new NativeCall()) {
-            NativeCall.Result committed = call.result();
-            call.check(DiagonLibrary.diagon_shard_flush(shard, committed.address()));
-            return committed.getLong();
+            NativeCall.Result view = call.result();
+            NativeCall.Result generation = call.result();
+            NativeCall.Result checkpoint = call.result();
+            call.check(
+                    DiagonLibrary.diagon_view_open(shard, view.address(), generation.address(), checkpoint.address()));
+            return new EngineView(view.getLong(), generation.getLong(), checkpoint.getLong());
         }
     }
 
     @Override
-    public boolean merge() {
+    public void commit(EngineView view) {
+        try (NativeCall call = new NativeCall()) {
+            call.check(DiagonLibrary.diagon_shard_commit(shard, view.handle()));
+        }
+    }
+
+    @Override
+    public ViewTransfer transfer(EngineView view, @Nullable EngineView base) {
+        try (NativeCall call = new NativeCall()) {
+            NativeCall.Result out = call.result();
+            call.check(DiagonLibrary.diagon_transfer_open(
+                    shard, view.handle(), base == null ? 0 : base.handle(), out.address()));
+            return new NativeTransfer(out.getLong());
+        }
+    }
+
+    @Override
+    public void install(ShardView view, Path incoming) {
+        try (NativeCall call = new NativeCall()) {
+            NativeCall.Argument description = call.argument(view);
+            NativeCall.Argument path = call.argument(incoming.toAbsolutePath().toString());
+            call.check(DiagonLibrary.diagon_shard_install(
+                    shard, description.address(), description.length(), path.address(), path.length()));
+        }
+    }
+
+    @Override
+    public boolean merge(Consumer<ViewTransfer> listener) {
         try (NativeCall call = new NativeCall()) {
             NativeCall.Result merged = call.result();
-            call.check(DiagonLibrary.diagon_shard_merge(shard, merged.address()));
+            call.check(NativeTransfer.withListener(
+                    listener,
+                    () -> DiagonLibrary.diagon_shard_merge(shard, NativeTransfer.MERGE_LISTENER, merged.address())));
             return merged.getInt() != 0;
         }
     }
 
     @Override
-    public void forceMerge(int maxNumSegments, boolean onlyExpungeDeletes) {
+    public void forceMerge(int maxNumSegments, boolean onlyExpungeDeletes, Consumer<ViewTransfer> listener) {
         try (NativeCall call = new NativeCall()) {
-            call.check(DiagonLibrary.diagon_shard_force_merge(shard, maxNumSegments, onlyExpungeDeletes ? 1 : 0));
+            call.check(NativeTransfer.withListener(
+                    listener,
+                    () -> DiagonLibrary.diagon_shard_force_merge(
+                            shard, maxNumSegments, onlyExpungeDeletes ? 1 : 0, NativeTransfer.MERGE_LISTENER)));
         }
     }
 
@@ -227,13 +265,6 @@ public final class NativeShardEngine implements ShardEngine {
     @Override
     public void verifyReceived(Path file) {
         verifyFile(file);
-    }
-
-    @Override
-    public void verify() {
-        try (NativeCall call = new NativeCall()) {
-            call.check(DiagonLibrary.diagon_shard_verify(shard));
-        }
     }
 
     @Override

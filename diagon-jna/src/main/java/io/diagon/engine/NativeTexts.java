@@ -6,13 +6,9 @@ import io.diagon.protocol.common.Failure;
 import io.diagon.protocol.text.TextRequest;
 import io.diagon.protocol.text.TextResponse;
 import java.io.IOException;
-import java.lang.foreign.Arena;
 import java.lang.foreign.FunctionDescriptor;
-import java.lang.foreign.Linker;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
-import java.lang.invoke.MethodHandle;
-import java.lang.invoke.MethodHandles;
 import java.util.function.IntSupplier;
 import java.util.function.Supplier;
 import org.slf4j.LoggerFactory;
@@ -51,15 +47,7 @@ public final class NativeTexts {
     static long upcall() {
         FunctionDescriptor signature = FunctionDescriptor.of(
                 ValueLayout.JAVA_INT, ValueLayout.JAVA_LONG, ValueLayout.JAVA_LONG, ValueLayout.JAVA_LONG);
-        try {
-            MethodHandle target =
-                    MethodHandles.lookup().findStatic(NativeTexts.class, "onCall", signature.toMethodType());
-            return Linker.nativeLinker()
-                    .upcallStub(target, signature, Arena.global())
-                    .address();
-        } catch (ReflectiveOperationException e) {
-            throw new LinkageError("no upcall for texts", e);
-        }
+        return Upcalls.addressOf(NativeTexts.class, signature);
     }
 
     /** Must not throw: an exception that leaves an upcall ends the process. */

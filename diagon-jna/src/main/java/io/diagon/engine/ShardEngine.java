@@ -5,11 +5,14 @@ import io.diagon.protocol.mapping.IndexMapping;
 import io.diagon.protocol.shard.AnalyzeRequest;
 import io.diagon.protocol.shard.AnalyzeResponse;
 import io.diagon.protocol.shard.EngineStats;
+import io.diagon.protocol.view.ShardView;
 import io.diagon.protocol.write.GetRequest;
 import io.diagon.protocol.write.GetResponse;
 import io.diagon.protocol.write.WriteBatch;
 import io.diagon.protocol.write.WriteBatchResult;
 import java.nio.file.Path;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Indexes and searches one shard. It has no network, translog or threads of its own. Thread-safe: write batches run one at a time, and
@@ -43,17 +46,39 @@ public interface ShardEngine extends AutoCloseable {
     /** Makes all writes so far searchable. Returns whether there were any. */
     boolean refresh();
 
-    /**
-     * Commits all writes so far, so that they survive a crash. Returns the local checkpoint of the commit: it has every operation up to this
-     * sequence number, and the translog may delete them. -1: it has none.
-     */
-    long flush();
+    /** Returns the view of the last refresh, merge or installation. The caller closes it. */
+    EngineView acquireView();
 
-    /** Runs one merge of the merge policy. Returns whether there was one. */
-    boolean merge();
+    /** Makes the view durable. Then the translog may delete the operations up to its checkpoint. No other commit may run since it was acquired. */
+    void commit(EngineView view);
+
+    /** Refreshes and commits a shard that has no other copies. */
+    default void flush() {
+        refresh();
+        try (EngineView view = acquireView()) {
+            commit(view);
+        }
+    }
+
+    /**
+     * Prepares a view for a replica. The caller closes the result.
+     *
+     * @param base the earlier view of this engine that the replica has; null: none
+     */
+    ViewTransfer transfer(EngineView view, @Nullable EngineView base);
+
+    /** Makes a view of the primary searchable. The directory has the files that the current view lacks, and the call moves segments out of it. */
+    void install(ShardView view, Path incoming);
+
+    /**
+     * Runs one merge of the merge policy. Returns whether there was one.
+     *
+     * @param listener gets the merged segment before a view has it; the transfer is valid during that call
+     */
+    boolean merge(Consumer<ViewTransfer> listener);
 
     /** Merges to at most this many segments, without deleted documents. Searches and writes run meanwhile. */
-    void forceMerge(int maxNumSegments, boolean onlyExpungeDeletes);
+    void forceMerge(int maxNumSegments, boolean onlyExpungeDeletes, Consumer<ViewTransfer> listener);
 
     /** Returns a searcher over what is searchable now. The caller closes it. */
     EngineSearcher acquireSearcher();
@@ -61,9 +86,6 @@ public interface ShardEngine extends AutoCloseable {
     AnalyzeResponse analyze(AnalyzeRequest request);
 
     EngineStats stats();
-
-    /** Checks every file of the last commit against its checksums. */
-    void verify();
 
     /** Fails with {@code CORRUPT_INDEX} if a file from another copy does not match its checksums. */
     default void verifyReceived(Path file) {}

@@ -4,8 +4,6 @@ import com.google.protobuf.ByteString;
 
 /** Compresses with the engine's zstd (RFC 8878), at its fastest usual level. Thread-safe. */
 public final class Zstd {
-    /** The first byte of every frame. */
-    public static final byte FIRST_BYTE = 0x28;
 
     private Zstd() {}
 

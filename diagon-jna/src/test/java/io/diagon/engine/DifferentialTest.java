@@ -45,8 +45,8 @@ class DifferentialTest {
                 engine.refresh();
                 oracle.refresh();
                 if (random.nextInt(6) == 0) {
-                    engine.forceMerge(1, false);
-                    oracle.forceMerge(1, false);
+                    engine.forceMerge(1, false, _ -> {});
+                    oracle.forceMerge(1, false, _ -> {});
                     engine.refresh();
                 }
             }

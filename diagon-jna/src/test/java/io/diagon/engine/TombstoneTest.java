@@ -48,30 +48,16 @@ class TombstoneTest {
     }
 
     @Test
-    void aTombstoneIsKeptWhileEarlierOperationsAreMissing() {
-        replicate(index("other"), 0);
-        replicate(delete("x"), 3);
-        engine.flush();
-        reopen();
-        engine.flush();
-
-        assertThat(replicate(index("x"), 2).getOutcome()).isEqualTo(WriteResult.Outcome.NOOP);
-        assertThat(found("x")).isFalse();
-        assertThat(replicate(index("x"), 1).getOutcome()).isEqualTo(WriteResult.Outcome.NOOP);
-        assertThat(found("x")).isFalse();
-    }
-
-    @Test
     void operationsBelowTheCheckpointAreNotRepeated() {
-        replicate(index("x"), 0);
-        replicate(delete("x"), 1);
+        replay(index("x"), 0);
+        replay(delete("x"), 1);
         engine.flush();
-        replicate(index("other"), 2);
+        replay(index("other"), 2);
         engine.flush();
         reopen();
 
-        assertThat(replicate(index("x"), 0).getOutcome()).isEqualTo(WriteResult.Outcome.NOOP);
-        assertThat(replicate(delete("x"), 1).getOutcome()).isEqualTo(WriteResult.Outcome.NOOP);
+        assertThat(replay(index("x"), 0).getOutcome()).isEqualTo(WriteResult.Outcome.NOOP);
+        assertThat(replay(delete("x"), 1).getOutcome()).isEqualTo(WriteResult.Outcome.NOOP);
         assertThat(found("x")).isFalse();
     }
 
@@ -98,8 +84,7 @@ class TombstoneTest {
         return WriteOperation.newBuilder().setId(id).setType(WriteOperation.Type.DELETE);
     }
 
-    /** Writes as a replica does, or the replay of a translog. */
-    private WriteResult replicate(WriteOperation.Builder operation, long seqNo) {
+    private WriteResult replay(WriteOperation.Builder operation, long seqNo) {
         return write(operation.setSeqNo(seqNo).setPrimaryTerm(1).setVersion(seqNo + 1), WriteOrigin.HISTORY, LONG_AGO);
     }
 

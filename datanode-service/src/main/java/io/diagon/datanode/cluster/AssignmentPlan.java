@@ -96,7 +96,7 @@ public final class AssignmentPlan {
         }
         actions.add(new ShardAction.Update(id, index, assignment));
         boolean ready = view.state() == ShardState.STARTED
-                && (copy.getPrimary() || view.inSyncTerm() == assignment.primaryTerm());
+                && (copy.getPrimary() ? view.primary() : view.inSyncTerm() == assignment.primaryTerm());
         if (ready && copy.getState() == ShardRouting.State.INITIALIZING) {
             actions.add(new ShardAction.ReportStarted(id, assignment));
         } else if (copy.getPrimary() && view.reopenedTerm() == assignment.primaryTerm()) {

@@ -2,8 +2,10 @@ package io.diagon.datanode.cluster;
 
 import io.diagon.cluster.ShardKey;
 import io.diagon.datanode.recovery.RecoveryProgress;
+import io.diagon.datanode.shard.DynamicMappingWriter;
 import io.diagon.datanode.shard.IndexShard;
 import io.diagon.datanode.shard.Salvage;
+import io.diagon.datanode.shard.ShardAssignment;
 import io.diagon.datanode.shard.ShardObserver;
 import io.diagon.datanode.shard.ShardRegistry;
 import io.diagon.datanode.shard.ShardSource;
@@ -19,13 +21,14 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * Opens, updates, closes and deletes the shards of this node as the cluster state asks. Runs for the changed shards after every new state, and for all shards periodically. A shard
- * that is being opened, closed or deleted is skipped until the next run. A failing shard does not delay the others.
+ * that is being opened, promoted, closed or deleted is skipped until the next run. A failing shard does not delay the others.
  */
 public final class ShardAssignmentReconciler implements IndexShard.FailureListener {
     private static final Logger LOG = LoggerFactory.getLogger(ShardAssignmentReconciler.class);
@@ -34,8 +37,14 @@ public final class ShardAssignmentReconciler implements IndexShard.FailureListen
      * What a shard needs to open.
      *
      * @param filling opens the shards that get their files from a snapshot or from other shards, which takes long
+     * @param promoted called when a replica has become the primary
      */
-    public record Opening(ShardSource source, MasterGateway master, ShardObserver observer, Executor filling) {}
+    public record Opening(
+            ShardSource source,
+            MasterGateway master,
+            ShardObserver observer,
+            Executor filling,
+            Consumer<ShardKey> promoted) {}
 
     private static final long STAYS_OPEN_NANOS = Duration.ofSeconds(2).toNanos();
 
@@ -141,6 +150,9 @@ public final class ShardAssignmentReconciler implements IndexShard.FailureListen
                 if (shard != null) {
                     unwanted.remove(shard);
                     shard.update(update.index(), update.assignment());
+                    if (shard.assignment().isPromotedBy(update.assignment()) && !busy.contains(key)) {
+                        promote(shard, update.assignment());
+                    }
                 }
             }
             case ShardAction.ReportStarted report -> reports.started(report.shard(), report.assignment());
@@ -190,6 +202,13 @@ public final class ShardAssignmentReconciler implements IndexShard.FailureListen
                                 open.shard().getNumber());
                     }
                 });
+    }
+
+    private void promote(IndexShard shard, ShardAssignment assignment) {
+        inBackground(shard.key(), executor, () -> {
+            shard.promote(assignment, new DynamicMappingWriter(opening.master()::addFields));
+            opening.promoted().accept(shard.key());
+        });
     }
 
     private void close(ShardAction.Close close) {

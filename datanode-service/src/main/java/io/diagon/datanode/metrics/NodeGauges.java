@@ -167,10 +167,10 @@ public final class NodeGauges {
                 groups,
                 PrimaryGroups::maxLag);
         gauge(
-                "diagon.replication.buffer.bytes",
-                "operations that primaries here keep in memory for their copies",
+                "diagon.replication.lag.seconds",
+                "longest time for which a copy in sync has lacked a view of a primary here",
                 groups,
-                PrimaryGroups::bufferedBytes);
+                PrimaryGroups::maxViewLagSeconds);
         gauge(
                 "diagon.replication.copies.missing",
                 "copies in sync that the primaries here lack",

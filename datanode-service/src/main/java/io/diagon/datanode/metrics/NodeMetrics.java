@@ -36,6 +36,7 @@ public final class NodeMetrics implements ShardObserver {
     private final Counter recoveryFailures;
     private final Counter recoveryBytes;
     private final Counter recoveryFiles;
+    private final Counter copiedBytes;
     private final Counter promotions;
     private final Counter failures;
 
@@ -72,6 +73,7 @@ public final class NodeMetrics implements ShardObserver {
         this.recoveryFailures = counter("diagon.recovery.failures", "recoveries that failed");
         this.recoveryBytes = counter("diagon.recovery.bytes", "of files received from other nodes");
         this.recoveryFiles = counter("diagon.recovery.files", "files received from other nodes");
+        this.copiedBytes = counter("diagon.replication.bytes", "of files that replicas received after their recovery");
         this.promotions = counter("diagon.primary.promotions", "replicas that became the primary");
         this.failures = counter("diagon.shard.failures", "copies that failed");
     }
@@ -182,6 +184,11 @@ public final class NodeMetrics implements ShardObserver {
     @Override
     public void recoveryFailed() {
         recoveryFailures.increment();
+    }
+
+    @Override
+    public void copied(long bytes) {
+        copiedBytes.increment((double) bytes);
     }
 
     @Override

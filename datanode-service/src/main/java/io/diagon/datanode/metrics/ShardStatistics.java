@@ -58,9 +58,10 @@ public final class ShardStatistics {
             EngineStats engine = stats.apply(shard);
             TranslogStats translog = shard.translog().stats();
             answer.setEngine(withNestedDocuments(engine))
-                    .setMaxSeqNo(engine.getMaxSeqNo())
-                    .setLocalCheckpoint(engine.getMaxSeqNo())
-                    .setGlobalCheckpoint(shard.replicationState().globalCheckpoint())
+                    .setMaxSeqNo(shard.replicationState().maxSeqNo())
+                    .setLocalCheckpoint(shard.replicationState().maxSeqNo())
+                    .setGlobalCheckpoint(
+                            shard.replicationState().globalCheckpoint().get())
                     .setTranslogOperations(translog.operations())
                     .setTranslogBytes(translog.bytes())
                     .setTranslogOldestMillis(translog.oldestMillis())
@@ -170,7 +171,7 @@ public final class ShardStatistics {
             EngineStats engine = shard.recentStats();
             local.setDocs(engine.getDocs())
                     .setStoreBytes(engine.getStoreBytes())
-                    .setMaxSeqNo(engine.getMaxSeqNo());
+                    .setMaxSeqNo(shard.replicationState().maxSeqNo());
         }
         return local.build();
     }

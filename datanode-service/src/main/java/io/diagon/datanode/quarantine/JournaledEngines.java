@@ -6,21 +6,26 @@ import io.diagon.datanode.shard.EngineProvider;
 import io.diagon.datanode.shard.ShardStore;
 import io.diagon.engine.Cancellation;
 import io.diagon.engine.EngineSearcher;
+import io.diagon.engine.EngineView;
 import io.diagon.engine.MemoryCategory;
 import io.diagon.engine.PreparedBatch;
 import io.diagon.engine.ShardEngine;
+import io.diagon.engine.ViewTransfer;
 import io.diagon.protocol.mapping.AnalysisSettings;
 import io.diagon.protocol.mapping.IndexMapping;
 import io.diagon.protocol.shard.AnalyzeRequest;
 import io.diagon.protocol.shard.AnalyzeResponse;
 import io.diagon.protocol.shard.EngineStats;
 import io.diagon.protocol.shard.ShardConfig;
+import io.diagon.protocol.view.ShardView;
 import io.diagon.protocol.write.GetRequest;
 import io.diagon.protocol.write.GetResponse;
 import io.diagon.protocol.write.WriteBatch;
 import io.diagon.protocol.write.WriteBatchResult;
 import java.nio.file.Path;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /** Records every call into the engines in the journal. */
 public final class JournaledEngines implements EngineProvider {
@@ -126,18 +131,33 @@ public final class JournaledEngines implements EngineProvider {
         }
 
         @Override
-        public long flush() {
-            return calls.make(Phase.COMMIT, engine::flush);
+        public EngineView acquireView() {
+            return engine.acquireView();
         }
 
         @Override
-        public boolean merge() {
-            return calls.make(Phase.MERGE, engine::merge);
+        public void commit(EngineView view) {
+            calls.run(Phase.COMMIT, () -> engine.commit(view));
         }
 
         @Override
-        public void forceMerge(int maxNumSegments, boolean onlyExpungeDeletes) {
-            calls.run(Phase.MERGE, () -> engine.forceMerge(maxNumSegments, onlyExpungeDeletes));
+        public ViewTransfer transfer(EngineView view, @Nullable EngineView base) {
+            return calls.make(Phase.OTHER, () -> engine.transfer(view, base));
+        }
+
+        @Override
+        public void install(ShardView view, Path incoming) {
+            calls.run(Phase.REFRESH, () -> engine.install(view, incoming));
+        }
+
+        @Override
+        public boolean merge(Consumer<ViewTransfer> listener) {
+            return calls.make(Phase.MERGE, () -> engine.merge(listener));
+        }
+
+        @Override
+        public void forceMerge(int maxNumSegments, boolean onlyExpungeDeletes, Consumer<ViewTransfer> listener) {
+            calls.run(Phase.MERGE, () -> engine.forceMerge(maxNumSegments, onlyExpungeDeletes, listener));
         }
 
         @Override
@@ -163,11 +183,6 @@ public final class JournaledEngines implements EngineProvider {
         @Override
         public void verifyReceived(Path file) {
             calls.run(Phase.OTHER, () -> engine.verifyReceived(file));
-        }
-
-        @Override
-        public void verify() {
-            calls.run(Phase.OTHER, engine::verify);
         }
 
         @Override

@@ -2,9 +2,9 @@ package io.diagon.datanode.recovery;
 
 import io.diagon.protocol.common.Failure;
 import io.diagon.protocol.common.ShardId;
-import io.diagon.protocol.replication.StoredFile;
 import io.diagon.protocol.shard.ShardRecovery;
 import io.diagon.protocol.shard.ShardRecovery.Stage;
+import io.diagon.protocol.view.ViewFile;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
@@ -100,11 +100,10 @@ public final class RecoveryProgress {
         }
     }
 
-    /** A primary starts to send the operations that this copy lacks. */
-    public synchronized void from(String primaryNode, long operations) {
+    /** The copy has compared its log with that of the primary. */
+    public synchronized void from(String primaryNode) {
         if (underWay()) {
-            content.setSourceNodeId(primaryNode).setOperationsTotal(content.getOperationsRecovered() + operations);
-            stage(Stage.TRANSLOG);
+            content.setSourceNodeId(primaryNode);
         }
     }
 
@@ -115,23 +114,21 @@ public final class RecoveryProgress {
         }
     }
 
-    /** The log of the primary does not reach back far enough, so it offers files first. */
-    public synchronized void offered(List<StoredFile> files, Collection<String> lacking) {
+    /** The primary offers the segments of its view. */
+    public synchronized void offered(List<ViewFile> files, Collection<String> lacking) {
         if (underWay()) {
             Set<String> sent = Set.copyOf(lacking);
-            long bytes = files.stream().mapToLong(StoredFile::getBytes).sum();
+            long bytes = files.stream().mapToLong(ViewFile::getBytes).sum();
             long lackingBytes = files.stream()
                     .filter(file -> sent.contains(file.getName()))
-                    .mapToLong(StoredFile::getBytes)
+                    .mapToLong(ViewFile::getBytes)
                     .sum();
             content.setFilesTotal(files.size())
                     .setFilesReused(files.size() - sent.size())
                     .setFilesRecovered(0)
                     .setBytesTotal(bytes)
                     .setBytesReused(bytes - lackingBytes)
-                    .setBytesRecovered(0)
-                    .setOperationsTotal(-1)
-                    .setOperationsRecovered(0);
+                    .setBytesRecovered(0);
             stage(Stage.INDEX);
         }
     }

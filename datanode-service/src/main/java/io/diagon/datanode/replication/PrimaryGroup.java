@@ -1,6 +1,7 @@
 package io.diagon.datanode.replication;
 
 import io.diagon.cluster.ClusterState;
+import io.diagon.datanode.admission.WorkerPool;
 import io.diagon.datanode.cluster.MasterGateway;
 import io.diagon.datanode.shard.IndexShard;
 import io.diagon.datanode.shard.ShardMaintenance;
@@ -18,21 +19,23 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** A primary during one term, the copies that follow it, and the writes that wait for them. Thread-safe.
- *
- * <p>The file has over 400 lines because writes, checkpoints and stopping change the same state under one lock. */
+/** A primary during one term, the copies that follow it, and the writes that wait for them. Thread-safe. */
 public final class PrimaryGroup {
     private static final Logger LOG = LoggerFactory.getLogger(PrimaryGroup.class);
 
     /** What all groups of a node share. */
-    record Context(String nodeId, ReplicaConnections connections, MasterGateway master, FileSender files) {}
+    record Context(
+            String nodeId,
+            ReplicaConnections connections,
+            MasterGateway master,
+            RecoveryLimits recoveries,
+            WorkerPool pool) {}
 
     /**
      * A copy in the cluster state.
@@ -45,7 +48,7 @@ public final class PrimaryGroup {
 
     private final IndexShard shard;
     private final Context context;
-    private final RecentOperations recent;
+    private final PrimaryViews views;
     private final ReplicationTracker tracker;
     private final Map<String, ReplicaSender> senders = new HashMap<>();
     /** One for each write request that waits. */
@@ -53,8 +56,6 @@ public final class PrimaryGroup {
 
     private ClusterState applied = ClusterState.UNKNOWN;
     private final ActiveCopies active;
-    private final RefreshRounds refreshes = new RefreshRounds();
-    private volatile long refreshAsked;
     private @Nullable SearchException stopped;
 
     /** The caller holds the write lock of the shard. */
@@ -63,12 +64,14 @@ public final class PrimaryGroup {
         this.active = new ActiveCopies(shard.id());
         this.context = context;
         shard.translog().syncAll();
-        this.recent = new RecentOperations(shard.replicationState().maxSeqNo() + 1);
+        this.views = new PrimaryViews(shard, context.pool());
+        shard.maintenance().setViewListener(views);
         this.tracker = new ReplicationTracker(
                 term,
                 shard.assignment().allocationId(),
                 inSync,
                 shard.replicationState().maxSeqNo());
+        inSyncChanged();
     }
 
     /**
@@ -102,7 +105,7 @@ public final class PrimaryGroup {
             if (tracker.isTracked(follower.allocationId())) {
                 ReplicaSender sender = senders.get(follower.allocationId());
                 if (sender == null) {
-                    sender = new ReplicaSender(this, follower.allocationId(), context.connections(), context.files());
+                    sender = new ReplicaSender(this, follower.allocationId());
                     senders.put(follower.allocationId(), sender);
                     Thread.ofVirtual()
                             .name("diagon-copy-" + follower.allocationId())
@@ -111,7 +114,7 @@ public final class PrimaryGroup {
                 sender.node(follower.node());
             }
         }
-        completeWaiters();
+        inSyncChanged();
     }
 
     /** A write request, which {@link #replicate} carries out. */
@@ -173,7 +176,7 @@ public final class PrimaryGroup {
                 position = log(batch);
                 shard.maintenance().written();
                 shard.replicationState().logged(lastSeqNo(batch));
-                sendToCopies(batch.applied());
+                signalSenders();
             }
             return new Logged(position, shard.replicationState().maxSeqNo());
         } finally {
@@ -203,13 +206,6 @@ public final class PrimaryGroup {
         } catch (SearchException e) {
             shard.fail(e);
             throw e;
-        }
-    }
-
-    private synchronized void sendToCopies(List<WriteOperation> operations) {
-        if (!operations.isEmpty()) {
-            recent.add(operations);
-            senders.values().forEach(ReplicaSender::signal);
         }
     }
 
@@ -276,15 +272,11 @@ public final class PrimaryGroup {
     }
 
     private void completeWaiters() {
-        shard.replicationState().retainAbove(tracker.smallestCheckpoint());
-        shard.replicationState().globalCheckpoint(tracker.globalCheckpoint());
+        shard.replicationState().globalCheckpoint().advance(tracker.globalCheckpoint());
         for (Waiter waiter : waiters) {
             if (acknowledged(waiter.seqNo())) {
                 waiter.done().complete(tracker.countCopiesWith(waiter.seqNo()));
             }
-        }
-        if (refreshes.hasWaiters()) {
-            refreshes.completeWaiters(othersInSync());
         }
     }
 
@@ -296,16 +288,6 @@ public final class PrimaryGroup {
     public void awaitCopies(int wanted, long timeoutMillis) {
         active.await(wanted, timeoutMillis);
         requireEnoughInSync();
-    }
-
-    /** Holds a write back so that recovering copies catch up, for at most half of its timeout. See {@link CatchUpThrottle}. */
-    public void awaitRecoveries(int operations, long timeoutMillis) {
-        long deadline = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(timeoutMillis) / 2;
-        List<ReplicaSender> all;
-        synchronized (this) {
-            all = List.copyOf(senders.values());
-        }
-        all.forEach(sender -> sender.throttle().acquire(operations, deadline));
     }
 
     private synchronized void requireEnoughInSync() {
@@ -331,7 +313,8 @@ public final class PrimaryGroup {
     long lag() {
         return Math.max(
                 0,
-                shard.replicationState().maxSeqNo() - shard.replicationState().globalCheckpoint());
+                shard.replicationState().maxSeqNo()
+                        - shard.replicationState().globalCheckpoint().get());
     }
 
     /** The number of in-sync copies that are missing. */
@@ -351,9 +334,8 @@ public final class PrimaryGroup {
             stopped = cause;
             senders.values().forEach(ReplicaSender::close);
             senders.clear();
-            shard.replicationState().retainAbove(Long.MAX_VALUE);
             waiters.forEach(waiter -> waiter.done().completeExceptionally(cause));
-            refreshes.end();
+            inSyncChanged();
         }
     }
 
@@ -369,21 +351,25 @@ public final class PrimaryGroup {
     }
 
     synchronized boolean markInSync(String id) {
-        return stopped == null && tracker.markInSync(id);
+        boolean hasAll = stopped == null && tracker.markInSync(id);
+        inSyncChanged();
+        return hasAll;
     }
 
     synchronized void removeCopy(String id) {
         tracker.removeCopy(id);
-        completeWaiters();
+        inSyncChanged();
     }
 
     synchronized boolean isInSync(String id) {
         return tracker.isInSync(id);
     }
 
-    /** Whether any write waits for copies. */
+    /** Whether a write, a refresh, a view or a commit waits for copies. */
     synchronized boolean hasWaiters() {
-        return !waiters.isEmpty() || refreshes.hasWaiters();
+        return !waiters.isEmpty()
+                || views.hasWaiters()
+                || shard.replicationState().globalCheckpoint().hasWaiters();
     }
 
     synchronized long globalCheckpoint() {
@@ -398,52 +384,15 @@ public final class PrimaryGroup {
         return active.total();
     }
 
-    /**
-     * Makes everything acknowledged before the call searchable on every in-sync copy. Copies that do not refresh in time are left behind.
-     *
-     * @param primary refreshes the primary, while the other copies refresh
-     */
-    public void refresh(Runnable primary, long timeoutMillis) {
-        Future<Void> copies = refreshCopies();
-        primary.run();
-        try {
-            copies.get(timeoutMillis, TimeUnit.MILLISECONDS);
-        } catch (TimeoutException | ExecutionException e) {
-            LOG.warn("a copy did not refresh in time [{}] [{}ms]", shard.key(), timeoutMillis, e);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new SearchException(ErrorCode.TASK_CANCELLED, "interrupted while waiting for a refresh", e);
-        }
-    }
-
-    private synchronized Future<Void> refreshCopies() {
-        Future<Void> done = refreshes.ask(othersInSync());
-        refreshAsked = refreshes.asked();
-        if (stopped != null) {
-            refreshes.end();
-        }
-        senders.values().forEach(ReplicaSender::signal);
-        return done;
-    }
-
-    /** The last requested refresh. Takes no lock, because senders call it while they hold their own. */
-    long refreshAsked() {
-        return refreshAsked;
-    }
-
-    synchronized long refreshed(String id) {
-        return refreshes.done(id);
-    }
-
-    synchronized void refreshed(String id, long round) {
-        refreshes.done(id, round);
+    private void inSyncChanged() {
+        Set<String> others = tracker.inSync();
+        others.remove(tracker.ownId());
+        views.setInSync(stopped == null ? others : Set.of());
         completeWaiters();
     }
 
-    private Set<String> othersInSync() {
-        Set<String> others = tracker.inSync();
-        others.remove(tracker.ownId());
-        return others;
+    boolean coversEarlierTerms(long checkpoint) {
+        return tracker.coversEarlierTerms(checkpoint);
     }
 
     public long term() {
@@ -454,20 +403,16 @@ public final class PrimaryGroup {
         return shard;
     }
 
-    RecentOperations recent() {
-        return recent;
+    public PrimaryViews views() {
+        return views;
     }
 
-    MasterGateway master() {
-        return context.master();
+    Context context() {
+        return context;
     }
 
-    String nodeId() {
-        return context.nodeId();
-    }
-
-    /** Called once a second, so that idle copies hear of the global checkpoint. */
-    synchronized void tick() {
+    /** Called after each write and about once a second, so that idle copies hear of the global checkpoint and of their lag. */
+    synchronized void signalSenders() {
         senders.values().forEach(ReplicaSender::signal);
     }
 }

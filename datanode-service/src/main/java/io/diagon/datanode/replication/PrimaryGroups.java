@@ -3,8 +3,8 @@ package io.diagon.datanode.replication;
 import io.diagon.cluster.ClusterState;
 import io.diagon.cluster.ShardCopies;
 import io.diagon.cluster.ShardKey;
+import io.diagon.datanode.admission.WorkerPool;
 import io.diagon.datanode.cluster.MasterGateway;
-import io.diagon.datanode.recovery.RateLimiter;
 import io.diagon.datanode.replication.PrimaryGroup.Follower;
 import io.diagon.datanode.shard.IndexShard;
 import io.diagon.datanode.shard.ShardRegistry;
@@ -35,25 +35,27 @@ public final class PrimaryGroups {
     private final PrimaryHandoff handoff;
     private final Map<ShardKey, PrimaryGroup> groups = new HashMap<>();
 
-    /** @param state the newest known cluster state */
+    /**
+     * @param state the newest known cluster state
+     * @param pool runs refreshes
+     */
     public PrimaryGroups(
             String nodeId,
             Supplier<ClusterState> state,
             ShardRegistry shards,
             ReplicaConnections connections,
-            MasterGateway master) {
+            MasterGateway master,
+            WorkerPool pool) {
         this.state = state;
         this.shards = shards;
         this.context = new PrimaryGroup.Context(
                 nodeId,
                 connections,
                 master,
-                new FileSender(new RateLimiter(
-                        () -> Math.max(
-                                0,
-                                ClusterSettings.RECOVERY_BYTES_PER_SECOND.in(
-                                        state.get().settings())),
-                        System::nanoTime)));
+                new RecoveryLimits(() -> Math.max(
+                        0,
+                        ClusterSettings.RECOVERY_BYTES_PER_SECOND.in(state.get().settings()))),
+                pool);
         this.handoff = new PrimaryHandoff(nodeId, master);
     }
 
@@ -155,7 +157,7 @@ public final class PrimaryGroups {
                     inSync,
                     started(current, shard),
                     index.getNumberOfReplicas() + 1);
-            group.tick();
+            group.signalSenders();
             PrimaryHandoff.relocationTarget(
                             current, shard.id(), shard.assignment().allocationId(), inSync)
                     .ifPresent(target -> {
@@ -183,9 +185,13 @@ public final class PrimaryGroups {
         return all().stream().mapToLong(PrimaryGroup::copiesMissing).sum();
     }
 
-    /** Bytes of the operations that are kept in memory for replicas. */
-    public long bufferedBytes() {
-        return all().stream().mapToLong(group -> group.recent().bytes()).sum();
+    /** The longest time for which an in-sync copy has lacked a view of its primary. */
+    public double maxViewLagSeconds() {
+        return all().stream()
+                        .mapToLong(group -> group.views().maxLagMillis())
+                        .max()
+                        .orElse(0)
+                / 1000.0;
     }
 
     /** A reopened shard does not inherit the group of its earlier opening. */

@@ -125,6 +125,7 @@ public final class PrimaryHandoff {
 
     private boolean handOff(PrimaryGroup group, String target, long requiredFreeBytes) {
         IndexShard shard = group.shard();
+        group.views().tryRefresh(); // leaves little for the refresh under the lock
         try {
             if (!shard.writeLock().tryLock(TIMEOUT_MILLIS, TimeUnit.MILLISECONDS)) {
                 return false;
@@ -153,6 +154,9 @@ public final class PrimaryHandoff {
         }
         group.requirePrimary();
         group.awaitAcknowledged(shard.replicationState().maxSeqNo(), TIMEOUT_MILLIS);
+        // The target then has nothing to replay, and writes that wait for a refresh are searchable on all copies.
+        group.views().tryRefresh();
+        group.views().awaitCopies(TIMEOUT_MILLIS);
         if (!group.isInSync(target)) {
             return false;
         }

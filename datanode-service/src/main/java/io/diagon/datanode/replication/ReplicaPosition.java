@@ -3,9 +3,10 @@ package io.diagon.datanode.replication;
 import io.diagon.datanode.translog.TermHistory;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
+import io.diagon.protocol.view.ShardView;
 
 /**
- * The end of the log of a replica, and the rules by which the replica accepts operations from a primary. The log is a prefix of the log of the
+ * The end of the log of a replica, and the rules by which the replica accepts operations and views from a primary. The log is a prefix of the log of the
  * primary in {@code adoptedTerm}. Immutable.
  *
  * @param term the newest term that the copy knows; primaries of older terms are rejected
@@ -23,24 +24,39 @@ public record ReplicaPosition(long term, long adoptedTerm, TermHistory history, 
         return history.lastCommonSeqNo(maxSeqNo, primaryHistory, primaryMaxSeqNo);
     }
 
-    /**
-     * Returns how many of the operations the log already has. The others continue it.
-     *
-     * @param first sequence number of the first operation
-     */
-    public int countKnown(long primaryTerm, long first, int count) {
+    /** Fails unless the log was compared with that of the primary of this term. */
+    public void requireCompared(long primaryTerm) {
         requireCurrent(primaryTerm);
         if (primaryTerm != adoptedTerm) {
             throw new SearchException(
-                    ErrorCode.SHARD_NOT_FOUND,
-                    "operations came before the logs were compared, term [" + primaryTerm + "]");
+                    ErrorCode.SHARD_NOT_FOUND, "logs are not compared yet, term [" + primaryTerm + "]");
         }
-        if (count > 0 && first > maxSeqNo + 1) {
+    }
+
+    /** Fails if operations from this sequence number on would leave a gap. The log may already have some of them. */
+    public void requireNoGap(long first) {
+        if (first > maxSeqNo + 1) {
             throw new SearchException(
                     ErrorCode.SHARD_NOT_FOUND,
                     "operations leave a gap, expected [" + (maxSeqNo + 1) + "], first [" + first + "]");
         }
-        return (int) Math.min(count, maxSeqNo + 1 - first);
+    }
+
+    /**
+     * Fails unless the view may replace the installed one. A stream that the primary has given up may still deliver an older view. A commit of that
+     * view would lack operations that the log has trimmed.
+     *
+     * @param installedTerm of the primary that sent the installed view
+     */
+    public void requireSuccessor(long installedTerm, ShardView installed, ShardView next) {
+        long generation = installedTerm == adoptedTerm ? installed.getGeneration() : 0;
+        if (next.getCheckpoint() < installed.getCheckpoint()
+                || next.getGeneration() < generation
+                || (next.getBaseGeneration() != 0 && next.getBaseGeneration() != generation)) {
+            throw new SearchException(
+                    ErrorCode.SHARD_NOT_FOUND,
+                    "view does not follow the installed one, generation [" + next.getGeneration() + "]");
+        }
     }
 
     private void requireCurrent(long primaryTerm) {

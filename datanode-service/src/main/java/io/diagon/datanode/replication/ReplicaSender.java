@@ -1,37 +1,33 @@
 package io.diagon.datanode.replication;
 
-import io.diagon.datanode.shard.ShardMaintenance;
 import io.diagon.datanode.shard.ShardState;
 import io.diagon.datanode.translog.LogCursor;
+import io.diagon.datanode.translog.LogRecords;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.protocol.cluster.Node;
 import io.diagon.protocol.replication.AppendOperations;
+import io.diagon.protocol.replication.LogRecord;
 import io.diagon.protocol.replication.OpenCopy;
 import io.diagon.protocol.replication.ReplicateRequest;
 import io.diagon.protocol.replication.ReplicateResponse;
-import io.diagon.protocol.write.WriteOperation;
+import io.diagon.protocol.view.ShardView;
 import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.locks.Condition;
-import java.util.concurrent.locks.ReentrantLock;
-import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps one copy up to date with the primary. It compares the logs, sends files if the log of the primary no longer has the missing operations, and
- * then sends operations, several batches at a time. After a failure it opens the next {@link ReplicaStream}. If writes wait for an in-sync copy that
- * can not be reached, it asks the master to remove the copy from the in-sync set. Runs on a virtual thread of its own until it is closed.
+ * Keeps one copy up to date with the primary. A session compares the logs, starts a {@link ViewSender}, and sends the records of the log, several
+ * batches at a time. After a failure of either stream, the next session begins. If an in-sync copy keeps failing while requests or views wait
+ * for it, the sender asks the master to remove the copy from the in-sync set. Runs on a virtual thread of its own until it is closed.
  */
 final class ReplicaSender implements Runnable {
     private static final Logger LOG = LoggerFactory.getLogger(ReplicaSender.class);
     private static final int BATCHES_UNDER_WAY = 8;
-    private static final int BATCH_OPERATIONS = 2000;
     private static final long BATCH_BYTES = 1 << 20;
     private static final Duration PAUSE = Duration.ofMillis(200);
-    private static final Duration IDLE = Duration.ofSeconds(1);
     /** How long writes wait for a copy whose node can not be reached. */
     private static final Duration UNREACHABLE = Duration.ofSeconds(2);
 
@@ -40,41 +36,29 @@ final class ReplicaSender implements Runnable {
 
     private final PrimaryGroup group;
     private final String allocationId;
-    private final ReplicaConnections connections;
-    private final FileSender files;
-    private final CatchUpThrottle throttle = new CatchUpThrottle(System::nanoTime);
-    private final ReentrantLock lock = new ReentrantLock();
-    private final Condition changed = lock.newCondition();
+    private final Wakeup wakeup = new Wakeup();
+
     /** Null: the copy has no node. It can only be removed then. */
     private volatile @Nullable Node node;
 
     private volatile boolean closed;
     private long failingSince;
-    private @Nullable LogCursor cursor;
 
-    ReplicaSender(PrimaryGroup group, String allocationId, ReplicaConnections connections, FileSender files) {
+    /** Whether the copy has answered in the last session. */
+    private boolean isCompared;
+
+    ReplicaSender(PrimaryGroup group, String allocationId) {
         this.group = group;
         this.allocationId = allocationId;
-        this.connections = connections;
-        this.files = files;
     }
 
     void node(@Nullable Node present) {
         node = present;
     }
 
-    CatchUpThrottle throttle() {
-        return throttle;
-    }
-
     /** Wakes the thread, because there may be work. */
     void signal() {
-        lock.lock();
-        try {
-            changed.signalAll();
-        } finally {
-            lock.unlock();
-        }
+        wakeup.signal();
     }
 
     void close() {
@@ -98,33 +82,29 @@ final class ReplicaSender implements Runnable {
                             e);
                     failed(new SearchException(ErrorCode.INTERNAL, String.valueOf(e.getMessage()), e));
                 }
-                await(PAUSE, () -> false);
+                Thread.sleep(PAUSE);
             } catch (InterruptedException e) {
                 return;
             }
         }
     }
 
-    private void session() throws InterruptedException {
+    private void session() {
+        isCompared = false;
         Node target = node;
         if (target == null) {
             throw new SearchException(ErrorCode.NODE_NOT_CONNECTED, "copy has no node");
         }
-        try (ReplicaStream stream = new ReplicaStream(connections, target, lock, changed)) {
-            stream.send(ReplicateRequest.newBuilder().setOpen(open()).build());
+        try (ReplicaStream stream = new ReplicaStream(group.context().connections(), target, wakeup)) {
+            stream.send(ReplicateRequest.newBuilder().setOpen(open()));
             long position = stream.take().getOpened().getLocalCheckpoint();
             if (!group.resetCheckpoint(allocationId, position)) {
                 throw new SearchException(ErrorCode.ILLEGAL_STATE, "copy has lost acknowledged operations");
             }
-            if (!available(position + 1)) {
-                files.send(group.shard(), allocationId, stream, () -> closed);
-                failingSince = 0;
-                return;
+            isCompared = true;
+            try (ViewSender views = ViewSender.start(group, allocationId, target, wakeup)) {
+                sendRecords(stream, views, position + 1);
             }
-            failingSince = 0;
-            sendOperations(stream, position + 1);
-        } finally {
-            throttle.end();
         }
     }
 
@@ -136,119 +116,44 @@ final class ReplicaSender implements Runnable {
                 .addAllTerms(group.shard().replicationState().history().starts())
                 .setMaxSeqNo(group.shard().replicationState().maxSeqNo())
                 .setInSync(group.isInSync(allocationId))
-                .setPrimaryNodeId(group.nodeId())
+                .setPrimaryNodeId(group.context().nodeId())
                 .build();
     }
 
-    private boolean available(long seqNo) {
-        return group.recent().from(seqNo, 1, 1) != null
-                || group.shard().translog().cursor(seqNo) != null;
-    }
-
-    private void sendOperations(ReplicaStream stream, long first) throws InterruptedException {
+    private void sendRecords(ReplicaStream stream, ViewSender views, long first) {
+        LogCursor cursor = group.shard().translog().cursor();
+        AppendOperations sent = AppendOperations.getDefaultInstance();
         long next = first;
-        long sentCheckpoint = -1;
-        boolean sentInSync = false;
-        long sentRefresh = group.refreshed(allocationId);
         while (!closed) {
-            boolean answered = takeAnswers(stream);
-            boolean inSync = group.markInSync(allocationId);
-            if (group.isInSync(allocationId)) {
-                throttle.end();
+            for (ReplicateResponse answer = stream.poll(); answer != null; answer = stream.poll()) {
+                group.advanceCheckpoint(allocationId, answer.getAppended().getLocalCheckpoint());
             }
-            List<WriteOperation> operations = stream.underWay() < BATCHES_UNDER_WAY ? read(next) : List.of();
-            long checkpoint = group.globalCheckpoint();
-            long refresh = group.refreshAsked();
-            boolean news = (inSync && !sentInSync)
-                    || refresh > sentRefresh
-                    || (checkpoint > sentCheckpoint && stream.underWay() == 0 && !answered);
-            if (!operations.isEmpty() || news) {
-                stream.send(ReplicateRequest.newBuilder()
-                        .setAppend(AppendOperations.newBuilder()
-                                .setPrimaryTerm(group.term())
-                                .addAllOperations(operations)
-                                .setGlobalCheckpoint(checkpoint)
-                                .setInSync(inSync)
-                                .setRefreshRound(refresh > sentRefresh ? refresh : 0))
-                        .build());
-                next += operations.size();
-                sentInSync = inSync;
-                sentCheckpoint = checkpoint;
-                sentRefresh = refresh;
-            } else if (!answered) {
-                awaitWork(stream, next, refresh);
+            ShardView installed = views.installed();
+            if (installed != null) {
+                failingSince = 0;
             }
-        }
-    }
-
-    /** Processes the answers that have arrived. Returns whether there were any. */
-    private boolean takeAnswers(ReplicaStream stream) {
-        boolean any = false;
-        while (true) {
-            ReplicateResponse answer;
-            lock.lock();
-            try {
-                answer = stream.poll();
-            } finally {
-                lock.unlock();
+            // A recovering copy needs only the operations after its first view.
+            if (stream.underWay() >= BATCHES_UNDER_WAY || (installed == null && !group.isInSync(allocationId))) {
+                stream.await();
+                continue;
             }
-            if (answer == null) {
-                return any;
+            long from = installed == null ? next : Math.max(next, installed.getCheckpoint() + 1);
+            List<LogRecord> records = group.shard().maintenance().guarded(() -> cursor.read(from, BATCH_BYTES));
+            AppendOperations state = AppendOperations.newBuilder()
+                    .setGlobalCheckpoint(group.globalCheckpoint())
+                    .setInSync(sent.getInSync()
+                            || (views.isClose() && group.markInSync(allocationId) && views.hasRequiredView()))
+                    .setStale(views.isStale())
+                    .build();
+            boolean hasNews = from > next || (!state.equals(sent) && stream.underWay() == 0);
+            if (records.isEmpty() && !hasNews) {
+                stream.await(); // if the log was trimmed, the next view has these operations
+                continue;
             }
-            any = true;
-            group.advanceCheckpoint(allocationId, answer.getAppended().getLocalCheckpoint());
-            if (!group.isInSync(allocationId)) {
-                throttle.onReplayed(answer.getAppended().getLocalCheckpoint());
-            }
-            if (answer.getAppended().getRefreshRound() > 0) {
-                group.refreshed(allocationId, answer.getAppended().getRefreshRound());
-            }
-        }
-    }
-
-    private List<WriteOperation> read(long next) {
-        List<WriteOperation> operations = group.recent().from(next, BATCH_OPERATIONS, BATCH_BYTES);
-        if (operations == null) {
-            LogCursor reading = cursor;
-            if (reading == null || reading.next() != next) {
-                reading = group.shard().translog().cursor(next);
-                cursor = reading;
-            }
-            operations = reading == null ? null : read(reading);
-        }
-        if (operations == null) {
-            throw new SearchException(
-                    ErrorCode.SHARD_NOT_FOUND, "log no longer has the operations that the copy needs next");
-        }
-        return operations;
-    }
-
-    private @Nullable List<WriteOperation> read(LogCursor reading) {
-        try {
-            return reading.read(BATCH_OPERATIONS, BATCH_BYTES);
-        } catch (SearchException e) {
-            ShardMaintenance.failIfFatal(group.shard(), e);
-            throw e;
-        }
-    }
-
-    private void awaitWork(ReplicaStream stream, long next, long refresh) throws InterruptedException {
-        boolean room = stream.underWay() < BATCHES_UNDER_WAY;
-        await(
-                IDLE,
-                () -> stream.answered() || (room && (group.recent().end() > next || group.refreshAsked() > refresh)));
-    }
-
-    /** Waits until there is work, but no longer than the pause. */
-    private void await(Duration pause, BooleanSupplier something) throws InterruptedException {
-        lock.lock();
-        try {
-            long left = pause.toNanos();
-            while (!closed && left > 0 && !something.getAsBoolean()) {
-                left = changed.awaitNanos(left);
-            }
-        } finally {
-            lock.unlock();
+            stream.send(
+                    ReplicateRequest.newBuilder().setAppend(state.toBuilder().addAllRecords(records)));
+            next = records.isEmpty() ? from : LogRecords.lastSeqNo(records.getLast()) + 1;
+            sent = state;
         }
     }
 
@@ -260,13 +165,19 @@ final class ReplicaSender implements Runnable {
         }
         // A primary that has failed must not remove the copies that are to replace it.
         boolean failed = group.shard().state() != ShardState.STARTED;
-        // Such a copy never recovers by itself. After its removal from the in-sync set it recovers by files.
+        // Such a copy never recovers by itself. After its removal from the in-sync set it starts empty.
         boolean hopeless = e.code() == ErrorCode.ILLEGAL_STATE;
-        if (closed || failed || !group.isInSync(allocationId) || !(hopeless || group.hasWaiters())) {
+        if (closed || failed || !group.isInSync(allocationId)) {
             return;
         }
         boolean gone = node == null;
-        if (gone || now - failingSince >= removalDelay(e).toNanos()) {
+        boolean blocks = (hopeless || group.hasWaiters())
+                && (gone || now - failingSince >= removalDelay(e).toNanos());
+        // No request waits for this copy, but it would answer searches from an old view.
+        boolean isStale = !gone
+                && now - failingSince >= ViewSender.STALE_LAG.toNanos()
+                && (isCompared || group.views().isBehind(allocationId));
+        if (blocks || isStale) {
             remove(e);
         }
     }
@@ -282,7 +193,8 @@ final class ReplicaSender implements Runnable {
     private void remove(SearchException cause) {
         Node target = node;
         try {
-            boolean removed = group.master()
+            boolean removed = group.context()
+                    .master()
                     .removeCopy(
                             group.shard().id(),
                             allocationId,

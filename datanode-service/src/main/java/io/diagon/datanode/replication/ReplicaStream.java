@@ -9,42 +9,36 @@ import io.diagon.protocol.replication.ReplicateResponse;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.StreamObserver;
 import java.time.Duration;
-import java.util.ArrayDeque;
-import java.util.Deque;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.Condition;
-import java.util.concurrent.locks.ReentrantLock;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import org.jspecify.annotations.Nullable;
 
 /** The primary's end of one gRPC stream to a copy. One thread sends. Every request gets one answer, which is queued until it is taken. */
 final class ReplicaStream implements AutoCloseable {
-    private final ReentrantLock lock;
-    private final Condition changed;
-    private final Deque<ReplicateResponse> answers = new ArrayDeque<>();
-    private final StreamObserver<ReplicateRequest> requests;
-    private @Nullable SearchException failure;
-    private int underWay;
-    private Duration timeout = Duration.ofSeconds(10);
-    private long lastProgress = System.nanoTime();
+    private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
-    /** @param changed condition of the lock; signalled for every answer and failure */
-    ReplicaStream(ReplicaConnections connections, Node node, ReentrantLock lock, Condition changed) {
-        this.lock = lock;
-        this.changed = changed;
+    private final Wakeup wakeup;
+    private final Queue<ReplicateResponse> answers = new ConcurrentLinkedQueue<>();
+    private final StreamObserver<ReplicateRequest> requests;
+    private volatile @Nullable SearchException failure;
+    private volatile long lastProgress = System.nanoTime();
+    private int underWay;
+    private Duration timeout = TIMEOUT;
+
+    /** @param wakeup signalled for every answer and failure */
+    ReplicaStream(ReplicaConnections connections, Node node, Wakeup wakeup) {
+        this.wakeup = wakeup;
         this.requests = connections.replicate(node, new Answers());
     }
 
     private final class Answers implements StreamObserver<ReplicateResponse> {
         @Override
         public void onNext(ReplicateResponse answer) {
-            lock.lock();
-            try {
-                answers.add(answer);
+            if (!answer.hasRefreshWanted()) {
                 lastProgress = System.nanoTime();
-                changed.signalAll();
-            } finally {
-                lock.unlock();
             }
+            answers.add(answer);
+            wakeup.signal();
         }
 
         @Override
@@ -61,51 +55,44 @@ final class ReplicaStream implements AutoCloseable {
         }
 
         private void end(SearchException cause) {
-            lock.lock();
-            try {
-                failure = cause;
-                changed.signalAll();
-            } finally {
-                lock.unlock();
-            }
+            failure = cause;
+            wakeup.signal();
         }
     }
 
-    /** Gives the copy more time for each of its next answers. */
+    /** Gives the copy more time for each answer, until it has answered all requests. */
     void extendTimeout(Duration more) {
         timeout = timeout.plus(more);
     }
 
-    void send(ReplicateRequest request) {
+    void send(ReplicateRequest.Builder request) {
         if (underWay++ == 0) {
             lastProgress = System.nanoTime();
         }
         try {
-            requests.onNext(request);
+            requests.onNext(request.build());
         } catch (IllegalStateException cancelled) {
             throw new SearchException(ErrorCode.NODE_NOT_CONNECTED, "stream to a copy broke", cancelled);
         }
-    }
-
-    /** Whether an answer or a failure is queued. The caller holds the lock. */
-    boolean answered() {
-        return failure != null || !answers.isEmpty();
     }
 
     int underWay() {
         return underWay;
     }
 
-    /** The next answer; null: there is none yet. The caller holds the lock. */
+    /** The next answer; null: there is none yet. */
     @Nullable
     ReplicateResponse poll() {
         ReplicateResponse answer = answers.poll();
         if (answer != null) {
-            underWay--;
+            if (!answer.hasRefreshWanted() && --underWay == 0) {
+                timeout = TIMEOUT;
+            }
             return answer;
         }
-        if (failure != null) {
-            throw failure;
+        SearchException cause = failure;
+        if (cause != null) {
+            throw cause;
         }
         if (underWay > 0 && System.nanoTime() - lastProgress > timeout.toNanos()) {
             throw new SearchException(ErrorCode.RECEIVE_TIMEOUT, "copy did not answer in time");
@@ -113,32 +100,24 @@ final class ReplicaStream implements AutoCloseable {
         return null;
     }
 
+    /** Waits for an answer or another signal. It returns early enough for {@link #poll} to notice a timeout. */
+    void await() {
+        wakeup.await(underWay > 0 ? Duration.ofSeconds(1) : Duration.ofMinutes(1));
+    }
+
     /** Waits for the next answer. */
-    ReplicateResponse take() throws InterruptedException {
-        lock.lock();
-        try {
-            while (true) {
-                ReplicateResponse answer = poll();
-                if (answer != null) {
-                    return answer;
-                }
-                changed.awaitNanos(TimeUnit.SECONDS.toNanos(1));
-            }
-        } finally {
-            lock.unlock();
+    ReplicateResponse take() {
+        ReplicateResponse answer = poll();
+        for (; answer == null; answer = poll()) {
+            await();
         }
+        return answer;
     }
 
     @Override
     public void close() {
-        lock.lock();
-        try {
-            if (failure != null) {
-                return;
-            }
-        } finally {
-            lock.unlock();
+        if (failure == null) {
+            requests.onCompleted();
         }
-        requests.onCompleted();
     }
 }

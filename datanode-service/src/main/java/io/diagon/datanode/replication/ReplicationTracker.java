@@ -159,12 +159,8 @@ public final class ReplicationTracker {
                 .count();
     }
 
-    /** The checkpoint of the slowest copy that follows the primary. The log has to keep all later operations. */
-    public long smallestCheckpoint() {
-        return copies.values().stream()
-                .filter(copy -> copy.compared)
-                .mapToLong(copy -> copy.checkpoint)
-                .min()
-                .orElse(Long.MAX_VALUE);
+    /** Whether a view with this checkpoint has all operations of earlier terms. A copy may have a newer view than one that does not. */
+    public boolean coversEarlierTerms(long checkpoint) {
+        return checkpoint >= inherited;
     }
 }

@@ -169,7 +169,7 @@ public final class ShardFiles {
 
     /** The place of a file in a directory. The name comes from the repository, so it may be made up. */
     public static Path path(Path directory, ShardManifest.File file) {
-        if (!file.getName().matches("\\w[\\w.]*")
+        if (!file.getName().matches("\\w[\\w.-]*")
                 || file.getChecksumsCount() != Math.ceilDiv(file.getBytes(), BLOCK_BYTES)) {
             throw new SearchException(ErrorCode.REPOSITORY, "manifest is malformed [" + file.getName() + "]");
         }

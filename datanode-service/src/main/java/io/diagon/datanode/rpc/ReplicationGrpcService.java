@@ -6,7 +6,6 @@ import io.diagon.error.GrpcFailures;
 import io.diagon.error.SearchException;
 import io.diagon.protocol.replication.CopyProgress;
 import io.diagon.protocol.replication.FileProgress;
-import io.diagon.protocol.replication.FilesInstalled;
 import io.diagon.protocol.replication.FilesWanted;
 import io.diagon.protocol.replication.ReplicateRequest;
 import io.diagon.protocol.replication.ReplicateResponse;
@@ -16,8 +15,10 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 
-/** Receives the streams from primaries to the copies on this node. The log is synced while the next operations are applied. */
+/** Receives the streams from primaries to the copies on this node. The log is synced, and a file is verified, while the next requests run. */
 public final class ReplicationGrpcService extends ReplicationServiceGrpc.ReplicationServiceImplBase {
     private final Function<Runnable, ReplicaSession> sessions;
     private final Executor executor;
@@ -69,32 +70,35 @@ public final class ReplicationGrpcService extends ReplicationServiceGrpc.Replica
             switch (request.getKindCase()) {
                 case OPEN -> send(ReplicateResponse.newBuilder().setOpened(progress(session.open(request.getOpen()))));
                 case APPEND -> {
-                    ReplicaSession.Appended appended = session.append(request.getAppend());
-                    executor.execute(() -> answer(appended));
+                    LongSupplier checkpoint = session.append(request.getAppend());
+                    answerLater(() -> ReplicateResponse.newBuilder().setAppended(progress(checkpoint.getAsLong())));
                 }
-                case OFFER_FILES ->
+                case OFFER ->
                     send(ReplicateResponse.newBuilder()
-                            .setFilesWanted(
-                                    FilesWanted.newBuilder().addAllNames(session.offer(request.getOfferFiles()))));
-                case FILE_CHUNK ->
-                    send(ReplicateResponse.newBuilder()
-                            .setFileProgress(
-                                    FileProgress.newBuilder().setBytes(session.write(request.getFileChunk()))));
-                case INSTALL_FILES -> {
-                    session.install();
-                    send(ReplicateResponse.newBuilder().setFilesInstalled(FilesInstalled.getDefaultInstance()));
+                            .setFilesWanted(FilesWanted.newBuilder().addAllNames(session.offer(request.getOffer()))));
+                case FILE_CHUNK -> {
+                    Supplier<FileProgress> progress = session.write(request.getFileChunk());
+                    answerLater(() -> ReplicateResponse.newBuilder().setFileProgress(progress.get()));
+                }
+                case INSTALL -> {
+                    long generation = session.install(
+                            request.getInstall(),
+                            () -> send(ReplicateResponse.newBuilder().setRefreshWanted(true)));
+                    send(ReplicateResponse.newBuilder().setInstalledGeneration(generation));
                 }
                 case KIND_NOT_SET ->
                     throw new SearchException(ErrorCode.UNSUPPORTED_OPERATION, "replication message is not known");
             }
         }
 
-        private void answer(ReplicaSession.Appended appended) {
-            try {
-                send(ReplicateResponse.newBuilder().setAppended(session.finish(appended)));
-            } catch (Throwable e) {
-                fail(e);
-            }
+        private void answerLater(Supplier<ReplicateResponse.Builder> answer) {
+            executor.execute(() -> {
+                try {
+                    send(answer.get());
+                } catch (Throwable e) {
+                    fail(e);
+                }
+            });
         }
 
         private static CopyProgress.Builder progress(long checkpoint) {

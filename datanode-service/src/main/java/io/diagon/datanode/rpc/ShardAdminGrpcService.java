@@ -80,13 +80,17 @@ public final class ShardAdminGrpcService extends ShardAdminServiceGrpc.ShardAdmi
         Calls.answer(observer, () -> each(request.getShardsList(), this::refresh));
     }
 
-    /** A primary also refreshes its in-sync copies: the coordinator may not know yet that one of them has started, and would leave it out. */
     private void refresh(IndexShard shard) {
+        shard.replicaView().catchUp();
+        shard.maintenance().refresh();
+        awaitCopies(shard);
+    }
+
+    /** A primary waits until its in-sync copies have its view. The coordinator may not know yet that one of them has started. */
+    private void awaitCopies(IndexShard shard) {
         PrimaryGroup group = groups.find(shard);
-        if (group == null) {
-            shard.maintenance().refresh();
-        } else {
-            group.refresh(shard.maintenance()::refresh, COPIES_TIMEOUT_MILLIS);
+        if (group != null) {
+            group.views().awaitCopies(COPIES_TIMEOUT_MILLIS);
         }
     }
 
@@ -94,17 +98,22 @@ public final class ShardAdminGrpcService extends ShardAdminServiceGrpc.ShardAdmi
     public void flush(ShardsRequest request, StreamObserver<ShardsResponse> observer) {
         Calls.answer(
                 observer,
-                () -> each(request.getShardsList(), shard -> shard.maintenance().flush()));
+                () -> each(request.getShardsList(), shard -> {
+                    shard.replicaView().catchUp();
+                    shard.maintenance().flush();
+                }));
     }
 
     @Override
     public void forceMerge(ForceMergeRequest request, StreamObserver<ShardsResponse> observer) {
         Calls.answer(
                 observer,
-                () -> each(
-                        request.getShardsList(),
-                        shard -> shard.maintenance()
-                                .forceMerge(request.getMaxNumSegments(), request.getOnlyExpungeDeletes())));
+                () -> each(request.getShardsList(), shard -> {
+                    if (shard.assignment().primary()) {
+                        shard.maintenance().forceMerge(request.getMaxNumSegments(), request.getOnlyExpungeDeletes());
+                        awaitCopies(shard);
+                    }
+                }));
     }
 
     @Override

@@ -104,6 +104,7 @@ public final class ReaderLeases {
         private boolean closed;
 
         Lease current(IndexShard shard) {
+            shard.replicaView().requireSearchable();
             EngineSearcher searcher = shard.engine().acquireSearcher();
             long generation = opening | (searcher.generation() & 0xFFFF_FFFFL);
             synchronized (this) {

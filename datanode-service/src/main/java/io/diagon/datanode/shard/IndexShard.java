@@ -2,8 +2,6 @@ package io.diagon.datanode.shard;
 
 import io.diagon.cluster.ShardKey;
 import io.diagon.datanode.recovery.RecoveryProgress;
-import io.diagon.datanode.translog.Retention;
-import io.diagon.datanode.translog.TermHistory;
 import io.diagon.datanode.translog.Translog;
 import io.diagon.engine.ShardEngine;
 import io.diagon.error.ErrorCode;
@@ -43,6 +41,7 @@ public final class IndexShard {
     private final RefreshListeners refreshListeners = new RefreshListeners();
     private final ShardLifecycle lifecycle;
     private final ReplicationState replicationState;
+    private final ReplicaView replicaView = new ReplicaView(this);
     private final RecoveryProgress recovery;
     /** Held from the first write of a request to its last record in the log, so that the log is in the order of sequence numbers. */
     private final ReentrantLock writeLock = new ReentrantLock();
@@ -75,11 +74,11 @@ public final class IndexShard {
         this.appliedMapping = engineMapping;
         this.recovery = recovery;
         this.failureListener = failureListener;
+        lifecycle.onClose(replicationState.globalCheckpoint()::close);
     }
 
     /**
-     * Opens the engine and the log, and replays the log into the engine. A primary is started then. A replica starts when its primary marks it as in
-     * sync.
+     * Opens the engine and the log. A primary replays the log and starts. A replica starts when its primary marks it as in sync.
      *
      * @param createEmpty whether a primary that has no files starts empty; otherwise it fails
      */
@@ -106,7 +105,7 @@ public final class IndexShard {
             OpenedShard result = opener.open(index, createEmpty, replicationState.record());
             writeLock.lock();
             try {
-                replicationState.opened(result.maxSeqNo());
+                replicationState.resetMaxSeqNo(result.maxSeqNo());
                 lifecycle.mappingApplied(index.getMapping().getVersion());
                 opened = result;
                 if (assignment().primary()) {
@@ -123,14 +122,14 @@ public final class IndexShard {
         }
     }
 
-    /** Applies the settings, the mapping and the assignment of the cluster state. */
+    /** Applies the settings, the mapping and the assignment of the cluster state. A promotion needs {@link #promote}. */
     public void update(IndexMetadata index, ShardAssignment wanted) {
         if (!index.equals(appliedIndex)) {
             settings = ShardSettings.of(index);
             engineMapping = ShardSettings.engineMapping(index);
             appliedIndex = index;
         }
-        if (!wanted.equals(assignment())) {
+        if (!wanted.equals(assignment()) && !assignment().isPromotedBy(wanted)) {
             assign(wanted);
         }
         OpenedShard open = opened;
@@ -168,11 +167,7 @@ public final class IndexShard {
         }
         try {
             if (opened != null && wanted.primary() && !lifecycle.isClosedOrFailed()) {
-                boolean promotion = !assignment().primary();
                 becomePrimary(wanted);
-                if (promotion) {
-                    observer.promoted();
-                }
             } else {
                 replicationState.reassign(wanted, opened != null);
             }
@@ -181,8 +176,25 @@ public final class IndexShard {
         }
     }
 
+    /** Makes an open replica the primary. It first indexes the operations after its view, which may take seconds. Searches go on meanwhile. */
+    public void promote(ShardAssignment wanted, DynamicMappingWriter writes) {
+        writeLock.lock();
+        try {
+            OpenedShard open = openedCopy();
+            new LogReplay(this, open, writes).run();
+            becomePrimary(wanted);
+            open.maintenance().written();
+            observer.promoted();
+        } catch (RuntimeException | Error e) {
+            fail(e);
+        } finally {
+            writeLock.unlock();
+        }
+    }
+
     private void becomePrimary(ShardAssignment wanted) {
         replicationState.becomePrimary(wanted);
+        ShardStore.deleteUnused(store.incoming(key()));
         if (lifecycle.start()) {
             recovered();
         }
@@ -191,12 +203,6 @@ public final class IndexShard {
     /** Called when the primary of this term has marked this replica as in sync: it acknowledges no operation any more that this replica lacks. */
     public void markInSync(long term) {
         replicationState.markInSync(term);
-        OpenedShard open = opened;
-        if (state() == ShardState.RECOVERING && open != null) {
-            recovery.stage(ShardRecovery.Stage.FINALIZE);
-            // The replica has to show everything that the other copies show, whatever its refresh interval.
-            open.maintenance().refresh();
-        }
         if (lifecycle.start()) {
             store.deleteDamaged(key());
             recovered();
@@ -209,14 +215,15 @@ public final class IndexShard {
         }
     }
 
-    /** Closes the shard and changes its files, so that it can be reopened. The caller holds the write lock. */
-    public void closeAndReplace(TermHistory after, Runnable work) {
+    /** Closes the shard and deletes its content, so that it is reopened empty. The caller holds the write lock. */
+    public void closeAndWipe() {
         OpenedShard open = openedCopy();
         lifecycle.stopServing(() -> opened = null);
         replicationState.markInSync(0);
         lifecycle.release();
         open.close(id);
-        replicationState.replace(after, work);
+        replicationState.forgetHistory();
+        store.wipe(key());
         close(false);
     }
 
@@ -344,8 +351,12 @@ public final class IndexShard {
         return replicationState;
     }
 
-    Retention retention() {
-        return replicationState.retention(settings.retentionBytes(), recentStats.getStoreBytes());
+    public ReplicaView replicaView() {
+        return replicaView;
+    }
+
+    long retainedLogBytes() {
+        return assignment().primary() ? settings.retentionBytes() : 0;
     }
 
     public RecoveryProgress recovery() {

@@ -1,6 +1,5 @@
 package io.diagon.datanode.shard;
 
-import io.diagon.datanode.translog.Retention;
 import io.diagon.datanode.translog.TermHistory;
 import io.diagon.protocol.common.ShardId;
 import io.diagon.protocol.shard.ShardRecord;
@@ -12,14 +11,11 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ReplicationState {
     private final StoredRecord record;
+    private final GlobalCheckpoint globalCheckpoint = new GlobalCheckpoint();
     private volatile ShardAssignment assignment;
     private volatile long maxSeqNo = -1;
-    private volatile long retainAbove = Long.MAX_VALUE;
-    private volatile long globalCheckpoint = -1;
     private volatile long reopenedTerm;
     private volatile long inSyncTerm;
-    /** The stream that compared the logs last. Guarded by the write lock. */
-    private @Nullable Object stream;
 
     ReplicationState(ShardId id, ShardStore store, ShardAssignment assignment) {
         this.record = new StoredRecord(id, store);
@@ -43,7 +39,8 @@ public final class ReplicationState {
         record.begin(known, assignment);
     }
 
-    void opened(long lastSeqNo) {
+    /** The log was opened or truncated. */
+    public void resetMaxSeqNo(long lastSeqNo) {
         maxSeqNo = lastSeqNo;
     }
 
@@ -79,25 +76,14 @@ public final class ReplicationState {
         }
     }
 
-    /** Files are accepted only from the stream that compared the logs last. */
-    public void setCurrentStream(Object last) {
-        stream = last;
-    }
-
-    public boolean isCurrentStream(Object asking) {
-        return asking.equals(stream);
-    }
-
     /** @param term of the primary that marks this replica as in sync; 0: it is not in sync */
     void markInSync(long term) {
         inSyncTerm = term;
     }
 
-    /** Replaces the files. After a crash meanwhile their origin is unknown, so they have nothing in common with any log. */
-    void replace(TermHistory after, Runnable work) {
-        record.replaced(assignment, TermHistory.NONE);
-        work.run();
-        record.replaced(assignment, after);
+    /** Call before files are deleted. Afterwards the copy has nothing in common with any log, and no file has to exist until it is opened. */
+    void forgetHistory() {
+        record.forget(assignment);
     }
 
     /** Records the first commit of the engine, before the log is trimmed. Needs no lock. */
@@ -134,24 +120,9 @@ public final class ReplicationState {
         return inSyncTerm;
     }
 
-    /** Has the log keep all operations above the sequence number, for copies that follow this primary. Needs no lock. */
-    public void retainAbove(long seqNo) {
-        retainAbove = seqNo;
-    }
-
-    /** @param bytes size of the log to keep for copies that come back */
-    Retention retention(long bytes, long shardBytes) {
-        return new Retention(retainAbove, bytes, shardBytes);
-    }
-
-    /** Every in-sync copy is known to have the operations up to this one. */
-    public long globalCheckpoint() {
+    /** Its changes need no lock. */
+    public GlobalCheckpoint globalCheckpoint() {
         return globalCheckpoint;
-    }
-
-    /** Needs no lock. */
-    public void globalCheckpoint(long checkpoint) {
-        globalCheckpoint = Math.max(globalCheckpoint, checkpoint);
     }
 
     /** The record beside the files of the copy: which copy they are, the history of the log, and which files have to exist. Thread-safe. */
@@ -222,10 +193,9 @@ public final class ReplicationState {
             write(as);
         }
 
-        /** The files are about to be replaced, or have been. No file has to exist until the copy is opened. */
-        private synchronized void replaced(ShardAssignment as, TermHistory terms) {
+        private synchronized void forget(ShardAssignment as) {
             content = content.toBuilder().clearLogged().clearCommitted().build();
-            adopt(as, terms);
+            adopt(as, TermHistory.NONE);
         }
 
         private synchronized void write(ShardAssignment as) {

@@ -2,7 +2,6 @@ package io.diagon.datanode.shard;
 
 import io.diagon.cluster.ShardKey;
 import io.diagon.datanode.translog.DamagedLog;
-import io.diagon.datanode.translog.TermHistory;
 import io.diagon.engine.ShardEngine;
 import io.diagon.error.SearchException;
 import io.diagon.protocol.cluster.IndexMetadata;
@@ -80,9 +79,8 @@ public final class Salvage {
         }
         try {
             resume();
-            store.finishReplacing(shard.key());
             commitIntactParts(index);
-            shard.replicationState().replace(TermHistory.NONE, () -> {});
+            shard.replicationState().forgetHistory();
             DurableFiles.deleteTree(store.translog(shard.key()));
             losses.forEach(loss -> LOG.error(
                     "salvage of [{}][{}] lost {}",

@@ -36,6 +36,10 @@ public record ShardAssignment(
         }
     }
 
+    public boolean isPromotedBy(ShardAssignment next) {
+        return next.primary && !primary;
+    }
+
     boolean mayBeEmpty(boolean createEmpty) {
         return primary ? createEmpty : !inSync;
     }

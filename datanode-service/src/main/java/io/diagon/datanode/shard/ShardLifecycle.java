@@ -136,20 +136,10 @@ final class ShardLifecycle {
 
     /** Also returns when the shard fails or closes. */
     synchronized void awaitMapping(long version, Duration timeout) {
-        long end = System.nanoTime() + timeout.toNanos();
-        try {
-            while (mappingVersion < version && !isClosedOrFailed()) {
-                long left = end - System.nanoTime();
-                if (left <= 0) {
-                    throw new SearchException(
-                            ErrorCode.PROCESS_CLUSTER_EVENT_TIMEOUT,
-                            "the shard has not applied the mapping within [" + timeout + "]");
-                }
-                TimeUnit.NANOSECONDS.timedWait(this, left);
-            }
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new SearchException(ErrorCode.TASK_CANCELLED, "interrupted while waiting for a mapping", e);
+        if (!Monitors.await(this, timeout, () -> mappingVersion >= version || isClosedOrFailed())) {
+            throw new SearchException(
+                    ErrorCode.PROCESS_CLUSTER_EVENT_TIMEOUT,
+                    "the shard has not applied the mapping within [" + timeout + "]");
         }
     }
 

@@ -2,9 +2,11 @@ package io.diagon.datanode.shard;
 
 import io.diagon.datanode.recovery.CommitSnapshot;
 import io.diagon.datanode.translog.Translog;
+import io.diagon.engine.EngineView;
 import io.diagon.engine.ShardEngine;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
+import io.diagon.protocol.view.ShardView;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -19,22 +21,26 @@ import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Refreshes, commits and merges one open shard. A failure of the disk fails the shard. Thread-safe. */
+/** Refreshes, commits and merges one open shard. A replica only installs and commits views. A failure of the disk fails the shard. Thread-safe. */
 public final class ShardMaintenance {
     /** Writes wait while more segments wait for a merge. Each segment slows searches down. */
     private static final int MAX_WAITING_SEGMENTS = 100;
 
     private static final Duration MERGE_POLL = Duration.ofMillis(50);
 
+    /** A commit waits so long for the global checkpoint. The primary removes a silent copy in less time. */
+    private static final Duration COPIES_TIMEOUT = Duration.ofSeconds(15);
+
     private final IndexShard shard;
     private final ShardEngine engine;
     private final Translog translog;
     private final ReentrantLock flushLock = new ReentrantLock();
     private final AtomicBoolean dirty = new AtomicBoolean();
-    /** Whether the last commit has segments that a merge has replaced. The next commit deletes their files. */
-    private volatile boolean hasMerged;
+    /** Whether a merge or a view of the primary has changed the segments since the last commit. The next commit deletes the old files. */
+    private volatile boolean hasNewSegments;
 
     private final AtomicLong changes = new AtomicLong();
+    private volatile ViewListener viewListener = ViewListener.NONE;
     private volatile long lastWriteNanos = System.nanoTime();
     /** Whether the shard is about to close: no scheduled refresh comes any more. */
     private volatile boolean finishing;
@@ -45,7 +51,11 @@ public final class ShardMaintenance {
         this.translog = translog;
     }
 
-    /** Called after every write, when the engine and the log have it. */
+    public void setViewListener(ViewListener listener) {
+        viewListener = listener;
+    }
+
+    /** Called after every write, when the log has it. */
     public void written() {
         dirty.set(true);
         lastWriteNanos = System.nanoTime();
@@ -54,6 +64,7 @@ public final class ShardMaintenance {
 
     private void changed() {
         changes.incrementAndGet();
+        viewListener.onChange();
     }
 
     /** Grows with every write, refresh, commit and merge. */
@@ -68,7 +79,8 @@ public final class ShardMaintenance {
 
     /** Whether there are new writes, or writes that wait for a refresh. */
     boolean refreshDue() {
-        return dirty.get() || shard.refreshListeners().any();
+        return shard.assignment().primary()
+                && (dirty.get() || shard.refreshListeners().any());
     }
 
     long nanosSinceLastWrite() {
@@ -86,6 +98,13 @@ public final class ShardMaintenance {
             listeners.forEach(listener -> listener.completeExceptionally(e));
             throw e;
         }
+    }
+
+    /** Refreshes without counting it, because the request of a user counts on each copy. Returns whether there were new writes. */
+    public boolean refreshForCopies() {
+        boolean hasChanged = guarded(engine::refresh);
+        changed();
+        return hasChanged;
     }
 
     /**
@@ -117,16 +136,37 @@ public final class ShardMaintenance {
         }
     }
 
-    /** Commits everything written before the call, and trims the log. */
+    /**
+     * Installs a view of the primary, whose new files are in {@link ShardStore#incoming}. The log skips to the checkpoint of a view that is ahead of
+     * it. The caller holds the write lock.
+     */
+    public void install(long primaryTerm, ShardView view) {
+        try {
+            engine.install(view, shard.store().incoming(shard.key()));
+            shard.replicationState().globalCheckpoint().advance(view.getCheckpoint());
+            hasNewSegments = view.getCheckpoint() >= 0;
+            if (view.getCheckpoint() > shard.replicationState().maxSeqNo()) {
+                flush();
+                shard.replicationState().logged(view.getCheckpoint());
+            }
+            shard.replicaView().set(primaryTerm, view);
+            changed();
+        } catch (SearchException e) {
+            shard.fail(e); // the engine may be ahead of the log and of the commit
+            throw e;
+        }
+    }
+
+    /**
+     * Commits, and trims the log. A primary commits everything written before the call, a replica its view. Fails with {@code UNAVAILABLE_SHARDS} if
+     * the other copies do not confirm these operations.
+     */
     public void flush() {
         flushLock.lock();
         try {
             shard.observer().flushed(timed(shard.counters().flush, () -> {
                 translog.roll();
-                hasMerged = false;
-                long committed = engine.flush();
-                shard.replicationState().committed(committed);
-                translog.trim(committed, shard.retention());
+                translog.trim(commit(), shard.retainedLogBytes());
                 return null;
             }));
         } finally {
@@ -134,11 +174,36 @@ public final class ShardMaintenance {
         }
     }
 
+    /** Returns the checkpoint. It is never above the global checkpoint, so no later primary undoes a commit. Needs the flush lock. */
+    private long commit() {
+        hasNewSegments = false;
+        engine.refresh();
+        viewListener.onChange();
+        try (EngineView view = engine.acquireView()) {
+            if (!shard.replicationState()
+                    .globalCheckpoint()
+                    .await(view.checkpoint(), finishing ? Duration.ZERO : COPIES_TIMEOUT)) {
+                throw new SearchException(
+                        ErrorCode.UNAVAILABLE_SHARDS,
+                        "not every copy in sync has the operations of the commit [" + view.checkpoint() + "]");
+            }
+            engine.commit(view);
+            shard.replicationState().committed(view.checkpoint());
+            return view.checkpoint();
+        }
+    }
+
+    /** Whether a commit would not wait for other copies. */
+    boolean isAcknowledged() {
+        return shard.replicationState().globalCheckpoint().get()
+                >= shard.replicationState().maxSeqNo();
+    }
+
     /** Lets the engine commit again if its last commit has expired tombstones. They may take more space than the deleted documents did. */
     void pruneTombstones() {
         flushLock.lock();
         try {
-            var _ = guarded(engine::flush);
+            var _ = guarded(this::commit);
         } finally {
             flushLock.unlock();
         }
@@ -153,14 +218,15 @@ public final class ShardMaintenance {
         flush();
     }
 
-    /** Commits, and keeps the files of the commit for the user until the result is closed. */
+    /** Commits everything written before the call, and keeps the files of the commit for the user until the result is closed. */
     public CommitSnapshot holdCommit(String user) {
+        shard.replicaView().catchUp();
         flushLock.lock();
         try {
-            long committed = guarded(engine::flush);
+            var _ = guarded(this::commit);
             changed();
             return CommitSnapshot.hold(
-                    shard.store().engine(shard.key()), shard.store().heldCommit(shard.key(), user), committed);
+                    shard.store().engine(shard.key()), shard.store().heldCommit(shard.key(), user));
         } finally {
             flushLock.unlock();
         }
@@ -188,7 +254,7 @@ public final class ShardMaintenance {
     }
 
     boolean uncommitted() {
-        return hasMerged || translog.stats().uncommittedOperations() > 0;
+        return hasNewSegments || translog.stats().uncommittedOperations() > 0;
     }
 
     public void syncLog() {
@@ -200,13 +266,13 @@ public final class ShardMaintenance {
 
     /** Merges until the merge policy finds nothing to merge. */
     public void merge() {
-        while (shard.state() == ShardState.STARTED) {
+        while (shard.state() == ShardState.STARTED && shard.assignment().primary()) {
             long start = System.nanoTime();
-            if (!guarded(engine::merge)) {
+            if (!guarded(() -> engine.merge(merged -> viewListener.onMerged(merged)))) {
                 return;
             }
             long took = System.nanoTime() - start;
-            hasMerged = true;
+            hasNewSegments = true;
             changed();
             shard.counters().merge.record(took);
             shard.observer().merged(took);
@@ -228,21 +294,14 @@ public final class ShardMaintenance {
         }
     }
 
+    /** Only for a primary. */
     public void forceMerge(int maxNumSegments, boolean onlyExpungeDeletes) {
         shard.observer().merged(timed(shard.counters().merge, () -> {
-            engine.forceMerge(maxNumSegments, onlyExpungeDeletes);
-            hasMerged = true;
+            engine.forceMerge(maxNumSegments, onlyExpungeDeletes, merged -> viewListener.onMerged(merged));
+            hasNewSegments = true;
             return null;
         }));
         refresh();
-    }
-
-    /** Checks the last commit against its checksums. */
-    public void verify() {
-        guarded(() -> {
-            engine.verify();
-            return null;
-        });
     }
 
     /** Returns the duration in nanoseconds. */

@@ -49,7 +49,10 @@ public interface ShardObserver extends Translog.SyncListener {
 
     default void recoveryFailed() {}
 
-    /** A part of a file was received from another node. */
+    /** A replica has received a part of a file after its first view. */
+    default void copied(long bytes) {}
+
+    /** A replica has received a part of a file of its first view. */
     default void received(long bytes, int completedFiles) {}
 
     /** A copy has failed. */

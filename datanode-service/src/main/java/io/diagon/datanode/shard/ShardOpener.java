@@ -1,33 +1,26 @@
 package io.diagon.datanode.shard;
 
 import io.diagon.cluster.ShardKey;
-import io.diagon.datanode.translog.Retention;
 import io.diagon.datanode.translog.Translog;
+import io.diagon.engine.EngineView;
 import io.diagon.engine.ShardEngine;
+import io.diagon.engine.ViewTransfer;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.protocol.cluster.IndexMetadata;
 import io.diagon.protocol.shard.CorruptionMarker;
 import io.diagon.protocol.shard.ShardRecord;
 import io.diagon.protocol.shard.ShardRecovery.Stage;
-import io.diagon.protocol.write.WriteOperation;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
-import org.slf4j.event.Level;
 
-/** Opens a shard from its files: the last commit of the engine, and the later operations from the log. */
+/** Opens a shard from its files: the last commit of the engine, and the log. Only a primary replays the log. */
 final class ShardOpener {
-    private static final Logger LOG = LoggerFactory.getLogger(ShardOpener.class);
-    private static final int BATCH_OPERATIONS = 1000;
-    private static final int BATCH_BYTES = 4 << 20;
 
     private final IndexShard shard;
     private final ShardStore store;
@@ -75,7 +68,6 @@ final class ShardOpener {
 
     OpenedShard open(IndexMetadata index, boolean createEmpty, ReplicationState.StoredRecord record) {
         ShardKey key = shard.key();
-        store.finishReplacing(key);
         store.deleteHeldCommits(key);
         if (record.logged() && !Translog.exists(store.translog(key))) {
             throw new SearchException(ErrorCode.CORRUPT_INDEX, "translog is missing [" + store.translog(key) + "]");
@@ -93,44 +85,50 @@ final class ShardOpener {
             store.syncDirectories(key, !record.logged());
             long committed = engine.stats().getCommittedSeqNo();
             record.require(shard.assignment(), committed >= 0);
-            replay(engine, translog, committed);
-            refresh(engine);
-            translog.releaseFiles();
-            return new OpenedShard(
+            shard.replicationState().globalCheckpoint().advance(committed);
+            alignWithCommit(translog, committed);
+            OpenedShard opened = new OpenedShard(
                     engine,
                     translog,
                     new ShardMaintenance(shard, engine, translog),
-                    engine.stats().getMaxSeqNo());
+                    Math.max(committed, translog.stats().maxSeqNo()));
+            if (shard.assignment().primary()) {
+                replay(opened);
+            } else {
+                try (EngineView view = engine.acquireView();
+                        ViewTransfer own = engine.transfer(view, view)) {
+                    shard.replicaView().set(0, own.description());
+                }
+            }
+            translog.releaseFiles();
+            return opened;
         } catch (RuntimeException | Error e) {
             close(engine, translog, e);
             throw e;
         }
     }
 
-    private void replay(ShardEngine engine, Translog translog, long committed) {
-        translog.trim(committed, shard.retention());
+    private void alignWithCommit(Translog translog, long committed) {
+        translog.trim(committed, shard.retainedLogBytes());
+        long last = translog.stats().maxSeqNo();
+        if (last < committed) {
+            // The commit came from a view that was ahead of the log. The next operation must not leave a gap.
+            translog.roll();
+            translog.trim(committed, 0);
+        } else if (last > committed && !translog.contains(committed + 1)) {
+            throw LogReplay.gap(committed + 1);
+        }
+    }
+
+    private void replay(OpenedShard opened) {
         List<File> files = engineFiles(store.engine(shard.key()));
         shard.recovery()
                 .replaying(
                         files.size(),
                         files.stream().mapToLong(File::length).sum(),
-                        translog.stats().uncommittedOperations());
-        Batch batch = new Batch(engine, committed + 1);
-        translog.replay(committed, batch::add);
-        batch.write();
-        if (translog.stats().maxSeqNo() < committed) {
-            // The process crashed between a commit and the sync of the log. The next operation must not leave a gap in
-            // the log.
-            translog.roll();
-            translog.trim(committed, Retention.NOTHING);
-        }
-        shard.recovery().stage(shard.assignment().primary() ? Stage.FINALIZE : Stage.INDEX);
-        LOG.atLevel(batch.replayed > 0 ? Level.INFO : Level.DEBUG)
-                .log(
-                        "shard recovered [{}][{}], operations replayed [{}]",
-                        shard.id().getIndexName(),
-                        shard.id().getNumber(),
-                        batch.replayed);
+                        opened.translog().stats().uncommittedOperations());
+        new LogReplay(shard, opened, writes).run();
+        shard.recovery().stage(Stage.FINALIZE);
     }
 
     private static List<File> engineFiles(Path directory) {
@@ -144,18 +142,6 @@ final class ShardOpener {
         }
     }
 
-    /** Makes the replayed operations searchable. On a full disk that happens later. */
-    private static void refresh(ShardEngine engine) {
-        try {
-            engine.refresh();
-        } catch (SearchException e) {
-            if (e.code() != ErrorCode.DISK_FULL) {
-                throw e;
-            }
-            LOG.warn("shard is opened without a refresh: {}", e.getMessage());
-        }
-    }
-
     private static void close(@Nullable ShardEngine engine, Translog translog, Throwable cause) {
         try {
             if (engine != null) {
@@ -164,45 +150,6 @@ final class ShardOpener {
             translog.close();
         } catch (IOException | RuntimeException e) {
             cause.addSuppressed(e);
-        }
-    }
-
-    private final class Batch {
-        private final ShardEngine engine;
-        private final List<WriteOperation> operations = new ArrayList<>();
-        private int bytes;
-        private long replayed;
-        private long next;
-
-        Batch(ShardEngine engine, long next) {
-            this.engine = engine;
-            this.next = next;
-        }
-
-        void add(WriteOperation operation) {
-            if (operation.getSeqNo() != next) {
-                throw new SearchException(
-                        ErrorCode.CORRUPT_INDEX,
-                        "translog lacks operations that are not in the commit, expected [" + next + "], found ["
-                                + operation.getSeqNo() + "]");
-            }
-            next++;
-            operations.add(operation);
-            bytes += operation.getSerializedSize();
-            if (operations.size() >= BATCH_OPERATIONS || bytes >= BATCH_BYTES) {
-                write();
-            }
-        }
-
-        void write() {
-            if (operations.isEmpty()) {
-                return;
-            }
-            writes.replay(shard.id(), engine, operations, shard.assignment().primaryTerm(), engine::write);
-            replayed += operations.size();
-            shard.recovery().replayedLocally(operations.size());
-            operations.clear();
-            bytes = 0;
         }
     }
 }

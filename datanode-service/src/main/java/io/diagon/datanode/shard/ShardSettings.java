@@ -20,7 +20,7 @@ import java.util.Map;
  * @param syncEveryRequest whether a write waits for a sync of the log (index.translog.durability "request")
  * @param syncInterval interval of syncs otherwise
  * @param flushThresholdBytes size of the uncommitted log that triggers a commit
- * @param retentionBytes size of the log that is kept for copies that come back
+ * @param retentionBytes size of the log that a primary keeps for a split
  * @param minInSync in-sync copies that a write needs, including the primary
  * @param maxFields limit of fields that documents may add to the mapping
  * @param maxDepth limit of levels of objects in documents
@@ -71,12 +71,10 @@ public record ShardSettings(
     }
 
     private static long retentionBytes(IndexMetadata index) {
-        if (index.hasSplit() && index.getSplit().getPhase() == Split.Phase.FILLING) {
-            return SPLIT_RETENTION_BYTES;
-        }
-        return index.getNumberOfReplicas() == 0
-                ? 0
-                : Math.max(0, IndexSettings.TRANSLOG_RETENTION.in(index.getSettingsMap()));
+        Split.Phase phase = index.getSplit().getPhase();
+        return index.hasSplit() && (phase == Split.Phase.FILLING || phase == Split.Phase.HANDOFF)
+                ? SPLIT_RETENTION_BYTES
+                : 0;
     }
 
     /** Fails if a shard of the index could not be opened. The master has a data node check this before it stores the index. */

@@ -234,7 +234,7 @@ public final class ShardStore {
     }
 
     /** Deletes the content of the shard. Its record stays. */
-    public void wipe(ShardKey key) {
+    void wipe(ShardKey key) {
         try {
             DurableFiles.deleteTree(translog(key));
             DurableFiles.deleteTree(engine(key));
@@ -272,20 +272,24 @@ public final class ShardStore {
 
     /** Deletes the files of a corrupt copy after another copy has replaced it. */
     void deleteDamaged(ShardKey key) {
-        Path aside = directory(key).resolve(DAMAGED);
+        deleteUnused(directory(key).resolve(DAMAGED));
+    }
+
+    /** A failure is only logged. */
+    static void deleteUnused(Path directory) {
         try {
-            DurableFiles.deleteTree(aside);
+            DurableFiles.deleteTree(directory);
         } catch (IOException e) {
-            LOG.warn("damaged files can not be removed [{}]", aside, e);
+            LOG.warn("unused files can not be removed [{}]", directory, e);
         }
     }
 
-    /** Directory for received files, until they replace those of the engine. */
+    /** Directory for received files, until the engine takes them. */
     public Path incoming(ShardKey key) {
         return directory(key).resolve("incoming");
     }
 
-    /** Directory for the links to the files of a commit that the user reads, such as a copy or a snapshot. */
+    /** Directory for the links to the files of a commit that the user reads, such as a snapshot. */
     public Path heldCommit(ShardKey key, String user) {
         return directory(key).resolve(HELD + user);
     }
@@ -294,53 +298,8 @@ public final class ShardStore {
     void deleteHeldCommits(ShardKey key) {
         for (Path held : list(directory(key))) {
             if (held.getFileName().toString().startsWith(HELD)) {
-                try {
-                    DurableFiles.deleteTree(held);
-                } catch (IOException e) {
-                    LOG.warn("held files can not be removed [{}]", held, e);
-                }
+                deleteUnused(held);
             }
-        }
-    }
-
-    /** Replaces the content of the shard by the received files. A crash meanwhile leaves an empty shard, or one without a log. */
-    public void install(ShardKey key) {
-        wipe(key);
-        try {
-            DurableFiles.sync(incoming(key));
-            Files.move(incoming(key), engine(key), StandardCopyOption.ATOMIC_MOVE);
-            DurableFiles.sync(directory(key));
-        } catch (IOException e) {
-            throw new SearchException(ErrorCode.IO, "files can not be installed [" + directory(key) + "]", e);
-        }
-    }
-
-    /** Removes all operations above the sequence number from the log of a closed shard. */
-    public void truncateLog(ShardKey key, long maxSeqNo) {
-        Path cut = directory(key).resolve("translog.cut");
-        try {
-            DurableFiles.deleteTree(cut);
-            Translog.copy(translog(key), cut, maxSeqNo);
-            Files.move(translog(key), directory(key).resolve("translog.old"), StandardCopyOption.ATOMIC_MOVE);
-            finishReplacing(key);
-        } catch (IOException e) {
-            throw new SearchException(ErrorCode.IO, "translog can not be cut [" + directory(key) + "]", e);
-        }
-    }
-
-    /** Finishes the replacement of a log by a shorter one, in case a crash interrupted it. */
-    void finishReplacing(ShardKey key) {
-        Path cut = directory(key).resolve("translog.cut");
-        Path old = directory(key).resolve("translog.old");
-        try {
-            if (Files.exists(old) && !Files.exists(translog(key))) {
-                Files.move(cut, translog(key), StandardCopyOption.ATOMIC_MOVE);
-                DurableFiles.sync(directory(key));
-            }
-            DurableFiles.deleteTree(old);
-            DurableFiles.deleteTree(cut);
-        } catch (IOException e) {
-            throw new SearchException(ErrorCode.IO, "translog can not be replaced [" + directory(key) + "]", e);
         }
     }
 }

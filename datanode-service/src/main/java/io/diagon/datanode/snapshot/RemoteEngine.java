@@ -3,8 +3,10 @@ package io.diagon.datanode.snapshot;
 import com.google.protobuf.ByteString;
 import io.diagon.engine.Cancellation;
 import io.diagon.engine.EngineSearcher;
+import io.diagon.engine.EngineView;
 import io.diagon.engine.NativeBlocks;
 import io.diagon.engine.ShardEngine;
+import io.diagon.engine.ViewTransfer;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.protocol.mapping.AnalysisSettings;
@@ -13,12 +15,15 @@ import io.diagon.protocol.shard.AnalyzeRequest;
 import io.diagon.protocol.shard.AnalyzeResponse;
 import io.diagon.protocol.shard.EngineStats;
 import io.diagon.protocol.shard.ShardConfig;
+import io.diagon.protocol.view.ShardView;
 import io.diagon.protocol.write.GetRequest;
 import io.diagon.protocol.write.GetResponse;
 import io.diagon.protocol.write.WriteBatch;
 import io.diagon.protocol.write.WriteBatchResult;
+import java.nio.file.Path;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -194,12 +199,27 @@ final class RemoteEngine implements ShardEngine {
     }
 
     @Override
-    public long flush() {
-        return stats.getCommittedSeqNo();
+    public EngineView acquireView() {
+        return new EngineView(0, 1, stats.getCommittedSeqNo());
     }
 
     @Override
-    public boolean merge() {
+    public void commit(EngineView view) {
+        // The only view is that of the commit.
+    }
+
+    @Override
+    public ViewTransfer transfer(EngineView view, @Nullable EngineView base) {
+        throw readOnly();
+    }
+
+    @Override
+    public void install(ShardView view, Path incoming) {
+        throw readOnly();
+    }
+
+    @Override
+    public boolean merge(Consumer<ViewTransfer> listener) {
         return false;
     }
 
@@ -209,17 +229,12 @@ final class RemoteEngine implements ShardEngine {
     }
 
     @Override
-    public void forceMerge(int maxNumSegments, boolean onlyExpungeDeletes) {
+    public void forceMerge(int maxNumSegments, boolean onlyExpungeDeletes, Consumer<ViewTransfer> listener) {
         throw readOnly();
     }
 
     @Override
     public void cacheVectors(boolean cached) {
-        throw readOnly();
-    }
-
-    @Override
-    public void verify() {
         throw readOnly();
     }
 

@@ -11,6 +11,7 @@ import io.diagon.datanode.shard.IndexShard;
 import io.diagon.datanode.shard.ShardRegistry;
 import io.diagon.datanode.shard.ShardState;
 import io.diagon.datanode.translog.LogCursor;
+import io.diagon.datanode.translog.LogRecords;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.GrpcFailures;
 import io.diagon.error.SearchException;
@@ -41,7 +42,7 @@ import org.slf4j.LoggerFactory;
  */
 final class ShardSplit implements Runnable {
     private static final Logger LOG = LoggerFactory.getLogger(ShardSplit.class);
-    private static final int BATCH_OPERATIONS = 2000;
+    private static final int MAX_HANDOFF_LAG = 2000;
     private static final long BATCH_BYTES = 1 << 20;
     private static final long TIMEOUT_MILLIS = 30_000;
     private static final Duration PAUSE = Duration.ofMillis(20);
@@ -120,7 +121,7 @@ final class ShardSplit implements Runnable {
                                             started.getFirst()
                                                     .replicationState()
                                                     .maxSeqNo())
-                            < BATCH_OPERATIONS;
+                            < MAX_HANDOFF_LAG;
             if (isClose
                     && !split(state)
                             .orElseThrow()
@@ -174,14 +175,7 @@ final class ShardSplit implements Runnable {
     }
 
     private void refresh(IndexShard shard) {
-        context.groups()
-                .of(shard, TIMEOUT_MILLIS)
-                .refresh(
-                        () -> context.pool().call(() -> {
-                            shard.maintenance().refresh();
-                            return shard;
-                        }),
-                        TIMEOUT_MILLIS);
+        context.groups().of(shard, TIMEOUT_MILLIS).views().refresh(TIMEOUT_MILLIS);
     }
 
     /** Returns when all in-sync copies of the new shard have the operations up to the sequence number. */
@@ -190,15 +184,15 @@ final class ShardSplit implements Runnable {
         for (long next = shard.replicationState().maxSeqNo() + 1;
                 next <= end;
                 next = shard.replicationState().maxSeqNo() + 1) {
-            LogCursor cursor = cursors.get(number);
-            cursor = cursor == null || cursor.next() != next ? source.translog().cursor(next) : cursor;
-            List<WriteOperation> operations = cursor == null ? null : cursor.read(BATCH_OPERATIONS, BATCH_BYTES);
-            if (cursor == null || operations == null || operations.isEmpty()) {
+            List<WriteOperation> operations =
+                    cursors.computeIfAbsent(number, _ -> source.translog().cursor()).read(next, BATCH_BYTES).stream()
+                            .flatMap(record -> LogRecords.operations(record).stream())
+                            .toList();
+            if (operations.isEmpty()) {
                 throw new SearchException(
                         ErrorCode.ILLEGAL_STATE,
                         "log no longer has the operations that a new shard needs [" + next + "]");
             }
-            cursors.put(number, cursor);
             context.state()
                     .current()
                     .indexByUuid(target.getUuid())

@@ -1,8 +1,8 @@
 package io.diagon.datanode.translog;
 
 import com.google.protobuf.WireFormat;
-import io.diagon.engine.Zstd;
 import io.diagon.error.SearchException;
+import io.diagon.protocol.replication.LogRecord;
 import io.diagon.protocol.write.WriteOperation;
 import java.io.IOException;
 import java.lang.foreign.Arena;
@@ -22,10 +22,12 @@ import org.jspecify.annotations.Nullable;
 
 /** Reads the intact records of a log that {@link Translog#open} refuses. It needs neither the checkpoint nor the headers of the files, but only a checkpoint shows that a file is cut off or missing. */
 public final class DamagedLog {
-    /** The tag of the field {@code id} in protobuf. An operation begins with it, or with the type and then with it. */
-    private static final int ID_TAG = WriteOperation.ID_FIELD_NUMBER << 3 | WireFormat.WIRETYPE_LENGTH_DELIMITED;
+    /** Every payload begins with the two fields of these tags. */
+    private static final int FIRST_TAG = LogRecord.OPERATIONS_FIELD_NUMBER << 3 | WireFormat.WIRETYPE_FIXED32;
 
-    private static final int TYPE_TAG = WriteOperation.TYPE_FIELD_NUMBER << 3 | WireFormat.WIRETYPE_VARINT;
+    private static final int SECOND_TAG = LogRecord.OPERATION_BYTES_FIELD_NUMBER << 3 | WireFormat.WIRETYPE_FIXED32;
+    private static final int FIELD_BYTES = 1 + Integer.BYTES;
+
     private static final ValueLayout.OfInt INT = ValueLayout.JAVA_INT_UNALIGNED.withOrder(ByteOrder.BIG_ENDIAN);
 
     private DamagedLog() {}
@@ -52,7 +54,7 @@ public final class DamagedLog {
                 while (at < file.byteSize() && !isSealed) {
                     byte[] payload = payload(file, at);
                     if (payload != null) {
-                        RecordFormat.decode(payload).forEach(consumer);
+                        LogRecords.operations(RecordFormat.decode(payload)).forEach(consumer);
                         at += RecordFormat.RECORD_HEADER_BYTES + payload.length;
                         lacksEnd = false;
                     } else if (file.byteSize() - at == RecordFormat.SEAL_BYTES
@@ -95,12 +97,11 @@ public final class DamagedLog {
     private static byte @Nullable [] payload(MemorySegment file, long at) {
         long start = at + RecordFormat.RECORD_HEADER_BYTES;
         int length = start < file.byteSize() ? file.get(INT, at) : 0;
-        if (length < 3 || length > file.byteSize() - start) {
+        if (length < 2 * FIELD_BYTES || length > file.byteSize() - start) {
             return null;
         }
-        long id = file.get(ValueLayout.JAVA_BYTE, start) == TYPE_TAG ? start + 2 : start;
-        if (file.get(ValueLayout.JAVA_BYTE, id) != ID_TAG
-                && file.get(ValueLayout.JAVA_BYTE, start) != Zstd.FIRST_BYTE) {
+        if (file.get(ValueLayout.JAVA_BYTE, start) != FIRST_TAG
+                || file.get(ValueLayout.JAVA_BYTE, start + FIELD_BYTES) != SECOND_TAG) {
             return null;
         }
         MemorySegment payload = file.asSlice(start, length);

@@ -1,8 +1,7 @@
 package io.diagon.datanode.translog;
 
-import io.diagon.protocol.write.WriteOperation;
+import io.diagon.protocol.replication.LogRecord;
 import java.nio.file.Path;
-import java.util.List;
 
 /**
  * The content of a generation file.
@@ -41,19 +40,15 @@ record Generation(
         return new Generation(number, path, 0, RecordFormat.HEADER_BYTES, 0, -1, -1, false);
     }
 
-    /** With records of this size, which have at least one operation. */
-    Generation with(List<WriteOperation> more, long recordBytes) {
+    Generation with(LogRecord record) {
         return new Generation(
                 number,
                 path,
-                operations + more.size(),
-                bytes + recordBytes,
-                operationBytes
-                        + more.stream()
-                                .mapToLong(WriteOperation::getSerializedSize)
-                                .sum(),
-                minSeqNo < 0 ? more.getFirst().getSeqNo() : minSeqNo,
-                Math.max(maxSeqNo, more.getLast().getSeqNo()),
+                operations + record.getOperations(),
+                bytes + RecordFormat.bytes(record),
+                operationBytes + record.getOperationBytes(),
+                minSeqNo < 0 ? record.getFirstSeqNo() : minSeqNo,
+                Math.max(maxSeqNo, LogRecords.lastSeqNo(record)),
                 sealed);
     }
 

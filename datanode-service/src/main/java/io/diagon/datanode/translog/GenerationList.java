@@ -2,7 +2,7 @@ package io.diagon.datanode.translog;
 
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
-import io.diagon.protocol.write.WriteOperation;
+import io.diagon.protocol.replication.LogRecord;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -27,7 +27,7 @@ final class GenerationList {
         this.directory = directory;
     }
 
-    /** Reads the generations that the checkpoint names. Deletes a newer, incomplete one that a crash has left. */
+    /** Reads the generations that the checkpoint names. */
     static GenerationList read(Path directory, Checkpoint checkpoint) throws IOException {
         GenerationList list = new GenerationList(directory);
         for (long number = checkpoint.minGeneration(); number <= checkpoint.generation(); number++) {
@@ -36,8 +36,8 @@ final class GenerationList {
                 throw new SearchException(ErrorCode.CORRUPT_INDEX, "translog generation is missing [" + path + "]");
             }
             boolean newest = number == checkpoint.generation();
-            Generation generation = GenerationReader.read(
-                    number, path, newest ? checkpoint.syncedPosition() : Long.MAX_VALUE, operation -> {});
+            Generation generation =
+                    GenerationReader.read(number, path, newest ? checkpoint.syncedPosition() : Long.MAX_VALUE, _ -> {});
             if (newest && generation.sealed()) {
                 // The process crashed between the seal and the checkpoint: the seal is cut off, and the generation
                 // continues.
@@ -45,7 +45,6 @@ final class GenerationList {
             }
             list.generations.add(generation);
         }
-        Files.deleteIfExists(Generation.path(directory, checkpoint.generation() + 1));
         return list;
     }
 
@@ -65,8 +64,18 @@ final class GenerationList {
         return List.copyOf(generations);
     }
 
-    synchronized void grow(List<WriteOperation> operations, long recordBytes) {
-        generations.addLast(generations.removeLast().with(operations, recordBytes));
+    synchronized void grow(LogRecord record) {
+        generations.addLast(generations.removeLast().with(record));
+    }
+
+    /** Makes a shorter version of a generation the current one. Returns the later ones, which it removes. */
+    synchronized List<Generation> truncate(Generation shorter) {
+        List<Generation> later = generations.stream()
+                .filter(each -> each.number() > shorter.number())
+                .toList();
+        generations.removeIf(each -> each.number() >= shorter.number());
+        generations.addLast(shorter);
+        return later;
     }
 
     synchronized long uncommittedOperationBytes() {
@@ -83,13 +92,13 @@ final class GenerationList {
     }
 
     /** Removes and returns the oldest generations that are not needed any more, but never the current one. */
-    synchronized List<Generation> trim(long committed, Retention retention) {
+    synchronized List<Generation> trim(long committed, long retainedBytes) {
         committedSeqNo = Math.max(committedSeqNo, committed);
         long bytes = generations.stream().mapToLong(Generation::bytes).sum();
         List<Generation> removed = new ArrayList<>();
         while (generations.size() > 1) {
             Generation oldest = generations.getFirst();
-            if (oldest.maxSeqNo() > committed || retention.keeps(oldest.maxSeqNo(), bytes)) {
+            if (oldest.maxSeqNo() > committed || bytes <= retainedBytes) {
                 break;
             }
             bytes -= oldest.bytes();

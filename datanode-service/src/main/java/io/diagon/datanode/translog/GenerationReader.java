@@ -2,7 +2,7 @@ package io.diagon.datanode.translog;
 
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
-import io.diagon.protocol.write.WriteOperation;
+import io.diagon.protocol.replication.LogRecord;
 import java.io.BufferedInputStream;
 import java.io.DataInputStream;
 import java.io.IOException;
@@ -11,7 +11,6 @@ import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
-import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -22,12 +21,12 @@ final class GenerationReader {
     private GenerationReader() {}
 
     /**
-     * Passes every intact operation to the consumer, in order, up to the seal or the first torn record.
+     * Passes every intact record to the consumer, in order, up to the seal or the first torn record.
      *
      * @param syncedPosition everything before it has to be intact; {@link Long#MAX_VALUE}: the file has to be sealed
      * @throws SearchException {@code CORRUPT_INDEX} if synced data are not intact
      */
-    static Generation read(long number, Path path, long syncedPosition, Consumer<WriteOperation> consumer)
+    static Generation read(long number, Path path, long syncedPosition, Consumer<LogRecord> consumer)
             throws IOException {
         long size = Files.size(path);
         try (InputStream file = Files.newInputStream(path);
@@ -51,20 +50,22 @@ final class GenerationReader {
                 if (payload == null) {
                     return end(read, syncedPosition);
                 }
-                List<WriteOperation> operations = RecordFormat.decode(payload);
-                operations.forEach(consumer);
-                read = read.with(operations, RecordFormat.RECORD_HEADER_BYTES + length);
+                LogRecord record = RecordFormat.decode(payload);
+                consumer.accept(record);
+                read = read.with(record);
             }
         }
     }
 
-    private static byte @Nullable [] payload(DataInputStream input, int length, int checksum, long remaining)
+    /** Null: the record is torn or damaged. */
+    static byte @Nullable [] payload(DataInputStream input, int length, int checksum, long remaining)
             throws IOException {
         if (length < 0 || length > remaining) {
             return null;
         }
-        byte[] payload = input.readNBytes(length);
-        if (payload.length != length || checksum != RecordFormat.recordChecksum(length, payload, 0, length)) {
+        byte[] payload = new byte[length];
+        if (input.readNBytes(payload, 0, length) != length
+                || checksum != RecordFormat.recordChecksum(length, payload, 0, length)) {
             return null;
         }
         return payload;

@@ -36,6 +36,15 @@ record OpenedLog(LogFile checkpointFile, GenerationList generations, LogFile cur
         Generation newest = generations.current();
         LogFile current = opener.open(newest.path());
         LogFile checkpointFile = opener.open(directory.resolve(Checkpoint.FILE_NAME));
+        long later = newest.number() + 1;
+        if (Files.exists(Generation.path(directory, later))) {
+            // A roll or a truncation was interrupted. The checkpoint on the disk may still name later generations.
+            checkpointFile.write(0, checkpoint.encode(), Checkpoint.BYTES);
+            checkpointFile.sync();
+            while (Files.deleteIfExists(Generation.path(directory, later))) {
+                later++;
+            }
+        }
         if (newest.bytes() == checkpoint.syncedPosition() && newest.bytes() == Files.size(newest.path())) {
             return new OpenedLog(checkpointFile, generations, current, false); // all operations are durable
         }

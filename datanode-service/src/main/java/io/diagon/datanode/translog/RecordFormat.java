@@ -1,15 +1,11 @@
 package io.diagon.datanode.translog;
 
-import com.google.protobuf.ByteString;
 import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.CodedOutputStream;
-import com.google.protobuf.ExtensionRegistryLite;
 import com.google.protobuf.UnsafeByteOperations;
-import io.diagon.engine.Zstd;
-import io.diagon.protocol.write.WriteOperation;
+import io.diagon.protocol.replication.LogRecord;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.zip.CRC32C;
 
@@ -18,19 +14,15 @@ import java.util.zip.CRC32C;
  * payload) and, once the file is complete, by a seal (-1, checksum, number of operations). The checksum is the CRC-32C of the length and the payload;
  * in the header, that of all bytes before it.
  *
- * <p>A payload is one {@code WriteOperation}, or a zstd frame of several, each after its length as a varint. No operation begins like a frame.
+ * <p>A payload is a {@link LogRecord}.
  */
 final class RecordFormat {
     static final int HEADER_BYTES = 20;
     static final int RECORD_HEADER_BYTES = 8;
     static final int SEAL_BYTES = 16;
     static final int SEAL_LENGTH = -1;
-    /** Fewer bytes fill no page of the disk, so their compression saves no write. */
-    private static final int MIN_FRAME_BYTES = 4 << 10;
-    /** Of the operations in a frame. Larger frames compress better, but a damaged one loses more operations. */
-    private static final int MAX_FRAME_BYTES = 256 << 10;
 
-    private static final long MAGIC = 0x44474E544C4F4731L; // "DGNTLOG1"
+    private static final long MAGIC = 0x44474E544C4F4732L; // "DGNTLOG2"
 
     private RecordFormat() {}
 
@@ -48,54 +40,31 @@ final class RecordFormat {
                 .array();
     }
 
-    /** The records of the operations. An array is enough, because the size of a gRPC message limits a batch. */
-    static byte[] encode(List<WriteOperation> operations) throws IOException {
-        List<ByteString> payloads = new ArrayList<>();
-        for (int from = 0, to = 0; from < operations.size(); from = to) {
-            int bytes = 0;
-            do {
-                bytes += CodedOutputStream.computeMessageSizeNoTag(operations.get(to++));
-            } while (to < operations.size()
-                    && bytes + CodedOutputStream.computeMessageSizeNoTag(operations.get(to)) <= MAX_FRAME_BYTES);
-            if (bytes < MIN_FRAME_BYTES || bytes > MAX_FRAME_BYTES) {
-                operations.subList(from, to).forEach(operation -> payloads.add(operation.toByteString()));
-            } else {
-                payloads.add(frame(operations.subList(from, to), bytes));
-            }
+    /** An array is enough, because the size of a gRPC message limits a batch. */
+    static byte[] encode(List<LogRecord> records) throws IOException {
+        ByteBuffer bytes = ByteBuffer.allocate(
+                records.stream().mapToInt(RecordFormat::bytes).reduce(0, Math::addExact));
+        for (LogRecord record : records) {
+            int length = record.getSerializedSize();
+            int start = bytes.position() + RECORD_HEADER_BYTES;
+            record.writeTo(CodedOutputStream.newInstance(bytes.array(), start, length));
+            bytes.putInt(length)
+                    .putInt(recordChecksum(length, bytes.array(), start, length))
+                    .position(start + length);
         }
-        ByteBuffer records = ByteBuffer.allocate(payloads.stream()
-                .mapToInt(payload -> RECORD_HEADER_BYTES + payload.size())
-                .reduce(0, Math::addExact));
-        for (ByteString payload : payloads) {
-            int start = records.putInt(payload.size()).putInt(0).position();
-            payload.copyTo(records);
-            records.putInt(
-                    start - Integer.BYTES, recordChecksum(payload.size(), records.array(), start, payload.size()));
-        }
-        return records.array();
+        return bytes.array();
     }
 
-    private static ByteString frame(List<WriteOperation> operations, int bytes) throws IOException {
-        byte[] content = new byte[bytes];
-        CodedOutputStream output = CodedOutputStream.newInstance(content);
-        for (WriteOperation operation : operations) {
-            output.writeMessageNoTag(operation);
-        }
-        return Zstd.compress(UnsafeByteOperations.unsafeWrap(content));
+    /** The size of the record in a file. */
+    static int bytes(LogRecord record) {
+        return RECORD_HEADER_BYTES + record.getSerializedSize();
     }
 
-    /** The operations of a payload whose checksum is right; at least one. */
-    static List<WriteOperation> decode(byte[] payload) throws IOException {
-        if (payload.length == 0 || payload[0] != Zstd.FIRST_BYTE) {
-            return List.of(WriteOperation.parseFrom(payload));
-        }
-        CodedInputStream input = Zstd.decompress(UnsafeByteOperations.unsafeWrap(payload), MAX_FRAME_BYTES)
-                .newCodedInput();
-        List<WriteOperation> operations = new ArrayList<>();
-        do {
-            operations.add(input.readMessage(WriteOperation.parser(), ExtensionRegistryLite.getEmptyRegistry()));
-        } while (!input.isAtEnd());
-        return operations;
+    /** The record shares the array, whose checksum is right. */
+    static LogRecord decode(byte[] payload) throws IOException {
+        CodedInputStream input = UnsafeByteOperations.unsafeWrap(payload).newCodedInput();
+        input.enableAliasing(true);
+        return LogRecord.parseFrom(input);
     }
 
     static int recordChecksum(int length, byte[] payload, int offset, int payloadLength) {

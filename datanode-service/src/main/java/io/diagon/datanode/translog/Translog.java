@@ -2,13 +2,16 @@ package io.diagon.datanode.translog;
 
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
+import io.diagon.protocol.replication.LogRecord;
 import io.diagon.protocol.write.WriteOperation;
 import io.diagon.storage.DurableFiles;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -91,33 +94,22 @@ public final class Translog implements Closeable {
         return Files.exists(directory.resolve(Checkpoint.FILE_NAME));
     }
 
-    /** Copies a log, up to the sequence number, to a directory that has none. The copy is durable. */
-    public static void copy(Path from, Path to, long maxSeqNo) {
-        try (Translog source = open(from, (operations, nanos) -> {});
-                Translog target = open(to, (operations, nanos) -> {})) {
-            source.replay(-1, operation -> {
-                if (operation.getSeqNo() <= maxSeqNo) {
-                    target.append(List.of(operation));
-                }
-            });
-            target.syncAll();
-            DurableFiles.sync(to);
-        } catch (IOException e) {
-            throw DurableFiles.failure("translog can not be copied [" + from + "]", e);
-        }
-    }
-
     /** Appends the operations in order. They are durable after a {@link #sync} with the returned position. */
     public long append(List<WriteOperation> operations) {
+        return appendRecords(LogRecords.of(operations));
+    }
+
+    /** Like {@link #append}, for the records of another log. */
+    public long appendRecords(List<LogRecord> records) {
         writeLock.lock();
         try {
             requireUsable();
-            byte[] bytes = RecordFormat.encode(operations);
+            byte[] bytes = RecordFormat.encode(records);
             current.write(generations.current().bytes(), bytes, bytes.length);
-            if (!operations.isEmpty()) {
-                generations.grow(operations, bytes.length);
+            for (LogRecord record : records) {
+                generations.grow(record);
+                appendedOperations += record.getOperations();
             }
-            appendedOperations += operations.size();
             long end = appended + bytes.length;
             appended = end;
             return end;
@@ -242,12 +234,12 @@ public final class Translog implements Closeable {
         }
     }
 
-    /** Deletes the generations that the engine has committed and that are not kept for other copies. */
-    public void trim(long committedSeqNo, Retention retention) {
+    /** Deletes the generations that the engine has committed while the log is larger than {@code retainedBytes}. */
+    public void trim(long committedSeqNo, long retainedBytes) {
         syncLock.lock();
         try {
             requireUsable();
-            List<Generation> forgotten = generations.trim(committedSeqNo, retention);
+            List<Generation> forgotten = generations.trim(committedSeqNo, retainedBytes);
             if (forgotten.isEmpty()) {
                 return;
             }
@@ -267,21 +259,66 @@ public final class Translog implements Closeable {
     public void replay(long committedSeqNo, Consumer<WriteOperation> consumer) {
         try {
             for (Generation generation : generations.all()) {
-                GenerationReader.read(generation.number(), generation.path(), generation.bytes(), operation -> {
-                    if (operation.getSeqNo() > committedSeqNo) {
-                        consumer.accept(operation);
-                    }
-                });
+                if (generation.maxSeqNo() > committedSeqNo) {
+                    GenerationReader.read(
+                            generation.number(),
+                            generation.path(),
+                            generation.bytes(),
+                            record -> LogRecords.slice(record, committedSeqNo + 1, Long.MAX_VALUE)
+                                    .ifPresent(
+                                            part -> LogRecords.operations(part).forEach(consumer)));
+                }
             }
         } catch (IOException e) {
             throw fail(e);
         }
     }
 
-    /** A cursor that starts at the sequence number; null: the log no longer has it. */
-    public @Nullable LogCursor cursor(long seqNo) {
-        Generation generation = generations.holding(seqNo);
-        return generation == null ? null : new LogCursor(generations, generation.number(), seqNo);
+    /**
+     * Removes the operations after the sequence number, durably. After a crash meanwhile, the log may still have some of them. All copies have the
+     * same records, so the cut is between two of them unless the primary has lost acknowledged writes. Only then can a crash lose more.
+     */
+    public void truncate(long maxSeqNo) {
+        syncLock.lock();
+        writeLock.lock();
+        try {
+            syncAll();
+            Generation cut = Objects.requireNonNull(generations.holding(maxSeqNo + 1));
+            List<Generation> later = generations.truncate(Generation.begun(cut.number(), cut.path()));
+            List<LogRecord> rest = new ArrayList<>();
+            GenerationReader.read(cut.number(), cut.path(), cut.bytes(), record -> {
+                if (LogRecords.lastSeqNo(record) <= maxSeqNo) {
+                    generations.grow(record);
+                } else {
+                    LogRecords.slice(record, 0, maxSeqNo).ifPresent(rest::add);
+                }
+            });
+            // A checkpoint before the end of the file makes the next opening sync the cut, if this call does not.
+            writeCheckpoint(generations.current().bytes() - 1);
+            checkpointFile.sync();
+            current.close();
+            current = opener.open(cut.path());
+            current.truncate(generations.current().bytes());
+            current.sync();
+            for (Generation generation : later) {
+                Files.deleteIfExists(generation.path());
+            }
+            appendRecords(rest);
+            syncHoldingLock();
+        } catch (IOException e) {
+            throw fail(e);
+        } finally {
+            writeLock.unlock();
+            syncLock.unlock();
+        }
+    }
+
+    public boolean contains(long seqNo) {
+        return generations.holding(seqNo) != null;
+    }
+
+    public LogCursor cursor() {
+        return new LogCursor(generations);
     }
 
     public TranslogStats stats() {

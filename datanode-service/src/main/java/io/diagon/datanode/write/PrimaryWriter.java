@@ -71,7 +71,6 @@ public final class PrimaryWriter {
             IndexShard shard = shards.awaitStarted(bulk.getShard(), timeout);
             PrimaryGroup group = groups.of(shard, timeout);
             group.awaitCopies(bulk.getWaitForActiveShards(), timeout);
-            group.awaitRecoveries(bulk.getOperationsCount(), timeout);
             shard.maintenance().awaitMerges(timeout);
             batch = new PrimaryBatch(
                     shard,
@@ -136,23 +135,18 @@ public final class PrimaryWriter {
                 .build();
     }
 
-    /** Makes the operations searchable on every in-sync copy. They stay acknowledged if a copy does not refresh in time. */
+    /** Makes the operations searchable on every in-sync copy. They stay acknowledged if a copy does not get the view in time. */
     private boolean refresh(
             ShardMaintenance maintenance, PrimaryGroup group, RefreshPolicy policy, long timeoutMillis) {
         return switch (policy) {
             case NONE, UNRECOGNIZED -> false;
             case IMMEDIATE -> {
-                group.refresh(
-                        () -> pool.call(() -> {
-                            maintenance.refresh();
-                            return true;
-                        }),
-                        timeoutMillis);
+                group.views().refresh(timeoutMillis);
                 yield true;
             }
             case WAIT_FOR -> {
                 boolean forced = maintenance.awaitRefresh(timeoutMillis);
-                group.refresh(() -> {}, timeoutMillis);
+                group.views().awaitCopies(timeoutMillis);
                 yield forced;
             }
         };

@@ -22,7 +22,8 @@ import java.util.concurrent.Executor;
 
 /**
  * Gets documents by id, by default in real time. A primary returns only acknowledged versions. A version that is not acknowledged may still be lost,
- * and a later get would return an older one; so the get waits until the in-sync copies have it.
+ * and a later get would return an older one; so the get waits until the in-sync copies have it. A replica reads in real time only if
+ * its view covers its log.
  */
 public final class ShardReader {
     private static final long WAIT_MILLIS = 5_000;
@@ -175,6 +176,9 @@ public final class ShardReader {
     }
 
     private static GetResponse read(IndexShard shard, GetRequest request, ResponseMemory memory) {
+        if (!request.hasRealtime() || request.getRealtime() || request.getRefresh()) {
+            shard.replicaView().requireCoversLog();
+        }
         long start = System.nanoTime();
         GetResponse.Builder response = GetResponse.newBuilder();
         shard.counters().get.begin(request.getDocumentsCount());

@@ -70,17 +70,22 @@ final class RecordedCopies implements AutoCloseable {
         this.disk = disk;
         DiskSpace diskSpace = new DiskSpace(disk.root());
         DynamicMappingWriter writes = new DynamicMappingWriter((shard, needed) -> needed);
-        ReplicationGrpcService replication = new ReplicationGrpcService(
-                closed -> new ReplicaSession(there, writes, pool, diskSpace, closed), executor);
+        ReplicationGrpcService replication =
+                new ReplicationGrpcService(closed -> new ReplicaSession(there, pool, diskSpace, closed), executor);
         this.groups = new PrimaryGroups(
-                PRIMARY, () -> state, here, (node, answers) -> replication.replicate(answers), new FakeMasterGateway() {
+                PRIMARY,
+                () -> state,
+                here,
+                (node, answers) -> replication.replicate(answers),
+                new FakeMasterGateway() {
                     @Override
                     public boolean removeCopy(
                             ShardId shard, String allocationId, String nodeId, long primaryTerm, String reason) {
                         replicaLost = Math.min(replicaLost, disk.events());
                         return true;
                     }
-                });
+                },
+                pool);
         this.writer = new PrimaryWriter(
                 here,
                 groups,

@@ -94,7 +94,7 @@ class RecordedCopiesTest {
 
     /** The power failed after a commit, before its last operations were in the log. */
     @Test
-    void logThatEndsBeforeTheCommitHasNoCursorForTheGap() throws IOException {
+    void logThatEndsBeforeTheCommitLeavesNoGap() throws IOException {
         try (RecordedCopies copies = new RecordedCopies(disk, this::fault)) {
             assertThat(write(copies, "a").hasFailure()).isFalse();
         }
@@ -108,10 +108,8 @@ class RecordedCopiesTest {
         IndexShard shard =
                 RecordedCopies.promote(disk, RecordedCopies.PRIMARY, new RememberingEngine.Provider(this::fault));
         shard.translog().append(List.of(WriteOperation.newBuilder().setSeqNo(3).build()));
-        assertThat(shard.translog().cursor(1))
-                .as("a copy that has the first operation is sent files")
-                .isNull();
-        assertThat(shard.translog().cursor(3)).isNotNull();
+        assertThat(shard.translog().contains(1)).isFalse();
+        assertThat(shard.translog().contains(3)).isTrue();
         shard.close(false);
     }
 

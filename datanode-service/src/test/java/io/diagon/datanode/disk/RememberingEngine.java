@@ -1,9 +1,12 @@
 package io.diagon.datanode.disk;
 
+import com.google.protobuf.ByteString;
 import io.diagon.datanode.shard.EngineProvider;
 import io.diagon.engine.EngineSearcher;
+import io.diagon.engine.EngineView;
 import io.diagon.engine.MemoryCategory;
 import io.diagon.engine.ShardEngine;
+import io.diagon.engine.ViewTransfer;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.protocol.mapping.AnalysisSettings;
@@ -12,6 +15,7 @@ import io.diagon.protocol.shard.AnalyzeRequest;
 import io.diagon.protocol.shard.AnalyzeResponse;
 import io.diagon.protocol.shard.EngineStats;
 import io.diagon.protocol.shard.ShardConfig;
+import io.diagon.protocol.view.ShardView;
 import io.diagon.protocol.write.GetRequest;
 import io.diagon.protocol.write.GetResponse;
 import io.diagon.protocol.write.WriteBatch;
@@ -25,13 +29,14 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Keeps all operations in memory, and writes all of them in each commit. Fails on request. */
-final class RememberingEngine implements ShardEngine {
+public final class RememberingEngine implements ShardEngine {
     /** A failure in the middle of a batch. */
-    enum Fault {
+    public enum Fault {
         NONE,
         /** The engine stops for a mapping update. When the batch continues, the disk is full. */
         FULL,
@@ -47,6 +52,7 @@ final class RememberingEngine implements ShardEngine {
     private final List<WriteOperation> operations;
 
     private long committed;
+    private long refreshed;
     private boolean full;
 
     private RememberingEngine(Path directory, boolean mustExist, Supplier<Fault> faults) throws IOException {
@@ -61,14 +67,15 @@ final class RememberingEngine implements ShardEngine {
                         WriteBatch.parseFrom(Files.readAllBytes(commit)).getOperationsList())
                 : new ArrayList<>();
         this.committed = operations.size() - 1L;
+        this.refreshed = committed;
     }
 
     /** Opens the engines of one shard, and keeps the last one. */
-    static final class Provider implements EngineProvider {
+    public static final class Provider implements EngineProvider {
         private final Supplier<Fault> faults;
         private @Nullable RememberingEngine last;
 
-        Provider(Supplier<Fault> faults) {
+        public Provider(Supplier<Fault> faults) {
             this.faults = faults;
         }
 
@@ -145,18 +152,50 @@ final class RememberingEngine implements ShardEngine {
     }
 
     @Override
-    public long flush() {
-        List<WriteOperation> all = operations();
+    public EngineView acquireView() {
+        synchronized (this) {
+            return new EngineView(0, refreshed + 2, refreshed);
+        }
+    }
+
+    @Override
+    public void commit(EngineView view) {
         try {
-            DurableFiles.replace(
-                    commit,
-                    WriteBatch.newBuilder().addAllOperations(all).build().toByteArray());
+            DurableFiles.replace(commit, operationsOf(view).toByteArray());
         } catch (IOException e) {
             throw new SearchException(ErrorCode.IO, "commit can not be written", e);
         }
         synchronized (this) {
-            committed = all.size() - 1L;
-            return committed;
+            committed = view.checkpoint();
+        }
+    }
+
+    @Override
+    public ViewTransfer transfer(EngineView view, @Nullable EngineView base) {
+        ByteString content = operationsOf(view).toByteString();
+        ShardView.Builder description =
+                ShardView.newBuilder().setGeneration(view.generation()).setCheckpoint(view.checkpoint());
+        if (!content.isEmpty()) {
+            description.addSegmentsBuilder().setName(view.checkpoint() + ".seg").setBytes(content.size());
+        }
+        return new Transfer(description.build(), content);
+    }
+
+    @Override
+    public void install(ShardView view, Path incoming) {
+        synchronized (this) {
+            if (view.getCheckpoint() == refreshed) {
+                return;
+            }
+            try {
+                operations.clear();
+                operations.addAll(WriteBatch.parseFrom(Files.readAllBytes(
+                                incoming.resolve(view.getSegments(0).getName())))
+                        .getOperationsList());
+                refreshed = view.getCheckpoint();
+            } catch (IOException e) {
+                throw new SearchException(ErrorCode.IO, "view can not be read", e);
+            }
         }
     }
 
@@ -181,17 +220,18 @@ final class RememberingEngine implements ShardEngine {
     }
 
     @Override
-    public boolean refresh() {
+    public synchronized boolean refresh() {
+        refreshed = operations.size() - 1L;
         return true;
     }
 
     @Override
-    public boolean merge() {
+    public boolean merge(Consumer<ViewTransfer> listener) {
         return false;
     }
 
     @Override
-    public void forceMerge(int maxNumSegments, boolean onlyExpungeDeletes) {}
+    public void forceMerge(int maxNumSegments, boolean onlyExpungeDeletes, Consumer<ViewTransfer> listener) {}
 
     @Override
     public EngineSearcher acquireSearcher() {
@@ -207,8 +247,19 @@ final class RememberingEngine implements ShardEngine {
     public void cacheVectors(boolean cached) {}
 
     @Override
-    public void verify() {}
-
-    @Override
     public void close() {}
+
+    private WriteBatch operationsOf(EngineView view) {
+        return WriteBatch.newBuilder()
+                .addAllOperations(operations().subList(0, (int) view.checkpoint() + 1))
+                .build();
+    }
+
+    /** A view has one segment with all its operations. */
+    private record Transfer(ShardView description, ByteString content) implements ViewTransfer {
+        @Override
+        public ByteString read(String file, long offset, int length) {
+            return content.substring((int) offset, (int) Math.min(offset + length, content.size()));
+        }
+    }
 }

@@ -3,8 +3,8 @@ package io.diagon.datanode.replication;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.diagon.datanode.admission.WorkerPool;
 import io.diagon.datanode.cluster.FakeMasterGateway;
-import io.diagon.datanode.recovery.RateLimiter;
 import io.diagon.datanode.shard.FakeEngine;
 import io.diagon.datanode.shard.IndexShard;
 import io.diagon.datanode.shard.OpenShards;
@@ -33,7 +33,8 @@ class PrimaryGroupTest {
                         "here",
                         connections,
                         new FakeMasterGateway(),
-                        new FileSender(new RateLimiter(() -> 0, () -> 0))));
+                        new RecoveryLimits(() -> 0),
+                        new WorkerPool("write", 1, 1)));
         group.synced(0);
         group.stop("another copy is the primary");
         assertThat(group.awaitAcknowledged(0, 1000)).isEqualTo(1);

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.diagon.cluster.ClusterState;
 import io.diagon.cluster.ClusterStateBuilder;
+import io.diagon.datanode.admission.WorkerPool;
 import io.diagon.datanode.cluster.FakeMasterGateway;
 import io.diagon.datanode.shard.FakeEngine;
 import io.diagon.datanode.shard.IndexShard;
@@ -35,7 +36,8 @@ class PrimaryGroupsTest {
         ReplicaConnections connections = (node, answers) -> {
             throw new AssertionError("there are no other copies");
         };
-        PrimaryGroups groups = new PrimaryGroups("here", state::get, shards, connections, new FakeMasterGateway());
+        PrimaryGroups groups = new PrimaryGroups(
+                "here", state::get, shards, connections, new FakeMasterGateway(), new WorkerPool("write", 1, 1));
         assertThatThrownBy(() -> groups.of(shard, 0))
                 .isInstanceOfSatisfying(
                         SearchException.class,

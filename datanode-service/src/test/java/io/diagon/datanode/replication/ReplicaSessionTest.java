@@ -4,29 +4,34 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
+import io.diagon.cluster.ShardKey;
 import io.diagon.datanode.admission.WorkerPool;
 import io.diagon.datanode.disk.DiskSpace;
 import io.diagon.datanode.disk.RecordedDisk;
-import io.diagon.datanode.shard.DynamicMappingWriter;
-import io.diagon.datanode.shard.FakeEngine;
+import io.diagon.datanode.disk.RememberingEngine;
 import io.diagon.datanode.shard.IndexShard;
 import io.diagon.datanode.shard.OpenShards;
 import io.diagon.datanode.shard.ShardRegistry;
 import io.diagon.datanode.shard.ShardState;
 import io.diagon.datanode.shard.ShardStore;
+import io.diagon.datanode.translog.LogRecords;
+import io.diagon.datanode.translog.TermHistory;
 import io.diagon.datanode.translog.Translog;
-import io.diagon.error.SearchException;
 import io.diagon.protocol.replication.AppendOperations;
 import io.diagon.protocol.replication.FileChunk;
-import io.diagon.protocol.replication.OfferFiles;
+import io.diagon.protocol.replication.OfferView;
 import io.diagon.protocol.replication.OpenCopy;
-import io.diagon.protocol.replication.StoredFile;
-import io.diagon.protocol.shard.TermStart;
+import io.diagon.protocol.shard.ShardConfig;
+import io.diagon.protocol.view.ShardView;
+import io.diagon.protocol.view.ViewFile;
+import io.diagon.protocol.write.WriteBatch;
 import io.diagon.protocol.write.WriteOperation;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Random;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -34,10 +39,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** What a copy accepts from the streams of its primaries. */
 class ReplicaSessionTest {
-    private static final OfferFiles NO_FILES = OfferFiles.getDefaultInstance();
-    private static final OfferFiles ONE_FILE = OfferFiles.newBuilder()
-            .addFiles(StoredFile.newBuilder().setName("file").setBytes(2))
-            .build();
 
     @TempDir
     private Path temporary;
@@ -51,7 +52,12 @@ class ReplicaSessionTest {
     @BeforeEach
     void open() throws IOException {
         disk = new RecordedDisk(Files.createDirectory(temporary.resolve("disk")));
-        copy = OpenShards.openReplica(new ShardStore(disk.root(), disk), OpenShards.id(0), new FakeEngine());
+        ShardStore store = new ShardStore(disk.root(), disk);
+        copy = OpenShards.openReplica(
+                store,
+                OpenShards.id(0),
+                new RememberingEngine.Provider(() -> RememberingEngine.Fault.NONE)
+                        .open(store.engine(ShardKey.of(OpenShards.id(0))), ShardConfig.getDefaultInstance()));
         shards.put(copy);
     }
 
@@ -62,57 +68,72 @@ class ReplicaSessionTest {
     }
 
     @Test
-    void filesOfTheCurrentStreamAreInstalled() {
-        ReplicaSession stream = opened(1, false);
-        assertThat(stream.offer(NO_FILES)).isEmpty();
-        stream.install();
-        assertThat(copy.state()).as("to be reopened").isEqualTo(ShardState.CLOSED);
+    void aReplicaLogsWithoutIndexing() {
+        opened(1, 0).append(records(0, 5));
+        assertThat(copy.replicationState().maxSeqNo()).isEqualTo(4);
+        assertThat(copy.engine().stats().getMaxSeqNo()).isEqualTo(-1);
+        assertThatThrownBy(copy.replicaView()::requireCoversLog).hasMessageContaining("only its primary");
+
+        install(offered(1), 5);
+        copy.replicaView().requireCoversLog();
     }
 
     @Test
-    void filesOfAnOlderPrimaryAreRejected() {
-        ReplicaSession late = opened(1, false);
-        late.offer(NO_FILES);
-        opened(2, false);
-        assertThatThrownBy(late::install)
-                .isInstanceOf(SearchException.class)
-                .hasMessageContaining("follows another stream");
-        assertThat(copy.state()).isEqualTo(ShardState.RECOVERING);
+    void aViewAheadOfTheLogIsCommittedAndTheLogContinuesAfterIt() {
+        ReplicaSession log = opened(1, 0);
+        log.append(records(0, 2));
+        install(offered(1), 5);
+
+        assertThat(log.append(records(2, 8)).getAsLong()).isEqualTo(7);
+        assertThat(copy.engine().stats().getCommittedSeqNo()).isEqualTo(4);
+        assertThat(copy.translog().stats().operations()).isEqualTo(3);
     }
 
     @Test
-    void chunksOfAnOlderStreamAreRejected() {
-        ReplicaSession late = opened(1, false);
-        ReplicaSession next = opened(1, false);
-        next.offer(ONE_FILE);
-        assertThatThrownBy(() -> late.offer(NO_FILES)).hasMessageContaining("follows another stream");
-        FileChunk chunk = FileChunk.newBuilder()
-                .setName("file")
-                .setContent(ByteString.copyFromUtf8("a"))
-                .build();
-        assertThatThrownBy(() -> late.write(chunk)).hasMessageContaining("follows another stream");
-        assertThat(next.write(chunk)).isEqualTo(1);
+    void aDivergedLogIsTruncatedWhileTheCopyServes() {
+        opened(1, 0).append(records(0, 8));
+        install(offered(1), 3);
+        opened(2, 5);
+
+        assertThat(copy.state()).isEqualTo(ShardState.STARTED);
+        assertThat(copy.translog().stats().maxSeqNo()).isEqualTo(4);
     }
 
     @Test
-    void inSyncCopyRejectsFiles() {
-        ReplicaSession stream = opened(1, true);
-        assertThatThrownBy(() -> stream.offer(NO_FILES)).hasMessageContaining("copy in sync");
+    void aCopyStartsAgainIfItsPrimaryHasLostOperationsOfItsView() {
+        opened(1, 0).append(records(0, 8));
+        install(offered(1), 6);
+
+        assertThatThrownBy(() -> opened(2, 5)).hasMessageContaining("starts again empty");
+    }
+
+    @Test
+    void lateViewsAreRejected() {
+        opened(1, 0);
+        ReplicaSession late = offered(1);
+        install(offered(1), 5);
+        assertThatThrownBy(() -> install(late, 3)).hasMessageContaining("does not follow");
+
+        opened(2, 5);
+        assertThatThrownBy(() -> install(late, 7)).hasMessageContaining("term [1] is over");
+    }
+
+    @Test
+    void aStaleCopyRefusesSearchesUntilItHasCaughtUp() {
+        ReplicaSession log = opened(1, 0);
+        log.append(AppendOperations.newBuilder().setStale(true).build());
+        assertThatThrownBy(copy.replicaView()::requireSearchable).hasMessageContaining("too far behind");
+
+        log.append(AppendOperations.getDefaultInstance());
+        copy.replicaView().requireSearchable();
     }
 
     @Test
     void answerToAnEmptyMessageConfirmsOnlyDurableOperations() throws IOException {
-        ReplicaSession stream = opened(1, true);
-        ReplicaSession.Appended waiting = stream.append(AppendOperations.newBuilder()
-                .setPrimaryTerm(1)
-                .addOperations(WriteOperation.newBuilder().setId("0").setPrimaryTerm(1))
-                .build());
-        ReplicaSession.Appended refresh = stream.append(AppendOperations.newBuilder()
-                .setPrimaryTerm(1)
-                .setRefreshRound(1)
-                .build());
+        ReplicaSession stream = opened(1, 0);
+        stream.append(records(0, 1));
 
-        assertThat(stream.finish(refresh).getLocalCheckpoint()).isZero();
+        assertThat(stream.append(records(1, 1)).getAsLong()).isZero();
 
         for (int seed = 0; seed < 10; seed++) {
             RecordedDisk left = new RecordedDisk(Files.createDirectory(temporary.resolve("cut-" + seed)));
@@ -122,19 +143,70 @@ class ReplicaSessionTest {
                 assertThat(after.stats().operations()).as("seed %d", seed).isEqualTo(1);
             }
         }
-        assertThat(stream.finish(waiting).getLocalCheckpoint()).isZero();
     }
 
-    private ReplicaSession opened(long term, boolean inSync) {
-        ReplicaSession session = new ReplicaSession(
-                shards, new DynamicMappingWriter((shard, update) -> update), pool, new DiskSpace(temporary), () -> {});
+    private static List<WriteOperation> operations(int from, int to) {
+        return IntStream.range(from, to)
+                .mapToObj(seqNo -> WriteOperation.newBuilder()
+                        .setSeqNo(seqNo)
+                        .setSource(ByteString.copyFrom(new byte[1000]))
+                        .build())
+                .toList();
+    }
+
+    private static AppendOperations records(int from, int to) {
+        return AppendOperations.newBuilder()
+                .setInSync(true)
+                .addAllRecords(LogRecords.of(operations(from, to)))
+                .build();
+    }
+
+    private static void install(ReplicaSession stream, int operations) {
+        ByteString content = WriteBatch.newBuilder()
+                .addAllOperations(operations(0, operations))
+                .build()
+                .toByteString();
+        ViewFile segment = ViewFile.newBuilder()
+                .setName(operations + ".seg")
+                .setBytes(content.size())
+                .build();
+        assertThat(stream.write(FileChunk.newBuilder()
+                                .setFile(segment)
+                                .setContent(content)
+                                .build())
+                        .get()
+                        .getVerified())
+                .isEqualTo(segment.getName());
+        stream.install(
+                ShardView.newBuilder()
+                        .setGeneration(operations)
+                        .setCheckpoint(operations - 1)
+                        .addSegments(segment)
+                        .build(),
+                () -> {});
+    }
+
+    private ReplicaSession offered(long term) {
+        ReplicaSession session = new ReplicaSession(shards, pool, new DiskSpace(temporary), () -> {});
+        session.offer(OfferView.newBuilder()
+                .setShard(copy.id())
+                .setAllocationId("allocation")
+                .setPrimaryTerm(term)
+                .build());
+        return session;
+    }
+
+    private ReplicaSession opened(long term, long firstSeqNo) {
+        ReplicaSession session = new ReplicaSession(shards, pool, new DiskSpace(temporary), () -> {});
         session.open(OpenCopy.newBuilder()
                 .setShard(copy.id())
                 .setAllocationId("allocation")
                 .setPrimaryTerm(term)
-                .setMaxSeqNo(5)
-                .addTerms(TermStart.newBuilder().setTerm(term))
-                .setInSync(inSync)
+                .setMaxSeqNo(10)
+                .addAllTerms(TermHistory.NONE
+                        .begin(1, -1)
+                        .begin(term, firstSeqNo - 1)
+                        .starts())
                 .build());
         return session;
     }

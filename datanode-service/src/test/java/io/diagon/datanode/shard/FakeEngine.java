@@ -3,7 +3,9 @@ package io.diagon.datanode.shard;
 import com.google.protobuf.ByteString;
 import io.diagon.engine.Cancellation;
 import io.diagon.engine.EngineSearcher;
+import io.diagon.engine.EngineView;
 import io.diagon.engine.ShardEngine;
+import io.diagon.engine.ViewTransfer;
 import io.diagon.protocol.mapping.AnalysisSettings;
 import io.diagon.protocol.mapping.IndexMapping;
 import io.diagon.protocol.search.ShardSearchResponse;
@@ -11,15 +13,19 @@ import io.diagon.protocol.search.TopHits;
 import io.diagon.protocol.shard.AnalyzeRequest;
 import io.diagon.protocol.shard.AnalyzeResponse;
 import io.diagon.protocol.shard.EngineStats;
+import io.diagon.protocol.view.ShardView;
 import io.diagon.protocol.write.GetRequest;
 import io.diagon.protocol.write.GetResponse;
 import io.diagon.protocol.write.WriteBatch;
 import io.diagon.protocol.write.WriteBatchResult;
 import io.diagon.protocol.write.WriteOperation;
 import io.diagon.protocol.write.WriteResult;
+import java.nio.file.Path;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /** Assigns sequence numbers to writes, and counts searches. Tests can block searches. */
 public final class FakeEngine implements ShardEngine {
@@ -87,17 +93,30 @@ public final class FakeEngine implements ShardEngine {
     }
 
     @Override
-    public long flush() {
-        return seqNo.get() - 1;
+    public EngineView acquireView() {
+        return new EngineView(0, 1, seqNo.get() - 1);
     }
 
     @Override
-    public boolean merge() {
+    public void commit(EngineView view) {}
+
+    @Override
+    public ViewTransfer transfer(EngineView view, @Nullable EngineView base) {
+        throw new UnsupportedOperationException();
+    }
+
+    @Override
+    public void install(ShardView view, Path incoming) {
+        throw new UnsupportedOperationException();
+    }
+
+    @Override
+    public boolean merge(Consumer<ViewTransfer> listener) {
         return false;
     }
 
     @Override
-    public void forceMerge(int maxNumSegments, boolean onlyExpungeDeletes) {}
+    public void forceMerge(int maxNumSegments, boolean onlyExpungeDeletes, Consumer<ViewTransfer> listener) {}
 
     @Override
     public EngineSearcher acquireSearcher() {
@@ -126,9 +145,6 @@ public final class FakeEngine implements ShardEngine {
 
     @Override
     public void cacheVectors(boolean cached) {}
-
-    @Override
-    public void verify() {}
 
     @Override
     public void close() {}

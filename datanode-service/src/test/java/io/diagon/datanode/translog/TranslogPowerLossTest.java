@@ -45,7 +45,7 @@ class TranslogPowerLossTest {
     }
 
     @Test
-    void acknowledgedOperationsSurviveAPowerFailureDuringRollAndTrim() throws IOException {
+    void acknowledgedOperationsSurviveAPowerFailureDuringRollTrimAndTruncation() throws IOException {
         run(3, 0);
     }
 
@@ -55,7 +55,7 @@ class TranslogPowerLossTest {
     }
 
     /**
-     * @param changes of ten steps, how many start or trim a generation
+     * @param changes of ten steps, how many start, trim or truncate a generation
      * @param failures of ten steps, how many are preceded by a failing sync
      */
     private void run(int changes, int failures) throws IOException {
@@ -112,14 +112,19 @@ class TranslogPowerLossTest {
     }
 
     private void change(Translog log, RecordedDisk disk) {
-        if (random.nextBoolean()) {
+        if (written > forgotten && random.nextInt(3) == 0) {
+            written = random.nextLong(forgotten, written);
+            acknowledged = Math.min(acknowledged, written);
+            moments.add(new Moment(disk.events(), acknowledged, forgotten));
+            log.truncate(written);
+        } else if (random.nextBoolean()) {
             log.roll();
             acknowledged = written;
             moments.add(new Moment(disk.events(), acknowledged, forgotten));
         } else {
             forgotten = Math.max(forgotten, random.nextLong(acknowledged + 2) - 1);
             moments.add(new Moment(disk.events(), acknowledged, forgotten));
-            log.trim(forgotten, Retention.NOTHING);
+            log.trim(forgotten, 0);
         }
     }
 
@@ -139,7 +144,7 @@ class TranslogPowerLossTest {
                                     .toList());
             assertThat(moment.forgotten() + found.size())
                     .as("seed %d, cut after event %d: last operation", seed, cut)
-                    .isBetween(moment.acknowledged(), written);
+                    .isGreaterThanOrEqualTo(moment.acknowledged());
             log.sync(log.append(operations(written + 100, written + 101)));
         }
         try (Translog again = open(left)) {

@@ -165,6 +165,27 @@ class TranslogTest {
     }
 
     @Test
+    void cursorsAndTruncationsSplitCompressedRecords() {
+        Translog log = open();
+        log.append(operations(0, 1000));
+        log.roll();
+        log.append(operations(1000, 2000));
+        LogCursor cursor = log.cursor();
+        for (long seqNo : new long[] {1500, 700, 300, 1000}) {
+            assertThat(LogRecords.operations(cursor.read(seqNo, 1).getFirst())
+                            .getFirst()
+                            .getSeqNo())
+                    .isEqualTo(seqNo);
+        }
+
+        log.truncate(499);
+        log.sync(log.append(operations(500, 501)));
+
+        assertThat(log.cursor().read(501, 1)).isEmpty();
+        assertThat(replayed(open(), 497)).containsExactly(498L, 499L, 500L);
+    }
+
+    @Test
     void committedGenerationsAreTrimmed() {
         Translog log = open();
         log.append(operations(0, 3));
@@ -173,13 +194,13 @@ class TranslogTest {
         log.roll();
         log.append(operations(6, 8));
 
-        log.trim(4, Retention.NOTHING);
+        log.trim(4, 0);
 
         assertThat(file(1)).doesNotExist();
         assertThat(file(2)).exists();
         assertThat(log.stats().operations()).isEqualTo(5);
         assertThat(replayed(open(), 4)).containsExactly(5L, 6L, 7L);
-        log.trim(5, Retention.NOTHING);
+        log.trim(5, 0);
         assertThat(file(2)).doesNotExist();
         assertThat(log.stats().uncommittedOperations()).isEqualTo(2);
     }

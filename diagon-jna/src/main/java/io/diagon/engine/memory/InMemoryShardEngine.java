@@ -1,7 +1,9 @@
 package io.diagon.engine.memory;
 
 import io.diagon.engine.EngineSearcher;
+import io.diagon.engine.EngineView;
 import io.diagon.engine.ShardEngine;
+import io.diagon.engine.ViewTransfer;
 import io.diagon.engine.memory.DocumentList.Snapshot;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
@@ -11,6 +13,7 @@ import io.diagon.protocol.shard.AnalyzeRequest;
 import io.diagon.protocol.shard.AnalyzeResponse;
 import io.diagon.protocol.shard.EngineStats;
 import io.diagon.protocol.shard.ShardConfig;
+import io.diagon.protocol.view.ShardView;
 import io.diagon.protocol.write.GetRequest;
 import io.diagon.protocol.write.GetResponse;
 import io.diagon.protocol.write.WriteBatch;
@@ -19,6 +22,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A shard on the heap, for development and tests: a search looks at every document. It never commits, so the translog keeps all operations
@@ -105,17 +109,33 @@ public final class InMemoryShardEngine implements ShardEngine {
     }
 
     @Override
-    public long flush() {
-        return NO_COMMIT;
+    public EngineView acquireView() {
+        return new EngineView(0, 1, NO_COMMIT);
     }
 
     @Override
-    public boolean merge() {
+    public void commit(EngineView view) {
+        // The view is always empty.
+    }
+
+    @Override
+    public ViewTransfer transfer(EngineView view, @Nullable EngineView base) {
+        throw UnsupportedFeatures.failure("replica");
+    }
+
+    @Override
+    public void install(ShardView view, Path incoming) {
+        throw UnsupportedFeatures.failure("replica");
+    }
+
+    @Override
+    public boolean merge(Consumer<ViewTransfer> listener) {
         return false;
     }
 
     @Override
-    public synchronized void forceMerge(int maxNumSegments, boolean onlyExpungeDeletes) {
+    public synchronized void forceMerge(
+            int maxNumSegments, boolean onlyExpungeDeletes, Consumer<ViewTransfer> listener) {
         documents.merge();
         refresh();
     }
@@ -146,11 +166,6 @@ public final class InMemoryShardEngine implements ShardEngine {
     @Override
     public void cacheVectors(boolean cached) {
         // There are no vectors.
-    }
-
-    @Override
-    public void verify() {
-        // There are no files.
     }
 
     @Override

@@ -86,7 +86,9 @@ public enum ErrorCode {
     /** A change would exceed a limit of the cluster state. */
     VALIDATION(71, "validation_exception", 400, false),
     /** The engine needs Lucene's analysis on an event loop. A data node then repeats the task in a thread pool. */
-    WORKER_THREAD_REQUIRED(72, "illegal_state_exception", 500, false);
+    WORKER_THREAD_REQUIRED(72, "illegal_state_exception", 500, false),
+    /** The view of a replica is too old for the read. The coordinator asks another copy. */
+    REPLICA_BEHIND(74, "illegal_index_shard_state_exception", 503, true);
 
     private static final ErrorCode[] BY_NUMBER = new ErrorCode[128];
 

@@ -51,10 +51,6 @@ public final class IndexSettings {
     public static final Setting<Long> TRANSLOG_FLUSH_THRESHOLD =
             Setting.dynamic("index.translog.flush_threshold_size", "512mb", ValueType.size("56b"));
 
-    /** The translog size that is kept for replicas that come back; -1: none. */
-    public static final Setting<Long> TRANSLOG_RETENTION =
-            Setting.dynamic("index.translog.retention.size", "128mb", ValueType.size("-1"));
-
     public static final Setting<Long> MAX_MERGED_SEGMENT =
             Setting.dynamic("index.merge.policy.max_merged_segment", "5gb", ValueType.size("0"));
     public static final Setting<Boolean> MERGE_THROTTLE =
@@ -167,9 +163,6 @@ public final class IndexSettings {
             Setting.fixed("index.percolator.map_unmapped_fields_as_text", "false", ValueType.bool());
     public static final Setting<Boolean> LENIENT_QUERY_STRINGS =
             Setting.dynamic("index.query_string.lenient", "false", ValueType.bool());
-    /** Has no effect, as in OpenSearch: {@link #TRANSLOG_RETENTION} limits what is kept. */
-    public static final Setting<Duration> TRANSLOG_RETENTION_AGE =
-            Setting.dynamic("index.translog.retention.age", "-1", ValueType.duration("-1"));
 
     /** Deleted documents are always kept for replicas, so only true is accepted. */
     public static final Setting<String> SOFT_DELETES =
@@ -227,7 +220,6 @@ public final class IndexSettings {
                     TRANSLOG_DURABILITY,
                     TRANSLOG_SYNC_INTERVAL,
                     TRANSLOG_FLUSH_THRESHOLD,
-                    TRANSLOG_RETENTION,
                     MAX_MERGED_SEGMENT,
                     MERGE_THROTTLE,
                     MAX_MERGES,
@@ -270,7 +262,6 @@ public final class IndexSettings {
                     FIELD_NAME_LIMIT,
                     UNMAPPED_PERCOLATOR_FIELDS_AS_TEXT,
                     LENIENT_QUERY_STRINGS,
-                    TRANSLOG_RETENTION_AGE,
                     SOFT_DELETES,
                     MAX_SCRIPT_FIELDS,
                     DEFAULT_PIPELINE,

@@ -129,7 +129,7 @@ class ConsoleTest {
     void aMoveShowsItsProgress() {
         rest.put(
                 "/moving",
-                "{\"settings\": {\"number_of_replicas\": 0, \"translog.retention.size\": \"0b\", \"routing.allocation.require._name\": \"data-node-0\"}}");
+                "{\"settings\": {\"number_of_replicas\": 0, \"routing.allocation.require._name\": \"data-node-0\"}}");
         // These are more operations than the primary keeps in memory. So the move copies files, which have a limited
         // rate.
         rest.bulk("/moving/_bulk", new Corpus(1).bulk(0, 30_000));

@@ -66,7 +66,7 @@ public final class SettingsWriter {
         if (Snapshots.isRemote(index)) {
             settings.put("index.store.type", List.of("remote_snapshot"));
         }
-        settings.putIfAbsent("index.replication.type", List.of("DOCUMENT"));
+        settings.putIfAbsent("index.replication.type", List.of("SEGMENT"));
         settings.put("index.version.created", List.of(CREATED_VERSION));
         if (index.getState() == IndexMetadata.State.CLOSED) {
             settings.put("index.verified_before_close", List.of("true"));

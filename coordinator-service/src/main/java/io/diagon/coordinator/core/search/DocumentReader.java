@@ -33,6 +33,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -68,8 +69,7 @@ public final class DocumentReader {
      */
     public record ReadOptions(Access access, boolean realtime, boolean refresh, Preference preference) {
         /**
-         * Real-time reads prefer the primary: a replica may already have a write that is not acknowledged yet, and a later read from another copy
-         * would miss it.
+         * Real-time reads prefer the primary, because a replica cannot read the writes after its view.
          *
          * @param preference in OpenSearch's syntax; empty: none
          */
@@ -166,9 +166,22 @@ public final class DocumentReader {
                     crashes,
                     () -> RequestFingerprint.ofAll(
                             routed.stream().map(RoutedItem::fingerprint).toList()));
-            ReplicaSelector.Selection selection = selector.selection(state, options.preference());
-            byShard.forEach((shard, shardItems) ->
-                    addMissing(shard, selection.copies(shard.getIndexUuid(), shard.getNumber()), shardItems));
+            byShard.forEach((shard, shardItems) -> addMissing(shard, copies(state, shard), shardItems));
+        }
+
+        /** A replica cannot read the writes after its view, so the primary is the last choice of every read that needs them. */
+        private List<Node> copies(ClusterState state, ShardId shard) {
+            List<Node> preferred =
+                    selector.selection(state, options.preference()).copies(shard.getIndexUuid(), shard.getNumber());
+            if (preferred.isEmpty() || !(options.realtime() || options.refresh())) {
+                return preferred;
+            }
+            Node primary = state.primary(shard.getIndexUuid(), shard.getNumber())
+                    .map(copy -> state.node(copy.getNodeId()))
+                    .orElse(null);
+            return primary == null || preferred.contains(primary)
+                    ? preferred
+                    : Stream.concat(preferred.stream(), Stream.of(primary)).toList();
         }
 
         private void addMissing(ShardId shard, List<Node> copies, List<RoutedItem> items) {
@@ -189,8 +202,7 @@ public final class DocumentReader {
             ShardFanOut<ShardDocuments> fanOut = new ShardFanOut<>(
                     group -> client.get(group.node(), request(group), timeout(group)),
                     this::decode,
-                    shard -> shard.withCopies(selector.selection(watcher.refresh(), options.preference())
-                            .copies(shard.id().getIndexUuid(), shard.id().getNumber())),
+                    shard -> shard.withCopies(copies(watcher.refresh(), shard.id())),
                     null,
                     tracked,
                     memory);

@@ -17,6 +17,11 @@ final class ShardAttempts {
     }
 
     private static final int MAX_REFRESHES = 6;
+    /** A replica is behind, and the primary does not answer. So many refreshes take 10 seconds, which is enough for a promotion. */
+    private static final int FAILOVER_REFRESHES = 17;
+
+    private static final int MAX_DOUBLINGS = 4;
+
     /** The back-off before the second refresh. It doubles with each further one. */
     private static final long FIRST_BACKOFF_NANOS = 50_000_000;
 
@@ -26,6 +31,7 @@ final class ShardAttempts {
 
     private int inFlight;
     private int refreshes;
+    private boolean hasReplicaBehind;
     private String lastNodeId = "";
 
     ShardAttempts(PlannedShard shard) {
@@ -58,6 +64,7 @@ final class ShardAttempts {
 
     NextStep onFailure(ErrorCode code) {
         inFlight--;
+        hasReplicaBehind |= code == ErrorCode.REPLICA_BEHIND;
         if (inFlight > 0) {
             return NextStep.WAIT_FOR_OTHER_COPY;
         }
@@ -79,12 +86,14 @@ final class ShardAttempts {
                     case NODE_NOT_CONNECTED -> 1;
                     default -> 0;
                 };
-        return canMove && refreshes < limit ? NextStep.REFRESH_COPIES : NextStep.FAIL;
+        return canMove && refreshes < (hasReplicaBehind ? FAILOVER_REFRESHES : limit)
+                ? NextStep.REFRESH_COPIES
+                : NextStep.FAIL;
     }
 
     /** How long to wait before the next refresh. */
     long backoffNanos() {
-        return refreshes == 0 ? 0 : FIRST_BACKOFF_NANOS << (refreshes - 1);
+        return refreshes == 0 ? 0 : FIRST_BACKOFF_NANOS << Math.min(refreshes - 1, MAX_DOUBLINGS);
     }
 
     void onRefreshed(PlannedShard refreshed) {

@@ -72,7 +72,7 @@ final class DiagonVectors implements VectorIndex {
 
     @Override
     public void mergeIntoOne() {
-        shard.forceMerge(1, false);
+        shard.forceMerge(1, false, _ -> {});
         reopen();
     }
 

@@ -53,7 +53,7 @@ final class DiagonWriter {
             batches.timed(shard::flush);
             double rate = corpus.size() / (batches.nanos / 1e9);
             if (variant != Variant.NATURAL) {
-                shard.forceMerge(1, false);
+                shard.forceMerge(1, false, _ -> {});
             }
             if (variant == Variant.DELETED) {
                 for (int number = 0; number < corpus.size(); number++) {

@@ -13,16 +13,15 @@ import org.junit.jupiter.params.provider.EnumSource;
 class BrokenRulesTest {
     private static final int SEEDS = 10_000;
 
-    /** The search for a rare violation begins where it last ended, which saves 900 runs. After a change of the simulation it only takes longer. */
+    /** The search for a rare violation begins where it last ended, which saves 2,000 runs. After a change of the simulation it only takes longer. */
     private static final Map<Rule, Integer> FIRST_SEEDS =
-            Map.of(Rule.OPEN_ONLY_THE_ASSIGNED_COPY, 423, Rule.ACCEPT_STARTED_ONLY_IN_ITS_TERM, 482);
+            Map.of(Rule.OPEN_ONLY_THE_ASSIGNED_COPY, 1315, Rule.ACCEPT_STARTED_ONLY_IN_ITS_TERM, 744);
 
     /**
-     * The first two need rare sequences of events: a primary that writes after a loss of power before the master has noticed it, and files that arrive
-     * after operations of the next primary. With the third, a single run takes a minute.
+     * The first needs a rare sequence of events: a primary that writes after a loss of power before the master has noticed it. With the second,
+     * a single run takes a minute.
      */
-    private static final Set<Rule> SLOW = EnumSet.of(
-            Rule.NEW_TERM_AFTER_REOPENING, Rule.FILES_ONLY_FROM_THE_LAST_STREAM, Rule.NEW_TERM_FOR_A_NEW_PRIMARY);
+    private static final Set<Rule> SLOW = EnumSet.of(Rule.NEW_TERM_AFTER_REOPENING, Rule.NEW_TERM_FOR_A_NEW_PRIMARY);
 
     @ParameterizedTest
     @EnumSource

@@ -13,8 +13,8 @@ final class CopyOnDisk {
     final List<Operation> log = new ArrayList<>();
     /** Number of operations that survive a loss of power. */
     private int synced;
-    /** Number of operations in the commit of the engine. */
-    private int committed;
+    /** The operations in the commit of the engine. */
+    List<Operation> commit = List.of();
     /** The first operation that the log still has. */
     private int logStart;
 
@@ -26,10 +26,6 @@ final class CopyOnDisk {
         return log.subList(0, synced);
     }
 
-    long committedSeqNo() {
-        return committed - 1;
-    }
-
     int logStart() {
         return logStart;
     }
@@ -38,10 +34,9 @@ final class CopyOnDisk {
         synced = log.size();
     }
 
-    void commit(long retainAbove) {
+    void trim(int start) {
         sync();
-        committed = log.size();
-        logStart = (int) Math.max(logStart, Math.min(committed - 1, retainAbove) + 1);
+        logStart = Math.max(logStart, start);
     }
 
     void losePower() {
@@ -56,16 +51,14 @@ final class CopyOnDisk {
     void wipe() {
         log.clear();
         synced = 0;
-        committed = 0;
+        commit = List.of();
         logStart = 0;
     }
 
-    void install(List<Operation> files) {
-        wipe();
-        log.addAll(files);
-        sync();
-        committed = log.size();
-        logStart = log.size();
+    /** The log continues after the view. */
+    void skipTo(View view) {
+        log.addAll(view.operations().subList(log.size(), view.operations().size()));
+        trim(log.size());
     }
 
     void delete() {

@@ -13,6 +13,9 @@ interface Invariant {
     /** A client was told that the write is safe. */
     default void acknowledged(Acknowledged.Write write) {}
 
+    /** A client was told that the write is searchable. */
+    default void refreshed(Acknowledged.Write write) {}
+
     /** Logs, disks or the state may have changed. */
     default void changed(SimulatedCluster cluster) {}
 

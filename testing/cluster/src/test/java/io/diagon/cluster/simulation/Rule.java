@@ -1,13 +1,20 @@
 package io.diagon.cluster.simulation;
 
-/** The rules that keep acknowledged writes safe. The simulation can break one of them. */
+/** The rules that keep acknowledged writes safe and visible. The simulation can break one of them. */
 enum Rule {
     ACKNOWLEDGE_WHEN_ALL_IN_SYNC_HAVE_IT,
     SYNC_BEFORE_ANSWERING,
     WAIT_FOR_THE_COMMITTED_REMOVAL,
     FENCE_BY_TERM,
     TRUNCATE_DIVERGED_LOG,
-    FILES_ONLY_FROM_THE_LAST_STREAM,
+    SEND_ONLY_ACKNOWLEDGED_VIEWS,
+    COMMIT_ONLY_ACKNOWLEDGED_VIEWS,
+    COMMIT_A_VIEW_AHEAD_OF_THE_LOG,
+    TRIM_ONLY_TO_THE_COMMIT,
+    REPLAY_BEFORE_A_PROMOTION,
+    REFRESH_WAITS_FOR_THE_COPIES,
+    START_ONLY_WITH_THE_REQUIRED_VIEW,
+    GET_ONLY_IF_THE_VIEW_COVERS_THE_LOG,
     NEW_TERM_AFTER_REOPENING,
     REPORT_ONLY_COPIES_THAT_CAUGHT_UP,
     PRIMARY_ONLY_WHEN_IN_SYNC,

@@ -40,6 +40,8 @@ final class SimulatedCluster {
             new AcknowledgedOnlyWhenInSync(),
             new OnePrimaryPerTerm(),
             new CopiesAgreeBelowGlobalCheckpoint(),
+            new ViewsFollowTheLog(),
+            new ReadsSeeTheirWrites(),
             new PromotedOnlyFromInSync(),
             new NeverTwoCopiesOnANode(),
             new NoCompareAndSetTwice(),
@@ -159,6 +161,12 @@ final class SimulatedCluster {
         for (Invariant invariant : invariants) {
             invariant.acknowledged(write);
         }
+    }
+
+    void refreshed(Acknowledged.Write write) {
+        note("refreshed", write);
+        touch();
+        invariants.forEach(invariant -> invariant.refreshed(write));
     }
 
     void note(String what, Object... values) {

@@ -9,6 +9,7 @@ import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.protocol.common.ShardId;
 import io.diagon.protocol.shard.ShardRecord;
+import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -27,9 +28,13 @@ final class SimulatedCopy {
     long inSyncTerm;
     long globalCheckpoint = -1;
 
-    /** The stream that compared the logs last. */
-    @Nullable
-    private SimulatedStream stream;
+    /** The operations in the engine. A replica has those of its view. */
+    List<Operation> indexed = new ArrayList<>();
+
+    View view = new View(0, List.of());
+
+    /** Of the primary that has sent the view. */
+    private long viewTerm;
 
     @Nullable
     SimulatedPrimary asPrimary;
@@ -63,6 +68,7 @@ final class SimulatedCopy {
         disk.present = true;
         disk.clusterUuid = assignment.clusterUuid();
         opened = true;
+        show(new View(1, disk.commit));
         if (assignment.primary()) {
             becomePrimary(assignment);
         }
@@ -91,6 +97,10 @@ final class SimulatedCopy {
     }
 
     private void becomePrimary(ShardAssignment wanted) {
+        if (!broken(Rule.REPLAY_BEFORE_A_PROMOTION)) {
+            indexed.addAll(disk.log.subList(indexed.size(), disk.log.size()));
+        }
+        refresh();
         boolean reopened = disk.history.lastTerm() >= wanted.primaryTerm();
         if (!reopened) {
             disk.history = disk.history.begin(wanted.primaryTerm(), disk.maxSeqNo());
@@ -129,13 +139,7 @@ final class SimulatedCopy {
     }
 
     /** Compares the logs. Returns the last sequence number that both have. */
-    long compare(
-            SimulatedStream asking,
-            String allocationId,
-            long term,
-            TermHistory primary,
-            long primaryMaxSeqNo,
-            boolean inSync) {
+    long compare(String allocationId, long term, TermHistory primary, long primaryMaxSeqNo, boolean inSync) {
         if (!assignment.allocationId().equals(allocationId)) {
             throw new SearchException(ErrorCode.SHARD_NOT_FOUND, "copy is not on this node");
         }
@@ -143,38 +147,32 @@ final class SimulatedCopy {
         long lastCommon = position(term).lastCommonSeqNo(term, primary, primaryMaxSeqNo);
         if (lastCommon < disk.maxSeqNo() && !broken(Rule.TRUNCATE_DIVERGED_LOG)) {
             truncate(lastCommon, inSync || assignment.inSync());
-            throw new SearchException(ErrorCode.SHARD_NOT_FOUND, "copy goes back");
         }
         disk.allocationId = allocationId;
         disk.history = primary;
-        stream = asking;
         disk.sync();
         process.cluster.touch();
         return lastCommon;
     }
 
     private void truncate(long lastCommon, boolean inSync) {
-        if (disk.committedSeqNo() <= lastCommon) {
-            replaced(disk.history, () -> disk.cut(lastCommon));
-        } else if (inSync) {
-            throw new SearchException(ErrorCode.ILLEGAL_STATE, "copy has committed more than it has in common");
-        } else {
-            replaced(TermHistory.NONE, disk::wipe);
+        if (globalCheckpoint <= lastCommon) {
+            disk.cut(lastCommon);
+            return;
         }
-    }
-
-    private void replaced(TermHistory after, Runnable work) {
-        work.run();
-        disk.allocationId = assignment.allocationId();
-        disk.history = after;
+        Invariant.require(!inSync, "a truncation reaches the engine", process.id(), lastCommon);
+        disk.wipe();
+        disk.history = TermHistory.NONE;
         close();
-        process.cluster.touch();
+        throw new SearchException(ErrorCode.SHARD_NOT_FOUND, "copy starts again empty");
     }
 
     /** Returns the checkpoint to answer after a sync. */
     long append(long term, int first, List<Operation> operations, long checkpoint, boolean inSync) {
         requireReplica(term);
-        int known = position(term).countKnown(term, operations.isEmpty() ? disk.log.size() : first, operations.size());
+        position(term).requireCompared(term);
+        position(term).requireNoGap(operations.isEmpty() ? 0 : first);
+        int known = Math.clamp(disk.log.size() - first, 0, operations.size());
         disk.log.addAll(operations.subList(known, operations.size()));
         globalCheckpoint = Math.max(globalCheckpoint, Math.min(checkpoint, disk.maxSeqNo()));
         if (inSync) {
@@ -194,26 +192,53 @@ final class SimulatedCopy {
         }
     }
 
-    void install(SimulatedStream asking, long term, List<Operation> files, boolean inSync) {
+    void install(long term, View next) {
         requireReplica(term);
-        if (!asking.equals(stream) && !broken(Rule.FILES_ONLY_FROM_THE_LAST_STREAM)) {
-            throw new SearchException(ErrorCode.STALE_PRIMARY, "copy follows another stream by now");
+        position(term).requireCompared(term);
+        position(term).requireSuccessor(viewTerm, view.description(), next.description());
+        viewTerm = term;
+        show(next);
+        if (next.checkpoint() > disk.maxSeqNo()) {
+            disk.skipTo(next);
+            if (!broken(Rule.COMMIT_A_VIEW_AHEAD_OF_THE_LOG)) {
+                commit();
+            }
         }
-        if (inSync || assignment.inSync()) {
-            throw new SearchException(ErrorCode.ILLEGAL_STATE, "copy in sync lacks what its primary has forgotten");
-        }
-        replaced(disk.history, () -> disk.install(files));
+        process.cluster.touch();
     }
 
-    /** Commits, and drops the part of the log that no copy needs. */
+    private void show(View acknowledged) {
+        view = acknowledged;
+        indexed = new ArrayList<>(view.operations());
+        globalCheckpoint = Math.max(globalCheckpoint, view.checkpoint());
+    }
+
+    void refresh() {
+        if (indexed.size() > view.operations().size()) {
+            view = new View(view.generation() + 1, List.copyOf(indexed));
+            process.cluster.touch();
+        }
+    }
+
+    boolean answersRealtimeGets() {
+        return assignment.primary()
+                || view.checkpoint() >= disk.maxSeqNo()
+                || broken(Rule.GET_ONLY_IF_THE_VIEW_COVERS_THE_LOG);
+    }
+
+    /** Commits the view if all copies have its operations, and trims the log. */
     void commit() {
-        disk.commit(asPrimary == null ? Long.MAX_VALUE : asPrimary.tracker.smallestCheckpoint());
+        refresh();
+        if (view.checkpoint() <= globalCheckpoint || broken(Rule.COMMIT_ONLY_ACKNOWLEDGED_VIEWS)) {
+            disk.commit = view.operations();
+            disk.trim(broken(Rule.TRIM_ONLY_TO_THE_COMMIT) ? disk.log.size() : disk.commit.size());
+            process.cluster.touch();
+        }
     }
 
     void commitIfOpen() {
         if (opened) {
             commit();
-            process.cluster.touch();
         }
     }
 

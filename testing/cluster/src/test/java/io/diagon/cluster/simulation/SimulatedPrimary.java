@@ -11,16 +11,20 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.BooleanSupplier;
 
 /** A primary during one term, its replicas, and the writes that wait for them: the counterpart of {@code PrimaryGroup}. */
 final class SimulatedPrimary {
-    private record Waiter(long seqNo, Runnable done) {}
+    /** One of so many writes has {@code refresh=true}. */
+    private static final int REFRESH_EVERY = 5;
+
+    private record Waiter(BooleanSupplier isOver, Runnable done) {}
 
     final SimulatedCopy copy;
     final ReplicationTracker tracker;
     private final SimulatedCluster cluster;
     private final Map<String, SimulatedReplicaSender> senders = new TreeMap<>();
-    private List<Waiter> waiters = new ArrayList<>();
+    private final List<Waiter> waiters = new ArrayList<>();
     private ClusterState applied = ClusterState.UNKNOWN;
     private boolean stopped;
     private boolean handingOff;
@@ -66,6 +70,7 @@ final class SimulatedPrimary {
     }
 
     void tick() {
+        copy.refresh();
         List.copyOf(senders.values()).forEach(SimulatedReplicaSender::tick);
     }
 
@@ -79,6 +84,7 @@ final class SimulatedPrimary {
         }
         Operation operation = new Operation(tracker.term(), value, key, expected);
         copy.disk.log.add(operation);
+        copy.indexed.add(operation);
         long seqNo = copy.disk.maxSeqNo();
         senders.values().forEach(SimulatedReplicaSender::work);
         cluster.touch();
@@ -86,10 +92,14 @@ final class SimulatedPrimary {
             if (copy.opened && copy.disk.maxSeqNo() >= seqNo) {
                 copy.disk.sync();
                 tracker.advanceCheckpoint(tracker.ownId(), seqNo);
-                await(
-                        seqNo,
-                        () -> cluster.acknowledged(
-                                new Acknowledged.Write(copy.id.getNumber(), seqNo, operation, tracker.term())));
+                await(seqNo, () -> {
+                    Acknowledged.Write write =
+                            new Acknowledged.Write(copy.id.getNumber(), seqNo, operation, tracker.term());
+                    cluster.acknowledged(write);
+                    if (value % REFRESH_EVERY == 0) {
+                        refresh(() -> cluster.refreshed(write));
+                    }
+                });
                 completeWaiters();
             }
         });
@@ -112,27 +122,42 @@ final class SimulatedPrimary {
 
     private void await(long seqNo, Runnable done) {
         if (!stopped) {
-            waiters.add(new Waiter(seqNo, done));
+            waiters.add(new Waiter(() -> seqNo <= acknowledgedSeqNo(), done));
         }
     }
 
     boolean hasWaiters() {
-        return !waiters.isEmpty();
+        return !waiters.isEmpty() || senders.values().stream().anyMatch(SimulatedReplicaSender::isViewWaiting);
     }
 
-    private void completeWaiters() {
-        long safe = cluster.broken == Rule.ACKNOWLEDGE_WHEN_ALL_IN_SYNC_HAVE_IT
+    private void refresh(Runnable done) {
+        copy.refresh();
+        long generation = copy.view.generation();
+        waiters.add(new Waiter(
+                () -> cluster.broken == Rule.REFRESH_WAITS_FOR_THE_COPIES
+                        || senders.entrySet().stream()
+                                .allMatch(sender -> !tracker.isInSync(sender.getKey())
+                                        || sender.getValue().generation >= generation),
+                done));
+    }
+
+    private long acknowledgedSeqNo() {
+        return cluster.broken == Rule.ACKNOWLEDGE_WHEN_ALL_IN_SYNC_HAVE_IT
                 ? copy.disk.safe().size() - 1
                 : tracker.globalCheckpoint();
+    }
+
+    void completeWaiters() {
         copy.globalCheckpoint = Math.max(copy.globalCheckpoint, tracker.globalCheckpoint());
-        if (waiters.isEmpty() || stopped) {
+        if (stopped) {
             return;
         }
-        List<Waiter> ready =
-                waiters.stream().filter(waiter -> waiter.seqNo() <= safe).toList();
-        waiters = new ArrayList<>(
-                waiters.stream().filter(waiter -> waiter.seqNo() > safe).toList());
+        List<Waiter> ready = waiters.stream()
+                .filter(waiter -> waiter.isOver().getAsBoolean())
+                .toList();
+        waiters.removeAll(ready);
         ready.forEach(waiter -> waiter.done().run());
+        senders.values().forEach(SimulatedReplicaSender::work);
     }
 
     boolean resetCheckpoint(String id, long checkpoint) {

@@ -24,7 +24,12 @@ final class SimulatedReplicaSender {
 
     private @Nullable SimulatedStream stream;
     private @Nullable SimulatedCopy target;
-    private boolean sending;
+    /** Null: the logs are not compared. */
+    private @Nullable SimulatedViewSender views;
+
+    /** Of the last view that the copy has installed. */
+    long generation;
+
     private int next;
     private boolean sentInSync;
     private long sentCheckpoint;
@@ -44,6 +49,18 @@ final class SimulatedReplicaSender {
 
     void close() {
         closed = true;
+        endSession();
+    }
+
+    boolean isViewWaiting() {
+        return views != null && views.isWaiting();
+    }
+
+    private void endSession() {
+        if (views != null) {
+            views.stream.close();
+            views = null;
+        }
         if (stream != null) {
             stream.close();
         }
@@ -53,6 +70,9 @@ final class SimulatedReplicaSender {
     void tick() {
         if (stream != null && !stream.ended()) {
             stream.check();
+            if (views != null) {
+                views.stream.check();
+            }
             work();
         }
     }
@@ -67,7 +87,6 @@ final class SimulatedReplicaSender {
             failed(new SearchException(ErrorCode.NODE_NOT_CONNECTED, "copy has no node"));
             return;
         }
-        sending = false;
         target = null;
         SimulatedStream opening =
                 new SimulatedStream(cluster.time, cluster.network, own.process.end(), process.end(), this::failed);
@@ -79,15 +98,15 @@ final class SimulatedReplicaSender {
         opening.send(
                 () -> {
                     SimulatedCopy found = process.copy(own.key());
-                    long position = found.compare(opening, allocationId, term, history, end, inSync);
+                    long position = found.compare(allocationId, term, history, end, inSync);
                     target = found;
                     return position;
                 },
                 () -> {},
-                position -> opened(opening, inSync, position));
+                position -> opened(opening, position));
     }
 
-    private void opened(SimulatedStream opening, boolean inSync, long position) {
+    private void opened(SimulatedStream opening, long position) {
         if (closed || target == null) {
             return;
         }
@@ -96,23 +115,16 @@ final class SimulatedReplicaSender {
             opening.end(new SearchException(ErrorCode.ILLEGAL_STATE, "copy has lost acknowledged operations"));
             return;
         }
-        failingSince = -1;
-        if (position + 1 < own.disk.logStart()) {
-            long term = primary.tracker.term();
-            List<Operation> files = List.copyOf(own.disk.log.subList(0, (int) own.disk.committedSeqNo() + 1));
-            opening.send(
-                    () -> {
-                        replica.install(opening, term, files, inSync);
-                        return true;
-                    },
-                    () -> {},
-                    installed -> {
-                        opening.close();
-                        again();
-                    });
-            return;
-        }
-        sending = true;
+        views = new SimulatedViewSender(
+                primary,
+                replica,
+                new SimulatedStream(
+                        cluster.time, cluster.network, own.process.end(), replica.process.end(), this::failed),
+                view -> {
+                    failingSince = -1;
+                    generation = view.generation();
+                    primary.completeWaiters();
+                });
         next = (int) position + 1;
         sentInSync = false;
         sentCheckpoint = -1;
@@ -123,13 +135,25 @@ final class SimulatedReplicaSender {
     void work() {
         SimulatedStream open = stream;
         SimulatedCopy replica = target;
-        if (closed || !sending || open == null || replica == null || open.ended()) {
+        SimulatedViewSender sender = views;
+        if (closed || sender == null || open == null || replica == null || open.ended()) {
             return;
         }
-        boolean inSync = primary.markInSync(allocationId);
+        sender.work();
+        View installed = sender.installed;
+        if (installed == null && !primary.tracker.isInSync(allocationId)) {
+            return;
+        }
+        boolean skips = installed != null && installed.checkpoint() >= next;
+        if (installed != null && skips) {
+            next = installed.operations().size();
+        }
+        boolean inSync = installed != null && primary.markInSync(allocationId) && sender.hasRequiredView();
         long checkpoint = primary.tracker.globalCheckpoint();
-        int end = open.underWay() < BATCHES_UNDER_WAY ? Math.min(own.disk.log.size(), next + BATCH) : next;
-        boolean news = (inSync && !sentInSync) || (checkpoint > sentCheckpoint && open.underWay() == 0);
+        int end = open.underWay() < BATCHES_UNDER_WAY && next >= own.disk.logStart()
+                ? Math.min(own.disk.log.size(), next + BATCH)
+                : next;
+        boolean news = skips || (inSync && !sentInSync) || (checkpoint > sentCheckpoint && open.underWay() == 0);
         if (next >= end && !news) {
             return;
         }
@@ -139,23 +163,22 @@ final class SimulatedReplicaSender {
         next += operations.size();
         sentInSync = inSync;
         sentCheckpoint = checkpoint;
-        open.send(() -> replica.append(term, first, operations, checkpoint, inSync), replica::sync, safe -> {
-            primary.advanceCheckpoint(allocationId, safe);
-            work();
-        });
+        open.send(
+                () -> replica.append(term, first, operations, checkpoint, inSync),
+                replica::sync,
+                safe -> primary.advanceCheckpoint(allocationId, safe));
         work();
     }
 
     private void again() {
         if (!closed && !waits) {
             waits = true;
-            sending = false;
             cluster.time.after(PAUSE, own.process, this::connect);
         }
     }
 
     private void failed(SearchException cause) {
-        sending = false;
+        endSession();
         long now = cluster.time.now();
         if (failingSince < 0) {
             failingSince = now;

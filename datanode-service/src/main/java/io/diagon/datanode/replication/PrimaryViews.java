@@ -1,0 +1,145 @@
+package io.diagon.datanode.replication;
+
+import io.diagon.datanode.admission.WorkerPool;
+import io.diagon.datanode.shard.IndexShard;
+import io.diagon.datanode.shard.Monitors;
+import io.diagon.datanode.shard.ViewListener;
+import io.diagon.engine.EngineView;
+import io.diagon.engine.ViewTransfer;
+import io.diagon.error.SearchException;
+import io.diagon.protocol.view.ViewFile;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Passes the views and the merged segments of a primary to its senders, and lets refreshes wait for the copies. Thread-safe. */
+public final class PrimaryViews implements ViewListener {
+    private static final Logger LOG = LoggerFactory.getLogger(PrimaryViews.class);
+
+    private final IndexShard shard;
+    private final WorkerPool pool;
+    private final List<ViewSender> senders = new CopyOnWriteArrayList<>();
+
+    /** The generation of the last view, by allocation id. */
+    private final Map<String, Long> installed = new HashMap<>();
+
+    private Set<String> inSync = Set.of();
+    private int waiters;
+
+    /** @param pool runs refreshes */
+    PrimaryViews(IndexShard shard, WorkerPool pool) {
+        this.shard = shard;
+        this.pool = pool;
+    }
+
+    /** Makes everything written before the call searchable on every in-sync copy. See {@link #awaitCopies}. */
+    public void refresh(long timeoutMillis) {
+        pool.call(() -> {
+            shard.maintenance().refresh();
+            return true;
+        });
+        awaitCopies(timeoutMillis);
+    }
+
+    /** Refreshes for a copy or a handoff. They go on without it if the disk or the pool is full. */
+    void tryRefresh() {
+        try {
+            pool.call(() -> shard.maintenance().refreshForCopies());
+        } catch (SearchException e) {
+            LOG.debug("primary was not refreshed [{}]", shard.key(), e);
+        }
+    }
+
+    /** Waits until every in-sync copy has the current view or a later one. A copy that takes longer is left behind; soon it gets no searches. */
+    public synchronized void awaitCopies(long timeoutMillis) {
+        if (inSync.isEmpty()) {
+            return;
+        }
+        long generation = generation();
+        waiters++;
+        try {
+            if (!Monitors.await(
+                    this,
+                    Duration.ofMillis(timeoutMillis),
+                    () -> inSync.stream().allMatch(copy -> installed.getOrDefault(copy, 0L) >= generation))) {
+                LOG.warn("a copy did not install a view in time [{}] [{}ms]", shard.key(), timeoutMillis);
+            }
+        } finally {
+            waiters--;
+        }
+    }
+
+    /** Of the current view. */
+    long generation() {
+        try (EngineView view = shard.engine().acquireView()) {
+            return view.generation();
+        }
+    }
+
+    /** Whether the copy has installed a view of this term, but not the current one. */
+    synchronized boolean isBehind(String copy) {
+        try {
+            return installed.getOrDefault(copy, Long.MAX_VALUE) < generation();
+        } catch (SearchException closed) {
+            return false;
+        }
+    }
+
+    synchronized boolean hasWaiters() {
+        return waiters > 0;
+    }
+
+    /** @param copies allocation ids, without the primary */
+    synchronized void setInSync(Set<String> copies) {
+        inSync = copies;
+        notifyAll();
+    }
+
+    synchronized void onInstalled(String copy, long generation) {
+        installed.merge(copy, generation, Math::max);
+        notifyAll();
+    }
+
+    /** The longest {@link ViewSender#lag} of an in-sync copy, in milliseconds. */
+    synchronized long maxLagMillis() {
+        return senders.stream()
+                .filter(sender -> inSync.contains(sender.allocationId()))
+                .mapToLong(sender -> sender.lag().toMillis())
+                .max()
+                .orElse(0);
+    }
+
+    void add(ViewSender sender) {
+        senders.add(sender);
+    }
+
+    void remove(ViewSender sender) {
+        senders.remove(sender);
+    }
+
+    @Override
+    public void onChange() {
+        senders.forEach(ViewSender::signal);
+    }
+
+    @Override
+    public void onMerged(ViewTransfer merged) {
+        ViewFile segment = merged.description().getSegments(0);
+        CompletableFuture<Void> closed = new CompletableFuture<>();
+        Runnable onClose = () -> closed.complete(null);
+        shard.onClose(onClose); // a sender that fails the shard waits for this merge
+        CompletableFuture.anyOf(
+                        closed,
+                        CompletableFuture.allOf(senders.stream()
+                                .map(sender -> sender.copy(merged, segment))
+                                .toArray(CompletableFuture[]::new)))
+                .join();
+        shard.removeCloseListener(onClose);
+    }
+}

@@ -1,0 +1,118 @@
+// The uses of a view: a commit, a transfer to a replica, and its installation there.
+
+#include <algorithm>
+#include <chrono>
+
+#include "base/error.h"
+#include "mapping/schema.h"
+#include "shard/shard.h"
+#include "store/directory.h"
+
+namespace diagon {
+namespace {
+
+constexpr int64_t kTombstoneMillis = 60'000;
+
+int64_t wall_millis() {
+  using namespace std::chrono;
+  return duration_cast<milliseconds>(system_clock::now().time_since_epoch()).count();
+}
+
+}  // namespace
+
+std::shared_ptr<const View> Shard::view() const {
+  const std::lock_guard lock(snapshot_mutex_);
+  return view_;
+}
+
+int64_t Shard::flush() {
+  refresh();
+  return commit(*view());
+}
+
+int64_t Shard::commit(const View& view) {
+  const std::lock_guard committing(commit_mutex_);
+  std::unique_lock state(state_mutex_);
+  check_open_locked();
+  if (view.generation < committed_view_) return committed_;
+  is_commit_stale_ |= tombstones_.prune(wall_millis() - kTombstoneMillis);
+  if (view.generation == committed_view_ && !is_commit_stale_) return committed_;
+  const Commit commit{commit_generation_ + 1, next_segment_, view.checkpoint, view.segments,
+                      tombstones_.between(-1, view.checkpoint)};
+  state.unlock();
+  write_commit(directory_, commit);
+  commit_generation_ = commit.generation;
+  committed_ = commit.checkpoint;
+  committed_view_ = view.generation;
+  is_commit_stale_ = false;
+
+  // A segment gets its final name and joins segments_ under one lock. So a listed file that is not there now is unused.
+  const std::lock_guard removing(install_mutex_);
+  const std::vector<std::string> listed = list_directory(directory_);
+  state.lock();
+  std::vector<Segment> used = copy_segments_locked();
+  used.insert(used.end(), view_->segments.begin(), view_->segments.end());
+  if (frozen_) used.insert(used.end(), frozen_->segments.begin(), frozen_->segments.end());
+  state.unlock();
+  remove_unused(directory_, listed, commit, used);
+  return committed_;
+}
+
+std::shared_ptr<const ViewTransfer> Shard::transfer(std::shared_ptr<const View> view, const View& base) const {
+  std::vector<std::string> upcoming;
+  std::unique_lock state(state_mutex_);
+  const std::vector<Tombstone> tombstones = tombstones_.between(base.checkpoint, view->checkpoint);
+  for (const Segment& segment : segments_) {
+    if (std::ranges::find(view->segments, segment.core(), &Segment::core) == view->segments.end())
+      upcoming.push_back(segment_file(segment.core()->name()));
+  }
+  for (const RunningMerge& merge : merges_) {
+    if (!merge.inputs.empty()) upcoming.push_back(segment_file(merge.output));
+  }
+  state.unlock();
+  return std::make_shared<const ViewTransfer>(std::move(view), base, tombstones, schema()->mapping().version(),
+                                              upcoming);
+}
+
+void Shard::install(const v1::ShardView& description, const std::string& incoming) {
+  const std::lock_guard installing(install_mutex_);
+  std::unique_lock state(state_mutex_);
+  check_open_locked();
+  if (checkpoint_ != view_->checkpoint) throw Error(ErrorCode::kIllegalState, "shard has writes of its own");
+  const std::shared_ptr<const View> current = view_;
+  state.unlock();
+
+  const bool has_base = description.base_generation() != 0;
+  const auto deletions =
+      description.has_deletions() ? SectionFile::map(incoming + "/" + description.deletions().name()) : nullptr;
+  std::vector<Tombstone> tombstones = deletions == nullptr ? std::vector<Tombstone>() : read_tombstones(*deletions);
+  std::vector<Segment> segments;
+  for (const v1::ViewFile& file : description.segments()) {
+    const Segment* known = find_segment(current->segments, file.name());
+    const Segment base = known == nullptr ? Segment(adopt_segment(incoming, file.name()), nullptr)
+                         : has_base       ? *known
+                                          : Segment(known->core(), nullptr);
+    segments.push_back(deletions == nullptr ? base : with_deletions(base, *deletions));
+    if (segments.back().live_doc_count() != file.live_docs())
+      throw Error(ErrorCode::kIllegalState, "deletions do not match the base of the view [" + file.name() + "]");
+  }
+
+  std::shared_ptr<const ShardSnapshot> replaced;
+  const std::lock_guard lock(state_mutex_);
+  if (!has_base) tombstones_ = {};
+  for (Tombstone& tombstone : tombstones) tombstones_.add(std::move(tombstone));
+  for (const Segment& segment : segments)
+    next_segment_ = std::max(next_segment_, segment_number(segment.core()->name()) + 1);
+  segments_.swap(segments);
+  checkpoint_ = description.checkpoint();
+  replaced = publish_current_locked(checkpoint_);
+}
+
+// An existing file stays, because the last commit may name it and the received one is not synced.
+std::shared_ptr<const SegmentCore> Shard::adopt_segment(const std::string& incoming, const std::string& file) const {
+  const std::string name = segment_name_of(file), path = segment_path(directory_, name);
+  if (!file_exists(path)) rename_file(segment_path(incoming, name), path);
+  return std::make_shared<const SegmentCore>(name, SectionFile::map(path));
+}
+
+}  // namespace diagon
