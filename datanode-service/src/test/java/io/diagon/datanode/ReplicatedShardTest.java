@@ -132,19 +132,6 @@ class ReplicatedShardTest extends ReplicatedShardFixture {
     }
 
     @Test
-    void unreachableCopyThatLacksAViewIsRemovedWithoutAWrite() throws Exception {
-        startMaster(Map.of("index.refresh_interval", "-1"));
-        Copy primary = startPrimary("a", "p");
-        Copy replica = startReplica("b", "r");
-        bulk(primary, index("1", "one"));
-        replica.node().close();
-
-        flush(primary);
-
-        master.await(state -> state.getIndices(0).getInSync(0).getAllocationIdsCount() == 1);
-    }
-
-    @Test
     void slowWritesAreLoggedOnOneLine() throws Exception {
         Logger logger = (Logger) LoggerFactory.getLogger("index.indexing.slowlog.index");
         ListAppender<ILoggingEvent> log = new ListAppender<>();

@@ -156,7 +156,7 @@ public final class PrimaryHandoff {
         group.awaitAcknowledged(shard.replicationState().maxSeqNo(), TIMEOUT_MILLIS);
         // The target then has nothing to replay, and writes that wait for a refresh are searchable on all copies.
         group.views().tryRefresh();
-        group.views().awaitCopies(TIMEOUT_MILLIS);
+        group.views().awaitCopiesAtMost(TIMEOUT_MILLIS);
         if (!group.isInSync(target)) {
             return false;
         }

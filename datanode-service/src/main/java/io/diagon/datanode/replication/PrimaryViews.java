@@ -50,14 +50,18 @@ public final class PrimaryViews implements ViewListener {
     /** Refreshes for a copy or a handoff. They go on without it if the disk or the pool is full. */
     void tryRefresh() {
         try {
-            pool.call(() -> shard.maintenance().refreshForCopies());
+            pool.call(() -> shard.maintenance().refreshUncounted());
         } catch (SearchException e) {
             LOG.debug("primary was not refreshed [{}]", shard.key(), e);
         }
     }
 
-    /** Waits until every in-sync copy has the current view or a later one. A copy that takes longer is left behind; soon it gets no searches. */
-    public synchronized void awaitCopies(long timeoutMillis) {
+    /** Waits until every in-sync copy has the current view or a later one. The wait outlasts a short timeout, so that a late copy gets no searches. */
+    public void awaitCopies(long timeoutMillis) {
+        awaitCopiesAtMost(Math.max(timeoutMillis, 2 * ViewSender.STALE_LAG.toMillis()));
+    }
+
+    synchronized void awaitCopiesAtMost(long timeoutMillis) {
         if (inSync.isEmpty()) {
             return;
         }

@@ -27,6 +27,10 @@ final class ReplicaSender implements Runnable {
     private static final Logger LOG = LoggerFactory.getLogger(ReplicaSender.class);
     private static final int BATCHES_UNDER_WAY = 8;
     private static final long BATCH_BYTES = 1 << 20;
+
+    /** A copy that answers, but installs no view in so many sessions, is failed. */
+    private static final int MAX_SESSIONS_WITHOUT_VIEW = 25;
+
     private static final Duration PAUSE = Duration.ofMillis(200);
     /** How long writes wait for a copy whose node can not be reached. */
     private static final Duration UNREACHABLE = Duration.ofSeconds(2);
@@ -44,8 +48,8 @@ final class ReplicaSender implements Runnable {
     private volatile boolean closed;
     private long failingSince;
 
-    /** Whether the copy has answered in the last session. */
-    private boolean isCompared;
+    /** Sessions in which the copy has answered, since it has last installed a view. */
+    private int sessionsWithoutView;
 
     ReplicaSender(PrimaryGroup group, String allocationId) {
         this.group = group;
@@ -90,7 +94,6 @@ final class ReplicaSender implements Runnable {
     }
 
     private void session() {
-        isCompared = false;
         Node target = node;
         if (target == null) {
             throw new SearchException(ErrorCode.NODE_NOT_CONNECTED, "copy has no node");
@@ -101,7 +104,7 @@ final class ReplicaSender implements Runnable {
             if (!group.resetCheckpoint(allocationId, position)) {
                 throw new SearchException(ErrorCode.ILLEGAL_STATE, "copy has lost acknowledged operations");
             }
-            isCompared = true;
+            sessionsWithoutView++;
             try (ViewSender views = ViewSender.start(group, allocationId, target, wakeup)) {
                 sendRecords(stream, views, position + 1);
             }
@@ -131,6 +134,7 @@ final class ReplicaSender implements Runnable {
             ShardView installed = views.installed();
             if (installed != null) {
                 failingSince = 0;
+                sessionsWithoutView = 0;
             }
             // A recovering copy needs only the operations after its first view.
             if (stream.underWay() >= BATCHES_UNDER_WAY || (installed == null && !group.isInSync(allocationId))) {
@@ -167,7 +171,7 @@ final class ReplicaSender implements Runnable {
         boolean failed = group.shard().state() != ShardState.STARTED;
         // Such a copy never recovers by itself. After its removal from the in-sync set it starts empty.
         boolean hopeless = e.code() == ErrorCode.ILLEGAL_STATE;
-        if (closed || failed || !group.isInSync(allocationId)) {
+        if (closed || failed) {
             return;
         }
         boolean gone = node == null;
@@ -176,8 +180,8 @@ final class ReplicaSender implements Runnable {
         // No request waits for this copy, but it would answer searches from an old view.
         boolean isStale = !gone
                 && now - failingSince >= ViewSender.STALE_LAG.toNanos()
-                && (isCompared || group.views().isBehind(allocationId));
-        if (blocks || isStale) {
+                && group.views().isBehind(allocationId);
+        if ((group.isInSync(allocationId) && (blocks || isStale)) || sessionsWithoutView >= MAX_SESSIONS_WITHOUT_VIEW) {
             remove(e);
         }
     }

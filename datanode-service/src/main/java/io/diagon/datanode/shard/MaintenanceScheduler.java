@@ -103,7 +103,7 @@ public final class MaintenanceScheduler {
         if (isStale.test(Kind.FLUSH)) {
             if (!work.uncommitted()) {
                 own.of(Kind.FLUSH).changes = changes;
-            } else if (work.nanosSinceLastWrite() > IDLE.toNanos() ? work.isAcknowledged() : work.flushDue()) {
+            } else if (work.nanosSinceLastWrite() > IDLE.toNanos() ? work.isAcknowledged() : work.flushDue(now)) {
                 run(shard, Kind.FLUSH, now, Duration.ofSeconds(1), () -> {
                     shard.counters().periodicFlushes.increment();
                     work.flush();

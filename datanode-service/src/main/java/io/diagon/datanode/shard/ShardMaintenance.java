@@ -31,13 +31,19 @@ public final class ShardMaintenance {
     /** A commit waits so long for the global checkpoint. The primary removes a silent copy in less time. */
     private static final Duration COPIES_TIMEOUT = Duration.ofSeconds(15);
 
+    /** A shorter time frees the disk earlier, but syncs more segments that a merge replaces soon. */
+    private static final Duration REPLACED_FILES_LIFETIME = Duration.ofMinutes(1);
+
     private final IndexShard shard;
     private final ShardEngine engine;
     private final Translog translog;
     private final ReentrantLock flushLock = new ReentrantLock();
     private final AtomicBoolean dirty = new AtomicBoolean();
-    /** Whether a merge or a view of the primary has changed the segments since the last commit. The next commit deletes the old files. */
-    private volatile boolean hasNewSegments;
+    /** Counts merges and installed views. The next commit deletes the files that they have replaced. */
+    private final AtomicLong segmentChanges = new AtomicLong();
+
+    private volatile long committedSegmentChanges;
+    private volatile long lastCommitNanos = System.nanoTime();
 
     private final AtomicLong changes = new AtomicLong();
     private volatile ViewListener viewListener = ViewListener.NONE;
@@ -89,22 +95,26 @@ public final class ShardMaintenance {
 
     /** Makes everything written before the call searchable. */
     public void refresh() {
+        shard.observer().refreshed(timed(shard.counters().refresh, this::refreshUncounted));
+    }
+
+    /** Refreshes as a part of other work, so the statistics do not count it. Returns whether there were new writes. */
+    public boolean refreshUncounted() {
         dirty.set(false);
         List<CompletableFuture<Void>> listeners = shard.refreshListeners().take();
         try {
-            shard.observer().refreshed(timed(shard.counters().refresh, engine::refresh));
+            boolean hasChanged = guarded(engine::refresh);
+            if (hasChanged) {
+                changes.incrementAndGet();
+            }
+            viewListener.onChange();
             listeners.forEach(listener -> listener.complete(null));
+            return hasChanged;
         } catch (RuntimeException e) {
+            dirty.set(true);
             listeners.forEach(listener -> listener.completeExceptionally(e));
             throw e;
         }
-    }
-
-    /** Refreshes without counting it, because the request of a user counts on each copy. Returns whether there were new writes. */
-    public boolean refreshForCopies() {
-        boolean hasChanged = guarded(engine::refresh);
-        changed();
-        return hasChanged;
     }
 
     /**
@@ -144,7 +154,9 @@ public final class ShardMaintenance {
         try {
             engine.install(view, shard.store().incoming(shard.key()));
             shard.replicationState().globalCheckpoint().advance(view.getCheckpoint());
-            hasNewSegments = view.getCheckpoint() >= 0;
+            if (view.getCheckpoint() >= 0) {
+                segmentChanges.incrementAndGet();
+            }
             if (view.getCheckpoint() > shard.replicationState().maxSeqNo()) {
                 flush();
                 shard.replicationState().logged(view.getCheckpoint());
@@ -176,9 +188,8 @@ public final class ShardMaintenance {
 
     /** Returns the checkpoint. It is never above the global checkpoint, so no later primary undoes a commit. Needs the flush lock. */
     private long commit() {
-        hasNewSegments = false;
-        engine.refresh();
-        viewListener.onChange();
+        long seen = segmentChanges.get();
+        refreshUncounted();
         try (EngineView view = engine.acquireView()) {
             if (!shard.replicationState()
                     .globalCheckpoint()
@@ -188,6 +199,8 @@ public final class ShardMaintenance {
                         "not every copy in sync has the operations of the commit [" + view.checkpoint() + "]");
             }
             engine.commit(view);
+            committedSegmentChanges = seen;
+            lastCommitNanos = System.nanoTime();
             shard.replicationState().committed(view.checkpoint());
             return view.checkpoint();
         }
@@ -209,13 +222,15 @@ public final class ShardMaintenance {
         }
     }
 
-    /** Commits a shard that is about to close. Writes that wait for a refresh get one first, because no scheduled refresh comes any more. */
+    /** Commits a shard that is about to close, unless that needs other copies. Writes that wait for a refresh get one first, because no scheduled refresh comes any more. */
     public void finish() {
         finishing = true;
         if (shard.refreshListeners().any()) {
             refresh();
         }
-        flush();
+        if (isAcknowledged() || !shard.assignment().primary()) {
+            flush();
+        }
     }
 
     /** Commits everything written before the call, and keeps the files of the commit for the user until the result is closed. */
@@ -248,13 +263,18 @@ public final class ShardMaintenance {
         }
     }
 
-    /** Whether the uncommitted log is larger than the index allows. */
-    public boolean flushDue() {
-        return translog.uncommittedOperationBytes() > shard.settings().flushThresholdBytes();
+    /** Whether the uncommitted log is larger than the index allows, or replaced files have waited long enough. */
+    boolean flushDue(long nowNanos) {
+        return translog.uncommittedOperationBytes() > shard.settings().flushThresholdBytes()
+                || (hasReplacedFiles() && nowNanos - lastCommitNanos > REPLACED_FILES_LIFETIME.toNanos());
+    }
+
+    private boolean hasReplacedFiles() {
+        return segmentChanges.get() > committedSegmentChanges;
     }
 
     boolean uncommitted() {
-        return hasNewSegments || translog.stats().uncommittedOperations() > 0;
+        return hasReplacedFiles() || translog.stats().uncommittedOperations() > 0;
     }
 
     public void syncLog() {
@@ -272,7 +292,7 @@ public final class ShardMaintenance {
                 return;
             }
             long took = System.nanoTime() - start;
-            hasNewSegments = true;
+            segmentChanges.incrementAndGet();
             changed();
             shard.counters().merge.record(took);
             shard.observer().merged(took);
@@ -298,7 +318,7 @@ public final class ShardMaintenance {
     public void forceMerge(int maxNumSegments, boolean onlyExpungeDeletes) {
         shard.observer().merged(timed(shard.counters().merge, () -> {
             engine.forceMerge(maxNumSegments, onlyExpungeDeletes, merged -> viewListener.onMerged(merged));
-            hasNewSegments = true;
+            segmentChanges.incrementAndGet();
             return null;
         }));
         refresh();

@@ -36,8 +36,10 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
 /** A primary and a replica, in two directories of one recorded disk, with the real write path but without a network. */
@@ -64,6 +66,7 @@ final class RecordedCopies implements AutoCloseable {
     private final PrimaryGroups groups;
     private final PrimaryWriter writer;
     private volatile ClusterState state = state(1, List.of(PRIMARY));
+    private final CountDownLatch removal = new CountDownLatch(1);
     private volatile int replicaLost = Integer.MAX_VALUE;
 
     RecordedCopies(RecordedDisk disk, Supplier<RememberingEngine.Fault> faults) throws IOException {
@@ -82,6 +85,7 @@ final class RecordedCopies implements AutoCloseable {
                     public boolean removeCopy(
                             ShardId shard, String allocationId, String nodeId, long primaryTerm, String reason) {
                         replicaLost = Math.min(replicaLost, disk.events());
+                        removal.countDown();
                         return true;
                     }
                 },
@@ -189,6 +193,10 @@ final class RecordedCopies implements AutoCloseable {
     /** The number of disk events when the replica was removed from the in-sync set. */
     int replicaLost() {
         return replicaLost;
+    }
+
+    boolean awaitReplicaLost() throws InterruptedException {
+        return removal.await(TIMEOUT_MILLIS, TimeUnit.MILLISECONDS);
     }
 
     ShardBulkResult write(List<WriteOperation> operations, RefreshPolicy refresh) {

@@ -12,6 +12,7 @@ import io.diagon.protocol.write.WriteBatch;
 import io.diagon.protocol.write.WriteOperation;
 import io.diagon.storage.DurableFiles;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -69,6 +70,32 @@ class RecordedCopiesTest {
         assertThat(RecordedCopies.promote(disk, RecordedCopies.PRIMARY))
                 .extracting(WriteOperation::getId)
                 .containsExactly("a");
+    }
+
+    @Test
+    void unreachableReplicaThatLacksAViewIsRemovedWithoutAWrite() throws Exception {
+        try (RecordedCopies copies = new RecordedCopies(disk, this::fault)) {
+            write(copies, "a");
+            copies.replica().close(false);
+
+            copies.primary().maintenance().refresh();
+
+            assertThat(copies.awaitReplicaLost()).isTrue();
+        }
+    }
+
+    @Test
+    void replicaThatCannotStoreSegmentsIsRemoved() throws Exception {
+        try (RecordedCopies copies = new RecordedCopies(disk, this::fault)) {
+            Path incoming = copies.replica().store().incoming(copies.replica().key());
+            write(copies, "a");
+            Files.delete(incoming);
+            Files.createFile(incoming);
+
+            copies.primary().maintenance().refresh();
+
+            assertThat(copies.awaitReplicaLost()).isTrue();
+        }
     }
 
     @Test

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -32,5 +34,29 @@ class ShardMaintenanceTest {
         maintenance.awaitMerges(TimeUnit.HOURS.toMillis(1));
         assertThat(shard.recentStats().getWaitingSegments()).isEqualTo(100);
         shard.close(false);
+    }
+
+    @Test
+    void filesThatAMergeHasReplacedMakeACommitDue(@TempDir Path data) {
+        ShardMaintenance maintenance =
+                OpenShards.open(data, OpenShards.id(0), new FakeEngine()).maintenance();
+        long later = System.nanoTime() + Duration.ofHours(1).toNanos();
+        assertThat(maintenance.flushDue(later)).isFalse();
+
+        maintenance.forceMerge(1, false);
+        assertThat(maintenance.flushDue(later)).isTrue();
+
+        maintenance.flush();
+        assertThat(maintenance.flushDue(later)).isFalse();
+    }
+
+    @Test
+    void aFlushEndsTheWaitForARefresh(@TempDir Path data) {
+        IndexShard shard = OpenShards.open(data, OpenShards.id(0), new FakeEngine());
+        Future<Void> waiting = shard.refreshListeners().add(1);
+
+        shard.maintenance().flush();
+
+        assertThat(waiting).isDone();
     }
 }

@@ -164,7 +164,11 @@ public final class ShardBroadcast {
                     ? index.getNumberOfShards()
                     : ShardCopies.expected(newest, index.getUuid()).size();
         }
-        return new Result(total, Math.min(total, answers.successful.size()), failures, answers.reloadedAnalyzers);
+        return new Result(
+                total,
+                Math.clamp(total - failures.size(), 0, answers.successful.size()),
+                failures,
+                answers.reloadedAnalyzers);
     }
 
     private <Q> void send(

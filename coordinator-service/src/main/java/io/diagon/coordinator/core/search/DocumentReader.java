@@ -166,14 +166,15 @@ public final class DocumentReader {
                     crashes,
                     () -> RequestFingerprint.ofAll(
                             routed.stream().map(RoutedItem::fingerprint).toList()));
-            byShard.forEach((shard, shardItems) -> addMissing(shard, copies(state, shard), shardItems));
+            byShard.forEach((shard, shardItems) -> addMissing(shard, copies(state, shard, false), shardItems));
         }
 
         /** A replica cannot read the writes after its view, so the primary is the last choice of every read that needs them. */
-        private List<Node> copies(ClusterState state, ShardId shard) {
+        private List<Node> copies(ClusterState state, ShardId shard, boolean isRetry) {
             List<Node> preferred =
                     selector.selection(state, options.preference()).copies(shard.getIndexUuid(), shard.getNumber());
-            if (preferred.isEmpty() || !(options.realtime() || options.refresh())) {
+            // In a retry, the preferred replica may have become the primary.
+            if ((preferred.isEmpty() && !isRetry) || !(options.realtime() || options.refresh())) {
                 return preferred;
             }
             Node primary = state.primary(shard.getIndexUuid(), shard.getNumber())
@@ -202,7 +203,7 @@ public final class DocumentReader {
             ShardFanOut<ShardDocuments> fanOut = new ShardFanOut<>(
                     group -> client.get(group.node(), request(group), timeout(group)),
                     this::decode,
-                    shard -> shard.withCopies(copies(watcher.refresh(), shard.id())),
+                    shard -> shard.withCopies(copies(watcher.refresh(), shard.id(), true)),
                     null,
                     tracked,
                     memory);

@@ -1,5 +1,7 @@
 package io.diagon.cluster.tests;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.diagon.testing.LocalCluster;
 import io.diagon.testing.RestClient;
 import io.diagon.testing.Suite;
@@ -53,6 +55,26 @@ class ReplicaFaultTest {
             ReplicaComparison.expect(rest, "copies");
         }
         System.out.println(ROUNDS + " kills, " + operations + " operations acknowledged, none lost");
+    }
+
+    @Test
+    void aGetFromAReplicaFindsAnUnrefreshedWriteAlsoDuringAFailover() {
+        rest.put("/fresh", """
+                {"settings": {"number_of_shards": 1, "number_of_replicas": 1, "refresh_interval": "-1"}}""");
+        rest.get("/_cluster/health/fresh?wait_for_status=green&wait_for_no_relocating_shards=true");
+        rest.put("/fresh/_doc/1", "{}");
+        assertThat(rest.get("/fresh/_doc/1?preference=_replica").get("found").asBoolean())
+                .isTrue();
+
+        String primary = rest.get("/_cat/shards/fresh?format=json&s=prirep")
+                .at("/0/node")
+                .asString()
+                .split(" ", 2)[0];
+        cluster.killNode(primary);
+
+        assertThat(rest.get("/fresh/_doc/1?preference=_replica").get("found").asBoolean())
+                .isTrue();
+        cluster.startNodes(primary);
     }
 
     private static void green() {
