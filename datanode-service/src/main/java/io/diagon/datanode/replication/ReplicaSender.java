@@ -48,7 +48,7 @@ final class ReplicaSender implements Runnable {
     private volatile boolean closed;
     private long failingSince;
 
-    /** Sessions in which the copy has answered, since it has last installed a view. */
+    /** Counts the sessions that have compared the logs since the copy installed a view. */
     private int sessionsWithoutView;
 
     ReplicaSender(PrimaryGroup group, String allocationId) {

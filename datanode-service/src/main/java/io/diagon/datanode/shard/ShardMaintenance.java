@@ -191,18 +191,26 @@ public final class ShardMaintenance {
         long seen = segmentChanges.get();
         refreshUncounted();
         try (EngineView view = engine.acquireView()) {
-            if (!shard.replicationState()
-                    .globalCheckpoint()
-                    .await(view.checkpoint(), finishing ? Duration.ZERO : COPIES_TIMEOUT)) {
-                throw new SearchException(
-                        ErrorCode.UNAVAILABLE_SHARDS,
-                        "not every copy in sync has the operations of the commit [" + view.checkpoint() + "]");
-            }
+            awaitGlobalCheckpoint(view.checkpoint());
             engine.commit(view);
             committedSegmentChanges = seen;
             lastCommitNanos = System.nanoTime();
             shard.replicationState().committed(view.checkpoint());
             return view.checkpoint();
+        }
+    }
+
+    /** A view may end within a long batch. The time for the copies begins when the log has that batch. */
+    private void awaitGlobalCheckpoint(long seqNo) {
+        ReplicationState state = shard.replicationState();
+        boolean isLogged = state.maxSeqNo() >= seqNo;
+        while (!state.globalCheckpoint().await(seqNo, finishing ? Duration.ZERO : COPIES_TIMEOUT)) {
+            if (isLogged || finishing) {
+                throw new SearchException(
+                        ErrorCode.UNAVAILABLE_SHARDS,
+                        "not every copy in sync has the operations of the commit [" + seqNo + "]");
+            }
+            isLogged = state.maxSeqNo() >= seqNo;
         }
     }
 
@@ -222,7 +230,10 @@ public final class ShardMaintenance {
         }
     }
 
-    /** Commits a shard that is about to close, unless that needs other copies. Writes that wait for a refresh get one first, because no scheduled refresh comes any more. */
+    /**
+     * Commits a shard that is about to close, unless that needs other copies. Writes that wait for a refresh get one first, because no scheduled
+     * refresh comes any more.
+     */
     public void finish() {
         finishing = true;
         if (shard.refreshListeners().any()) {

@@ -31,7 +31,7 @@ class AccidentsTest {
     private static final String NODE = "data-node-0";
     private static final String OTHER = "data-node-1";
 
-    /** The engine looks for a dot in the name of each field of a document. */
+    /** The engine looks for a dot in the name of each unmapped field of a document. */
     private static final String CRASHING_LIBRARY = """
         #include <signal.h>
         #include <string.h>
@@ -307,6 +307,7 @@ class AccidentsTest {
     void anOperationCrashesTheEngine(@TempDir Path temporary) throws Exception {
         create("books", 0);
         write("books", 0, 50);
+        rest.put("/books/_mapping", "{\"dynamic\": false}");
         rest.put("/books/_doc/poison", "{\"crash_the_engine\": 1}");
         write("books", 50, 100);
         cluster.killNode(NODE);
