@@ -144,6 +144,8 @@ TermDictionary::TermDictionary(const SectionFile& file, const std::string& prefi
                         (meta_.count + uint64_t{kTermsPerBlock} - 1) / kTermsPerBlock, terms_.size());
   doc_freqs_ = PackedLongs(file.section(prefix + "doc_freqs"), meta_.count, max_doc);
   if (file.has(prefix + "term_symbols")) symbols_ = &file.value<SymbolTable>(prefix + "term_symbols");
+  pivot_count_ = std::min(block_count() / 4, 512u);
+  if (pivot_count_ > 1) pivots_ = std::make_unique<std::atomic<uint64_t>[]>(pivot_count_);
 }
 
 inline std::string_view TermDictionary::take(const uint8_t*& at, uint64_t size) const {
@@ -233,9 +235,12 @@ void TermDictionary::append_term(Place place, std::string& out) const {
 uint32_t TermDictionary::block_of(std::string_view term, uint32_t from) const {
   const uint64_t first_bytes = big_endian(term);
   std::string buffer;
-  auto begins_after = [&](uint32_t block) {
+  auto first_of = [&](uint32_t block) {
     const uint8_t* at;
-    const std::string_view first = suffix_of(read_first(block, at), buffer);
+    return suffix_of(read_first(block, at), buffer);
+  };
+  auto begins_after = [&](uint32_t block) {
+    const std::string_view first = first_of(block);
     const uint64_t start = big_endian(first);
     return start != first_bytes ? start > first_bytes : first > term;
   };
@@ -243,6 +248,14 @@ uint32_t TermDictionary::block_of(std::string_view term, uint32_t from) const {
   uint32_t low = from, high = block_count();
   for (uint32_t step = 1; from > 0 && step < high - low; step *= 2)
     (begins_after(low + step) ? high : low) = low + step;
+  for (uint32_t node = 1; from == 0 && node < pivot_count_;) {
+    const uint32_t middle = low + (high - low) / 2;
+    uint64_t pivot = pivots_[node].load(std::memory_order_relaxed);
+    if (pivot == 0) pivots_[node].store(pivot = big_endian(first_of(middle)), std::memory_order_relaxed);
+    const bool is_after = pivot != first_bytes ? pivot > first_bytes : begins_after(middle);
+    (is_after ? high : low) = middle;
+    node = 2 * node + (is_after ? 0 : 1);
+  }
   while (high - low > 1) {
     const uint32_t middle = low + (high - low) / 2;
     (begins_after(middle) ? high : low) = middle;

@@ -1,5 +1,6 @@
 #pragma once
 
+#include <atomic>
 #include <cstdint>
 #include <memory>
 #include <optional>
@@ -131,6 +132,10 @@ class TermDictionary {
   Section terms_;
   PackedLongs blocks_, doc_freqs_;
   const SymbolTable* symbols_ = nullptr;
+  // The first eight bytes of the terms at the top of the binary search, as a heap from index 1; 0: not read yet. They
+  // take at most 4 KiB, and spare a lookup up to nine reads of a block.
+  std::shared_ptr<std::atomic<uint64_t>[]> pivots_;
+  uint32_t pivot_count_ = 0;
 };
 
 // Iterates over the terms in ascending order. Starts before the first.
