@@ -142,11 +142,22 @@ final class ReplicaSender implements Runnable {
                 continue;
             }
             long from = installed == null ? next : Math.max(next, installed.getCheckpoint() + 1);
+            boolean isTrimmed = from <= group.shard().replicationState().maxSeqNo()
+                    && !group.shard().translog().contains(from);
+            if (isTrimmed && group.isInSync(allocationId)) {
+                // Only a view has these operations, but the next view may wait for the checkpoint of this copy.
+                throw new SearchException(
+                        ErrorCode.ILLEGAL_STATE,
+                        "log no longer has the operations that a copy in sync needs [" + from + "]");
+            }
             List<LogRecord> records = group.shard().maintenance().guarded(() -> cursor.read(from, BATCH_BYTES));
             AppendOperations state = AppendOperations.newBuilder()
                     .setGlobalCheckpoint(group.globalCheckpoint())
                     .setInSync(sent.getInSync()
-                            || (views.isClose() && group.markInSync(allocationId) && views.hasRequiredView()))
+                            || (!isTrimmed
+                                    && views.isClose()
+                                    && group.markInSync(allocationId)
+                                    && views.hasRequiredView()))
                     .setStale(views.isStale())
                     .build();
             boolean hasNews = from > next || (!state.equals(sent) && stream.underWay() == 0);
@@ -169,7 +180,7 @@ final class ReplicaSender implements Runnable {
         }
         // A primary that has failed must not remove the copies that are to replace it.
         boolean failed = group.shard().state() != ShardState.STARTED;
-        // Such a copy never recovers by itself. After its removal from the in-sync set it starts empty.
+        // Such a copy never recovers by itself. After its removal from the in-sync set it recovers anew.
         boolean hopeless = e.code() == ErrorCode.ILLEGAL_STATE;
         if (closed || failed) {
             return;

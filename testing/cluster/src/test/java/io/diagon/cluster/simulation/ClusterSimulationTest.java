@@ -54,6 +54,12 @@ class ClusterSimulationTest {
         assertThat(terms.sum()).isGreaterThan(3L * SEEDS);
     }
 
+    /** In this run, the primary trims its log while a recovering copy is about to join the in-sync set. */
+    @Test
+    void aCopyBehindTheTrimmedLogBlocksNoWrites() {
+        new SimulatedCluster(6711955, null, null).run();
+    }
+
     /** The last events before the failure. */
     static String trace(long seed, @Nullable Rule broken) {
         Deque<String> last = new ArrayDeque<>();

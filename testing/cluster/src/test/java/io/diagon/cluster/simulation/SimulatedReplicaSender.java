@@ -148,11 +148,16 @@ final class SimulatedReplicaSender {
         if (installed != null && skips) {
             next = installed.operations().size();
         }
-        boolean inSync = installed != null && primary.markInSync(allocationId) && sender.hasRequiredView();
+        boolean isTrimmed = next < own.disk.logStart();
+        if (isTrimmed && primary.tracker.isInSync(allocationId)) {
+            open.end(new SearchException(ErrorCode.ILLEGAL_STATE, "log lacks what a copy in sync needs"));
+            return;
+        }
+        boolean inSync =
+                installed != null && !isTrimmed && primary.markInSync(allocationId) && sender.hasRequiredView();
         long checkpoint = primary.tracker.globalCheckpoint();
-        int end = open.underWay() < BATCHES_UNDER_WAY && next >= own.disk.logStart()
-                ? Math.min(own.disk.log.size(), next + BATCH)
-                : next;
+        int end =
+                open.underWay() < BATCHES_UNDER_WAY && !isTrimmed ? Math.min(own.disk.log.size(), next + BATCH) : next;
         boolean news = skips || (inSync && !sentInSync) || (checkpoint > sentCheckpoint && open.underWay() == 0);
         if (next >= end && !news) {
             return;
