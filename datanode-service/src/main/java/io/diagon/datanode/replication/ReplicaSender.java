@@ -86,7 +86,7 @@ final class ReplicaSender implements Runnable {
                             e);
                     failed(new SearchException(ErrorCode.INTERNAL, String.valueOf(e.getMessage()), e));
                 }
-                Thread.sleep(PAUSE);
+                Thread.sleep(PAUSE); // each write signals the wakeup, which would end the back-off
             } catch (InterruptedException e) {
                 return;
             }

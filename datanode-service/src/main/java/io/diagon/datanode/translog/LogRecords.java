@@ -89,7 +89,7 @@ public final class LogRecords {
         return record.getFirstSeqNo() + record.getOperations() - 1;
     }
 
-    /** Returns the part of the record with the sequence numbers from {@code first} to {@code last}; empty: it has none of them. */
+    /** Cuts the record to the sequence numbers from {@code first} to {@code last}. The result is empty if the record is outside this range. */
     public static Optional<LogRecord> slice(LogRecord record, long first, long last) {
         long from = Math.max(first, record.getFirstSeqNo()) - record.getFirstSeqNo();
         long to = Math.min(last, lastSeqNo(record)) - record.getFirstSeqNo() + 1;

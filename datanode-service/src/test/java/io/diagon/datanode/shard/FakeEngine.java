@@ -102,12 +102,12 @@ public final class FakeEngine implements ShardEngine {
 
     @Override
     public ViewTransfer transfer(EngineView view, @Nullable EngineView base) {
-        throw new UnsupportedOperationException();
+        throw new UnsupportedOperationException("tests of replicas use RememberingEngine");
     }
 
     @Override
     public void install(ShardView view, Path incoming) {
-        throw new UnsupportedOperationException();
+        throw new UnsupportedOperationException("tests of replicas use RememberingEngine");
     }
 
     @Override

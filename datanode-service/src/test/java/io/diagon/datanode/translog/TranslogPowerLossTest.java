@@ -39,6 +39,9 @@ class TranslogPowerLossTest {
     private long acknowledged = -1;
     private long forgotten = -1;
 
+    /** A truncation does not lower it. */
+    private long highestWritten = -1;
+
     @Test
     void acknowledgedOperationsSurviveAPowerFailureDuringAppends() throws IOException {
         run(0, 0);
@@ -104,6 +107,7 @@ class TranslogPowerLossTest {
         long next = written + 1 + random.nextInt(5);
         long position = log.append(operations(written + 1, next + 1));
         written = next;
+        highestWritten = Math.max(highestWritten, written);
         if (random.nextInt(3) > 0) {
             log.sync(position);
             acknowledged = written;
@@ -144,7 +148,7 @@ class TranslogPowerLossTest {
                                     .toList());
             assertThat(moment.forgotten() + found.size())
                     .as("seed %d, cut after event %d: last operation", seed, cut)
-                    .isGreaterThanOrEqualTo(moment.acknowledged());
+                    .isBetween(moment.acknowledged(), highestWritten);
             log.sync(log.append(operations(written + 100, written + 101)));
         }
         try (Translog again = open(left)) {
