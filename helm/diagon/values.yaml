@@ -308,6 +308,46 @@ dataNodeGroups:
   default:
     replicas: 3
 
+# Search nodes hold only search replicas. They have the image, the certificate and the ServiceAccount of data nodes. These values override those of
+# `dataNode`, and accept all keys of `defaults`. See docs/guides/object-storage.md.
+searchNodes:
+  # -- Run search nodes. They serve indices with a remote store and with `index.number_of_search_replicas` or `index.auto_expand_search_replicas`
+  enabled: false
+  # -- Number of search nodes, unless autoscaling is enabled
+  replicas: 2
+  # -- Size of the file cache, in an emptyDir. Running requests may exceed it by half, or by 512MB if that is more. Request enough `ephemeral-storage` in `resources`
+  fileCacheSize: 10GB
+  autoscaling:
+    # -- Create a HorizontalPodAutoscaler. With `index.auto_expand_search_replicas: 0-all`, each new node gets a copy of each shard
+    enabled: false
+    # -- Minimum number of search nodes
+    minReplicas: 2
+    # -- Maximum number of search nodes
+    maxReplicas: 10
+    # -- Target CPU use in percent of the request. 0 disables it
+    targetCPUUtilizationPercentage: 70
+    # -- Additional metrics
+    metrics: []
+    # -- Scaling behavior
+    behavior: {}
+  # -- Seconds that a new search node has to open its search replicas before an old one stops
+  minReadySeconds: 10
+  # -- Seconds until SIGKILL. A search node moves no data before it stops
+  terminationGracePeriodSeconds: 60
+  # -- Update strategy. By default, a new search node is ready before an old one stops
+  strategy:
+    type: RollingUpdate
+    rollingUpdate:
+      maxUnavailable: 0
+      maxSurge: 1
+  podDisruptionBudget:
+    # -- Create a PodDisruptionBudget if there is more than one replica
+    enabled: true
+    # -- Search nodes that may be evicted at the same time, as a number or a percentage
+    maxUnavailable: 1
+  # -- Configuration of search nodes. Overrides `config.dataNode`
+  config: {}
+
 # Spring Boot configuration of the nodes; overrides what the chart sets. Use nested keys, not dotted ones. A change restarts the pods of the role.
 config:
   # -- Configuration of all nodes
@@ -324,11 +364,27 @@ dynamicConfig: {}
 # -- ConfigMaps with the files of analyzers, by directory. With `{analysis: words}`, `synonyms_path: analysis/de.txt` is the key `de.txt` of the ConfigMap `words`
 dictionaries: {}
 
+# The elected master registers the repository. See docs/guides/object-storage.md.
+remoteStore:
+  # -- Register a repository that new indices upload to. Existing indices do not change. Keep it enabled while an index uses the repository
+  enabled: false
+  # -- Name of the repository
+  name: remote-store
+  repository:
+    # -- `s3` or `fs`
+    type: s3
+    # -- Settings of the repository, such as `{bucket: indices, base_path: search, region: eu-west-1}`
+    settings: {}
+  # -- For `s3`: Secret with `AWS_ACCESS_KEY_ID` and `AWS_SECRET_ACCESS_KEY`. Default: that of `snapshots`, or the identity of the data nodes' ServiceAccount
+  existingSecret: ""
+  # -- For `fs`: claim of a volume that all data nodes and search nodes can mount (`ReadWriteMany`)
+  existingClaim: ""
+
 # Coordinators store the repository and the policy when they start. See docs/guides/operations/snapshots.md.
 snapshots:
   # -- Register a repository and take snapshots into it
   enabled: false
-  # -- Name of the repository and of the policy
+  # -- Name of the repository and of the policy. With the name of `remoteStore`, snapshots use that repository and share its files
   name: backup
   repository:
     # -- `s3` or `fs`

@@ -23,6 +23,9 @@ Arguments: dict root, key (master, coordinator, dataNode), values (of a group, o
 {{- if or $root.Values.rbac.readNodes (include "diagon.zones" $root) -}}
 {{- $_ := set $diagon "settings" (dict "[cluster.routing.allocation.awareness.attributes]" "zone") -}}
 {{- end -}}
+{{- if $root.Values.remoteStore.enabled -}}
+{{- $_ := set $diagon "remote-store" (include "diagon.remoteStore.config" $root | fromYaml) -}}
+{{- end -}}
 {{- else -}}
 {{- $_ := set $diagon "masters" (list (printf "%s:9301" $masters)) -}}
 {{- end -}}
@@ -41,12 +44,7 @@ Arguments: dict root, key (master, coordinator, dataNode), values (of a group, o
 {{- end -}}
 {{- if eq .key "dataNode" -}}
 {{- $_ := set $diagon "path" (dict "data" "/var/lib/diagon/data" "dictionaries" "/etc/diagon-dictionaries") -}}
-{{- if and $root.Values.snapshots.enabled $root.Values.snapshots.existingClaim -}}
-{{- $_ := set $diagon.path "repo" "/var/lib/diagon-snapshots" -}}
-{{- end -}}
-{{- if and $root.Values.snapshots.enabled $root.Values.snapshots.repository.settings.endpoint -}}
-{{- $_ := set $diagon.path "s3-endpoints" $root.Values.snapshots.repository.settings.endpoint -}}
-{{- end -}}
+{{- $_ := merge $diagon.path (include "diagon.repositories.paths" $root | fromYaml) -}}
 {{- $_ := set $diagon "shutdown" (dict "timeout" $root.Values.dataNode.shutdownTimeout "grace" "5s") -}}
 {{- with .values -}}
 {{- /* The pod labels contain the same, but reading them needs the Kubernetes API. */ -}}

@@ -37,7 +37,7 @@ for the metric `up`, and `job` by the role. Arguments: dict root, monitor, kind 
   relabelings:
     {{- if ne $path "/actuator/prometheus" }}
     - sourceLabels: [{{ $component }}]
-      regex: coordinator|data-node
+      regex: coordinator|data-node|search-node
       action: keep
     - sourceLabels: [{{ $component }}]
       regex: coordinator
@@ -47,6 +47,13 @@ for the metric `up`, and `job` by the role. Arguments: dict root, monitor, kind 
     - sourceLabels: [{{ $component }}]
       targetLabel: job
       replacement: diagon-$1{{ ternary "" "-compatible" (eq $path "/actuator/prometheus") }}
+    {{- if $root.Values.searchNodes.enabled }}
+    # The dashboards and alerts of data nodes also cover search nodes.
+    - sourceLabels: [job]
+      regex: diagon-search-node(.*)
+      targetLabel: job
+      replacement: diagon-data-node$1
+    {{- end }}
     - targetLabel: cluster
       replacement: {{ include "diagon.clusterName" $root | quote }}
     - sourceLabels: [__meta_kubernetes_namespace]

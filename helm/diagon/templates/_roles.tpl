@@ -12,12 +12,12 @@
 {{- end -}}
 {{- end -}}
 
-{{/* Merges the values of a role or a group of data nodes over `defaults`. Arguments: dict root, key, group (optional), into (receives the result) */}}
+{{/* Merges the values of a role or a group of data nodes over `defaults`. Arguments: dict root, key, overrides (optional), into (receives the result) */}}
 {{- define "diagon.role" -}}
 {{- include "diagon.overlay" (list .into (deepCopy .root.Values.defaults)) -}}
 {{- include "diagon.overlay" (list .into (deepCopy (index .root.Values .key))) -}}
-{{- with .group -}}
-{{- include "diagon.overlay" (list $.into (deepCopy (index $.root.Values.dataNodeGroups .))) -}}
+{{- with .overrides -}}
+{{- include "diagon.overlay" (list $.into (deepCopy .)) -}}
 {{- end -}}
 {{- include "diagon.defaultResources" (dict "resources" .into.resources "default" (index .root.Values.defaultResources .key)) -}}
 {{- end -}}
@@ -42,8 +42,8 @@
 {{- range $name, $group := .root.Values.dataNodeGroups -}}
 {{- if and (kindIs "map" $group) (ne (toString (dig "enabled" true $group)) "false") -}}
 {{- $merged := dict "replicas" 1 "zone" "" "pinToZone" true "attributes" dict "config" dict -}}
-{{- include "diagon.role" (dict "root" $.root "key" "dataNode" "group" $name "into" $merged) -}}
-{{- include "diagon.snapshots.access" (dict "root" $.root "into" $merged) -}}
+{{- include "diagon.role" (dict "root" $.root "key" "dataNode" "overrides" $group "into" $merged) -}}
+{{- include "diagon.repositories.access" (dict "root" $.root "into" $merged) -}}
 {{- include "diagon.dictionaries" (dict "root" $.root "into" $merged) -}}
 {{- $_ := set $.into $name $merged -}}
 {{- end -}}

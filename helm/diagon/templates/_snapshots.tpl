@@ -5,6 +5,10 @@
 {{- if and (eq $snapshots.repository.type "fs") (not $settings.location) -}}
 {{- $_ := set $settings "location" "." -}}
 {{- end -}}
+{{- $repository := dict "type" $snapshots.repository.type "settings" $settings -}}
+{{- if include "diagon.remoteStore.hasSnapshots" .Values -}}
+{{- $repository = include "diagon.remoteStore.repository" . | fromYaml -}}
+{{- end -}}
 {{- $options := dict "repository" $snapshots.name "include_security" .Values.security.enabled -}}
 {{- include "diagon.overlay" (list $options (deepCopy $snapshots.policy.options)) -}}
 {{- $policy := dict
@@ -14,31 +18,51 @@
 {{- with $snapshots.policy.retention -}}
 {{- $_ := set $policy "deletion" (dict "condition" .) -}}
 {{- end -}}
-{{- dict "name" $snapshots.name "repository" (dict "type" $snapshots.repository.type "settings" $settings | toJson) "policy" (toJson $policy) | toYaml -}}
+{{- dict "name" $snapshots.name "repository" (toJson $repository) "policy" (toJson $policy) | toYaml -}}
 {{- end -}}
 
-{{/* Adds the credentials and the volume of the repository to the values of a group of data nodes. Arguments: dict root, into */}}
-{{- define "diagon.snapshots.access" -}}
+{{/* Adds the credentials and the volumes of the repositories to the values of a group of data nodes. Arguments: dict root, into */}}
+{{- define "diagon.repositories.access" -}}
 {{- $group := .into -}}
-{{- if .root.Values.snapshots.enabled -}}
-{{- with .root.Values.snapshots.existingSecret -}}
-{{- $_ := set $group "extraEnvFrom" (append ($group.extraEnvFrom | default list) (dict "secretRef" (dict "name" .))) -}}
+{{- range $name, $store := dict "snapshots" .root.Values.snapshots "remote-store" .root.Values.remoteStore -}}
+{{- if $store.enabled -}}
+{{- with $store.existingSecret -}}
+{{- $_ := set $group "extraEnvFrom" (append ($group.extraEnvFrom | default list) (dict "secretRef" (dict "name" .)) | uniq) -}}
 {{- end -}}
-{{- with .root.Values.snapshots.existingClaim -}}
-{{- $_ := set $group "extraVolumes" (append ($group.extraVolumes | default list) (dict "name" "snapshots" "persistentVolumeClaim" (dict "claimName" .))) -}}
-{{- $_ := set $group "extraVolumeMounts" (append ($group.extraVolumeMounts | default list) (dict "name" "snapshots" "mountPath" "/var/lib/diagon-snapshots")) -}}
+{{- with $store.existingClaim -}}
+{{- $_ := set $group "extraVolumes" (append ($group.extraVolumes | default list) (dict "name" $name "persistentVolumeClaim" (dict "claimName" .))) -}}
+{{- $_ := set $group "extraVolumeMounts" (append ($group.extraVolumeMounts | default list) (dict "name" $name "mountPath" (printf "/var/lib/diagon-%s" $name))) -}}
 {{- end -}}
 {{- end -}}
+{{- end -}}
+{{- end -}}
+
+{{/* The directories and the endpoints of the repositories, as keys of `diagon.path` */}}
+{{- define "diagon.repositories.paths" -}}
+{{- $directories := list -}}
+{{- $endpoints := list -}}
+{{- range $key := list "snapshots" "remoteStore" -}}
+{{- $store := index $.Values $key -}}
+{{- if and $store.enabled $store.existingClaim }}{{ $directories = append $directories (printf "/var/lib/diagon-%s" (kebabcase $key)) }}{{ end -}}
+{{- if and $store.enabled $store.repository.settings.endpoint }}{{ $endpoints = append $endpoints $store.repository.settings.endpoint }}{{ end -}}
+{{- end -}}
+{{- with $directories }}
+repo: {{ join "," . | quote }}
+{{- end }}
+{{- with $endpoints }}
+s3-endpoints: {{ uniq . | join "," | quote }}
+{{- end }}
 {{- end -}}
 
 {{/* Arguments: dict values, into (receives the list `snapshots`) */}}
 {{- define "diagon.validate.snapshots" -}}
 {{- $problems := list -}}
 {{- with .values.snapshots -}}
-{{- if and .enabled (eq .repository.type "s3") (not .repository.settings.bucket) -}}
+{{- $hasRepository := and .enabled (not (include "diagon.remoteStore.hasSnapshots" $.values)) -}}
+{{- if and $hasRepository (eq .repository.type "s3") (not .repository.settings.bucket) -}}
 {{- $problems = append $problems "snapshots go to S3, but there is no bucket: set snapshots.repository.settings.bucket" -}}
 {{- end -}}
-{{- if and .enabled (eq .repository.type "fs") (not .existingClaim) -}}
+{{- if and $hasRepository (eq .repository.type "fs") (not .existingClaim) -}}
 {{- $problems = append $problems "snapshots go to a file system, but there is no volume: set snapshots.existingClaim" -}}
 {{- end -}}
 {{- if and .enabled .policy.enabled (eq (toString .repository.settings.readonly) "true") -}}

@@ -38,6 +38,8 @@
 {{- $problems = concat $problems (.into.security | default list) -}}
 {{- include "diagon.validate.snapshots" (dict "values" $values "into" .into) -}}
 {{- $problems = concat $problems .into.snapshots -}}
+{{- include "diagon.validate.remoteStore" . -}}
+{{- $problems = concat $problems .into.remoteStore -}}
 {{- range $part, $config := $values.config -}}
 {{- range $key, $_ := $config -}}
 {{- if contains "." $key -}}
@@ -51,22 +53,11 @@
 {{- define "diagon.validate.coordinator" -}}
 {{- $problems := list -}}
 {{- $coordinator := .values.coordinator -}}
-{{- $scaling := $coordinator.autoscaling -}}
-{{- if $scaling.enabled -}}
-{{- if gt (int $scaling.minReplicas) (int $scaling.maxReplicas) -}}
-{{- $problems = append $problems (printf "coordinator.autoscaling.minReplicas (%d) is greater than maxReplicas (%d): lower minReplicas or raise maxReplicas" (int $scaling.minReplicas) (int $scaling.maxReplicas)) -}}
-{{- end -}}
-{{- if not (or $scaling.targetCPUUtilizationPercentage $scaling.targetMemoryUtilizationPercentage $scaling.metrics) -}}
-{{- $problems = append $problems "coordinator.autoscaling has no metric: set targetCPUUtilizationPercentage, targetMemoryUtilizationPercentage or metrics" -}}
-{{- end -}}
+{{- if $coordinator.autoscaling.enabled -}}
 {{- $role := dict -}}
 {{- include "diagon.role" (dict "root" .root "key" "coordinator" "into" $role) -}}
-{{- $requests := $role.resources.requests | default dict -}}
-{{- range $resource, $percent := dict "cpu" $scaling.targetCPUUtilizationPercentage "memory" $scaling.targetMemoryUtilizationPercentage -}}
-{{- if and $percent (not (hasKey $requests $resource)) -}}
-{{- $problems = append $problems (printf "coordinator.autoscaling uses %s, but coordinators do not request any: set coordinator.resources.requests.%s" $resource $resource) -}}
-{{- end -}}
-{{- end -}}
+{{- include "diagon.validate.autoscaling" (dict "key" "coordinator" "role" $role "into" .into) -}}
+{{- $problems = .into.autoscaling -}}
 {{- else if lt (int $coordinator.replicas) 1 -}}
 {{- $problems = append $problems "coordinator.replicas is 0, so there would be no REST API: set 1 or more, or coordinator.autoscaling.enabled" -}}
 {{- end -}}
@@ -80,6 +71,59 @@
 {{- $problems = append $problems "coordinator.service.externalTrafficPolicy needs coordinator.service.type NodePort or LoadBalancer: set the type, or leave it empty" -}}
 {{- end -}}
 {{- $_ := set .into "coordinator" $problems -}}
+{{- end -}}
+
+{{- define "diagon.validate.autoscaling" -}}
+{{- $problems := list -}}
+{{- $scaling := .role.autoscaling -}}
+{{- if gt (int $scaling.minReplicas) (int $scaling.maxReplicas) -}}
+{{- $problems = append $problems (printf "%s.autoscaling.minReplicas (%d) is greater than maxReplicas (%d): lower minReplicas or raise maxReplicas" .key (int $scaling.minReplicas) (int $scaling.maxReplicas)) -}}
+{{- end -}}
+{{- if not (or $scaling.targetCPUUtilizationPercentage $scaling.targetMemoryUtilizationPercentage $scaling.metrics) -}}
+{{- $problems = append $problems (printf "%s.autoscaling has no metric: set targetCPUUtilizationPercentage, targetMemoryUtilizationPercentage or metrics" .key) -}}
+{{- end -}}
+{{- $requests := .role.resources.requests | default dict -}}
+{{- range $resource, $percent := dict "cpu" $scaling.targetCPUUtilizationPercentage "memory" $scaling.targetMemoryUtilizationPercentage -}}
+{{- if and $percent (not (hasKey $requests $resource)) -}}
+{{- $problems = append $problems (printf "%s.autoscaling uses %s, but the pods do not request any: set %s.resources.requests.%s" $.key $resource $.key $resource) -}}
+{{- end -}}
+{{- end -}}
+{{- $_ := set .into "autoscaling" $problems -}}
+{{- end -}}
+
+{{- define "diagon.validate.remoteStore" -}}
+{{- $problems := list -}}
+{{- $values := .root.Values -}}
+{{- $store := $values.remoteStore -}}
+{{- if $store.enabled -}}
+{{- if and (eq $store.repository.type "s3") (not $store.repository.settings.bucket) -}}
+{{- $problems = append $problems "indices upload to S3, but there is no bucket: set remoteStore.repository.settings.bucket" -}}
+{{- end -}}
+{{- if and (eq $store.repository.type "fs") (not $store.existingClaim) -}}
+{{- $problems = append $problems "indices upload to a file system, but there is no volume: set remoteStore.existingClaim" -}}
+{{- end -}}
+{{- if eq (toString $store.repository.settings.readonly) "true" -}}
+{{- $problems = append $problems "the remote store is read-only, so every upload would fail: remove remoteStore.repository.settings.readonly" -}}
+{{- end -}}
+{{- with $values.snapshots -}}
+{{- if and .enabled .existingSecret $store.existingSecret (ne .existingSecret $store.existingSecret) -}}
+{{- $problems = append $problems "snapshots.existingSecret and remoteStore.existingSecret differ, but both set the same environment variables: use one Secret for both buckets" -}}
+{{- end -}}
+{{- if and .enabled (eq .name $store.name) (or .repository.settings .existingClaim) -}}
+{{- $problems = append $problems "snapshots.name names the remote store, but snapshots have their own settings or claim: remove these, or choose another name" -}}
+{{- end -}}
+{{- if and .enabled .existingClaim (eq .existingClaim $store.existingClaim) -}}
+{{- $problems = append $problems "snapshots and remoteStore have the same claim: remove snapshots.existingClaim, and set snapshots.name to remoteStore.name" -}}
+{{- end -}}
+{{- end -}}
+{{- end -}}
+{{- if and $values.searchNodes.enabled $values.searchNodes.autoscaling.enabled -}}
+{{- $role := dict -}}
+{{- include "diagon.searchNodes" (dict "root" .root "into" $role) -}}
+{{- include "diagon.validate.autoscaling" (dict "key" "searchNodes" "role" $role "into" .into) -}}
+{{- $problems = concat $problems .into.autoscaling -}}
+{{- end -}}
+{{- $_ := set .into "remoteStore" $problems -}}
 {{- end -}}
 
 {{- define "diagon.validate.groups" -}}

@@ -71,33 +71,5 @@ spec:
       protocol: TCP
 {{- if $role.autoscaling.enabled }}
 ---
-apiVersion: {{ include "diagon.kubernetes.autoscalingVersion" . }}
-kind: HorizontalPodAutoscaler
-metadata:
-  {{- include "diagon.metadata" (dict "root" . "name" $name "component" "coordinator") | nindent 2 }}
-spec:
-  scaleTargetRef:
-    apiVersion: apps/v1
-    kind: Deployment
-    name: {{ $name }}
-  minReplicas: {{ $role.autoscaling.minReplicas }}
-  maxReplicas: {{ $role.autoscaling.maxReplicas }}
-  metrics:
-    {{- range $resource, $percent := dict "cpu" $role.autoscaling.targetCPUUtilizationPercentage "memory" $role.autoscaling.targetMemoryUtilizationPercentage }}
-    {{- if $percent }}
-    - type: Resource
-      resource:
-        name: {{ $resource }}
-        target:
-          type: Utilization
-          averageUtilization: {{ $percent }}
-    {{- end }}
-    {{- end }}
-    {{- with $role.autoscaling.metrics }}
-    {{- toYaml . | nindent 4 }}
-    {{- end }}
-  {{- with $role.autoscaling.behavior }}
-  behavior:
-    {{- toYaml . | nindent 4 }}
-  {{- end }}
+{{ include "diagon.autoscaler" (dict "root" . "name" $name "component" "coordinator" "scaling" $role.autoscaling) }}
 {{- end }}

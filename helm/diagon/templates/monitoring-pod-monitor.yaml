@@ -20,7 +20,7 @@ spec:
     matchExpressions:
       - key: app.kubernetes.io/component
         operator: In
-        values: [master, coordinator, data-node]
+        values: [master, coordinator, data-node, search-node]
   podMetricsEndpoints:
     {{- include "diagon.monitoring.endpoints" (dict "root" $ "monitor" . "kind" "pod") | trim | nindent 4 }}
 {{- end }}

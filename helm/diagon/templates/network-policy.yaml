@@ -5,6 +5,9 @@
     (dict "component" "master" "name" "master" "ports" (list 9300 9301 9302) "open" (dict "9300" $policy.metricsClients))
     (dict "component" "coordinator" "name" "coordinator" "ports" (list 9200) "open" (dict "9200" $policy.clients "9201" $policy.metricsClients))
     (dict "component" "data-node" "name" "data" "ports" (list 9400 9401) "open" (dict "9401" $policy.metricsClients)) -}}
+{{- if .Values.searchNodes.enabled -}}
+{{- $roles = append $roles (merge (dict "component" "search-node" "name" "search") (last $roles)) -}}
+{{- end -}}
 {{- range $role := $roles }}
 ---
 apiVersion: networking.k8s.io/v1

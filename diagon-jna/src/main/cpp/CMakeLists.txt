@@ -47,7 +47,7 @@ set(proto_sources)
 file(MAKE_DIRECTORY ${proto_out})
 # The engine does not need the messages between masters and coordinators.
 file(GLOB protos CONFIGURE_DEPENDS ${proto_root}/diagon/v1/*.proto)
-list(FILTER protos INCLUDE REGEX "/(aggregation|common|mapping|partial_aggregation|profile|query|restriction|script|search|shard|spelling|text|view|write)\\.proto$")
+list(FILTER protos INCLUDE REGEX "/(aggregation|cache|common|mapping|partial_aggregation|profile|query|restriction|script|search|shard|spelling|text|view|write)\\.proto$")
 foreach(source ${protos})
   get_filename_component(name ${source} NAME_WE)
   set(generated ${proto_out}/diagon/v1/${name}.pb.cc ${proto_out}/diagon/v1/${name}.pb.h)

@@ -1,10 +1,14 @@
 # No alert fires for a healthy cluster under load in eight hours.
-rule_files: [../recording.yaml, ../cluster.yaml, ../masters.yaml, ../requests.yaml, ../data-nodes.yaml, ../targets.yaml]
+rule_files: [../recording.yaml, ../cluster.yaml, ../masters.yaml, ../requests.yaml, ../data-nodes.yaml, ../object-storage.yaml, ../targets.yaml]
 evaluation_interval: 1m
 tests:
   - name: healthy
     interval: 1m
     input_series:
+      - series: 'diagon_upload_lag_seconds{cluster="good", namespace="search", node="data-0"}'
+        values: '300x480'
+      - series: 'diagon_repository_failures_total{cluster="good", namespace="search", node="data-0"}'
+        values: '0x480'
       - series: 'diagon_certificate_expiry_timestamp_seconds{cluster="good", namespace="search", node="master-0", certificate="transport"}'
         values: '71280000x480'
       - series: 'diagon_snapshot_policy_age_seconds{cluster="good", namespace="search", node="coordinator-0", policy="backup"}'
@@ -265,4 +269,10 @@ tests:
         exp_alerts: []
       - eval_time: 8h
         alertname: DiagonSnapshotTooOld
+        exp_alerts: []
+      - eval_time: 8h
+        alertname: DiagonRepositoryFails
+        exp_alerts: []
+      - eval_time: 8h
+        alertname: DiagonUploadLag
         exp_alerts: []

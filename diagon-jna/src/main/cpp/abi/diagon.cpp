@@ -17,9 +17,11 @@
 #include "base/error.h"
 #include "base/memory.h"
 #include "base/text_library.h"
+#include "diagon/v1/cache.pb.h"
 #include "encoding/zstd_frame.h"
 #include "mapping/analyze.h"
 #include "mapping/schema.h"
+#include "query/may_match.h"
 #include "query/percolate/needed_terms.h"
 #include "query/script/script.h"
 #include "query/script/script_call.h"
@@ -27,6 +29,7 @@
 #include "search/security/restricted_snapshot.h"
 #include "search/slices.h"
 #include "shard/combine.h"
+#include "shard/remote_segment.h"
 #include "shard/shard.h"
 
 namespace {
@@ -124,6 +127,15 @@ HandleTable<const diagon::ViewTransfer>& transfers() {
   return table;
 }
 
+HandleTable<diagon::PageCache>& caches() {
+  static auto& table = *new HandleTable<diagon::PageCache>;
+  return table;
+}
+
+std::shared_ptr<diagon::PageCache> cache_or_null(diagon_cache cache) {
+  return cache == 0 ? nullptr : caches().get(cache);
+}
+
 diagon::Shard::MergeListener with_handle(diagon_merge_listener listener) {
   if (listener == nullptr) return nullptr;
   return [listener](auto merged) { listener(transfers().add(std::move(merged))); };
@@ -142,7 +154,7 @@ void set_last_error(const char* message) noexcept {
 
 // Runs the body, and translates exceptions to an error code and a message for diagon_last_error.
 template <typename F>
-int32_t guarded(F&& body) noexcept {
+int32_t guarded_without_pin(F&& body) noexcept {
   ensure_signal_stack();
   try {
     const diagon::AnalysisScope scope;
@@ -154,6 +166,9 @@ int32_t guarded(F&& body) noexcept {
   } catch (const diagon::WorkerThreadRequired& refusal) {
     set_last_error(refusal.what());
     return static_cast<int32_t>(ErrorCode::kWorkerThreadRequired);
+  } catch (const diagon::RemoteFailure& failure) {
+    set_last_error(failure.what());
+    return static_cast<int32_t>(failure.code);
   } catch (const std::bad_alloc&) {
     set_last_error(diagon::kMemoryExhausted);
     return static_cast<int32_t>(ErrorCode::kCircuitBreaking);
@@ -163,6 +178,15 @@ int32_t guarded(F&& body) noexcept {
     set_last_error("unknown native error");
   }
   return static_cast<int32_t>(ErrorCode::kInternal);
+}
+
+// For all calls but the long ones, which would keep the caches from evicting.
+template <typename F>
+int32_t guarded(F&& body) noexcept {
+  return guarded_without_pin([&] {
+    const diagon::CachePin pin;
+    body();
+  });
 }
 
 // For calls that change no shard, so that any of their allocations may fail.
@@ -230,25 +254,29 @@ void diagon_buffer_free(diagon_buffer* buffer) noexcept {
 int32_t diagon_shard_open(const uint8_t* path, int64_t path_length, const uint8_t* config, int64_t config_length,
                           diagon_shard* out) noexcept {
   return guarded([&] {
-    *out = shards().add(std::make_shared<diagon::Shard>(std::string(view(path, path_length)),
-                                                        decode<ShardConfig>(config, config_length)));
+    const auto decoded = decode<ShardConfig>(config, config_length);
+    *out = shards().add(
+        std::make_shared<diagon::Shard>(std::string(view(path, path_length)), decoded, cache_or_null(decoded.cache())));
   });
 }
 
 int32_t diagon_combine(const uint8_t* request, int64_t request_length) noexcept {
-  return guarded([&] { diagon::combine(decode<CombineRequest>(request, request_length)); });
-}
-
-int32_t diagon_commit_files(const uint8_t* path, int64_t path_length, diagon_buffer* out) noexcept {
-  return guarded([&] {
-    FileNames files;
-    for (const std::string& name : diagon::commit_files(std::string(view(path, path_length)))) files.add_names(name);
-    write_response(files, out);
+  return guarded_without_pin([&] {
+    const auto decoded = decode<CombineRequest>(request, request_length);
+    diagon::combine(decoded, cache_or_null(decoded.cache()));
   });
 }
 
+int32_t diagon_describe_commit(const uint8_t* path, int64_t path_length, diagon_buffer* out) noexcept {
+  return guarded([&] { write_response(diagon::describe_commit(std::string(view(path, path_length))), out); });
+}
+
+int32_t diagon_may_match(const uint8_t* request, int64_t request_length, int32_t* out) noexcept {
+  return guarded_read([&] { *out = diagon::may_match(decode<MayMatchRequest>(request, request_length)) ? 1 : 0; });
+}
+
 int32_t diagon_verify_file(const uint8_t* path, int64_t path_length) noexcept {
-  return guarded([&] { diagon::SectionFile::map(std::string(view(path, path_length)))->verify(); });
+  return guarded_without_pin([&] { diagon::SectionFile::map(std::string(view(path, path_length)))->verify(); });
 }
 
 int32_t diagon_compress(const uint8_t* bytes, int64_t length, diagon_buffer* out) noexcept {
@@ -260,7 +288,78 @@ int32_t diagon_decompress(const uint8_t* frame, int64_t length, int64_t max_leng
       [&] { write_bytes(diagon::decompress_frame(view(frame, length), static_cast<size_t>(max_length)), out); });
 }
 
-void diagon_set_block_loader(diagon_block_loader loader) noexcept { diagon::Pages::set_loader(loader); }
+int32_t diagon_cache_open(const uint8_t* config, int64_t config_length, diagon_page_loader loader, uint64_t context,
+                          diagon_cache* out) noexcept {
+  return guarded([&] {
+    const auto decoded = decode<CacheConfig>(config, config_length);
+    *out = caches().add(std::make_shared<diagon::PageCache>(
+        diagon::PageCache::Options{decoded.directory(), decoded.max_bytes(), decoded.max_excess_bytes()},
+        [loader, context](uint64_t ticket, const diagon::BlobRange& range) {
+          const std::string file = diagon::describe(range).SerializeAsString();
+          return loader(context, ticket, reinterpret_cast<const uint8_t*>(file.data()), std::ssize(file)) == DIAGON_OK;
+        }));
+  });
+}
+
+int32_t diagon_cache_close(diagon_cache cache) noexcept {
+  return guarded([&] { caches().remove(cache); });
+}
+
+int32_t diagon_cache_loaded(diagon_cache cache, uint64_t ticket, int32_t failed, const uint8_t* bytes,
+                            int64_t length) noexcept {
+  return guarded_without_pin([&] {
+    if (failed != 0) return caches().get(cache)->fail(ticket, std::string(view(bytes, length)));
+    caches().get(cache)->finish(ticket, view(bytes, length));
+  });
+}
+
+int32_t diagon_cache_trim(diagon_cache cache, uint64_t bytes, diagon_buffer* out) noexcept {
+  return guarded_without_pin([&] {
+    caches().get(cache)->trim(bytes);
+    const diagon::PageCache::Stats counted = caches().get(cache)->stats();
+    CacheStats stats;
+    stats.set_bytes(counted.bytes);
+    stats.set_hits(counted.hits);
+    stats.set_misses(counted.misses);
+    stats.set_evicted_bytes(counted.evicted_bytes);
+    write_response(stats, out);
+  });
+}
+
+int32_t diagon_cache_files(diagon_cache cache, const uint8_t* request, int64_t request_length,
+                           diagon_buffer* out) noexcept {
+  return guarded([&] {
+    const auto wanted = decode<CachedFilesRequest>(request, request_length);
+    CachedFiles files;
+    for (const auto& use : caches().get(cache)->files(wanted.blob_prefix(), wanted.with_chunks())) {
+      CachedFiles::File& file = *files.add_files();
+      *file.mutable_file() = diagon::describe(use.file);
+      file.set_open(use.is_open);
+      file.mutable_hot_chunks()->Add(use.hot_chunks.begin(), use.hot_chunks.end());
+    }
+    write_response(files, out);
+  });
+}
+
+int32_t diagon_cache_warm(diagon_cache cache, const uint8_t* files, int64_t files_length, int64_t millis) noexcept {
+  return guarded_without_pin([&] {
+    const auto decoded = decode<CachedFiles>(files, files_length);
+    std::vector<diagon::PageCache::FileUse> uses;
+    for (const auto& file : decoded.files())
+      uses.push_back({diagon::blob_range(file.file()), false, {file.hot_chunks().begin(), file.hot_chunks().end()}});
+    caches().get(cache)->warm(uses, std::chrono::milliseconds(millis));
+  });
+}
+
+int32_t diagon_shard_release_files(diagon_shard shard, const uint8_t* uploaded, int64_t uploaded_length,
+                                   int32_t* changed) noexcept {
+  return guarded(
+      [&] { *changed = shards().get(shard)->release_files(decode<ShardView>(uploaded, uploaded_length)) ? 1 : 0; });
+}
+
+int32_t diagon_shard_download_file(diagon_shard shard, int32_t* changed) noexcept {
+  return guarded_without_pin([&] { *changed = shards().get(shard)->download_file() ? 1 : 0; });
+}
 
 void diagon_set_no_disk_wait(int32_t enabled) noexcept {
   thread_local std::optional<diagon::NoDiskWait> scope;
@@ -382,12 +481,12 @@ int32_t diagon_shard_install(diagon_shard shard, const uint8_t* description, int
 }
 
 int32_t diagon_shard_merge(diagon_shard shard, diagon_merge_listener listener, int32_t* merged) noexcept {
-  return guarded([&] { *merged = shards().get(shard)->merge(with_handle(listener)) ? 1 : 0; });
+  return guarded_without_pin([&] { *merged = shards().get(shard)->merge(with_handle(listener)) ? 1 : 0; });
 }
 
 int32_t diagon_shard_force_merge(diagon_shard shard, int32_t max_num_segments, int32_t only_expunge_deletes,
                                  diagon_merge_listener listener) noexcept {
-  return guarded([&] {
+  return guarded_without_pin([&] {
     shards().get(shard)->force_merge(static_cast<size_t>(std::max(0, max_num_segments)), only_expunge_deletes != 0,
                                      with_handle(listener));
   });

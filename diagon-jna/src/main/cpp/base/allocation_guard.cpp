@@ -53,6 +53,9 @@ AllocationGuard::~AllocationGuard() {
   bytes_until_check = kUnguarded;
 }
 
+AllocationGuard::Pause::Pause() noexcept : bytes_until_check_(bytes_until_check) { bytes_until_check = kUnguarded; }
+AllocationGuard::Pause::~Pause() { bytes_until_check = bytes_until_check_; }
+
 void AllocationGuard::admit(size_t bytes) {
   if (bytes >= kCheckInterval) check_process(bytes);
 }

@@ -25,6 +25,17 @@ class AllocationGuard {
   AllocationGuard(const AllocationGuard&) = delete;
   AllocationGuard& operator=(const AllocationGuard&) = delete;
 
+  // Suspends the guard of the thread, for small changes of shared state that cannot be undone.
+  class Pause {
+   public:
+    Pause() noexcept;
+    ~Pause();
+    Pause(const Pause&) = delete;
+
+   private:
+    size_t bytes_until_check_;
+  };
+
   // Within a guard: throws std::bad_alloc unless the process has room for this many bytes, which the thread will
   // allocate later or with malloc.
   static void admit(size_t bytes);

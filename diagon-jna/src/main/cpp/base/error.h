@@ -33,6 +33,7 @@ enum class ErrorCode : int32_t {
   kParse = 51,
   kScript = 53,
   kScriptHostRequired = 54,
+  kRepository = 61,
   kWorkerThreadRequired = 72,
 };
 
@@ -57,6 +58,12 @@ class Error final : public std::runtime_error {
 // because lenient queries and ignore_malformed ignore those.
 struct WorkerThreadRequired final : std::exception {
   const char* what() const noexcept override { return "the call would block an event loop"; }
+};
+
+// Pages of a remote segment cannot be loaded. The shard is intact. It is no Error for the same reason.
+struct RemoteFailure final : std::runtime_error {
+  RemoteFailure(ErrorCode its_code, const std::string& message) : std::runtime_error(message), code(its_code) {}
+  ErrorCode code;
 };
 
 [[noreturn]] inline void fail_corrupt(const std::string& reason) { throw Error(ErrorCode::kCorruptIndex, reason); }

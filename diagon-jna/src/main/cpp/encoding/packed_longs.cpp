@@ -141,9 +141,8 @@ void PackedLongsWriter::finish(std::string_view name, SectionWriter& out) {
 PackedLongs::PackedLongs(Section section, uint64_t size, uint64_t limit, uint64_t subtrahend)
     : section_(section), size_(size), limit_(limit), subtrahend_(subtrahend) {
   if (size == 0) return;
-  uint64_t count;
+  const uint64_t count = section.last_word();
   if (section.size() < sizeof(count) || size > UINT64_MAX / 2) fail();
-  std::memcpy(&count, section.read(section.size() - sizeof(count), sizeof(count)).data(), sizeof(count));
   if (section.size() == sizeof(count)) {
     constant_ = std::min(count - subtrahend, limit);
     return;

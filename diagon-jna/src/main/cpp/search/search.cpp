@@ -14,6 +14,7 @@
 #include "query/script/script.h"
 #include "search/fetcher.h"
 #include "search/hybrid.h"
+#include "search/prefetch.h"
 #include "search/searcher.h"
 #include "search/security/restricted_snapshot.h"
 #include "search/suggest/completion_suggester.h"
@@ -120,6 +121,32 @@ bool may_have_helpers(const v1::ShardSearchRequest& request) {
          !NoDiskWait::is_active() && !request.profile() && request.terminate_after() == 0;
 }
 
+void run_query(const QueryContext& context, const v1::ShardSearchRequest& request, uint32_t ordinal,
+               v1::ShardSearchResponse& response) {
+  Profiler* const profiler = context.profiler;
+  if (request.hybrid_depth() > 0) {
+    auto run = [&] { search_hybrid(context, request, ordinal, response); };
+    return profiler != nullptr ? profiler->run("hybrid", run) : run();
+  }
+  const auto start = std::chrono::steady_clock::now();
+  ShardSearcher searcher(context, request, ordinal);
+  if (may_have_helpers(request) && context.knn_results->empty())
+    searcher.allow_helpers(std::chrono::steady_clock::now() - start);
+  if (profiler != nullptr)
+    profiler->run(searcher.collector_name(), [&] { searcher.run(response); });
+  else
+    searcher.run(response);
+}
+
+void run_fetch(const Snapshot& shard, const QueryContext& context, const v1::FetchSpec& spec,
+               std::span<const uint32_t> docs, v1::ShardFetchResponse& response) {
+  auto phase = [&](const QueryContext& attempt) {
+    response.Clear();
+    fetch_documents(attempt, spec, docs, response);
+  };
+  reporting_query_errors([&] { fetch_with_prefetch(shard, context, docs, spec.source(), std::ref(phase)); });
+}
+
 // Whether a document matches the query. Sets in_time to false after a timeout.
 bool has_match(const QueryContext& context, const v1::Query& query, bool& in_time) {
   v1::ShardSearchRequest request;
@@ -161,20 +188,11 @@ void search(const Snapshot& snapshot, std::string_view bytes, uint32_t ordinal, 
   auto& response = messages.make<v1::ShardSearchResponse>();
   std::optional<Profiler> profiler;
   if (request.profile()) context.profiler = &profiler.emplace(*response.mutable_profile());
-  reporting_query_errors([&] {
-    if (request.hybrid_depth() > 0) {
-      auto run = [&] { search_hybrid(context, request, ordinal, response); };
-      return profiler ? profiler->run("hybrid", run) : run();
-    }
-    const auto start = std::chrono::steady_clock::now();
-    ShardSearcher searcher(context, request, ordinal);
-    if (may_have_helpers(request) && knn_results.empty())
-      searcher.allow_helpers(std::chrono::steady_clock::now() - start);
-    if (profiler)
-      profiler->run(searcher.collector_name(), [&] { searcher.run(response); });
-    else
-      searcher.run(response);
-  });
+  auto query_phase = [&](const QueryContext& attempt) {
+    if (!profiler) response.Clear();
+    run_query(attempt, request, ordinal, response);
+  };
+  reporting_query_errors([&] { query_with_prefetch(snapshot, context, request, std::ref(query_phase)); });
   context.profiler = nullptr;
   bool in_time = !deadline.was_noticed();
   for (const auto& suggester : request.suggesters())
@@ -193,7 +211,7 @@ void search(const Snapshot& snapshot, std::string_view bytes, uint32_t ordinal, 
     std::span<const uint32_t> docs(hits.data(), static_cast<size_t>(hits.size()));
     if (request.fetch_to() > 0) docs = docs.first(std::min<size_t>(request.fetch_to(), docs.size()));
     docs = docs.subspan(std::min<size_t>(request.fetch_from(), docs.size()));
-    reporting_query_errors([&] { fetch_documents(context, request.fetch(), docs, *response.mutable_fetched()); });
+    run_fetch(snapshot, context, request.fetch(), docs, *response.mutable_fetched());
     if (static_cast<size_t>(response.fetched().documents_size()) < docs.size()) response.clear_fetched();
   }
   answer(response);
@@ -211,7 +229,7 @@ void fetch(const Snapshot& snapshot, std::string_view bytes, const uint32_t* doc
   context.knn_results = &knn_results;
   context.derived = &spec.derived();
   auto& response = messages.make<v1::ShardFetchResponse>();
-  reporting_query_errors([&] { fetch_documents(context, spec, {docs, count}, response); });
+  run_fetch(snapshot, context, spec, {docs, count}, response);
   answer(response);
 }
 

@@ -26,6 +26,8 @@ class ShardSearcher {
   // of its own. The snapshot must be thread-safe. construction: how long the constructor took.
   void allow_helpers(std::chrono::nanoseconds construction) { helper_cost_ = construction; }
   void run(v1::ShardSearchResponse& response);
+  // The first segments in the order of the sort that may have all hits. Empty if the sort cannot skip the others.
+  std::vector<size_t> leading_segments() const;
   // How the hits are kept, for profiles.
   const char* collector_name() const noexcept;
 

@@ -205,6 +205,16 @@ bool ShardSearcher::can_skip_by_sort() const {
   return request_.sort().empty() ? weight_->can_prune() : !report_scores_ && top_fields_->has_bounds();
 }
 
+std::vector<size_t> ShardSearcher::leading_segments() const {
+  if (!can_skip_by_sort()) return {};
+  std::vector<size_t> segments = top_fields_->order_segments(context_.snapshot);
+  size_t count = 0;
+  for (uint64_t matches = 0; count < segments.size() && matches < request_.size(); ++count)
+    matches += weight_->max_count(segments[count]);
+  segments.resize(count);
+  return segments;
+}
+
 void ShardSearcher::collect_skipping() {
   if (!total_is_known_ && (request_.track_total_hits_up_to() == 0 || counts_separately())) {
     count_matches();

@@ -39,6 +39,7 @@ class RecordReader {
   RecordReader(const SectionFile& file, uint32_t max_doc);
   ~RecordReader();
 
+  std::string_view dictionary() const { return dictionary_.read(); }
   const RecordsMeta& meta() const noexcept { return meta_; }
   static std::string_view dictionary_of(const SectionFile& file) { return file.section("s/records/dictionary").read(); }
 

@@ -74,6 +74,10 @@ class Segment final : public SegmentReader {
   Segment(std::shared_ptr<const SegmentCore> core, std::shared_ptr<const BitSet> live);
 
   const std::shared_ptr<const SegmentCore>& core() const noexcept { return core_; }
+  const std::string& name() const noexcept { return core_->name(); }
+  bool is_remote() const noexcept { return core_->file().remote() != nullptr; }
+  // The new core has the same content in another place.
+  void replace_core(std::shared_ptr<const SegmentCore> core) noexcept { core_ = std::move(core); }
   BitSet copy_live_docs() const { return live_ == nullptr ? BitSet(max_doc(), true) : *live_; }
   // Call after clearing a document in the live bits, which only their owner may do.
   void count_deletion() noexcept { --live_count_; }
@@ -162,6 +166,7 @@ class ShardSnapshot final : public Snapshot {
   const GlobalOrdinals& ordinals(std::string_view field) const override;
   const Snapshot* nested(std::string_view path) const override;
   const std::vector<Segment>& segments() const noexcept { return segments_; }
+  const std::shared_ptr<const Schema>& shared_schema() const noexcept { return schema_; }
 
   // The views of users with a read restriction, the most recently used first. See
   // search/security/restricted_snapshot.h.

@@ -105,6 +105,21 @@ std::string_view StoredFieldsReader::shape(size_t number) const {
   return shapes_.read(begin, shape_ends_[number] - begin);
 }
 
+void StoredFieldsReader::touch(uint32_t doc, size_t part, bool with_source) const {
+  constexpr size_t kFirstOfSource = 5;
+  if (part >= kFirstOfSource && !with_source) return;
+  switch (part) {
+    case 0: ids_.id(doc); break;
+    case 1: seq_nos_[doc]; break;
+    case 2: versions_[doc]; break;
+    case 3: terms_[doc]; break;
+    case 4: routing(doc); break;
+    case kFirstOfSource: records_.dictionary(); break;
+    case kFirstOfSource + 1: RecordCursor(records_, RecordCursor::Cache::kUse).record(doc); break;
+    default: SourceShape(shape(doc_shapes_[doc]), fields_, nested_).start_reads(doc);
+  }
+}
+
 std::string StoredFieldsReader::source(uint32_t doc) const {
   const uint64_t number = doc_shapes_[doc];
   const AllocationGuard guard(AllocationGuard::Work::kEssential);  // a forged shape may repeat a long term

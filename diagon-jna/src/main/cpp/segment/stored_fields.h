@@ -74,6 +74,9 @@ class StoredFieldsReader {
     return {seq_no(doc), static_cast<int64_t>(versions_[doc]), static_cast<int64_t>(terms_[doc])};
   }
   std::string source(uint32_t doc) const;
+  // A document has parts whose pages do not depend on each other. This reads one of them, for load_in_rounds.
+  static constexpr size_t kParts = 8;
+  void touch(uint32_t doc, size_t part, bool with_source) const;
 
   size_t shape_count() const noexcept { return shape_ends_.size(); }
   std::string_view shape(size_t number) const;

@@ -5,6 +5,7 @@
 
 #include "base/utf8.h"
 #include "shard/commit.h"
+#include "shard/remote_segment.h"
 #include "store/directory.h"
 
 namespace diagon {
@@ -46,20 +47,27 @@ int32_t routing_hash(std::string_view utf8) {
   return static_cast<int32_t>(hash ^ hash >> 16);
 }
 
-void combine(const v1::CombineRequest& request) {
+void combine(const v1::CombineRequest& request, const std::shared_ptr<PageCache>& cache) {
   create_directories(request.directory());
   Commit combined;
   combined.generation = 1;
   for (const std::string& directory : request.source_directories()) {
-    Commit source = read_commit(directory, true);
+    Commit source = read_commit(directory, true, cache);
     combined.checkpoint = std::max(combined.checkpoint, source.checkpoint);
     std::ranges::move(source.tombstones, std::back_inserter(combined.tombstones));
     for (const Segment& segment : source.segments) {
+      const CachePin pin;
       auto live = routed_documents(segment, request);
       if (live->count() == 0) continue;
-      std::string name = new_segment_name(combined.next_segment++), path = segment_path(request.directory(), name);
-      link_file(segment_path(directory, segment.core()->name()), path);
-      combined.segments.emplace_back(std::make_shared<const SegmentCore>(name, SectionFile::map(path)),
+      const std::string name =
+          new_segment_name(combined.next_segment++, segment.name().substr(segment.name().find('-') + 1));
+      const std::string path = segment_path(request.directory(), name);
+      v1::ViewFile file = describe(*segment.core());
+      file.set_name(segment_file(name));
+      if (!segment.is_remote()) link_file(segment_path(directory, segment.name()), path);
+      combined.segments.emplace_back(segment.is_remote()
+                                         ? open_remote(cache, file)
+                                         : std::make_shared<const SegmentCore>(name, SectionFile::map(path)),
                                      live->count() == live->size() ? nullptr : live);
     }
   }

@@ -5,6 +5,7 @@
 #include <random>
 
 #include "base/error.h"
+#include "shard/remote_segment.h"
 #include "store/directory.h"
 
 namespace diagon {
@@ -54,13 +55,31 @@ std::vector<std::pair<std::string, SegmentEntry>> segment_entries(const SectionF
   return entries;
 }
 
-enum class Reading { kLazy, kRemote, kVerify };
+// A local segment has only its name.
+v1::ViewFile file_of(const SectionFile& commit, const std::string& name) {
+  v1::ViewFile file;
+  if (!file.ParseFromString(std::string(commit.section("remote/" + name).read())))
+    fail_corrupt("the location of a segment is malformed [" + name + "]");
+  file.set_name(segment_file(name));
+  return file;
+}
 
-Segment read_segment(const std::string& directory, const std::string& name, uint64_t live_generation, Reading reading) {
-  const std::string path = segment_path(directory, name);
-  auto core = std::make_shared<const SegmentCore>(
-      name, reading == Reading::kRemote ? SectionFile::map_remote(path) : SectionFile::map(path));
-  if (reading == Reading::kVerify) core->verify();
+std::span<const int64_t> head_of(const SectionFile& commit, const std::string& path) {
+  commit.verify();
+  const auto head = commit.array<int64_t>("head");
+  if (head.size() != 3) fail_corrupt("commit is malformed [" + path + "]");
+  return head;
+}
+
+enum class Reading { kLazy, kVerify };
+
+Segment read_segment(const std::string& directory, const v1::ViewFile& stored, uint64_t live_generation,
+                     Reading reading, const std::shared_ptr<PageCache>& cache) {
+  const std::string name = segment_name_of(stored.name());
+  auto core = stored.has_location()
+                  ? open_remote(cache, stored)
+                  : std::make_shared<const SegmentCore>(name, SectionFile::map(segment_path(directory, name)));
+  if (reading == Reading::kVerify && !stored.has_location()) core->verify();
   std::shared_ptr<const BitSet> live;
   if (live_generation != 0) {
     auto file = SectionFile::map(directory + "/" + live_file(name, live_generation));
@@ -71,7 +90,8 @@ Segment read_segment(const std::string& directory, const std::string& name, uint
   return segment;
 }
 
-Commit read(const std::string& directory, bool required, Reading reading, std::vector<std::string>* dropped) {
+Commit read(const std::string& directory, bool required, Reading reading, const std::shared_ptr<PageCache>& cache,
+            std::vector<std::string>* dropped) {
   Commit commit;
   std::string path = directory + "/" + kCommitFile;
   if (!file_exists(path)) {
@@ -79,15 +99,16 @@ Commit read(const std::string& directory, bool required, Reading reading, std::v
     return commit;
   }
   auto file = SectionFile::map(path);
-  file->verify();
-  auto head = file->array<int64_t>("head");
-  if (head.size() != 3) throw Error(ErrorCode::kCorruptIndex, "commit is malformed [" + path + "]");
+  const auto head = head_of(*file, path);
   commit.generation = static_cast<uint64_t>(head[0]);
   commit.next_segment = static_cast<uint64_t>(head[1]);
   commit.checkpoint = head[2];
+  std::vector<v1::ViewFile> remote;
+  for (std::string_view name : file->children("remote/")) remote.push_back(file_of(*file, std::string(name)));
+  load_heads(cache, remote);
   for (const auto& [name, entry] : segment_entries(*file)) {
     try {
-      commit.segments.push_back(read_segment(directory, name, entry.live_generation, reading));
+      commit.segments.push_back(read_segment(directory, file_of(*file, name), entry.live_generation, reading, cache));
     } catch (const Error& error) {
       if (dropped == nullptr || error.code() != ErrorCode::kCorruptIndex) throw;
       dropped->push_back("[" + std::to_string(entry.live_docs) + "] documents of segment [" + name +
@@ -103,7 +124,7 @@ std::set<std::string> files_of(const Commit& commit) {
   std::set<std::string> files{kCommitFile};
   for (const Segment& segment : commit.segments) {
     const std::string& name = segment.core()->name();
-    files.insert(segment_file(name));
+    if (!segment.is_remote()) files.insert(segment_file(name));
     if (const uint64_t generation = segment.core()->committed_deletions().generation)
       files.insert(live_file(name, generation));
   }
@@ -130,8 +151,8 @@ std::string random_file_id() {
   return id;
 }
 
-std::string new_segment_name(uint64_t number) {
-  return "s" + std::to_string(kFirstSegment + number) + "-" + random_file_id();
+std::string new_segment_name(uint64_t number, const std::string& id) {
+  return "s" + std::to_string(kFirstSegment + number) + "-" + id;
 }
 
 std::string segment_file(const std::string& name) { return name + ".seg"; }
@@ -151,31 +172,45 @@ std::string unfinished_path(const std::string& directory, const std::string& nam
   return directory + "/" + name + ".tmp";
 }
 
-Commit read_commit(const std::string& directory, bool required, bool remote, std::vector<std::string>* dropped) {
-  Commit commit = read(directory, required,
-                       remote               ? Reading::kRemote
-                       : dropped != nullptr ? Reading::kVerify
-                                            : Reading::kLazy,
-                       dropped);
+Commit read_commit(const std::string& directory, bool required, const std::shared_ptr<PageCache>& cache,
+                   std::vector<std::string>* dropped) {
+  Commit commit = read(directory, required, dropped != nullptr ? Reading::kVerify : Reading::kLazy, cache, dropped);
   if (dropped == nullptr || dropped->empty())
     remove_others(directory, list_directory(directory), files_of(commit), {".seg", ".live", ".tmp"});
   return commit;
 }
 
-std::vector<std::string> commit_files(const std::string& directory) {
-  auto file = SectionFile::map(directory + "/" + kCommitFile);
-  std::vector<std::string> files{kCommitFile};
-  for (const auto& [name, entry] : segment_entries(*file)) {
-    files.push_back(segment_file(name));
-    if (entry.live_generation != 0) files.push_back(live_file(name, entry.live_generation));
+v1::ShardView describe_commit(const std::string& directory) {
+  v1::ShardView view;
+  view.set_checkpoint(-1);
+  const std::string path = directory + "/" + kCommitFile;
+  if (!file_exists(path)) return view;
+  const auto file = SectionFile::map(path);
+  const auto head = head_of(*file, path);
+  view.set_generation(static_cast<uint64_t>(head[0]));
+  view.set_checkpoint(head[2]);
+  for (const auto& [name, entry] : segment_entries(*file)) *view.add_segments() = file_of(*file, name);
+  return view;
+}
+
+Commit skip_commit(const std::string& directory) {
+  const v1::ShardView view = describe_commit(directory);
+  std::set<std::string> files;
+  for (const v1::ViewFile& file : view.segments()) {
+    if (!file.has_location()) files.insert(file.name());
   }
-  return files;
+  remove_others(directory, list_directory(directory), files, {".seg", ".tmp"});
+  Commit commit;
+  commit.generation = view.generation();
+  return commit;
 }
 
 void remove_unused(const std::string& directory, const std::vector<std::string>& listed, const Commit& commit,
                    const std::vector<Segment>& segments) {
   std::set<std::string> files = files_of(commit);
-  for (const Segment& segment : segments) files.insert(segment_file(segment.core()->name()));
+  for (const Segment& segment : segments) {
+    if (!segment.is_remote()) files.insert(segment_file(segment.name()));
+  }
   remove_others(directory, listed, files, {".seg", ".live"});
 }
 
@@ -187,7 +222,10 @@ void write_commit(const std::string& directory, const Commit& commit) {
   std::vector<SegmentCore::CommittedDeletions> deletions;
   for (const Segment& segment : commit.segments) {
     const std::string& name = segment.core()->name();
-    if (!segment.core()->committed()) sync_file(segment_path(directory, name));
+    if (segment.is_remote())
+      out.add("remote/" + name, describe(*segment.core()).SerializeAsString());
+    else if (!segment.core()->committed())
+      sync_file(segment_path(directory, name));
     auto& [generation, count] = deletions.emplace_back(segment.core()->committed_deletions());
     if (const uint32_t deleted = segment.max_doc() - segment.live_doc_count(); deleted != count) {  // it only grows
       generation = commit.generation;
@@ -208,7 +246,7 @@ void write_commit(const std::string& directory, const Commit& commit) {
 }
 
 void verify_commit(const std::string& directory, bool required) {
-  read(directory, required, Reading::kVerify, nullptr);
+  read(directory, required, Reading::kVerify, nullptr, nullptr);
 }
 
 }  // namespace diagon

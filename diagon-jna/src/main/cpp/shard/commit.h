@@ -8,6 +8,7 @@
 #include <string_view>
 #include <vector>
 
+#include "diagon/v1/view.pb.h"
 #include "segment/segment.h"
 #include "shard/tombstones.h"
 
@@ -31,6 +32,7 @@ namespace diagon {
 //
 //   head                 i64: generation, number of the next segment, checkpoint
 //   segment/<name>       u64: generation of the .live file, or 0; live documents; position among the segments
+//   remote/<name>        a ViewFile, if the segment is remote and has no .seg file
 //   tombstones…          see write_tombstones
 //
 // A .live file has one section, `live`: u64 words with one bit per document, which is set if the document is live.
@@ -62,8 +64,8 @@ struct Commit {
 // Returns 16 random hexadecimal digits.
 std::string random_file_id();
 // Returns "s", ten digits that ascend with the number, "-" and a random id. A segment keeps its name on every node. Two
-// primaries may use the same number, but not the same id.
-std::string new_segment_name(uint64_t number);
+// primaries may use the same number, but not the same id. A resize changes only the number.
+std::string new_segment_name(uint64_t number, const std::string& id = random_file_id());
 std::string segment_file(const std::string& name);
 // The reverse of segment_file. Throws kCorruptIndex if no segment can have this file.
 std::string segment_name_of(std::string_view file);
@@ -74,15 +76,16 @@ std::string unfinished_path(const std::string& directory, const std::string& nam
 
 // Reads the commit point of a directory, and removes the files that it does not name. Returns an empty commit if there
 // is none and `required` is false. Throws kCorruptIndex if the commit point, or a file that it names, is missing or
-// damaged. The segments of a remote commit are sparse files, see SectionFile::map_remote.
+// damaged. Remote segments need the cache.
 // With `dropped`, all segments are verified, and a damaged one is left out and described there instead. Its files stay
 // until the next commit.
-Commit read_commit(const std::string& directory, bool required, bool remote = false,
+Commit read_commit(const std::string& directory, bool required, const std::shared_ptr<PageCache>& cache = nullptr,
                    std::vector<std::string>* dropped = nullptr);
 
-// The names of the files of the last commit. Reads only the commit point.
-std::vector<std::string> commit_files(const std::string& directory);
-
+// The generation, the checkpoint and the segments of the last commit; generation 0 if there is none. Opens no segment.
+v1::ShardView describe_commit(const std::string& directory);
+// Like read_commit, but returns only the generation and leaves the segments closed. A view can then reuse their files.
+Commit skip_commit(const std::string& directory);
 // Makes the commit durable. A crash at any point leaves either the old commit or the new one.
 void write_commit(const std::string& directory, const Commit& commit);
 

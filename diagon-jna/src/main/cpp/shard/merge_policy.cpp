@@ -14,6 +14,9 @@ constexpr double kLevelSpan = 0.18;
 // live documents, and removing a document writes at most five others. Fewer bytes are not worth a merge.
 constexpr uint32_t kDocsPerDeletion = 6;
 constexpr uint64_t kMinReclaimedBytes = 256 << 10;
+// A larger remote segment merges only for its deletions. Searches then visit more segments, but old data are not
+// downloaded and uploaded again.
+constexpr uint64_t kMaxRemoteBytes = 256 << 20;
 
 // Returns the longest merge from `begin` on that the limits allow. It has at least one segment.
 MergeRange longest_merge(std::span<const SegmentSize> segments, size_t begin, size_t end, const MergeLimits& limits) {
@@ -58,7 +61,8 @@ std::vector<MergeRange> due_merges(std::span<const SegmentSize> segments, const 
   std::vector<MergeRange> merges;
   for (size_t begin = 0, end = 0; end <= segments.size(); ++end) {
     if (end < segments.size() && !segments[end].is_merging && segments[end].live_bytes() <= limits.bytes / 2 &&
-        segments[end].live_docs <= limits.docs / 2)
+        segments[end].live_docs <= limits.docs / 2 &&
+        !(segments[end].is_remote && segments[end].bytes > kMaxRemoteBytes))
       continue;
     add_merges_by_level(segments, begin, end, limits, merges);
     begin = end + 1;

@@ -14,6 +14,7 @@ struct SegmentSize {
   uint64_t bytes;
   uint32_t docs, live_docs;
   bool is_merging = false;
+  bool is_remote = false;
 
   uint64_t live_bytes() const noexcept;
 };

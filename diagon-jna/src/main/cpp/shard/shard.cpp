@@ -1,5 +1,7 @@
 #include "shard/shard.h"
 
+#include <set>
+
 #include <algorithm>
 #include <chrono>
 
@@ -17,8 +19,9 @@ bool is_empty(const Segment& segment) { return segment.live_doc_count() == 0; }
 
 }  // namespace
 
-Shard::Shard(std::string directory, const v1::ShardConfig& config)
+Shard::Shard(std::string directory, const v1::ShardConfig& config, std::shared_ptr<PageCache> cache)
     : directory_(std::move(directory)),
+      cache_(std::move(cache)),
       name_{config.index_name(), config.shard_number()},
       merge_options_{{config.compression_level() == 0 ? RecordOptions().level : config.compression_level(), {}},
                      {config.index_sort().begin(), config.index_sort().end()},
@@ -29,8 +32,9 @@ Shard::Shard(std::string directory, const v1::ShardConfig& config)
       max_docs_(config.max_docs() == 0 ? kMaxDocs : std::min(config.max_docs(), kMaxDocs)),
       schema_(schema_of(config)) {
   create_directories(directory_);
-  Commit commit = read_commit(directory_, config.committed(), config.remote(),
-                              config.drop_damaged_segments() ? &dropped_segments_ : nullptr);
+  Commit commit = config.has_view() ? skip_commit(directory_)
+                                    : read_commit(directory_, config.committed(), cache_,
+                                                  config.drop_damaged_segments() ? &dropped_segments_ : nullptr);
   is_commit_stale_ = commit.generation == 0 || !dropped_segments_.empty();
   segments_ = std::move(commit.segments);
   for (Tombstone& tombstone : commit.tombstones) tombstones_.add(std::move(tombstone));
@@ -38,8 +42,11 @@ Shard::Shard(std::string directory, const v1::ShardConfig& config)
   commit_generation_ = commit.generation;
   checkpoint_ = commit.checkpoint;
   committed_ = commit.checkpoint;
+  generation_ = config.last_generation();
+  view_ = std::make_shared<const View>(View{generation_, -1, {}});
   publish_current_locked(checkpoint_);
   committed_view_ = view_->generation;
+  if (config.has_view()) install(config.view(), config.incoming());
 }
 
 void Shard::apply_mapping(const v1::IndexMapping& mapping) {
@@ -89,7 +96,13 @@ void Shard::check_open_locked() const {
   if (closed_) throw Error(ErrorCode::kShardNotFound, "shard is closed");
 }
 
+void Shard::check_open() const {
+  const std::lock_guard lock(state_mutex_);
+  check_open_locked();
+}
+
 void Shard::close() {
+  is_closing_ = true;
   for (RunningMerge& merge : merges_) merge.rate.stop();  // fails a merge that is waiting to write
   const std::lock_guard merging(merge_mutex_);
   const std::lock_guard committing(commit_mutex_), installing(install_mutex_), refreshing(refresh_mutex_),
@@ -112,14 +125,16 @@ std::vector<Segment> Shard::copy_segments_locked() {
 void Shard::segments_changed_locked() {
   mutable_live_docs_.clear();
   counter_limit_.reset();
+  has_remote_segments_ = std::ranges::any_of(segments_, &Segment::is_remote);
   segment_docs_ = frozen_ ? frozen_->buffer->documents.doc_count() : 0;
   for (const Segment& segment : segments_) segment_docs_ += segment.max_doc();
 }
 
 RecordOptions Shard::record_options(const std::vector<Segment>& segments) const {
   RecordOptions options = merge_options_.records;
-  for (size_t i = 0; i < segments.size() && options.dictionary.empty(); ++i)
-    options.dictionary = RecordReader::dictionary_of(segments[i].core()->file());
+  for (size_t i = 0; i < segments.size() && options.dictionary.empty(); ++i) {
+    if (!segments[i].is_remote()) options.dictionary = RecordReader::dictionary_of(segments[i].core()->file());
+  }
   return options;
 }
 
@@ -243,6 +258,26 @@ static uint64_t live_nested_docs(const Segment& segment) {
   return count;
 }
 
+// The cluster state has the ranges of each uploaded shard, so they are few. `@timestamp` sorts before other names.
+static void add_time_ranges(const ShardSnapshot& snapshot, v1::EngineStats& stats) {
+  constexpr int kMaxRanges = 2;
+  std::set<std::string_view> dates;
+  for (const auto& [name, field] : snapshot.schema().fields()) {
+    if ((field.type == v1::DATE || field.type == v1::DATE_NANOS) && field.nested == nullptr) dates.insert(field.name);
+  }
+  for (auto name = dates.begin(); name != dates.end() && stats.time_ranges_size() < kMaxRanges; ++name) {
+    v1::TimeRange* range = nullptr;
+    for (const Segment& segment : snapshot.segments()) {
+      const Column* column = segment.column(*name);
+      if (column == nullptr) continue;
+      const bool is_first = range == nullptr;
+      if (is_first) (range = stats.add_time_ranges())->set_field(std::string(*name));
+      range->set_min(is_first ? column->min : std::min(range->min(), column->min));
+      range->set_max(is_first ? column->max : std::max(range->max(), column->max));
+    }
+  }
+}
+
 v1::EngineStats Shard::stats() const {
   v1::EngineStats stats;
   auto searchable = snapshot();
@@ -252,6 +287,7 @@ v1::EngineStats Shard::stats() const {
     docs += segment.live_doc_count();
     deleted += segment.max_doc() - segment.live_doc_count();
     mapped += segment.core()->file().bytes().size();
+    if (segment.is_remote()) stats.set_remote_bytes(stats.remote_bytes() + segment.core()->file().bytes().size());
     for (const auto& [field, bytes] : segment.core()->fields().fielddata_bytes()) fielddata[field] += bytes;
     for (const auto& [name, field] : searchable->schema().fields()) {
       if (field.type == v1::COMPLETION) completion[name] += segment.core()->file().bytes_of("i/" + name + "/");
@@ -276,6 +312,7 @@ v1::EngineStats Shard::stats() const {
       one.set_bytes(bytes);
     }
   };
+  add_time_ranges(*searchable, stats);
   write(fielddata, stats.mutable_fielddata());
   write(completion, stats.mutable_completion());
   stats.mutable_dropped_segments()->Add(dropped_segments_.begin(), dropped_segments_.end());

@@ -40,7 +40,8 @@ class Shard {
   // Gets a merged segment before a view has it, so that replicas can copy it. The merge waits for the call.
   using MergeListener = std::function<void(std::shared_ptr<const ViewTransfer>)>;
 
-  Shard(std::string directory, const v1::ShardConfig& config);
+  // With remote segments, all calls but merges and download_file need a CachePin, and all may throw RemoteFailure.
+  Shard(std::string directory, const v1::ShardConfig& config, std::shared_ptr<PageCache> cache = nullptr);
 
   void apply_mapping(const v1::IndexMapping& mapping);
   // Replaces the analyzers. Documents that are in the index keep their terms.
@@ -61,8 +62,14 @@ class Shard {
   int64_t flush();
   std::shared_ptr<const ViewTransfer> transfer(std::shared_ptr<const View> view, const View& base) const;
   // Replaces the view by one of the primary, whose base is the current view or none. The directory `incoming` has the
-  // files that the current view lacks. After a failure the view is unchanged.
+  // files that the current view lacks, unless they have a location. After a failure the view is unchanged.
   void install(const v1::ShardView& description, const std::string& incoming);
+  // Makes the local segments remote that have a location in the view. The next commit deletes their files. Returns
+  // whether there were any.
+  bool release_files(const v1::ShardView& uploaded);
+  // Makes the newest remote segment local. Returns whether there was one.
+  bool download_file();
+
   // Runs one merge that is due. A second call may run a much smaller one beside it. Returns whether there was one.
   bool merge(const MergeListener& listener = nullptr);
   void force_merge(size_t max_segments, bool only_expunge_deletes, const MergeListener& listener = nullptr);
@@ -97,8 +104,8 @@ class Shard {
     uint32_t doc;
   };
   struct RunningMerge {
-    std::vector<const SegmentCore*> inputs;  // empty: none is running
-    uint64_t bytes = 0;                      // of their live documents
+    std::vector<std::string> inputs;  // their names; empty: none is running
+    uint64_t bytes = 0;               // of their live documents
     std::string output;
     RateLimiter rate;
   };
@@ -137,9 +144,21 @@ class Shard {
   std::string next_segment_name();
   void expire_pages() const;
   void check_open_locked() const;
+  void check_open() const;
 
   // ---- shard_views.cpp ----
-  std::shared_ptr<const SegmentCore> adopt_segment(const std::string& incoming, const std::string& file) const;
+  // Returns null if the segment has to be read from its location.
+  std::shared_ptr<const SegmentCore> adopt_segment(const std::string& incoming, const v1::ViewFile& file,
+                                                   const Segment* known) const;
+
+  // ---- shard_remote.cpp ----
+  // Returns the path of a temporary file.
+  std::string download_copy(const SegmentCore& remote) const;
+  std::vector<Segment> with_local_files(std::vector<Segment> segments) const;
+  // Needs install_mutex_.
+  void replace_core(const std::shared_ptr<const SegmentCore>& core);
+  // Loads the pages that the lookups of the ids need, so that nobody waits for a bucket under a lock.
+  void load_ids(const std::vector<IdKey>& ids) const;
 
   // ---- shard_merge.cpp ----
   std::vector<SegmentSize> sizes_locked() const;
@@ -151,6 +170,7 @@ class Shard {
                              std::shared_ptr<const SegmentCore> core);
 
   const std::string directory_;
+  const std::shared_ptr<PageCache> cache_;
   const ShardName name_;
   const MergeOptions merge_options_;
   const MergeLimits merge_limits_;
@@ -185,6 +205,7 @@ class Shard {
   uint64_t generation_ = 0;
   bool closed_ = false;
 
+  std::atomic<bool> is_closing_{false}, has_remote_segments_{false};
   std::atomic<uint64_t> buffer_bytes_{0};
   std::atomic<uint64_t> commit_generation_{0};
   std::atomic<int64_t> committed_{-1};

@@ -21,9 +21,9 @@ std::vector<Segment> segments_in(const std::vector<Segment>& all, const MergeRan
 std::vector<SegmentSize> Shard::sizes_locked() const {
   std::vector<SegmentSize> sizes;
   for (const Segment& segment : segments_) {
-    auto has_it = [&](const RunningMerge& merge) { return std::ranges::count(merge.inputs, segment.core().get()) > 0; };
+    auto has_it = [&](const RunningMerge& merge) { return std::ranges::count(merge.inputs, segment.name()) > 0; };
     sizes.push_back({segment.core()->file().bytes().size(), segment.max_doc(), segment.live_doc_count(),
-                     std::ranges::any_of(merges_, has_it)});
+                     std::ranges::any_of(merges_, has_it), segment.is_remote()});
   }
   return sizes;
 }
@@ -80,7 +80,7 @@ void Shard::force_merge(size_t max_segments, bool only_expunge_deletes, const Me
 
 void Shard::begin_merge_locked(RunningMerge& running, const std::vector<Segment>& inputs, uint64_t bytes) {
   running.output = new_segment_name(next_segment_++);
-  for (const Segment& input : inputs) running.inputs.push_back(input.core().get());
+  for (const Segment& input : inputs) running.inputs.push_back(input.name());
   running.bytes = bytes;
 }
 
@@ -97,7 +97,8 @@ void Shard::run_merge(RunningMerge& running, const std::vector<Segment>& inputs,
   const std::string name = running.output, path = unfinished_path(directory_, name);
   FileWriter file(path, &running.rate);
   SectionWriter sections(file);
-  const DocMap doc_map = merge_segments(inputs, {record_options(all), merge_options_.sort, reorder}, sections);
+  const DocMap doc_map =
+      merge_segments(with_local_files(inputs), {record_options(all), merge_options_.sort, reorder}, sections);
   sections.finish();
   file.close();
   std::shared_ptr<const ShardSnapshot> replaced;
@@ -125,7 +126,7 @@ void Shard::replace_inputs_locked(const std::vector<Segment>& inputs, const DocM
     merged_docs_ += input.max_doc();
     merged_bytes_ += input.core()->file().bytes().size();
     // Apply the deletions that arrived during the merge. An input is gone if all its documents are deleted.
-    const auto now = std::ranges::find(segments_, input.core(), &Segment::core);
+    const auto now = std::ranges::find(segments_, input.name(), &Segment::name);
     const bool is_gone = now == segments_.end(),
                has_changed = is_gone || now->live_doc_count() != input.live_doc_count();
     for (uint32_t word = 0; has_changed && word < (input.max_doc() + 63) / 64; ++word) {

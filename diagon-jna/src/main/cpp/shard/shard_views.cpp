@@ -5,6 +5,7 @@
 
 #include "base/error.h"
 #include "mapping/schema.h"
+#include "shard/remote_segment.h"
 #include "shard/shard.h"
 #include "store/directory.h"
 
@@ -63,7 +64,7 @@ std::shared_ptr<const ViewTransfer> Shard::transfer(std::shared_ptr<const View> 
   std::unique_lock state(state_mutex_);
   const std::vector<Tombstone> tombstones = tombstones_.between(base.checkpoint, view->checkpoint);
   for (const Segment& segment : segments_) {
-    if (std::ranges::find(view->segments, segment.core(), &Segment::core) == view->segments.end())
+    if (std::ranges::find(view->segments, segment.name(), &Segment::name) == view->segments.end())
       upcoming.push_back(segment_file(segment.core()->name()));
   }
   for (const RunningMerge& merge : merges_) {
@@ -86,12 +87,19 @@ void Shard::install(const v1::ShardView& description, const std::string& incomin
   const auto deletions =
       description.has_deletions() ? SectionFile::map(incoming + "/" + description.deletions().name()) : nullptr;
   std::vector<Tombstone> tombstones = deletions == nullptr ? std::vector<Tombstone>() : read_tombstones(*deletions);
+  std::vector<std::shared_ptr<const SegmentCore>> cores;
+  std::vector<v1::ViewFile> remote;
+  for (const v1::ViewFile& file : description.segments()) {
+    if (cores.emplace_back(adopt_segment(incoming, file, find_segment(current->segments, file.name()))) == nullptr)
+      remote.push_back(file);
+  }
+  load_heads(cache_, remote);
   std::vector<Segment> segments;
   for (const v1::ViewFile& file : description.segments()) {
-    const Segment* known = find_segment(current->segments, file.name());
-    const Segment base = known == nullptr ? Segment(adopt_segment(incoming, file.name()), nullptr)
-                         : has_base       ? *known
-                                          : Segment(known->core(), nullptr);
+    const auto core = cores[segments.size()] != nullptr ? cores[segments.size()] : open_remote(cache_, file);
+    const Segment* known = has_base ? find_segment(current->segments, file.name()) : nullptr;
+    Segment base = known != nullptr ? *known : Segment(core, nullptr);
+    base.replace_core(core);
     segments.push_back(deletions == nullptr ? base : with_deletions(base, *deletions));
     if (segments.back().live_doc_count() != file.live_docs())
       throw Error(ErrorCode::kIllegalState, "deletions do not match the base of the view [" + file.name() + "]");
@@ -108,10 +116,19 @@ void Shard::install(const v1::ShardView& description, const std::string& incomin
   replaced = publish_current_locked(checkpoint_);
 }
 
-// An existing file stays, because the last commit may name it and the received one is not synced.
-std::shared_ptr<const SegmentCore> Shard::adopt_segment(const std::string& incoming, const std::string& file) const {
-  const std::string name = segment_name_of(file), path = segment_path(directory_, name);
-  if (!file_exists(path)) rename_file(segment_path(incoming, name), path);
+// An existing file stays, because the last commit may name it and the received one is not synced. A remote segment
+// follows the view, because the blob that an earlier primary has named may be deleted.
+std::shared_ptr<const SegmentCore> Shard::adopt_segment(const std::string& incoming, const v1::ViewFile& file,
+                                                        const Segment* known) const {
+  if (known != nullptr && !known->is_remote()) return known->core();
+  const std::string name = segment_name_of(file.name()), path = segment_path(directory_, name);
+  const bool is_received = !file.has_location() && file_exists(segment_path(incoming, name));
+  if (known != nullptr && !is_received)
+    return !file.has_location() || *known->core()->file().remote() == blob_range(file) ? known->core() : nullptr;
+  if (!file_exists(path)) {
+    if (file.has_location()) return nullptr;
+    rename_file(segment_path(incoming, name), path);
+  }
   return std::make_shared<const SegmentCore>(name, SectionFile::map(path));
 }
 

@@ -4,6 +4,7 @@
 #include "base/error.h"
 #include "base/utf8.h"
 #include "shard/shard.h"
+#include "store/cached_file.h"
 
 namespace diagon {
 namespace {
@@ -64,6 +65,13 @@ void check_version(const v1::WriteOperation& operation, bool exists, bool known,
   }
 }
 
+template <typename Messages>
+std::vector<IdKey> ids_of(const Messages& messages) {
+  std::vector<IdKey> ids;
+  for (const auto& message : messages) ids.emplace_back(message.id());
+  return ids;
+}
+
 }  // namespace
 
 std::shared_ptr<PreparedBatch> Shard::prepare(v1::WriteBatch batch, QueryIndexer index_query) {
@@ -74,6 +82,7 @@ std::shared_ptr<PreparedBatch> Shard::prepare(v1::WriteBatch batch, QueryIndexer
     } catch (const Error&) {  // a later write or refresh tries again, and reports it
     }
   }
+  if (has_remote_segments_) load_ids(ids_of(batch.operations()));
   return std::make_shared<PreparedBatch>(schema(), std::move(batch), index_query);
 }
 
@@ -85,6 +94,7 @@ v1::WriteBatchResult Shard::write(v1::WriteBatch batch, QueryIndexer index_query
   v1::WriteBatchResult results;
   FailureWriter failures;
   Parsing parsing{prepared, index_query, {}};
+  if (has_remote_segments_) load_ids(ids_of(batch.operations()));
   refresh_if_full(max_bytes);  // fails before anything is written
   for (auto& operation : *batch.mutable_operations()) {
     v1::WriteResult& result = *results.add_results();
@@ -100,6 +110,10 @@ v1::WriteBatchResult Shard::write(v1::WriteBatch batch, QueryIndexer index_query
         throw;
       result.set_outcome(v1::WriteResult::FAILED);
       failures.describe(error, *result.mutable_failure());
+    } catch (const RemoteFailure& failure) {
+      if (batch.origin() != v1::PRIMARY) throw;
+      result.set_outcome(v1::WriteResult::FAILED);
+      failures.describe(Error(failure.code, failure.what()), *result.mutable_failure());
     }
     try {
       refresh_if_full(max_bytes);
@@ -253,7 +267,12 @@ void Shard::answer(const v1::GetRequest::Document& wanted, bool realtime, v1::Ge
   if (const auto found = realtime ? find_in_segments_locked(id) : std::nullopt) {
     const Segment segment(segments_[found->segment].core(), nullptr);
     lock.unlock();  // the core is immutable
-    return answer_get(wanted, segment.document(found->doc, wanted.source()), answer);
+    auto read = [&] { answer_get(wanted, segment.document(found->doc, wanted.source()), answer); };
+    if (segment.is_remote() && run_if_cached(std::chrono::seconds(1), read)) return;
+    if (segment.is_remote())
+      load_in_rounds(StoredFieldsReader::kParts,
+                     [&](size_t part) { segment.core()->stored().touch(found->doc, part, wanted.source()); });
+    return read();
   }
   if (const Tombstone* deleted = tombstones_.find(wanted.id())) {
     answer.set_seq_no(deleted->numbers.seq_no);
@@ -280,6 +299,7 @@ v1::GetResponse answer_gets(const v1::GetRequest& request, const DocumentGetter&
 
 v1::GetResponse Shard::get(const v1::GetRequest& request) const {
   expire_pages();
+  if (has_remote_segments_) load_ids(ids_of(request.documents()));
   const bool realtime = !request.has_realtime() || request.realtime();
   return answer_gets(request, [&](const auto& wanted, auto& document) { answer(wanted, realtime, document); });
 }

@@ -6,6 +6,7 @@
 #include "base/error.h"
 #include "encoding/zstd_frame.h"
 #include "shard/commit.h"
+#include "shard/remote_segment.h"
 
 namespace diagon {
 namespace {
@@ -31,11 +32,9 @@ ViewTransfer::ViewTransfer(std::shared_ptr<const View> view, const View& base, c
   SectionWriter deletions;
   bool has_deletions = !tombstones.empty();
   for (const Segment& segment : view_->segments) {
-    v1::ViewFile& file = *description_.add_segments();
-    file.set_name(segment_file(segment.core()->name()));
-    file.set_bytes(segment.core()->file().bytes().size());
+    v1::ViewFile& file = *description_.add_segments() = describe(*segment.core());
     file.set_live_docs(segment.live_doc_count());
-    const auto known = std::ranges::find(base.segments, segment.core(), &Segment::core);
+    const auto known = std::ranges::find(base.segments, segment.name(), &Segment::name);
     const Segment before = known == base.segments.end() ? Segment(segment.core(), nullptr) : *known;
     if (before.live_doc_count() <= segment.live_doc_count()) continue;
     deletions.add(deleted_section(segment), deleted_since(before, segment));
@@ -57,7 +56,7 @@ std::string_view ViewTransfer::read(std::string_view file, uint64_t offset, uint
 
 const Segment* find_segment(const std::vector<Segment>& segments, std::string_view file) {
   const std::string name = segment_name_of(file);
-  const auto found = std::ranges::find_if(segments, [&](const Segment& each) { return each.core()->name() == name; });
+  const auto found = std::ranges::find(segments, name, &Segment::name);
   return found == segments.end() ? nullptr : &*found;
 }
 

@@ -9,6 +9,8 @@
 
 namespace diagon {
 
+class CachedFile;
+
 // Verifies the pages of a file against their checksums, each when it is read from the disk. Thread-safe.
 //
 // A page is ready if it is verified and was in memory a short time ago. The kernel does not report the pages that it
@@ -20,28 +22,29 @@ class Pages {
  public:
   static constexpr size_t kBytes = 16 * 1024;
 
-  enum class Storage { kMemory, kMapped, kRemote };
-  // See diagon_block_loader.
-  using Loader = int32_t (*)(const char* path, int64_t path_length, int64_t offset, int64_t length);
-  static void set_loader(Loader loader) noexcept;
+  enum class Storage { kMemory, kMapped };
 
   static uint64_t count(uint64_t bytes) noexcept { return (bytes + kBytes - 1) / kBytes; }
   static uint32_t checksum(std::string_view page) noexcept;
-  // Makes a part of a file readable without verifying it. A failure of the loader is no Error, so that lenient queries
-  // do not ignore it.
-  static void fetch(Storage storage, const std::string& path, const char* file, std::string_view part);
+  // Starts to read a part of a file from the disk.
+  static void fetch(Storage storage, std::string_view part);
 
   // `body` starts at the first byte of the file. A u32 checksum for each of its pages follows it. is_written: this
-  // process has just written the file, so its pages in memory need no verification.
-  Pages(Storage storage, std::string path, std::string_view body, bool is_written);
+  // process has just written the file, so its pages in memory need no verification. `remote` loads the pages of a
+  // sparse file, and is null for others.
+  Pages(Storage storage, std::string path, std::string_view body, bool is_written, CachedFile* remote);
 
   // Must be called before bytes of the body are read. Starts the reads of all their pages at once. Throws kCorruptIndex
-  // if a page is damaged, and WorkerThreadRequired if the thread may not wait for the disk.
-  void need(const void* bytes, size_t size) const {
+  // if a page is damaged, and WorkerThreadRequired if the thread may not wait for the disk. A remote file throws
+  // RemoteFailure, and may load more of the section around the bytes. They stay readable until the CachePin of the
+  // thread ends.
+  void need(const void* bytes, size_t size, const std::string_view& section) const {
     const auto offset = static_cast<size_t>(static_cast<const char*>(bytes) - body_.data());
     if (offset % kBytes + size > kBytes || !has(ready_, offset / kBytes)) [[unlikely]]
-      read(offset, size);
+      read(offset, size, section);
   }
+  // Like need(), but the bytes stay readable as long as this object.
+  void keep(std::string_view bytes) const;
   // Verifies the pages [first, end) again.
   void verify(size_t first, size_t end) const;
   // No page of a mapped file is ready afterwards.
@@ -55,13 +58,16 @@ class Pages {
   }
   std::string_view bytes_of(size_t first, size_t end) const noexcept;
   std::string_view checksums_of(size_t first, size_t end) const noexcept;
-  void read(size_t offset, size_t size) const;
+  void read(size_t offset, size_t size, std::string_view section) const;
+  void read_remote(size_t first, size_t end, std::string_view section) const;
+  bool is_intact(size_t first, size_t end) const;
   bool is_ready(size_t page) const;
   void verify(size_t page) const;
 
   const Storage storage_;
   const std::string path_;
   const std::string_view body_;
+  const CachedFile* const remote_;
   mutable Bits verified_, ready_;
 };
 

@@ -10,11 +10,17 @@
 #include <cerrno>
 #include <cstring>
 
+#include "store/cached_file.h"
+
 namespace diagon {
 namespace {
 
 // A file up to this size is verified when it is opened, because one read fetches all of it.
 constexpr size_t kSmallFileBytes = 256 * 1024;
+// A section up to the first size goes into the head. A larger head would save rounds of a cold search, but each open
+// segment keeps its head in the cache. So a full head takes only sections up to the second size.
+constexpr size_t kSmallSectionBytes = 4096, kTinySectionBytes = 64, kFullHeadBytes = 512 * 1024;
+constexpr size_t kEntryBytes = 28;  // in the directory, without the name
 
 template <typename T>
 void append_value(std::string& out, T value) {
@@ -42,7 +48,7 @@ void SectionWriter::end_page(std::string_view page) {
   write(page);
 }
 
-void SectionWriter::append(std::string_view bytes) {
+void SectionWriter::append_to_pages(std::string_view bytes) {
   size_ += bytes.size();
   while (page_.size() + bytes.size() >= Pages::kBytes) {
     const std::string_view taken = bytes.substr(0, Pages::kBytes - page_.size());
@@ -53,18 +59,26 @@ void SectionWriter::append(std::string_view bytes) {
   page_ += bytes;
 }
 
-void SectionWriter::begin(std::string_view name) {
-  append_value(directory_, static_cast<uint32_t>(prefix_.size() + name.size()));
-  directory_ += prefix_;
-  directory_ += name;
-  append_value(directory_, size_);
-  section_ = size_;
+void SectionWriter::begin(std::string_view name) { entries_.push_back({prefix_ + std::string(name), small_.size()}); }
+
+void SectionWriter::append(std::string_view bytes) {
+  Entry& entry = entries_.back();
+  entry.size += bytes.size();
+  const auto taken = std::min(std::ssize(bytes), std::ssize(entry.last));
+  std::copy(bytes.end() - taken, bytes.end(), std::shift_left(entry.last.begin(), entry.last.end(), taken));
+  if (entry.is_small && entry.size > (entry.offset < kFullHeadBytes ? kSmallSectionBytes : kTinySectionBytes)) {
+    const uint64_t begin = std::exchange(entry.offset, size_);
+    append_to_pages(std::string_view(small_).substr(begin));
+    small_.resize(begin);
+    entry.is_small = false;
+  }
+  entry.is_small ? void(small_ += bytes) : append_to_pages(bytes);
 }
 
 void SectionWriter::end() {
-  append_value(directory_, size_ - section_);
   static constexpr char kZeros[8] = {};
-  append({kZeros, (8 - size_ % 8) % 8});
+  append_to_pages({kZeros, -size_ % 8});
+  small_.append(kZeros, -small_.size() % 8);
 }
 
 void SectionWriter::add(std::string_view name, std::string_view bytes) {
@@ -82,12 +96,22 @@ void SectionWriter::add(std::string_view name, Spool& spool) {
 Spool SectionWriter::spool() const { return file_ == nullptr ? Spool() : Spool(file_->path()); }
 
 std::string SectionWriter::finish() {
+  std::string directory;
+  append_value(directory, size_);
+  for (const Entry& entry : entries_) {
+    append_value(directory, static_cast<uint32_t>(entry.name.size()));
+    directory += entry.name;
+    append_value(directory, entry.offset + (entry.is_small ? size_ : 0));
+    append_value(directory, entry.size);
+    append_value(directory, entry.last);
+  }
+  append_to_pages(small_);
   const uint64_t offset = size_;
-  append(directory_);
+  append_to_pages(directory);
   if (!page_.empty()) end_page(page_);
   std::string end = std::move(checksums_);
   append_value(end, offset);
-  append_value(end, uint64_t{directory_.size()});
+  append_value(end, uint64_t{directory.size()});
   append_value(end, uint64_t{XXH3_64bits(end.data(), end.size())});
   append_value(end, kSectionFileVersion);
   append_value(end, kSectionFileMagic);
@@ -103,16 +127,26 @@ std::shared_ptr<const SectionFile> SectionFile::of_written(SectionWriter& writer
   return of_bytes(writer.finish(), "memory", true);
 }
 
-std::shared_ptr<const SectionFile> SectionFile::map(const std::string& path) {
-  return map(path, path, Pages::Storage::kMapped, false);
-}
+std::shared_ptr<const SectionFile> SectionFile::map(const std::string& path) { return map(path, path, false, nullptr); }
 
-std::shared_ptr<const SectionFile> SectionFile::map_remote(const std::string& path) {
-  return map(path, path, Pages::Storage::kRemote, false);
+std::shared_ptr<const SectionFile> SectionFile::map_remote(const std::shared_ptr<PageCache>& cache,
+                                                           const BlobRange& range, uint64_t head_bytes) {
+  const CachedFile::Part head{range.bytes - std::min(range.bytes, std::max(head_bytes, kFooterBytes)), range.bytes};
+  for (bool is_repair = false;; is_repair = true) {
+    auto remote = std::make_unique<CachedFile>(cache, range);
+    remote->keep(head);
+    if (is_repair) remote->repair(head);
+    try {
+      const std::string path = remote->path();
+      return map(path, range.blob, false, std::move(remote));
+    } catch (const Error& damaged) {
+      if (is_repair) throw RemoteFailure(ErrorCode::kRepository, damaged.what());
+    }
+  }
 }
 
 std::shared_ptr<const SectionFile> SectionFile::map_written(const std::string& path, const std::string& what) {
-  return map(path, what, Pages::Storage::kMapped, true);
+  return map(path, what, true, nullptr);
 }
 
 std::shared_ptr<const SectionFile> SectionFile::of_bytes(std::string bytes, const std::string& what, bool is_trusted) {
@@ -123,8 +157,8 @@ std::shared_ptr<const SectionFile> SectionFile::of_bytes(std::string bytes, cons
   return file;
 }
 
-std::shared_ptr<const SectionFile> SectionFile::map(const std::string& path, const std::string& what,
-                                                    Pages::Storage storage, bool is_trusted) {
+std::shared_ptr<const SectionFile> SectionFile::map(const std::string& path, const std::string& what, bool is_trusted,
+                                                    std::unique_ptr<CachedFile> remote) {
   int descriptor = ::open(path.c_str(), O_RDONLY | O_CLOEXEC);
   if (descriptor < 0)
     throw Error(errno == ENOENT ? ErrorCode::kCorruptIndex : ErrorCode::kIo,
@@ -139,9 +173,14 @@ std::shared_ptr<const SectionFile> SectionFile::map(const std::string& path, con
   std::shared_ptr<SectionFile> file(new SectionFile);
   file->mapping_ = mapping;
   file->bytes_ = {static_cast<const char*>(mapping), static_cast<size_t>(status.st_size)};
-  file->open(what, storage, is_trusted);
+  file->remote_ = std::move(remote);
+  file->open(what, Pages::Storage::kMapped, is_trusted);
   return file;
 }
+
+const BlobRange* SectionFile::remote() const noexcept { return remote_ == nullptr ? nullptr : &remote_->range(); }
+
+SectionFile::SectionFile() = default;
 
 SectionFile::~SectionFile() {
   if (mapping_ != nullptr) ::munmap(mapping_, bytes_.size());
@@ -151,7 +190,7 @@ void SectionFile::open(const std::string& what, Pages::Storage storage, bool is_
   what_ = what;
   if (bytes_.size() < kFooterBytes) corrupt("file is truncated", std::to_string(bytes_.size()));
   const size_t footer = bytes_.size() - kFooterBytes;
-  Pages::fetch(storage, what_, bytes_.data(), bytes_.substr(footer));
+  Pages::fetch(storage, bytes_.substr(footer));
   if (read<uint32_t>(bytes_, footer + 28) != kSectionFileMagic) corrupt("file has no footer", "magic");
   const auto version = read<uint32_t>(bytes_, footer + 24);
   if (version > kSectionFileVersion)
@@ -162,25 +201,29 @@ void SectionFile::open(const std::string& what, Pages::Storage storage, bool is_
   body_size_ = at + size;
   if (at > footer || size > footer - at || body_size_ + Pages::count(body_size_) * sizeof(uint32_t) != footer)
     corrupt("directory is out of bounds", std::to_string(at));
-  pages_ = std::make_unique<Pages>(storage, what_, bytes_.substr(0, body_size_), is_trusted);
+  if (remote_ != nullptr) remote_->keep({at, bytes_.size()});
+  pages_ = std::make_unique<Pages>(storage, what_, bytes_.substr(0, body_size_), is_trusted, remote_.get());
   is_trusted_ = is_trusted;
   if (!is_trusted || storage != Pages::Storage::kMemory) checked_ = pages_.get();
-  if (!is_trusted && storage != Pages::Storage::kRemote && bytes_.size() <= kSmallFileBytes) verify();
-  read_directory(Section(bytes_.substr(at, size), checked_, is_trusted_).read());
+  if (!is_trusted && remote_ == nullptr && bytes_.size() <= kSmallFileBytes) verify();
+  read_directory(Section(bytes_.substr(at, size), 0, checked_, is_trusted_).read());
 }
 
 void SectionFile::read_directory(std::string_view directory) {
+  if (directory.size() < 8 || read<uint64_t>(directory, 0) > body_size_) corrupt("directory is cut off", "head");
+  head_bytes_ = bytes_.size() - read<uint64_t>(directory, 0);
+  directory.remove_prefix(8);
   while (!directory.empty()) {
-    if (directory.size() < 20 || directory.size() - 20 < read<uint32_t>(directory, 0))
+    if (directory.size() < kEntryBytes || directory.size() - kEntryBytes < read<uint32_t>(directory, 0))
       corrupt("directory is cut off", std::to_string(directory.size()));
     const std::string_view name = directory.substr(4, read<uint32_t>(directory, 0));
     const auto offset = read<uint64_t>(directory, 4 + name.size()), size = read<uint64_t>(directory, 12 + name.size());
     if (offset > body_size_ || size > body_size_ - offset) corrupt("section is out of bounds", name);
     if (offset % 8 != 0) corrupt("section is not aligned", name);
-    sections_.emplace_back(name, bytes_.substr(offset, size));
-    directory.remove_prefix(20 + name.size());
+    sections_.push_back({name, bytes_.substr(offset, size), read<uint64_t>(directory, 20 + name.size())});
+    directory.remove_prefix(kEntryBytes + name.size());
   }
-  std::ranges::sort(sections_, {}, &Entry::first);
+  std::ranges::sort(sections_, {}, &Entry::name);
 }
 
 std::string_view SectionFile::verify(uint64_t offset, uint64_t size) const {
@@ -194,21 +237,23 @@ std::string_view SectionFile::verify(uint64_t offset, uint64_t size) const {
 }
 
 Section SectionFile::section(std::string_view name) const {
-  auto found = std::ranges::lower_bound(sections_, name, {}, &Entry::first);
-  return found == sections_.end() || found->first != name ? Section() : Section(found->second, checked_, is_trusted_);
+  auto found = std::ranges::lower_bound(sections_, name, {}, &Entry::name);
+  return found == sections_.end() || found->name != name
+             ? Section()
+             : Section(found->bytes, found->last_word, checked_, is_trusted_);
 }
 
 std::span<const SectionFile::Entry> SectionFile::starting_with(std::string_view prefix) const {
-  auto begin = std::ranges::lower_bound(sections_, prefix, {}, &Entry::first);
+  auto begin = std::ranges::lower_bound(sections_, prefix, {}, &Entry::name);
   return {begin, std::partition_point(begin, sections_.end(),
-                                      [prefix](const Entry& entry) { return entry.first.starts_with(prefix); })};
+                                      [prefix](const Entry& entry) { return entry.name.starts_with(prefix); })};
 }
 
 // The name of a field may contain '/'. The name of a part, after the last '/', never does.
 std::vector<std::string_view> SectionFile::children(std::string_view prefix) const {
   std::vector<std::string_view> names;
   for (const Entry& entry : starting_with(prefix)) {
-    const std::string_view name = entry.first.substr(prefix.size());
+    const std::string_view name = entry.name.substr(prefix.size());
     names.push_back(name.substr(0, name.rfind('/')));
   }
   std::ranges::sort(names);
@@ -218,7 +263,7 @@ std::vector<std::string_view> SectionFile::children(std::string_view prefix) con
 
 uint64_t SectionFile::bytes_of(std::string_view prefix) const {
   uint64_t sum = 0;
-  for (const Entry& entry : starting_with(prefix)) sum += entry.second.size();
+  for (const Entry& entry : starting_with(prefix)) sum += entry.bytes.size();
   return sum;
 }
 
@@ -227,8 +272,8 @@ std::shared_ptr<const SectionFile> SectionFile::with_prefix(std::string_view pre
   part->what_ = what_;
   part->checked_ = checked_;
   part->is_trusted_ = is_trusted_;
-  for (const auto& [name, bytes] : starting_with(prefix))
-    part->sections_.emplace_back(name.substr(prefix.size()), bytes);
+  for (const auto& [name, bytes, last_word] : starting_with(prefix))
+    part->sections_.push_back({name.substr(prefix.size()), bytes, last_word});
   return part;
 }
 

@@ -1,5 +1,6 @@
 #pragma once
 
+#include <array>
 #include <cstddef>
 #include <cstdint>
 #include <memory>
@@ -16,18 +17,25 @@
 
 namespace diagon {
 
+class PageCache;
+struct BlobRange;
+
 // The container format of all files of a shard: named sections, each aligned to 8 bytes, so that readers use arrays in
 // place in the mapped file.
 //
-//   sections   the bytes of each section, padded with zeros to a multiple of 8
-//   directory  for each section: u32 length of its name, name, u64 offset, u64 size
+//   sections   the bytes of each section, padded with zeros to a multiple of 8. The small ones come last
+//   directory  u64 offset of the small sections; then for each section: u32 length of its name, name, u64 offset,
+//              u64 size, and a copy of its last 8 bytes
 //   checksums  u32 for each page of the sections and the directory, see Pages
 //   footer     u64 offset and u64 size of the directory, u64 checksum, u32 version, u32 magic
 //
 // All integers are little-endian. The checksum in the footer is the 64-bit xxh3 of the bytes between the directory and
 // itself, so the footer identifies the content of the file. Opening a large file reads only the footer and the
 // directory. A reader accepts only its own version of the format.
-inline constexpr uint32_t kSectionFileVersion = 8;
+//
+// Everything from the small sections on is the head. Readers of fields open with the head alone, which a single request
+// fetches from a bucket.
+inline constexpr uint32_t kSectionFileVersion = 9;
 inline constexpr uint32_t kSectionFileMagic = 0x4E474944;  // "DIGN"
 inline constexpr size_t kFooterBytes = 32;
 
@@ -67,30 +75,38 @@ class SectionWriter {
   std::string finish();
 
  private:
+  struct Entry {
+    std::string name;
+    uint64_t offset = 0, size = 0;  // the offset of a small section is within small_
+    std::array<char, 8> last{};
+    bool is_small = true;
+  };
+
+  void append_to_pages(std::string_view bytes);
   void write(std::string_view bytes);
   void end_page(std::string_view page);
 
   FileWriter* file_ = nullptr;
   std::string prefix_;
   std::string bytes_;  // the file, if it is written to memory
-  std::string directory_, page_, checksums_;
+  std::vector<Entry> entries_;
+  std::string small_, page_, checksums_;
   uint64_t size_ = 0;
-  uint64_t section_ = 0;  // offset of the current section
 };
 
 // A section whose bytes may not be verified yet. Valid as long as its file.
 class Section {
  public:
   Section() = default;
-  Section(std::string_view bytes, const Pages* pages, bool is_trusted)
-      : bytes_(bytes), pages_(pages), is_trusted_(is_trusted) {}
+  Section(std::string_view bytes, uint64_t last_word, const Pages* pages, bool is_trusted)
+      : bytes_(bytes), last_word_(last_word), pages_(pages), is_trusted_(is_trusted) {}
 
   size_t size() const noexcept { return bytes_.size(); }
   // Call need() before reading from here.
   const char* data() const noexcept { return bytes_.data(); }
   // See Pages::need. The bytes are within the section.
   void need(const void* bytes, size_t size) const {
-    if (pages_ != nullptr) pages_->need(bytes, size);
+    if (pages_ != nullptr) pages_->need(bytes, size, bytes_);
   }
   // Returns verified bytes. Throws kCorruptIndex if they are not within the section.
   std::string_view read(uint64_t offset, uint64_t size) const {
@@ -99,11 +115,19 @@ class Section {
     return {bytes_.data() + offset, size};
   }
   std::string_view read() const { return read(0, size()); }
+  // Like read(), for a reader that uses the bytes after its call. See Pages::keep.
+  std::string_view keep() const {
+    if (pages_ != nullptr) pages_->keep(bytes_);
+    return bytes_;
+  }
+  // The last 8 bytes. It reads no page.
+  uint64_t last_word() const noexcept { return last_word_; }
   // Whether this process wrote the file, so that readers need not check its content.
   bool is_trusted() const noexcept { return is_trusted_; }
 
  private:
   std::string_view bytes_;
+  uint64_t last_word_ = 0;
   const Pages* pages_ = nullptr;
   bool is_trusted_ = true;
 };
@@ -115,8 +139,9 @@ class SectionFile {
   // `what` names the file in messages.
   static std::shared_ptr<const SectionFile> of_bytes(std::string bytes, const std::string& what);
   static std::shared_ptr<const SectionFile> map(const std::string& path);
-  // Maps a sparse file, whose pages the loader writes when they are needed.
-  static std::shared_ptr<const SectionFile> map_remote(const std::string& path);
+  // Loads the head. The other pages are loaded when they are needed. Throws RemoteFailure, also for a damaged file.
+  static std::shared_ptr<const SectionFile> map_remote(const std::shared_ptr<PageCache>& cache, const BlobRange& range,
+                                                       uint64_t head_bytes);
   // These open what this process has just written, and trust it. The first finishes a writer that writes to memory.
   static std::shared_ptr<const SectionFile> of_written(SectionWriter& writer);
   static std::shared_ptr<const SectionFile> map_written(const std::string& path, const std::string& what);
@@ -130,7 +155,7 @@ class SectionFile {
   // Reads a whole section. Throws kCorruptIndex if the size is not a multiple of sizeof(T).
   template <typename T>
   std::span<const T> array(std::string_view name) const {
-    std::string_view bytes = section(name).read();
+    std::string_view bytes = section(name).keep();
     if (bytes.size() % sizeof(T) != 0) corrupt("section has a partial element", name);
     return {reinterpret_cast<const T*>(bytes.data()), bytes.size() / sizeof(T)};
   }
@@ -151,6 +176,9 @@ class SectionFile {
   std::shared_ptr<const SectionFile> with_prefix(std::string_view prefix) const;
 
   std::string_view bytes() const noexcept { return bytes_; }
+  uint64_t head_bytes() const noexcept { return head_bytes_; }
+  // Null for a local file.
+  const BlobRange* remote() const noexcept;
   // Reads the whole file. Throws kCorruptIndex if any byte is damaged.
   void verify() const { verify(0, bytes_.size()); }
   // Verifies a part of the file again, and returns it. It is shorter than `size` at the end of the file.
@@ -159,11 +187,14 @@ class SectionFile {
   void expire_pages() const noexcept { pages_->expire(); }
 
  private:
-  using Entry = std::pair<std::string_view, std::string_view>;  // name and bytes
+  struct Entry {
+    std::string_view name, bytes;
+    uint64_t last_word;
+  };
 
-  SectionFile() = default;
-  static std::shared_ptr<const SectionFile> map(const std::string& path, const std::string& what,
-                                                Pages::Storage storage, bool is_trusted);
+  SectionFile();
+  static std::shared_ptr<const SectionFile> map(const std::string& path, const std::string& what, bool is_trusted,
+                                                std::unique_ptr<CachedFile> remote);
   static std::shared_ptr<const SectionFile> of_bytes(std::string bytes, const std::string& what, bool is_trusted);
   void open(const std::string& what, Pages::Storage storage, bool is_trusted);
   void read_directory(std::string_view directory);
@@ -175,7 +206,9 @@ class SectionFile {
   void* mapping_ = nullptr;
   std::string_view bytes_;
   size_t body_size_ = 0;  // of the sections and the directory
+  uint64_t head_bytes_ = 0;
   std::unique_ptr<const Pages> pages_;
+  std::unique_ptr<CachedFile> remote_;
   const Pages* checked_ = nullptr;  // pages_, or null if the file was written to memory
   bool is_trusted_ = false;
   std::vector<Entry> sections_;  // in ascending order

@@ -17,7 +17,7 @@
 #define DIAGON_API __attribute__((visibility("default")))
 #define DIAGON_OK 0
 /* Changes whenever the signature or the meaning of a function changes. */
-#define DIAGON_ABI_VERSION 12
+#define DIAGON_ABI_VERSION 13
 
 #ifdef __cplusplus
 extern "C" {
@@ -117,8 +117,10 @@ DIAGON_API int32_t diagon_shard_cache_vectors(diagon_shard shard, int32_t cached
 
 /* request is a CombineRequest. No shard may be open in any of its directories. */
 DIAGON_API int32_t diagon_combine(const uint8_t* request, int64_t request_length) DIAGON_NOEXCEPT;
-/* The path of a directory -> FileNames of its commit */
-DIAGON_API int32_t diagon_commit_files(const uint8_t* path, int64_t path_length, diagon_buffer* out) DIAGON_NOEXCEPT;
+/* The path of a directory -> a ShardView with the names and the locations of the segments in its commit */
+DIAGON_API int32_t diagon_describe_commit(const uint8_t* path, int64_t path_length, diagon_buffer* out) DIAGON_NOEXCEPT;
+/* request is a MayMatchRequest. Sets out to 0 or 1. */
+DIAGON_API int32_t diagon_may_match(const uint8_t* request, int64_t request_length, int32_t* out) DIAGON_NOEXCEPT;
 /* Compresses bytes into one zstd frame, which states the size of its content. */
 DIAGON_API int32_t diagon_compress(const uint8_t* bytes, int64_t length, diagon_buffer* out) DIAGON_NOEXCEPT;
 /* Fails with CORRUPT_INDEX if the frame is malformed, or has more than max_length bytes of content. */
@@ -127,11 +129,33 @@ DIAGON_API int32_t diagon_decompress(const uint8_t* frame, int64_t length, int64
 /* Verifies the checksums of one file of a commit. */
 DIAGON_API int32_t diagon_verify_file(const uint8_t* path, int64_t path_length) DIAGON_NOEXCEPT;
 
-/* Writes the bytes [offset, offset + length) of a sparse segment file, unless it has them. They must then stay while
- * the shard or one of its searchers is open. Returns DIAGON_OK, or anything else to fail the call with INTERNAL. */
-typedef int32_t (*diagon_block_loader)(const char* path, int64_t path_length, int64_t offset, int64_t length);
-/* Sets the loader for all shards with ShardConfig.remote. It is called on the threads that call the engine. */
-DIAGON_API void diagon_set_block_loader(diagon_block_loader loader) DIAGON_NOEXCEPT;
+/* A cache for the pages of remote segments. A call that cannot get a page fails with REPOSITORY, and leaves its shard
+ * intact. */
+typedef uint64_t diagon_cache;
+/* Starts to read the bytes that a ViewFile names. If it returns DIAGON_OK, diagon_cache_loaded must follow once, before
+ * the cache is closed. It is called on any thread. */
+typedef int32_t (*diagon_page_loader)(uint64_t context, uint64_t ticket, const uint8_t* file, int64_t file_length);
+/* config is a CacheConfig. The loader gets the context. */
+DIAGON_API int32_t diagon_cache_open(const uint8_t* config, int64_t config_length, diagon_page_loader loader,
+                                     uint64_t context, diagon_cache* out) DIAGON_NOEXCEPT;
+DIAGON_API int32_t diagon_cache_close(diagon_cache cache) DIAGON_NOEXCEPT;
+/* Delivers the bytes of a read. If failed is not 0, they are the reason. */
+DIAGON_API int32_t diagon_cache_loaded(diagon_cache cache, uint64_t ticket, int32_t failed, const uint8_t* bytes,
+                                       int64_t length) DIAGON_NOEXCEPT;
+/* Evicts pages until at most so many bytes are left, except those in use -> CacheStats */
+DIAGON_API int32_t diagon_cache_trim(diagon_cache cache, uint64_t bytes, diagon_buffer* out) DIAGON_NOEXCEPT;
+/* CachedFilesRequest -> CachedFiles */
+DIAGON_API int32_t diagon_cache_files(diagon_cache cache, const uint8_t* request, int64_t request_length,
+                                      diagon_buffer* out) DIAGON_NOEXCEPT;
+/* Loads the hot chunks of CachedFiles into the free space, for at most this time. */
+DIAGON_API int32_t diagon_cache_warm(diagon_cache cache, const uint8_t* files, int64_t files_length,
+                                     int64_t millis) DIAGON_NOEXCEPT;
+/* Makes the local segments remote that have a location in this ShardView. The next commit deletes their files. */
+DIAGON_API int32_t diagon_shard_release_files(diagon_shard shard, const uint8_t* uploaded, int64_t uploaded_length,
+                                              int32_t* changed) DIAGON_NOEXCEPT;
+/* Makes one remote segment local. */
+DIAGON_API int32_t diagon_shard_download_file(diagon_shard shard, int32_t* changed) DIAGON_NOEXCEPT;
+
 /* While it is enabled, a call of this thread that needs a page from the disk fails with WORKER_THREAD_REQUIRED. */
 DIAGON_API void diagon_set_no_disk_wait(int32_t enabled) DIAGON_NOEXCEPT;
 

@@ -2953,7 +2953,7 @@ spec:
       scrapeTimeout: 10s
       relabelings:
         - sourceLabels: [__meta_kubernetes_service_label_app_kubernetes_io_component]
-          regex: coordinator|data-node
+          regex: coordinator|data-node|search-node
           action: keep
         - sourceLabels: [__meta_kubernetes_service_label_app_kubernetes_io_component]
           regex: coordinator

@@ -22,12 +22,16 @@ import io.diagon.datanode.metrics.NodeGauges;
 import io.diagon.datanode.metrics.NodeMetrics;
 import io.diagon.datanode.metrics.NodeStatistics;
 import io.diagon.datanode.metrics.OpenSearchMetrics;
+import io.diagon.datanode.metrics.RepositoryMetrics;
 import io.diagon.datanode.metrics.ShardStatistics;
 import io.diagon.datanode.quarantine.CallJournal;
 import io.diagon.datanode.quarantine.CrashLoopDetector;
 import io.diagon.datanode.quarantine.JournaledEngines;
+import io.diagon.datanode.remote.PeerCaches;
+import io.diagon.datanode.remote.RemoteShards;
 import io.diagon.datanode.replication.PrimaryGroups;
 import io.diagon.datanode.replication.ReplicaSession;
+import io.diagon.datanode.repository.FileCache;
 import io.diagon.datanode.repository.Repositories;
 import io.diagon.datanode.rpc.DanglingIndicesGrpcService;
 import io.diagon.datanode.rpc.GrpcReplicaConnections;
@@ -48,6 +52,7 @@ import io.diagon.datanode.shard.DynamicMappingWriter;
 import io.diagon.datanode.shard.EngineProvider;
 import io.diagon.datanode.shard.IndexShard;
 import io.diagon.datanode.shard.MaintenanceScheduler;
+import io.diagon.datanode.shard.NativeEngines;
 import io.diagon.datanode.shard.ShardRegistry;
 import io.diagon.datanode.shard.ShardSource;
 import io.diagon.datanode.shard.ShardState;
@@ -55,7 +60,6 @@ import io.diagon.datanode.shard.ShardStore;
 import io.diagon.datanode.shutdown.NodeShutdown;
 import io.diagon.datanode.shutdown.ShutdownReason;
 import io.diagon.datanode.shutdown.ShutdownResult;
-import io.diagon.datanode.snapshot.BlockCache;
 import io.diagon.datanode.snapshot.RecoverySources;
 import io.diagon.datanode.snapshot.SnapshotRunner;
 import io.diagon.datanode.split.Splits;
@@ -129,6 +133,8 @@ public final class DataNode implements AutoCloseable {
     private final ShardAssignmentReconciler reconciler;
     private final ShardSweep sweep;
     private final Repositories repositories;
+    private final FileCache fileCache;
+    private final RemoteShards remote;
     private final SnapshotRunner snapshots;
     private final Splits splits;
     private final ReplicationGrpcService replication;
@@ -196,17 +202,30 @@ public final class DataNode implements AutoCloseable {
         MasterGateway master = new GrpcMasterGateway(commands, state);
         DynamicMappingWriter writes = new DynamicMappingWriter(master::addFields);
         this.repositories = new Repositories(settings.snapshots());
-        this.snapshots =
-                new SnapshotRunner(identity.id(), state, commands, shards, repositories, pools.snapshot()::execute);
-        ShardSource source = new RecoverySources(
-                state::current,
-                shards,
-                repositories,
-                engines,
-                new BlockCache(settings.snapshots().cacheBytes()));
+        long cacheBytes = settings.snapshots().cacheBytes();
+        this.fileCache = new FileCache(
+                settings.data().resolve("cache"),
+                cacheBytes > 0 ? cacheBytes : diskSpace.totalBytes() / 4,
+                plain instanceof NativeEngines,
+                name -> repositories.get(state.current(), name));
         this.connections =
                 new GrpcReplicaConnections(address -> channels.apply(NodeRole.DATA, address), virtualThreads);
         this.groups = new PrimaryGroups(identity.id(), state::current, shards, connections, master, pools.write());
+        RemoteShards.Context parts = new RemoteShards.Context(
+                state::current,
+                shards,
+                groups,
+                master,
+                membership::connected,
+                repositories,
+                fileCache,
+                diskSpace,
+                pools);
+        this.remote = new RemoteShards(parts);
+        PeerCaches peers = new PeerCaches(identity.id(), state::current, fileCache, connections::listCachedFiles);
+        this.snapshots = new SnapshotRunner(
+                identity.id(), state, commands, shards, repositories, pools.snapshot()::execute, remote, peers);
+        ShardSource source = new RecoverySources(parts, engines, remote, peers);
         this.reconciler = new ShardAssignmentReconciler(
                 identity.id(),
                 state,
@@ -220,7 +239,9 @@ public final class DataNode implements AutoCloseable {
         this.sweep = new ShardSweep(reconciler, groups);
         this.splits = new Splits(state, commands, shards, groups, writes, pools.write());
         this.replication = new ReplicationGrpcService(
-                closed -> new ReplicaSession(shards, pools.write(), diskSpace, closed), virtualThreads);
+                closed -> new ReplicaSession(shards, pools.write(), diskSpace, closed),
+                fileCache::files,
+                virtualThreads);
         IndexingPressure pressure = new IndexingPressure(settings.limits().writeBytes(), diskSpace);
         MetricSources sources = new MetricSources(
                 settings.limits(),
@@ -258,6 +279,7 @@ public final class DataNode implements AutoCloseable {
                 new StartupReadiness(identity.id(), identity.ephemeralId(), onDisk, this::shardState, System::nanoTime);
         this.openSearchMetrics = new OpenSearchMetrics(settings.name(), identity.id(), sources, statistics);
         this.gauges = new NodeGauges(meters, sources);
+        RepositoryMetrics.register(gauges, shards, repositories.counters(), fileCache, remote);
         gauges.gauge(
                 "diagon.master.connected",
                 "1 while a master answers heartbeats",
@@ -300,12 +322,16 @@ public final class DataNode implements AutoCloseable {
                                 groups,
                                 sources.engines(),
                                 cache,
+                                shard -> {
+                                    leases.closeUnused(shard);
+                                    remote.clearCache(shard);
+                                },
                                 statistics,
                                 nodeStatistics,
                                 pools.analyze(),
                                 pools.admin()::execute),
                         breaker),
-                new RepositoryGrpcService(repositories),
+                new RepositoryGrpcService(repositories, fileCache, state::current),
                 new DanglingIndicesGrpcService(dangling));
     }
 
@@ -374,8 +400,9 @@ public final class DataNode implements AutoCloseable {
     }
 
     private void everySecond() {
-        nodeStatistics.sample();
+        nodeStatistics.sample(() -> RepositoryMetrics.sample(repositories.counters(), fileCache, remote));
         sweep.next();
+        remote.tick();
         splits.reconcile();
         repositories.retain(state.current().snapshots().getRepositoriesMap());
         readers.closeExpired();
@@ -404,6 +431,7 @@ public final class DataNode implements AutoCloseable {
                 .setGrpcPort(settings.advertisedPort() > 0 ? settings.advertisedPort() : grpcPort())
                 .setHttpPort(settings.httpPort())
                 .addRoles(NodeRole.DATA)
+                .setSearchOnly(settings.snapshots().searchOnly())
                 .putAllAttributes(attributes)
                 .setWriteBufferBytes(settings.limits().writeBufferBytes())
                 .setVersion(BuildVersion.CURRENT)
@@ -487,6 +515,7 @@ public final class DataNode implements AutoCloseable {
         pools.recovery().close(); // no shard opens after this
         shards.all().parallelStream().forEach(shard -> shard.close(true));
         pools.close();
+        fileCache.close();
         virtualThreads.shutdown();
         heartbeats.close();
         commands.close();

@@ -8,7 +8,7 @@ import com.sun.jna.NativeLibrary;
  */
 final class DiagonLibrary {
     /** {@code DIAGON_ABI_VERSION} of the header that this class was written for. */
-    private static final int ABI_VERSION = 12;
+    private static final int ABI_VERSION = 13;
 
     static {
         Native.register(DiagonLibrary.class, NativeLibrary.getInstance("diagon"));
@@ -26,11 +26,27 @@ final class DiagonLibrary {
 
     static native int diagon_combine(long request, long requestLength);
 
-    static native int diagon_commit_files(long path, long pathLength, long out);
+    static native int diagon_describe_commit(long path, long pathLength, long out);
 
     static native int diagon_verify_file(long path, long pathLength);
 
-    static native void diagon_set_block_loader(long loader);
+    static native int diagon_may_match(long request, long requestLength, long out);
+
+    static native int diagon_cache_open(long config, long configLength, long loader, long context, long out);
+
+    static native int diagon_cache_close(long cache);
+
+    static native int diagon_cache_loaded(long cache, long ticket, int failed, long bytes, long length);
+
+    static native int diagon_cache_trim(long cache, long bytes, long out);
+
+    static native int diagon_cache_files(long cache, long request, long requestLength, long out);
+
+    static native int diagon_cache_warm(long cache, long files, long filesLength, long millis);
+
+    static native int diagon_shard_release_files(long shard, long uploaded, long uploadedLength, long changed);
+
+    static native int diagon_shard_download_file(long shard, long changed);
 
     static native void diagon_set_no_disk_wait(int enabled);
 

@@ -8,7 +8,7 @@ import io.diagon.protocol.shard.AnalyzeRequest;
 import io.diagon.protocol.shard.AnalyzeResponse;
 import io.diagon.protocol.shard.CombineRequest;
 import io.diagon.protocol.shard.EngineStats;
-import io.diagon.protocol.shard.FileNames;
+import io.diagon.protocol.shard.MayMatchRequest;
 import io.diagon.protocol.shard.ShardConfig;
 import io.diagon.protocol.view.ShardView;
 import io.diagon.protocol.write.GetRequest;
@@ -16,7 +16,6 @@ import io.diagon.protocol.write.GetResponse;
 import io.diagon.protocol.write.WriteBatch;
 import io.diagon.protocol.write.WriteBatchResult;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -62,13 +61,13 @@ public final class NativeShardEngine implements ShardEngine {
         }
     }
 
-    /** The names of the files of the commit in the directory. */
-    public static List<String> commitFiles(Path directory) {
+    /** The checkpoint of the commit in the directory, and the names and locations of its segments. Generation 0: there is none. */
+    public static ShardView describeCommit(Path directory) {
         try (NativeCall call = new NativeCall()) {
             NativeCall.Argument path = call.argument(directory.toAbsolutePath().toString());
             NativeCall.Result out = call.answer();
-            call.check(DiagonLibrary.diagon_commit_files(path.address(), path.length(), out.address()));
-            return call.take(out, FileNames.parser()).getNamesList();
+            call.check(DiagonLibrary.diagon_describe_commit(path.address(), path.length(), out.address()));
+            return call.take(out, ShardView.parser());
         }
     }
 
@@ -78,6 +77,11 @@ public final class NativeShardEngine implements ShardEngine {
             NativeCall.Argument path = call.argument(file.toAbsolutePath().toString());
             call.check(DiagonLibrary.diagon_verify_file(path.address(), path.length()));
         }
+    }
+
+    /** Returns false if no document within the time ranges can match. */
+    public static boolean mayMatch(MayMatchRequest request) {
+        return ask(request, DiagonLibrary::diagon_may_match);
     }
 
     /** Analyzes with the built-in analyzers and those that the request defines. */
@@ -229,6 +233,22 @@ public final class NativeShardEngine implements ShardEngine {
     }
 
     @Override
+    public boolean releaseFiles(ShardView uploaded) {
+        return ask(
+                uploaded,
+                (address, length, out) -> DiagonLibrary.diagon_shard_release_files(shard, address, length, out));
+    }
+
+    @Override
+    public boolean downloadFile() {
+        try (NativeCall call = new NativeCall()) {
+            NativeCall.Result changed = call.result();
+            call.check(DiagonLibrary.diagon_shard_download_file(shard, changed.address()));
+            return changed.getInt() != 0;
+        }
+    }
+
+    @Override
     public EngineSearcher acquireSearcher() {
         try (NativeCall call = new NativeCall()) {
             NativeCall.Result searcher = call.result();
@@ -276,7 +296,7 @@ public final class NativeShardEngine implements ShardEngine {
         }
     }
 
-    /** A native function that reads a message at an address and writes its answer to the {@code diagon_buffer} at {@code out}. */
+    /** A native function that reads a message at an address and writes its answer to {@code out}. */
     private interface Exchange {
         int call(long address, long length, long out);
     }
@@ -287,6 +307,15 @@ public final class NativeShardEngine implements ShardEngine {
             NativeCall.Result out = call.answer();
             call.check(function.call(argument.address(), argument.length(), out.address()));
             return call.take(out, parser);
+        }
+    }
+
+    private static boolean ask(MessageLite request, Exchange function) {
+        try (NativeCall call = new NativeCall()) {
+            NativeCall.Argument argument = call.argument(request);
+            NativeCall.Result answer = call.result();
+            call.check(function.call(argument.address(), argument.length(), answer.address()));
+            return answer.getInt() != 0;
         }
     }
 }

@@ -67,6 +67,14 @@ public interface ShardEngine extends AutoCloseable {
      */
     ViewTransfer transfer(EngineView view, @Nullable EngineView base);
 
+    /** The checkpoint and the segments of the current view. */
+    default ShardView describe() {
+        try (EngineView view = acquireView();
+                ViewTransfer own = transfer(view, view)) {
+            return own.description();
+        }
+    }
+
     /** Makes a view of the primary searchable. The directory has the files that the current view lacks, and the call moves segments out of it. */
     void install(ShardView view, Path incoming);
 
@@ -79,6 +87,16 @@ public interface ShardEngine extends AutoCloseable {
 
     /** Merges to at most this many segments, without deleted documents. Searches and writes run meanwhile. */
     void forceMerge(int maxNumSegments, boolean onlyExpungeDeletes, Consumer<ViewTransfer> listener);
+
+    /** Reads the local segments that have a location in the view from there from now on. Returns whether there were any. The next commit deletes their files. */
+    default boolean releaseFiles(ShardView uploaded) {
+        return false;
+    }
+
+    /** Makes one remote segment local. Returns whether there was one. */
+    default boolean downloadFile() {
+        return false;
+    }
 
     /** Returns a searcher over what is searchable now. The caller closes it. */
     EngineSearcher acquireSearcher();

@@ -1,13 +1,13 @@
 // The map of nodes and their shard copies, and the copies that are being built.
 import {may, post} from '../parts/api.js';
 import {Badge, Dialog, Failure, Table, html, link, useResponse, useState} from '../parts/dom.js';
-import {counted, number, percent} from '../parts/format.js';
+import {bytes, compact, counted, number, percent} from '../parts/format.js';
 import {Request} from '../parts/requests.js';
 
 /** A node shows at most this many tiles, those that are not started first. */
 const MAX_TILES = 600;
 
-const nameOf = copy => `${copy.index} shard ${copy.shard}, ${copy.primary ? 'primary' : 'replica'}`;
+const nameOf = copy => `${copy.index} shard ${copy.shard}, ${copy.primary ? 'primary' : copy.searchOnly ? 'search replica' : 'replica'}`;
 const explainRequest = ({index, shard, primary, node}) => post('_cluster/allocation/explain', {index, shard, primary, ...(node && {current_node: node})});
 
 /** Why a copy is where it is, in the words of the master. */
@@ -44,6 +44,20 @@ function Tiles({copies, onPick, onPoint, pointed}) {
     </div>`;
 }
 
+/** A node that uses no repository shows nothing. */
+function Bucket({bucket}) {
+  const reads = bucket.cache_hits + bucket.cache_misses;
+  const rows = [
+    ['Bucket', `${compact(bucket.requests)} requests · ${bytes(bucket.read_bytes)} read · ${bytes(bucket.written_bytes)} written`],
+    ['File cache', bucket.cache.map(bytes).join(' of ') + (reads > 0 ? ` · ${percent(bucket.cache_hits / reads)} hits` : '')],
+    ['Lag', `uploads ${number(Math.round(bucket.upload_lag_seconds))} s · replicas ${number(bucket.view_lag_seconds)} s`],
+  ];
+  return (bucket.requests > 0 || bucket.upload_lag_seconds > 0) && html`
+    <dl class="storage" title="Requests, bytes and hits count since the start of the node">
+      ${rows.map(([name, value]) => html`<dt class="muted">${name}</dt><dd>${value}</dd>`)}
+    </dl>`;
+}
+
 function DataNode({node, cluster, copies = [], tiles}) {
   const sample = cluster.samples?.[node.id]?.at(-1);
   const usage = ([used, limit]) => percent(used / limit);
@@ -53,9 +67,10 @@ function DataNode({node, cluster, copies = [], tiles}) {
         <h4>${node.name}</h4>
         ${node.leftMillis ? html`<${Badge} tone="red">left the cluster<//>`
           : cluster.silent?.includes(node.id) ? html`<${Badge} tone="red">does not respond<//>`
-          : html`<span class="muted">${counted(copies.length, 'shard')}${sample && ` · heap ${usage(sample.heap)} · disk ${usage(sample.disk)}`}</span>`}
+          : html`<span class="muted">${counted(copies.length, node.roles.includes('search') ? 'search replica' : 'shard')}${sample && ` · heap ${usage(sample.heap)} · disk ${usage(sample.disk)}`}</span>`}
       </header>
       <${Tiles} copies=${copies} ...${tiles} />
+      ${sample?.bucket && !node.leftMillis && html`<${Bucket} bucket=${sample.bucket} />`}
     </article>`;
 }
 
@@ -64,7 +79,7 @@ export function ShardMap({cluster}) {
   const [pointed, setPointed] = useState();
   const tiles = {onPick: setPicked, onPoint: setPointed, pointed};
   const byNode = Map.groupBy(cluster.copies, copy => copy.node);
-  const isData = node => node.roles.includes('data');
+  const isData = node => node.roles.includes('data') || node.roles.includes('search');
   const zones = [...Map.groupBy(cluster.nodes.filter(isData), node => node.attributes?.zone ?? '')].sort((a, b) => (a[0] < b[0] ? -1 : 1));
   return html`
     <section class="map">

@@ -17,9 +17,9 @@ async function readState(before, signal) {
   const [{nodes = {}}, routing, settings] = await Promise.all([
     send(NODES, signal), send(ROUTING, signal), may('GET /_cluster/settings') ? send(WATERMARKS, signal) : {}]);
   const present = Object.entries(nodes).map(([id, node]) => ({id, ...node, roles: node.roles ?? []}));
-  // The cluster forgets a node that has left. Coordinators come and go without consequences.
+  // The cluster forgets a node that has left. Coordinators and search nodes come and go without consequences.
   const left = (before.nodes ?? [])
-    .filter(node => node.roles.length > 0 && !present.some(other => other.name === node.name))
+    .filter(node => node.roles.some(role => role !== 'search') && !present.some(other => other.name === node.name))
     .map(node => ({leftMillis: Date.now(), ...node}))
     .filter(node => Date.now() - node.leftMillis < HISTORY_MILLIS);
   return {

@@ -16,18 +16,27 @@ public record ThreadPools(
         WorkerPool analyze,
         WorkerPool admin,
         WorkerPool searchScript,
-        WorkerPool updateScript) {
+        WorkerPool updateScript,
+        WorkerPool remoteSearch,
+        WorkerPool remoteWrite,
+        WorkerPool upload) {
     /** Queue size of pools whose tasks are bounded by the number of shards. */
     private static final int SHARD_TASKS = 20_000;
     /** Less than the calls that a coordinator allows for each node, so that waiting scripts leave some to other searches. */
     private static final int SCRIPT_SEARCHES = 400;
+    /** These threads mostly wait for a repository. More would search more cold shards at once, but each takes memory. */
+    private static final int REMOTE_THREADS = 16;
 
     public static ThreadPools of(DataNodeSettings.Limits limits) {
         int processors = Runtime.getRuntime().availableProcessors();
+        WorkerPool remoteSearch =
+                new WorkerPool("remote_search", REMOTE_THREADS + 2 * processors, limits.searchQueue());
+        WorkerPool remoteWrite = new WorkerPool("remote_write", REMOTE_THREADS + processors, limits.writeQueue());
         return new ThreadPools(
-                WorkerPool.withSpareThreads("search", limits.searchThreads(), limits.searchQueue()),
-                new WorkerPool("write", limits.writeThreads(), limits.writeQueue()),
-                new WorkerPool("get", processors, 1000),
+                WorkerPool.withSpareThreads("search", limits.searchThreads(), limits.searchQueue())
+                        .withRemote(remoteSearch),
+                new WorkerPool("write", limits.writeThreads(), limits.writeQueue()).withRemote(remoteWrite),
+                new WorkerPool("get", processors, 1000).withRemote(remoteSearch),
                 new WorkerPool("maintenance", Math.max(2, processors / 2), SHARD_TASKS),
                 new WorkerPool("merge", Math.max(2, processors / 2), SHARD_TASKS),
                 new WorkerPool("recovery", 4, SHARD_TASKS),
@@ -36,7 +45,10 @@ public record ThreadPools(
                 new WorkerPool("analyze", processors, 1000),
                 new WorkerPool("admin", 4, 1000),
                 WorkerPool.sandboxed("search_script", processors, SCRIPT_SEARCHES),
-                WorkerPool.sandboxed("update_script", Math.max(1, processors / 2), 1000));
+                WorkerPool.sandboxed("update_script", Math.max(1, processors / 2), 1000),
+                remoteSearch,
+                remoteWrite,
+                new WorkerPool("upload", 4, SHARD_TASKS));
     }
 
     public List<WorkerPool> all() {
@@ -52,7 +64,10 @@ public record ThreadPools(
                 analyze,
                 admin,
                 searchScript,
-                updateScript);
+                updateScript,
+                remoteSearch,
+                remoteWrite,
+                upload);
     }
 
     public void close() {

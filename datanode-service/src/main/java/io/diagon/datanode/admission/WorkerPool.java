@@ -22,6 +22,7 @@ public final class WorkerPool implements AutoCloseable {
     private final int queueCapacity;
     private final FairExecutor executor;
     private final LongAdder rejected = new LongAdder();
+    private WorkerPool remote = this;
 
     public WorkerPool(String name, int threads, int queueCapacity) {
         this(name, threads, 0, queueCapacity, platformThreads(name));
@@ -45,6 +46,17 @@ public final class WorkerPool implements AutoCloseable {
 
     private static ThreadFactory platformThreads(String name) {
         return Thread.ofPlatform().name("diagon-" + name + "-", 0).daemon().factory();
+    }
+
+    /** Sets the pool of {@link #orRemote}, before this one is shared. */
+    WorkerPool withRemote(WorkerPool pool) {
+        remote = pool;
+        return this;
+    }
+
+    /** Work that may wait for a repository runs in a pool with many threads. So a slow bucket does not delay the work on other shards. */
+    public WorkerPool orRemote(boolean mayWait) {
+        return mayWait ? remote : this;
     }
 
     /** Queues the task for the current user. Fails with {@code REJECTED_EXECUTION} if the queue, or the share of the user, is full. */
@@ -80,6 +92,14 @@ public final class WorkerPool implements AutoCloseable {
             }
             throw new SearchException(ErrorCode.INTERNAL, "unexpected failure [" + e.getCause() + "]", e);
         }
+    }
+
+    /** Like {@link #call}. */
+    public void run(Runnable work) {
+        call(() -> {
+            work.run();
+            return work;
+        });
     }
 
     public String name() {

@@ -84,7 +84,8 @@ public final class AssignmentPlan {
                 term(index, copy.getShard()),
                 state.clusterUuid(),
                 copy.getPrimary(),
-                inSync(index, copy));
+                inSync(index, copy),
+                copy.getSearchOnly());
         LocalCopy view = local.get(key);
         if (view == null || view.state() == ShardState.CLOSED || view.state() == ShardState.FAILED) {
             actions.add(new ShardAction.Open(id, index, assignment, copy.getCreateEmpty(), copy.getSalvage()));
@@ -96,7 +97,9 @@ public final class AssignmentPlan {
         }
         actions.add(new ShardAction.Update(id, index, assignment));
         boolean ready = view.state() == ShardState.STARTED
-                && (copy.getPrimary() ? view.primary() : view.inSyncTerm() == assignment.primaryTerm());
+                && (copy.getPrimary()
+                        ? view.primary()
+                        : copy.getSearchOnly() || view.inSyncTerm() == assignment.primaryTerm());
         if (ready && copy.getState() == ShardRouting.State.INITIALIZING) {
             actions.add(new ShardAction.ReportStarted(id, assignment));
         } else if (copy.getPrimary() && view.reopenedTerm() == assignment.primaryTerm()) {
@@ -104,9 +107,10 @@ public final class AssignmentPlan {
         }
     }
 
-    /** An open primary never becomes a replica, and an open replica never becomes a different copy. */
+    /** An open primary never becomes a replica, and an open replica never becomes a different copy. A new primary starts anew. */
     private static boolean mustReopen(LocalCopy view, ShardRouting copy) {
-        return !copy.getPrimary() && (view.primary() || !view.allocationId().equals(copy.getAllocationId()));
+        boolean isOther = !view.allocationId().equals(copy.getAllocationId());
+        return copy.getPrimary() ? isOther && copy.getCreateEmpty() : isOther || view.primary();
     }
 
     private static boolean inSync(IndexMetadata index, ShardRouting copy) {
@@ -143,7 +147,7 @@ public final class AssignmentPlan {
     /** Files are kept while a copy of the shard is missing: they may save a copy of all files. */
     private boolean obsolete(ShardKey key) {
         List<ShardRouting> copies = state.shards(key.indexUuid()).stream()
-                .filter(copy -> copy.getShard() == key.number())
+                .filter(copy -> copy.getShard() == key.number() && !copy.getSearchOnly())
                 .toList();
         boolean indexDeleted = state.indexByUuid(key.indexUuid()).isEmpty();
         boolean startedElsewhere = !copies.isEmpty()

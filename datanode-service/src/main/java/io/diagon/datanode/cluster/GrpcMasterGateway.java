@@ -1,6 +1,7 @@
 package io.diagon.datanode.cluster;
 
 import io.diagon.cluster.ClusterState;
+import io.diagon.cluster.Uploads;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.membership.LeaderClient;
@@ -12,19 +13,33 @@ import io.diagon.protocol.cluster.PutMappingCommand;
 import io.diagon.protocol.cluster.ShardFailedCommand;
 import io.diagon.protocol.common.ShardId;
 import io.diagon.protocol.mapping.IndexMapping;
+import io.diagon.protocol.upload.ShardUpload;
+import io.diagon.protocol.upload.UploadReports;
 import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.stream.Stream;
 
 /** Sends the requests as commands to the leader of the masters. */
 public final class GrpcMasterGateway implements MasterGateway {
     private static final Duration MAPPING_ATTEMPT = Duration.ofSeconds(10);
     private static final Duration MAPPING_TIMEOUT = Duration.ofSeconds(20);
     private static final Duration REMOVAL_ATTEMPT = Duration.ofSeconds(5);
+    private static final int MAX_REPORTS = 1000;
     private static final Duration HANDOFF_ATTEMPT = Duration.ofSeconds(3);
     /** Writes wait during a handoff. The timeout is long enough for the masters to elect another leader. */
     private static final Duration HANDOFF_TIMEOUT = Duration.ofSeconds(8);
 
     private final LeaderClient master;
     private final AppliedState state;
+    private final Queue<Waiting> reports = new ConcurrentLinkedQueue<>();
+    private final ReentrantLock reporting = new ReentrantLock(true);
+
+    private record Waiting(UploadReports.Report report, CompletableFuture<ClusterState> after) {}
 
     public GrpcMasterGateway(LeaderClient master, AppliedState state) {
         this.master = master;
@@ -43,25 +58,25 @@ public final class GrpcMasterGateway implements MasterGateway {
         if (answer.hasFailure()) {
             throw new SearchException(answer.getFailure());
         }
-        return awaitMapping(answer)
+        return awaitState(answer, "put-mapping")
                 .indexByUuid(shard.getIndexUuid())
                 .map(IndexMetadata::getMapping)
                 .orElseThrow(() -> SearchException.noSuchIndex(shard.getIndexName()));
     }
 
-    private ClusterState awaitMapping(CommandResponse answer) {
+    private ClusterState awaitState(CommandResponse answer, String event) {
         try {
             ClusterState reached =
                     state.await(current -> current.reaches(answer.getTerm(), answer.getVersion()), MAPPING_TIMEOUT);
             if (!reached.reaches(answer.getTerm(), answer.getVersion())) {
                 throw new SearchException(
                         ErrorCode.PROCESS_CLUSTER_EVENT_TIMEOUT,
-                        "failed to process cluster event (put-mapping) within " + MAPPING_TIMEOUT.toSeconds() + "s");
+                        "failed to process cluster event (" + event + ") within " + MAPPING_TIMEOUT.toSeconds() + "s");
             }
             return reached;
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new SearchException(ErrorCode.TASK_CANCELLED, "interrupted while waiting for a mapping", e);
+            throw new SearchException(ErrorCode.TASK_CANCELLED, "interrupted while waiting for a cluster state", e);
         }
     }
 
@@ -108,6 +123,49 @@ public final class GrpcMasterGateway implements MasterGateway {
             return !answer.hasFailure() || ErrorCode.of(answer.getFailure().getCode()) == ErrorCode.STALE_PRIMARY;
         } catch (SearchException rejectedOrNoAnswer) {
             return false;
+        }
+    }
+
+    /** The reports that arrive during one command go into the next. */
+    @Override
+    public ShardUpload report(UploadReports.Report report) {
+        Waiting own = new Waiting(report, new CompletableFuture<>());
+        reports.add(own);
+        reporting.lock();
+        try {
+            while (!own.after.isDone()) {
+                send(Stream.generate(reports::poll)
+                        .takeWhile(Objects::nonNull)
+                        .limit(MAX_REPORTS)
+                        .toList());
+            }
+        } finally {
+            reporting.unlock();
+        }
+        if (own.after.isCompletedExceptionally()) {
+            throw new SearchException(
+                    ErrorCode.UNAVAILABLE_SHARDS,
+                    "no master has recorded the state of the shard: "
+                            + own.after.exceptionNow().getMessage());
+        }
+        ShardId shard = report.getShard();
+        return Uploads.of(
+                own.after
+                        .resultNow()
+                        .indexByUuid(shard.getIndexUuid())
+                        .orElseThrow(() -> SearchException.noSuchIndex(shard.getIndexName())),
+                shard.getNumber());
+    }
+
+    private void send(List<Waiting> batch) {
+        ClusterCommand.Builder command = ClusterCommand.newBuilder();
+        batch.forEach(waiting -> command.getReportUploadsBuilder().addReports(waiting.report));
+        try {
+            ClusterState after =
+                    awaitState(master.execute(command.build(), REMOVAL_ATTEMPT, REMOVAL_ATTEMPT), "report-uploads");
+            batch.forEach(waiting -> waiting.after.complete(after));
+        } catch (RuntimeException e) {
+            batch.forEach(waiting -> waiting.after.completeExceptionally(e));
         }
     }
 }

@@ -2,6 +2,8 @@ package io.diagon.datanode.cluster;
 
 import io.diagon.protocol.common.ShardId;
 import io.diagon.protocol.mapping.IndexMapping;
+import io.diagon.protocol.upload.ShardUpload;
+import io.diagon.protocol.upload.UploadReports;
 
 /** The changes of the cluster state that shards on this node request from the master. Thread-safe. */
 public interface MasterGateway {
@@ -32,4 +34,11 @@ public interface MasterGateway {
             long primaryTerm,
             String targetAllocationId,
             long requiredFreeBytes);
+
+    /**
+     * Reports a manifest or an idle mark. Returns the record of the shard afterwards, which tells whether the masters have accepted the report.
+     *
+     * @throws io.diagon.error.SearchException if no master answers. The report may then still be recorded.
+     */
+    ShardUpload report(UploadReports.Report report);
 }

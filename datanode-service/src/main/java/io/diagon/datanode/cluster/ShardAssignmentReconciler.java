@@ -182,9 +182,13 @@ public final class ShardAssignmentReconciler implements IndexShard.FailureListen
                         open.shard(), allocationId, open.assignment().primary());
         IndexShard shard = new IndexShard(open.shard(), store, open.index(), open.assignment(), recovery, this);
         registry.put(shard);
+        shard.onStarted(() -> reconcile(Set.of(key)));
         inBackground(
                 key,
-                open.index().hasRecoverySource() && open.assignment().primary() ? opening.filling() : executor,
+                open.index().getRecoverySource().getShardsCount() > 0
+                                && open.assignment().primary()
+                        ? opening.filling()
+                        : executor,
                 () -> {
                     if (open.salvage()) {
                         Salvage.allow(store, key);
@@ -206,7 +210,7 @@ public final class ShardAssignmentReconciler implements IndexShard.FailureListen
 
     private void promote(IndexShard shard, ShardAssignment assignment) {
         inBackground(shard.key(), executor, () -> {
-            shard.promote(assignment, new DynamicMappingWriter(opening.master()::addFields));
+            shard.promote(assignment, new DynamicMappingWriter(opening.master()::addFields), opening.source());
             opening.promoted().accept(shard.key());
         });
     }

@@ -42,6 +42,12 @@ public record DataNodeProperties(
         MEMORY
     }
 
+    public enum Role {
+        DATA,
+        /** Takes search replicas, and nothing that must be durable. */
+        SEARCH
+    }
+
     /**
      * @param data a directory that no other node uses
      * @param repo directories that all data nodes share, for snapshot repositories
@@ -61,6 +67,7 @@ public record DataNodeProperties(
     public record Node(
             @Nullable String name,
             @DefaultValue("127.0.0.1") String host,
+            @DefaultValue("data") Role role,
             @Nullable Map<String, String> attributes) {}
 
     /**
@@ -82,14 +89,14 @@ public record DataNodeProperties(
     /**
      * @param openReaders open scrolls and points in time, counted per shard
      * @param requestCacheBytes size of the request cache
-     * @param snapshotCacheSize disk space for the blocks of remote snapshots
+     * @param fileCacheSize disk space for the pages of remote segments
      */
     public record Search(
             @DefaultValue("0") int threads,
             @DefaultValue("0") int queueSize,
             @DefaultValue("0") int openReaders,
             @DefaultValue("0") long requestCacheBytes,
-            @DefaultValue("10GB") DataSize snapshotCacheSize) {}
+            @DefaultValue("0") DataSize fileCacheSize) {}
 
     /** @param maxBytes bytes of all write requests in memory */
     public record Write(
@@ -136,7 +143,8 @@ public record DataNodeProperties(
                 new DataNodeSettings.SnapshotStorage(
                         path.repo().stream().map(Path::of).toList(),
                         path.s3Endpoints(),
-                        search.snapshotCacheSize().toBytes()),
+                        search.fileCacheSize().toBytes(),
+                        node.role() == Role.SEARCH),
                 limits());
     }
 

@@ -6,6 +6,7 @@ import io.diagon.kubernetes.KubernetesApi;
 import java.time.Duration;
 import org.springframework.beans.factory.annotation.Value;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnCloudPlatform;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
 import org.springframework.boot.cloud.CloudPlatform;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
@@ -22,7 +23,9 @@ class PodConfiguration {
         return new PodAttributes(api, namespace, pod, PAUSE);
     }
 
+    /** A search node never drains, and the random name of its pod may end in digits like an ordinal. */
     @Bean
+    @ConditionalOnProperty(name = "diagon.node.role", havingValue = "data", matchIfMissing = true)
     StatefulSetScale statefulSetScale(
             KubernetesApi api, @Value("${POD_NAMESPACE}") String namespace, @Value("${POD_NAME}") String pod) {
         return new StatefulSetScale(api, namespace, pod);

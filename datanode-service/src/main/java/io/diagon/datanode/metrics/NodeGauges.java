@@ -62,7 +62,7 @@ public final class NodeGauges {
     }
 
     /** Adds a value that only increases. */
-    private <T> void counter(String name, String description, T source, ToDoubleFunction<T> value, String... tags) {
+    <T> void counter(String name, String description, T source, ToDoubleFunction<T> value, String... tags) {
         FunctionCounter.builder(name, source, value)
                 .description(description)
                 .tags(tags)

@@ -11,6 +11,7 @@ import io.diagon.protocol.shard.UncleanShutdown;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Supplier;
 
 /** Statistics of the process and its host. */
 public final class NodeStatistics {
@@ -23,12 +24,14 @@ public final class NodeStatistics {
     }
 
     /** Must be called every second. */
-    public void sample() {
+    public void sample(Supplier<NodeSample.Bucket.Builder> bucket) {
         Runtime jvm = Runtime.getRuntime();
         DiskSpace disk = sources.disk();
         sampler.tick(
                 System.currentTimeMillis(),
                 () -> NodeSample.newBuilder()
+                        .setBucket(
+                                bucket.get().setViewLagSeconds(sources.groups().maxViewLagSeconds()))
                         .setHeap(usage(jvm.totalMemory() - jvm.freeMemory(), jvm.maxMemory()))
                         .setEngine(usage(
                                 sources.engines().memoryBytes(),

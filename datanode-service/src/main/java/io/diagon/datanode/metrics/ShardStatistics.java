@@ -170,7 +170,7 @@ public final class ShardStatistics {
         if (shard.state() == ShardState.STARTED) {
             EngineStats engine = shard.recentStats();
             local.setDocs(engine.getDocs())
-                    .setStoreBytes(engine.getStoreBytes())
+                    .setStoreBytes(engine.getStoreBytes() - engine.getRemoteBytes())
                     .setMaxSeqNo(shard.replicationState().maxSeqNo());
         }
         return local.build();

@@ -161,6 +161,16 @@ public final class JournaledEngines implements EngineProvider {
         }
 
         @Override
+        public boolean releaseFiles(ShardView uploaded) {
+            return calls.make(Phase.OTHER, () -> engine.releaseFiles(uploaded));
+        }
+
+        @Override
+        public boolean downloadFile() {
+            return calls.make(Phase.OTHER, engine::downloadFile);
+        }
+
+        @Override
         public EngineSearcher acquireSearcher() {
             return new Searcher(engine.acquireSearcher(), calls);
         }

@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * Keeps the files of a commit while a new shard is made from them, or while they are uploaded. The snapshot has hard links to the files. The engine replaces files and never changes
+ * Keeps the files of a commit while a new shard is made from them. The snapshot has hard links to the files. The engine replaces files and never changes
  * them, so the links keep the content.
  */
 public final class CommitSnapshot implements Closeable {

@@ -4,6 +4,7 @@ import io.diagon.datanode.admission.WorkerPool;
 import io.diagon.datanode.shard.IndexShard;
 import io.diagon.datanode.shard.ShardMaintenance;
 import io.diagon.engine.ShardEngine;
+import io.diagon.engine.ViewFiles;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.protocol.replication.FileChunk;
@@ -22,6 +23,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.UUID;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -37,6 +39,8 @@ final class IncomingSegments {
     private final WorkerPool pool;
     private final Path directory;
     private final String unfinished = "." + UUID.randomUUID();
+    /** The names of the segments that the engine has. */
+    private Set<String> installed = Set.of();
 
     IncomingSegments(IndexShard copy, WorkerPool pool) {
         this.copy = copy;
@@ -44,19 +48,16 @@ final class IncomingSegments {
         this.directory = copy.store().incoming(copy.key());
     }
 
-    static List<ViewFile> filesOf(ShardView view) {
-        return Stream.concat(
-                        view.getSegmentsList().stream(),
-                        view.hasDeletions() ? Stream.of(view.getDeletions()) : Stream.empty())
-                .toList();
-    }
-
     /** Returns the segments of the first view that are not on this disk. Deletes the files that earlier streams have sent in vain. */
     List<ViewFile> offer(ShardView view) {
         try {
             Files.createDirectories(directory);
+            copy.remote().resume();
+            // A remote segment may be in a blob that this primary does not name.
+            installed = names(copy.openedCopy().engine().describe().getSegmentsList().stream()
+                    .filter(segment -> !segment.hasLocation()));
             List<ViewFile> needed = notInstalled(view.getSegmentsList());
-            Set<String> names = needed.stream().map(ViewFile::getName).collect(Collectors.toSet());
+            Set<String> names = names(needed.stream());
             retain(names::contains);
             List<ViewFile> lacking = new ArrayList<>();
             for (ViewFile segment : needed) {
@@ -134,12 +135,19 @@ final class IncomingSegments {
 
     /** Installs the view, and deletes the files that no later view needs. The caller holds the write lock. */
     void install(long primaryTerm, ShardView view) {
-        for (ViewFile file : notInstalled(filesOf(view))) {
+        for (ViewFile file : notInstalled(ViewFiles.all(view))) {
             if (!Files.exists(path(file.getName()))) {
                 throw missing(file);
             }
         }
-        copy.openedCopy().maintenance().install(primaryTerm, view);
+        Supplier<ShardView> install = () -> {
+            copy.openedCopy().maintenance().install(primaryTerm, view);
+            return view;
+        };
+        // The heads of new remote segments come from a repository, and no carrier thread may wait for that.
+        boolean mayWait = view.getSegmentsList().stream()
+                .anyMatch(segment -> segment.hasLocation() && !installed.contains(segment.getName()));
+        installed = names((mayWait ? pool.orRemote(true).call(install) : install.get()).getSegmentsList().stream());
         try {
             retain(name -> name.endsWith(unfinished) || view.getUpcomingList().contains(name));
         } catch (IOException e) {
@@ -148,12 +156,13 @@ final class IncomingSegments {
     }
 
     private List<ViewFile> notInstalled(List<ViewFile> files) {
-        Set<String> installed = copy.replicaView().installed().getSegmentsList().stream()
-                .map(ViewFile::getName)
-                .collect(Collectors.toSet());
         return files.stream()
-                .filter(file -> !installed.contains(file.getName()))
+                .filter(file -> !file.hasLocation() && !installed.contains(file.getName()))
                 .toList();
+    }
+
+    private static Set<String> names(Stream<ViewFile> files) {
+        return files.map(ViewFile::getName).collect(Collectors.toSet());
     }
 
     private void retain(Predicate<String> isNeeded) throws IOException {

@@ -14,6 +14,7 @@ import io.diagon.protocol.write.WriteOperation;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -21,6 +22,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -44,7 +46,7 @@ public final class PrimaryGroup {
      *
      * @param assigned whether it is in the routing table; otherwise it is only in the in-sync set
      */
-    record Follower(String allocationId, @Nullable Node node, boolean assigned) {}
+    record Follower(String allocationId, @Nullable Node node, boolean assigned, boolean searchOnly, boolean started) {}
 
     private record Waiter(long seqNo, CompletableFuture<Integer> done) {}
 
@@ -58,6 +60,10 @@ public final class PrimaryGroup {
 
     private ClusterState applied = ClusterState.UNKNOWN;
     private final ActiveCopies active;
+    private final IdlePrimary idle;
+    /** The search replicas that refreshes wait for. The tracker does not know them, because writes do not wait. */
+    private final Set<String> searching = new HashSet<>();
+
     private @Nullable SearchException stopped;
 
     /** The caller holds the write lock of the shard. */
@@ -65,6 +71,7 @@ public final class PrimaryGroup {
         this.shard = shard;
         this.active = new ActiveCopies(shard.id());
         this.context = context;
+        this.idle = new IdlePrimary(shard, term, context.master(), active);
         shard.translog().syncAll();
         this.views = new PrimaryViews(shard, context.pool());
         shard.maintenance().setViewListener(views);
@@ -89,25 +96,33 @@ public final class PrimaryGroup {
             return;
         }
         applied = state;
-        active.set(started, copies);
+        active.set(started, copies, state.dataNodes(false).size());
         tracker.apply(
                 followers.stream()
-                        .filter(Follower::assigned)
+                        .filter(follower -> follower.assigned() && !follower.searchOnly())
                         .map(Follower::allocationId)
                         .toList(),
                 inSync);
+        Set<String> searchReplicas = followers.stream()
+                .filter(Follower::searchOnly)
+                .map(Follower::allocationId)
+                .collect(Collectors.toSet());
+        searching.retainAll(searchReplicas);
         senders.entrySet().removeIf(entry -> {
-            boolean gone = !tracker.isTracked(entry.getKey());
+            boolean gone = !tracker.isTracked(entry.getKey()) && !searchReplicas.contains(entry.getKey());
             if (gone) {
                 entry.getValue().close();
             }
             return gone;
         });
         for (Follower follower : followers) {
-            if (tracker.isTracked(follower.allocationId())) {
+            if (follower.searchOnly() && follower.started()) {
+                searching.add(follower.allocationId());
+            }
+            if (follower.searchOnly() || tracker.isTracked(follower.allocationId())) {
                 ReplicaSender sender = senders.get(follower.allocationId());
                 if (sender == null) {
-                    sender = new ReplicaSender(this, follower.allocationId());
+                    sender = new ReplicaSender(this, follower.allocationId(), follower.searchOnly());
                     senders.put(follower.allocationId(), sender);
                     Thread.ofVirtual()
                             .name("diagon-copy-" + follower.allocationId())
@@ -171,6 +186,7 @@ public final class PrimaryGroup {
                 throw new SearchException(ErrorCode.SHARD_NOT_FOUND, "shard is not the primary that it was");
             }
             requirePrimary();
+            idle.clearMark();
             long position;
             try {
                 batch.run();
@@ -288,6 +304,7 @@ public final class PrimaryGroup {
      * @param wanted started copies; -1: all
      */
     public void awaitCopies(int wanted, long timeoutMillis) {
+        idle.wake();
         active.await(wanted, timeoutMillis);
         requireEnoughInSync();
     }
@@ -321,11 +338,13 @@ public final class PrimaryGroup {
 
     /** The number of in-sync copies that are missing. */
     synchronized int copiesMissing() {
-        return stopped == null ? Math.max(0, active.total() - tracker.inSync().size()) : 0;
+        return stopped == null && !shard.remote().isIdle()
+                ? Math.max(0, active.total() - tracker.inSync().size())
+                : 0;
     }
 
     /** Whether this copy is no longer the primary of the term. */
-    synchronized boolean isStopped() {
+    public synchronized boolean isStopped() {
         return stopped != null;
     }
 
@@ -360,11 +379,21 @@ public final class PrimaryGroup {
 
     synchronized void removeCopy(String id) {
         tracker.removeCopy(id);
+        searching.remove(id);
         inSyncChanged();
     }
 
+    /** From now on, refreshes wait for the search replica. Returns false if it is not wanted any more. */
+    synchronized boolean markSearching(String id) {
+        if (senders.containsKey(id) && searching.add(id)) {
+            inSyncChanged();
+        }
+        return searching.contains(id);
+    }
+
+    /** Whether refreshes wait for the copy. Writes do too, unless it is a search replica. */
     synchronized boolean isInSync(String id) {
-        return tracker.isInSync(id);
+        return tracker.isInSync(id) || searching.contains(id);
     }
 
     /** Whether a write, a refresh, a view or a commit waits for copies. */
@@ -389,11 +418,12 @@ public final class PrimaryGroup {
     private void inSyncChanged() {
         Set<String> others = tracker.inSync();
         others.remove(tracker.ownId());
+        others.addAll(searching);
         views.setInSync(stopped == null ? others : Set.of());
         completeWaiters();
     }
 
-    boolean coversEarlierTerms(long checkpoint) {
+    public boolean coversEarlierTerms(long checkpoint) {
         return tracker.coversEarlierTerms(checkpoint);
     }
 
@@ -403,6 +433,10 @@ public final class PrimaryGroup {
 
     IndexShard shard() {
         return shard;
+    }
+
+    public IdlePrimary idle() {
+        return idle;
     }
 
     public PrimaryViews views() {

@@ -3,10 +3,12 @@ package io.diagon.datanode.replication;
 import io.diagon.cluster.ClusterState;
 import io.diagon.cluster.ShardCopies;
 import io.diagon.cluster.ShardKey;
+import io.diagon.cluster.Uploads;
 import io.diagon.datanode.admission.WorkerPool;
 import io.diagon.datanode.cluster.MasterGateway;
 import io.diagon.datanode.replication.PrimaryGroup.Follower;
 import io.diagon.datanode.shard.IndexShard;
+import io.diagon.datanode.shard.Monitors;
 import io.diagon.datanode.shard.ShardRegistry;
 import io.diagon.datanode.shard.ShardState;
 import io.diagon.error.ErrorCode;
@@ -22,6 +24,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -85,23 +88,9 @@ public final class PrimaryGroups {
     }
 
     private synchronized @Nullable PrimaryGroup await(IndexShard shard, long millis) {
-        long end = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(millis);
-        try {
-            while (true) {
-                PrimaryGroup group = groupOf(shard);
-                if (group != null && group.term() == shard.assignment().primaryTerm()) {
-                    return group;
-                }
-                long left = TimeUnit.NANOSECONDS.toMillis(end - System.nanoTime());
-                if (left <= 0) {
-                    return null;
-                }
-                wait(left);
-            }
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new SearchException(ErrorCode.TASK_CANCELLED, "interrupted while waiting for a primary", e);
-        }
+        BooleanSupplier isCurrent = () -> groupOf(shard) instanceof PrimaryGroup group
+                && group.term() == shard.assignment().primaryTerm();
+        return Monitors.await(this, Duration.ofMillis(millis), isCurrent) ? groupOf(shard) : null;
     }
 
     /** The shards that have a group. */
@@ -153,7 +142,7 @@ public final class PrimaryGroups {
         if (group != null) {
             group.apply(
                     current,
-                    followers(current, shard, inSync),
+                    followers(current, shard, inSync, Uploads.isIdle(index, number)),
                     inSync,
                     started(current, shard),
                     index.getNumberOfReplicas() + 1);
@@ -253,26 +242,33 @@ public final class PrimaryGroups {
     private static int started(ClusterState state, IndexShard shard) {
         return (int) state.shards(shard.id().getIndexUuid()).stream()
                 .filter(copy -> copy.getShard() == shard.id().getNumber())
-                .filter(ShardCopies::isActive)
+                .filter(copy -> ShardCopies.isActive(copy) && !copy.getSearchOnly())
                 .count();
     }
 
-    private static List<Follower> followers(ClusterState state, IndexShard shard, List<String> inSync) {
+    /** The search replicas of an idle shard follow its manifest, so the primary can suspend its engine. */
+    private static List<Follower> followers(ClusterState state, IndexShard shard, List<String> inSync, boolean isIdle) {
         String own = shard.assignment().allocationId();
         List<Follower> followers = new ArrayList<>();
         List<String> assigned = new ArrayList<>(List.of(own));
         for (ShardRouting copy : state.shards(shard.id().getIndexUuid())) {
             boolean follows = copy.getShard() == shard.id().getNumber()
                     && copy.getState() != ShardRouting.State.UNASSIGNED
-                    && !copy.getAllocationId().equals(own);
+                    && !copy.getAllocationId().equals(own)
+                    && !(isIdle && copy.getSearchOnly());
             if (follows) {
                 assigned.add(copy.getAllocationId());
-                followers.add(new Follower(copy.getAllocationId(), state.node(copy.getNodeId()), true));
+                followers.add(new Follower(
+                        copy.getAllocationId(),
+                        state.node(copy.getNodeId()),
+                        true,
+                        copy.getSearchOnly(),
+                        ShardCopies.isActive(copy)));
             }
         }
         inSync.stream()
                 .filter(id -> !assigned.contains(id))
-                .forEach(id -> followers.add(new Follower(id, null, false)));
+                .forEach(id -> followers.add(new Follower(id, null, false, false, false)));
         return followers;
     }
 

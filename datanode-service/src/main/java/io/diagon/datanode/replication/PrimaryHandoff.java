@@ -97,7 +97,7 @@ public final class PrimaryHandoff {
 
     private static List<ShardRouting> copies(ClusterState state, ShardId shard) {
         return state.shards(shard.getIndexUuid()).stream()
-                .filter(copy -> copy.getShard() == shard.getNumber())
+                .filter(copy -> copy.getShard() == shard.getNumber() && !copy.getSearchOnly())
                 .toList();
     }
 

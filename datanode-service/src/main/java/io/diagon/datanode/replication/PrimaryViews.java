@@ -119,6 +119,11 @@ public final class PrimaryViews implements ViewListener {
                 .orElse(0);
     }
 
+    /** Whether a copy gets views from this primary now. */
+    public boolean hasSenders() {
+        return !senders.isEmpty();
+    }
+
     void add(ViewSender sender) {
         senders.add(sender);
     }

@@ -40,6 +40,9 @@ final class ReplicaSender implements Runnable {
 
     private final PrimaryGroup group;
     private final String allocationId;
+    /** A search replica gets views, and no records. */
+    private final boolean isSearchOnly;
+
     private final Wakeup wakeup = new Wakeup();
 
     /** Null: the copy has no node. It can only be removed then. */
@@ -51,7 +54,8 @@ final class ReplicaSender implements Runnable {
     /** Counts the sessions that have compared the logs since the copy installed a view. */
     private int sessionsWithoutView;
 
-    ReplicaSender(PrimaryGroup group, String allocationId) {
+    ReplicaSender(PrimaryGroup group, String allocationId, boolean isSearchOnly) {
+        this.isSearchOnly = isSearchOnly;
         this.group = group;
         this.allocationId = allocationId;
     }
@@ -105,7 +109,8 @@ final class ReplicaSender implements Runnable {
                 throw new SearchException(ErrorCode.ILLEGAL_STATE, "copy has lost acknowledged operations");
             }
             sessionsWithoutView++;
-            try (ViewSender views = ViewSender.start(group, allocationId, target, wakeup)) {
+            // If the repository is down, the next session sends the files that the primary has.
+            try (ViewSender views = ViewSender.start(group, allocationId, target, wakeup, sessionsWithoutView == 1)) {
                 sendRecords(stream, views, position + 1);
             }
         }
@@ -142,7 +147,8 @@ final class ReplicaSender implements Runnable {
                 continue;
             }
             long from = installed == null ? next : Math.max(next, installed.getCheckpoint() + 1);
-            boolean isTrimmed = from <= group.shard().replicationState().maxSeqNo()
+            boolean isTrimmed = !isSearchOnly
+                    && from <= group.shard().replicationState().maxSeqNo()
                     && !group.shard().translog().contains(from);
             if (isTrimmed && group.isInSync(allocationId)) {
                 // Only a view has these operations, but the next view may wait for the checkpoint of this copy.
@@ -150,13 +156,17 @@ final class ReplicaSender implements Runnable {
                         ErrorCode.ILLEGAL_STATE,
                         "log no longer has the operations that a copy in sync needs [" + from + "]");
             }
-            List<LogRecord> records = group.shard().maintenance().guarded(() -> cursor.read(from, BATCH_BYTES));
+            List<LogRecord> records = isSearchOnly
+                    ? List.of()
+                    : group.shard().maintenance().guarded(() -> cursor.read(from, BATCH_BYTES));
             AppendOperations state = AppendOperations.newBuilder()
                     .setGlobalCheckpoint(group.globalCheckpoint())
                     .setInSync(sent.getInSync()
                             || (!isTrimmed
                                     && views.isClose()
-                                    && group.markInSync(allocationId)
+                                    && (isSearchOnly
+                                            ? group.markSearching(allocationId)
+                                            : group.markInSync(allocationId))
                                     && views.hasRequiredView()))
                     .setStale(views.isStale())
                     .build();
@@ -200,7 +210,7 @@ final class ReplicaSender implements Runnable {
     private static Duration removalDelay(SearchException e) {
         return switch (e.code()) {
             case NODE_NOT_CONNECTED, CIRCUIT_OPEN -> UNREACHABLE;
-            case SHARD_NOT_FOUND, REJECTED_EXECUTION, INTERNAL -> NOT_READY;
+            case SHARD_NOT_FOUND, REJECTED_EXECUTION, INTERNAL, REPOSITORY -> NOT_READY;
             default -> Duration.ZERO;
         };
     }

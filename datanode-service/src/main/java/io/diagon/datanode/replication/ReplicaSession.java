@@ -67,7 +67,7 @@ public final class ReplicaSession {
         TermHistory primary = new TermHistory(request.getTermsList());
         return locked((open, position) -> {
             long lastCommon = position.lastCommonSeqNo(term, primary, request.getMaxSeqNo());
-            if (lastCommon < position.maxSeqNo()) {
+            if (lastCommon < position.maxSeqNo() && !copy.assignment().searchOnly()) {
                 truncate(
                         copy,
                         open,

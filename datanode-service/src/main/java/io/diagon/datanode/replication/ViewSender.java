@@ -2,6 +2,7 @@ package io.diagon.datanode.replication;
 
 import io.diagon.datanode.shard.ShardCounters;
 import io.diagon.engine.EngineView;
+import io.diagon.engine.ViewFiles;
 import io.diagon.engine.ViewTransfer;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
@@ -39,6 +40,7 @@ final class ViewSender implements AutoCloseable {
     private final String allocationId;
     private final Wakeup wakeup = new Wakeup();
     private final Wakeup session;
+    private final boolean usesRepository;
 
     /** One for each running merge. */
     private final List<Merged> merges = new CopyOnWriteArrayList<>();
@@ -55,15 +57,20 @@ final class ViewSender implements AutoCloseable {
     /** The installed view. Only for the thread of this sender. */
     private @Nullable EngineView base;
 
-    private ViewSender(PrimaryGroup group, String allocationId, Wakeup session) {
+    private ViewSender(PrimaryGroup group, String allocationId, Wakeup session, boolean usesRepository) {
+        this.usesRepository = usesRepository;
         this.group = group;
         this.allocationId = allocationId;
         this.session = session;
     }
 
-    /** @param session signalled after each view, and after a failure */
-    static ViewSender start(PrimaryGroup group, String allocationId, Node node, Wakeup session) {
-        ViewSender sender = new ViewSender(group, allocationId, session);
+    /**
+     * @param session signalled after each view, and after a failure
+     * @param usesRepository whether the copy reads the uploaded segments of its first view from the repository
+     */
+    static ViewSender start(
+            PrimaryGroup group, String allocationId, Node node, Wakeup session, boolean usesRepository) {
+        ViewSender sender = new ViewSender(group, allocationId, session, usesRepository);
         Thread.ofVirtual().name("diagon-views-" + allocationId).start(() -> sender.run(node));
         return sender;
     }
@@ -72,6 +79,7 @@ final class ViewSender implements AutoCloseable {
         group.views().add(this);
         try (ViewStream stream = new ViewStream(
                 group.shard(), new ReplicaStream(group.context().connections(), node, wakeup), this::requireOpen)) {
+            group.shard().remote().resume();
             while (true) {
                 stream.takeAnswers();
                 boolean hasSentView = sendNewestView(stream);
@@ -130,7 +138,10 @@ final class ViewSender implements AutoCloseable {
 
     private ShardView send(ViewStream stream, EngineView view) throws InterruptedException {
         try (ViewTransfer transfer = group.shard().engine().transfer(view, base)) {
-            ShardView description = transfer.description();
+            ShardView description = base == null && usesRepository
+                    ? ViewFiles.withLocations(
+                            transfer.description(), group.shard().remote().recordedSegments())
+                    : transfer.description();
             if (base == null && stream.offer(offerOf(description)) && !group.isInSync(allocationId)) {
                 recover(stream, transfer, description);
             } else {

@@ -3,6 +3,7 @@ package io.diagon.datanode.replication;
 import com.google.protobuf.ByteString;
 import io.diagon.datanode.recovery.RateLimiter;
 import io.diagon.datanode.shard.IndexShard;
+import io.diagon.engine.ViewFiles;
 import io.diagon.engine.ViewTransfer;
 import io.diagon.protocol.replication.FileChunk;
 import io.diagon.protocol.replication.OfferView;
@@ -63,7 +64,7 @@ final class ViewStream implements AutoCloseable {
      * @param rate null: no limit
      */
     void install(ViewTransfer transfer, ShardView view, @Nullable RateLimiter rate) throws InterruptedException {
-        List<ViewFile> files = IncomingSegments.filesOf(view);
+        List<ViewFile> files = ViewFiles.all(view);
         for (ViewFile file : files) {
             while (unsentBytes(file) > 0) {
                 int bytes =
@@ -80,10 +81,11 @@ final class ViewStream implements AutoCloseable {
         Set<String> kept = new HashSet<>(view.getUpcomingList());
         view.getSegmentsList().forEach(segment -> kept.add(segment.getName()));
         verified.retainAll(kept);
+        view.getSegmentsList().forEach(segment -> verified.add(segment.getName()));
     }
 
     boolean has(ViewFile file) {
-        return verified.contains(file.getName());
+        return file.hasLocation() || verified.contains(file.getName());
     }
 
     long unsentBytes(ViewFile file) {

@@ -1,10 +1,10 @@
 package io.diagon.datanode.repository;
 
+import com.google.protobuf.ByteString;
 import com.google.protobuf.MessageLite;
 import com.google.protobuf.Parser;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
-import io.diagon.protocol.repository.ShardManifest;
 import io.diagon.protocol.repository.SnapshotMetadata;
 import io.diagon.protocol.snapshot.Repository;
 import io.diagon.protocol.snapshot.Snapshot;
@@ -26,21 +26,24 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.zip.GZIPInputStream;
 import java.util.zip.GZIPOutputStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The snapshots in a repository. Thread-safe.
+ * The snapshots and the uploads in a repository. Thread-safe.
  *
  * <pre>
  * snapshots/UUID                     a Snapshot; it is written last and deleted first, so it decides whether the snapshot exists
  * metadata/UUID                      its SnapshotMetadata
- * shards/INDEX/SHARD/manifest-RANDOM a ShardManifest
- * shards/INDEX/SHARD/RANDOM          a file of a commit
+ * shards/INDEX/SHARD/manifest-RANDOM small files of a view, and its ShardManifest; see {@link ShardFiles}
+ * shards/INDEX/SHARD/segment-RANDOM  a large segment
+ * indices/…                          the same for uploads; see {@link UploadName}
  * </pre>
  *
  * No blob ever changes, and no blob lists the snapshots. So a crash at any point leaves only blobs that no snapshot uses. A message is stored with
@@ -56,13 +59,42 @@ public final class BlobRepository {
     private final Repository definition;
     private final BlobStore store;
     private final ShardFiles files;
+    private final RangeReads reads;
+    final RepositoryCounters counters;
+    final ManifestBlobs manifestBlobs = new ManifestBlobs();
     private final Map<String, Snapshot> snapshots = new ConcurrentHashMap<>();
     private final CountDownLatch closed = new CountDownLatch(1);
 
-    BlobRepository(Repository definition, BlobStore store) {
+    BlobRepository(Repository definition, BlobStore store, RangeReads reads, RepositoryCounters counters) {
+        this.reads = reads;
+        this.counters = counters;
         this.definition = definition;
         this.store = store;
         this.files = new ShardFiles(this, store, definition.getSettingsMap());
+    }
+
+    public String name() {
+        return definition.getName();
+    }
+
+    /** Reads a few megabytes at most. The result fails with {@code REPOSITORY}, at the latest after ten seconds. */
+    public CompletableFuture<ByteString> readRange(String blob, long offset, long length) {
+        CompletableFuture<ByteString> result = new CompletableFuture<>();
+        var _ = reads.read(store, blob, offset, length).whenComplete((bytes, cause) -> {
+            if (cause == null) {
+                counters.readBytes.add(length);
+                result.complete(bytes);
+            } else {
+                result.completeExceptionally(failure(
+                        blob,
+                        cause instanceof IOException known
+                                ? known
+                                : new IOException(
+                                        cause instanceof TimeoutException ? "no answer in time" : cause.toString(),
+                                        cause)));
+            }
+        });
+        return result;
     }
 
     public ShardFiles files() {
@@ -83,6 +115,7 @@ public final class BlobRepository {
     }
 
     SearchException failure(String name, IOException cause) {
+        counters.failures.increment();
         return new SearchException(
                 ErrorCode.REPOSITORY,
                 "[" + definition.getName() + "] blob [" + name + "] "
@@ -126,10 +159,6 @@ public final class BlobRepository {
         return read(METADATA + "/" + uuid, SnapshotMetadata.parser());
     }
 
-    public ShardManifest manifest(String name) {
-        return read(name, ShardManifest.parser());
-    }
-
     /** Makes a snapshot exist, whose shards are in the repository. */
     public void add(Snapshot snapshot, SnapshotMetadata metadata) {
         write(METADATA + "/" + snapshot.getUuid(), metadata);
@@ -164,40 +193,44 @@ public final class BlobRepository {
         }
     }
 
-    void write(String name, MessageLite message) {
-        boolean compresses = RepositorySettings.COMPRESS.in(definition.getSettingsMap());
+    private void write(String name, MessageLite message) {
         call(name, store -> {
-            ByteArrayOutputStream bytes = new ByteArrayOutputStream();
-            bytes.write(compresses ? 1 : 0);
-            try (OutputStream out = compresses ? new GZIPOutputStream(bytes) : bytes) {
-                message.writeTo(out);
-            }
-            byte[] content = bytes.toByteArray();
-            store.write(
-                    name,
-                    ByteBuffer.allocate(content.length + Integer.BYTES)
-                            .put(content)
-                            .putInt(DurableFiles.checksum(ByteBuffer.wrap(content)))
-                            .array());
+            store.write(name, encode(message, RepositorySettings.COMPRESS.in(definition.getSettingsMap())));
             return name;
         });
+    }
+
+    static byte[] encode(MessageLite message, boolean compresses) throws IOException {
+        ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+        bytes.write(compresses ? 1 : 0);
+        try (OutputStream out = compresses ? new GZIPOutputStream(bytes) : bytes) {
+            message.writeTo(out);
+        }
+        byte[] content = bytes.toByteArray();
+        return ByteBuffer.allocate(content.length + Integer.BYTES)
+                .put(content)
+                .putInt(DurableFiles.checksum(ByteBuffer.wrap(content)))
+                .array();
+    }
+
+    static <T> T decode(byte[] content, Parser<T> parser) throws IOException {
+        int length = content.length - Integer.BYTES;
+        if (length < 1
+                || ByteBuffer.wrap(content).getInt(length)
+                        != DurableFiles.checksum(ByteBuffer.wrap(content, 0, length))) {
+            throw new IOException("checksum does not match");
+        }
+        InputStream message = new ByteArrayInputStream(content, 1, length - 1);
+        return content[0] == 1
+                ? parser.parseFrom(readMetadata(new GZIPInputStream(message)))
+                : parser.parseFrom(message);
     }
 
     private <T> T read(String name, Parser<T> parser) {
         for (int attempt = 1; ; attempt++) {
             ReadableByteChannel opened = call(name, store -> store.read(name, 0, Long.MAX_VALUE));
             try (InputStream blob = Channels.newInputStream(opened)) {
-                byte[] content = readMetadata(blob);
-                int length = content.length - Integer.BYTES;
-                if (length < 1
-                        || ByteBuffer.wrap(content).getInt(length)
-                                != DurableFiles.checksum(ByteBuffer.wrap(content, 0, length))) {
-                    throw new IOException("checksum does not match");
-                }
-                InputStream message = new ByteArrayInputStream(content, 1, length - 1);
-                return content[0] == 1
-                        ? parser.parseFrom(readMetadata(new GZIPInputStream(message)))
-                        : parser.parseFrom(message);
+                return decode(readMetadata(blob), parser);
             } catch (IOException e) {
                 if (attempt == READ_ATTEMPTS) { // a broken connection looks like a damaged blob
                     throw failure(name, e);

@@ -1,14 +1,18 @@
 package io.diagon.datanode.repository;
 
 import io.diagon.cluster.Snapshots;
+import io.diagon.engine.ViewFiles;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.protocol.repository.IntegrityResponse;
-import io.diagon.protocol.repository.ShardManifest;
 import io.diagon.protocol.snapshot.OperationResult;
 import io.diagon.protocol.snapshot.ShardSnapshot;
 import io.diagon.protocol.snapshot.Snapshot;
+import io.diagon.protocol.snapshot.SnapshotDeletion;
+import io.diagon.protocol.view.BlobLocation;
+import io.diagon.protocol.view.ViewFile;
 import io.diagon.storage.BlobStore;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -23,7 +27,8 @@ public final class BlobUsage {
     private final BlobRepository repository;
     private final List<BlobStore.Blob> present = new ArrayList<>();
     private final Set<String> used = new HashSet<>();
-    private final Map<String, ShardManifest.File> files = new HashMap<>();
+    private final Set<String> manifests = new HashSet<>();
+    private final Map<BlobLocation, ViewFile> files = new HashMap<>();
     /** Prefixes of the blobs that a damaged snapshot or manifest may use. */
     private final Set<String> uncertain = new HashSet<>();
 
@@ -36,7 +41,9 @@ public final class BlobUsage {
         for (String directory : List.of(BlobRepository.SHARDS, BlobRepository.METADATA, BlobRepository.SNAPSHOTS)) {
             present.addAll(repository.call(directory, store -> store.list(directory)));
         }
-        present.addAll(repository.call(BlobRepository.SHARDS, BlobStore::listUploads));
+        repository.call(BlobRepository.SHARDS, BlobStore::listUploads).stream()
+                .filter(upload -> upload.name().startsWith(BlobRepository.SHARDS))
+                .forEach(present::add);
         snapshots = repository.list();
         snapshots.forEach(this::add);
     }
@@ -49,10 +56,12 @@ public final class BlobUsage {
         }
         Snapshots.shards(snapshot)
                 .map(ShardSnapshot::getManifest)
-                .filter(name -> !name.isEmpty() && used.add(name))
+                .filter(name -> !name.isEmpty() && manifests.add(name))
                 .forEach(name -> {
                     try {
-                        repository.manifest(name).getFilesList().forEach(file -> files.put(file.getBlob(), file));
+                        Manifest manifest = repository.files().manifest(name);
+                        manifest.blobs().forEach(used::add);
+                        ViewFiles.all(manifest.view()).forEach(file -> files.put(file.getLocation(), file));
                     } catch (SearchException damaged) {
                         anomalies.add(damaged.toFailure().getReason());
                         uncertain.add(name.substring(0, name.lastIndexOf('/') + 1));
@@ -63,23 +72,22 @@ public final class BlobUsage {
     private List<BlobStore.Blob> unused() {
         return present.stream()
                 .filter(blob -> !blob.uploadId().isEmpty()
-                        || (!used.contains(blob.name())
-                                && !files.containsKey(blob.name())
-                                && uncertain.stream().noneMatch(blob.name()::startsWith)))
+                        || (!used.contains(blob.name()) && uncertain.stream().noneMatch(blob.name()::startsWith)))
                 .toList();
     }
 
-    /**
-     * Deletes snapshots, and then all blobs that no snapshot uses.
-     *
-     * @param claim throws unless it is still the turn of this deletion. It runs after the listing, so the list has no blob of a later snapshot.
-     */
-    public static OperationResult delete(BlobRepository repository, List<String> uuids, Runnable claim) {
-        repository.delete(uuids.stream()
+    /** Deletes snapshots, and then all blobs that no snapshot and no index uses. */
+    public static OperationResult delete(
+            BlobRepository repository, SnapshotDeletion deletion, UploadSweep.Cluster cluster) {
+        repository.delete(deletion.getUuidsList().stream()
                 .map(uuid -> new BlobStore.Blob(BlobRepository.SNAPSHOTS + "/" + uuid, 0, ""))
                 .toList());
-        List<BlobStore.Blob> unused = new BlobUsage(repository).unused();
-        claim.run();
+        List<BlobStore.Blob> unused =
+                new ArrayList<>(deletion.getOnlyUploads() ? List.of() : new BlobUsage(repository).unused());
+        if (deletion.getUuidsCount() == 0) {
+            unused.addAll(UploadSweep.garbage(repository, cluster));
+        }
+        cluster.claim(); // after the listing, so the list has no blob of a later snapshot
         repository.delete(unused);
         return OperationResult.newBuilder()
                 .setDeletedBlobs(unused.size())
@@ -88,22 +96,25 @@ public final class BlobUsage {
                 .build();
     }
 
-    /** Reads every blob that a snapshot uses. */
-    public static IntegrityResponse verify(BlobRepository repository) {
+    /** Reads every blob that a snapshot uses. One file at a time is in the directory. */
+    public static IntegrityResponse verify(BlobRepository repository, Path directory) {
         BlobUsage usage = new BlobUsage(repository);
         for (Snapshot snapshot : usage.snapshots) {
             usage.check(() -> repository.snapshot(snapshot.getUuid()));
             usage.check(() -> repository.metadata(snapshot.getUuid()));
         }
-        usage.files
-                .values()
-                .forEach(file -> usage.check(() ->
-                        repository.files().read(file, 0, file.getChecksumsCount(), (_, _) -> repository.pause(0))));
+        for (ViewFile file : usage.files.values()) {
+            try {
+                usage.check(() -> repository.files().download(file, directory, _ -> {}));
+            } finally {
+                var _ = directory.resolve(file.getName()).toFile().delete();
+            }
+        }
         return IntegrityResponse.newBuilder()
                 .setSnapshots(usage.snapshots.size())
-                .setBlobs((long) usage.used.size() + usage.files.size())
+                .setBlobs(usage.used.size())
                 .setBytes(usage.files.values().stream()
-                        .mapToLong(ShardManifest.File::getBytes)
+                        .mapToLong(ViewFile::getBytes)
                         .sum())
                 .addAllAnomalies(usage.anomalies.stream().limit(MAX_ANOMALIES).toList())
                 .setUnusedBlobs(usage.unused().size())

@@ -1,5 +1,7 @@
 package io.diagon.datanode.repository;
 
+import io.diagon.cluster.ClusterState;
+import io.diagon.cluster.Snapshots;
 import io.diagon.datanode.settings.DataNodeSettings;
 import io.diagon.index.Wildcards;
 import io.diagon.protocol.snapshot.Repository;
@@ -29,6 +31,8 @@ public final class Repositories implements AutoCloseable {
     private final List<Path> directories;
     private final List<String> s3Endpoints;
     private final Map<Repository, Open> open = new HashMap<>();
+    private final RepositoryCounters counters = new RepositoryCounters();
+    private final RangeReads reads = new RangeReads();
     private boolean closed;
 
     public Repositories(DataNodeSettings.SnapshotStorage storage) {
@@ -43,8 +47,23 @@ public final class Repositories implements AutoCloseable {
             throw BlobRepository.stopping();
         }
         return open.computeIfAbsent(
-                        definition, _ -> new Open(new BlobRepository(definition, store(definition)), System.nanoTime()))
+                        definition,
+                        _ -> new Open(
+                                new BlobRepository(definition, store(definition), reads, counters), System.nanoTime()))
                 .repository();
+    }
+
+    /** Fails with {@code REPOSITORY_MISSING} if it is not registered. */
+    public BlobRepository get(ClusterState state, String name) {
+        return get(Snapshots.repository(state, name));
+    }
+
+    public RepositoryCounters counters() {
+        return counters;
+    }
+
+    private void count(BlobStore.Request kind) {
+        counters.requests(kind).increment();
     }
 
     private BlobStore store(Repository definition) {
@@ -58,13 +77,13 @@ public final class Repositories implements AutoCloseable {
                             "endpoint [" + endpoint
                                     + "] doesn't match any of those specified by diagon.path.s3-endpoints");
                 }
-                return new S3BlobStore(definition.getSettingsMap(), DIRECTORY);
+                return new S3BlobStore(definition.getSettingsMap(), DIRECTORY, this::count);
             }
             String location = RepositorySettings.LOCATION.in(definition.getSettingsMap());
             return directories.stream()
                     .flatMap(directory -> Stream.of(directory.resolve(location).normalize())
                             .filter(path -> path.startsWith(directory)))
-                    .map(path -> new FileBlobStore(path.resolve(DIRECTORY)))
+                    .map(path -> new FileBlobStore(path.resolve(DIRECTORY), this::count))
                     .findFirst()
                     .orElseThrow(() -> RepositorySettings.invalid(
                             definition,
@@ -91,6 +110,7 @@ public final class Repositories implements AutoCloseable {
     @Override
     public synchronized void close() {
         closed = true;
+        reads.close();
         open.values().forEach(each -> each.repository().close());
     }
 

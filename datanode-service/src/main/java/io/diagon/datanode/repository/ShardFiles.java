@@ -3,18 +3,23 @@ package io.diagon.datanode.repository;
 import com.google.protobuf.ByteString;
 import io.diagon.cluster.ShardKey;
 import io.diagon.datanode.recovery.RateLimiter;
+import io.diagon.engine.NativeShardEngine;
+import io.diagon.engine.ViewFiles;
+import io.diagon.engine.ViewTransfer;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.protocol.repository.ShardManifest;
-import io.diagon.protocol.snapshot.ShardSnapshot;
+import io.diagon.protocol.view.BlobLocation;
+import io.diagon.protocol.view.ShardView;
+import io.diagon.protocol.view.ViewFile;
 import io.diagon.settings.RepositorySettings;
 import io.diagon.storage.BlobStore;
 import io.diagon.storage.DurableFiles;
+import java.io.EOFException;
 import java.io.IOException;
-import java.io.RandomAccessFile;
-import java.lang.foreign.Arena;
-import java.lang.foreign.MemorySegment;
+import java.io.InputStream;
 import java.nio.ByteBuffer;
+import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
 import java.nio.channels.ReadableByteChannel;
 import java.nio.file.Path;
@@ -22,82 +27,68 @@ import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
-import java.util.Set;
 import java.util.UUID;
-import java.util.function.Consumer;
+import java.util.concurrent.CompletionException;
 import java.util.function.LongConsumer;
+import java.util.function.UnaryOperator;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Copies the files of commits into a repository and out of it, with a checksum for each block and at a limited rate. Thread-safe. */
+/**
+ * Copies views into a repository and out of it. Thread-safe.
+ *
+ * <p>An upload writes a blob for each new large segment, and one more: the new small files, the manifest, and the length of the manifest as a
+ * big-endian int. The files have checksums of their own.
+ */
 public final class ShardFiles {
-    public static final int BLOCK_BYTES = 1 << 20;
-
+    static final String MANIFEST = "manifest";
     private static final Logger LOG = LoggerFactory.getLogger(ShardFiles.class);
-    private static final int FOOTER_BYTES = 32;
+    /** Smaller files share a blob, which saves requests. But the blob stays until merges have replaced the last of them. */
+    private static final long LARGE_BYTES = 32 << 20;
+
+    private static final Pattern MANIFEST_NAME = Pattern.compile("(.+)#(\\d{1,18})\\+(\\d{1,9})");
+    private static final int BUFFER_BYTES = 256 << 10;
     private static final int READ_ATTEMPTS = 5;
     private static final long LONGEST_PAUSE_NANOS = 200_000_000;
 
-    /** Gets the blocks of a file in ascending order. */
-    @FunctionalInterface
-    public interface BlockConsumer {
-        void accept(int block, ByteBuffer bytes);
-    }
-
     private final BlobRepository repository;
     private final BlobStore store;
-    private final RateLimiter uploads;
+    private final RateLimiter snapshots;
     private final RateLimiter restores;
 
     ShardFiles(BlobRepository repository, BlobStore store, Map<String, String> settings) {
         this.repository = repository;
         this.store = store;
-        this.uploads = new RateLimiter(() -> RepositorySettings.SNAPSHOT_RATE.in(settings), System::nanoTime);
+        this.snapshots = new RateLimiter(() -> RepositorySettings.SNAPSHOT_RATE.in(settings), System::nanoTime);
         this.restores = new RateLimiter(() -> RepositorySettings.RESTORE_RATE.in(settings), System::nanoTime);
     }
 
     /**
-     * Uploads the files that the previous manifest does not have, and a manifest of all of them. After a failure it deletes what it has written.
+     * Uploads the files of the draft that have no location, and the manifest. It has no rate limit, because it must keep up with the writes.
      *
-     * @param previous the manifest of the shard in an existing snapshot; empty: there is none
-     * @param verify checks a file before it is uploaded
      * @param checkCancelled throws to end the upload
      */
-    public ShardSnapshot.Builder upload(
-            ShardKey shard, List<Path> files, String previous, Consumer<Path> verify, Runnable checkCancelled) {
-        String directory = BlobRepository.SHARDS + "/" + shard.indexUuid() + "/" + shard.number() + "/";
-        ShardManifest known = usable(previous);
-        ShardManifest.Builder manifest = ShardManifest.newBuilder();
-        ShardSnapshot.Builder result = ShardSnapshot.newBuilder().setFiles(files.size());
+    public Manifest upload(ViewTransfer transfer, ShardManifest draft, UploadName name, Runnable checkCancelled) {
+        return write(transfer, draft, name::newBlob, _ -> {}, checkCancelled);
+    }
+
+    /** Like {@link #upload}, at the rate of snapshots. After a failure it deletes what it has written. */
+    public Manifest uploadSnapshot(
+            ViewTransfer transfer, ShardManifest draft, ShardKey shard, Runnable checkCancelled) {
         List<BlobStore.Blob> written = new ArrayList<>();
+        UnaryOperator<String> names = kind -> {
+            written.add(new BlobStore.Blob(
+                    BlobRepository.SHARDS + "/" + shard.indexUuid() + "/" + shard.number() + "/" + kind + "-"
+                            + UUID.randomUUID(),
+                    0,
+                    ""));
+            return written.getLast().name();
+        };
         try {
-            for (Path path : files) {
-                ShardManifest.File.Builder file = identity(path);
-                Optional<ShardManifest.File> same = known.getFilesList().stream()
-                        .filter(other -> other.getBytes() == file.getBytes()
-                                && other.getFooter().equals(file.getFooter()))
-                        .findFirst();
-                if (same.isPresent()) {
-                    file.setBlob(same.get().getBlob())
-                            .addAllChecksums(same.get().getChecksumsList());
-                } else {
-                    verify.accept(path);
-                    file.setBlob(directory + UUID.randomUUID()).addAllChecksums(checksums(path));
-                    written.add(new BlobStore.Blob(file.getBlob(), file.getBytes(), ""));
-                    write(file.getBlob(), path, checkCancelled);
-                    result.setNewFiles(result.getNewFiles() + 1).setNewBytes(result.getNewBytes() + file.getBytes());
-                }
-                manifest.addFiles(file);
-                result.setBytes(result.getBytes() + file.getBytes());
-            }
-            if (manifest.build().equals(known)) {
-                return result.setManifest(previous);
-            }
-            checkCancelled.run();
-            result.setManifest(directory + "manifest-" + UUID.randomUUID());
-            repository.write(result.getManifest(), manifest.build());
-            return result;
+            return write(transfer, draft, names, bytes -> throttle(snapshots, bytes, checkCancelled), checkCancelled);
         } catch (RuntimeException failure) {
             try {
                 repository.delete(written);
@@ -108,17 +99,115 @@ public final class ShardFiles {
         }
     }
 
-    /** The manifest, if all its blobs still exist. So a new snapshot does not inherit the loss of a blob. */
-    private ShardManifest usable(String name) {
+    private Manifest write(
+            ViewTransfer transfer,
+            ShardManifest draft,
+            UnaryOperator<String> names,
+            LongConsumer beforePart,
+            Runnable checkCancelled) {
+        String pack = names.apply(MANIFEST);
+        PackedFiles small = new PackedFiles(transfer, new ArrayList<>(), ByteString.EMPTY, checkCancelled);
+        ShardView view = ViewFiles.map(draft.getView(), file -> {
+            BlobLocation.Builder location = file.getLocation().toBuilder().clearRepository();
+            if (!file.hasLocation() && file.getBytes() < LARGE_BYTES) {
+                location.setBlob(pack).setOffset(small.size());
+                small.files().add(file);
+            } else if (!file.hasLocation()) {
+                location.setBlob(names.apply("segment"));
+                write(
+                        location.getBlob(),
+                        new PackedFiles(transfer, List.of(file), ByteString.EMPTY, checkCancelled),
+                        beforePart);
+            }
+            return file.toBuilder().setLocation(location).build();
+        });
+        ShardManifest manifest = draft.toBuilder()
+                .setView(view.toBuilder().clearGeneration().clearUpcoming())
+                .build();
+        byte[] encoded = repository.call(pack, _ -> BlobRepository.encode(manifest, true));
+        ByteString trailer = ByteString.copyFrom(ByteBuffer.allocate(encoded.length + Integer.BYTES)
+                .put(encoded)
+                .putInt(encoded.length)
+                .flip());
+        write(pack, new PackedFiles(transfer, small.files(), trailer, checkCancelled), beforePart);
+        return located(Manifest.name(pack, small.size(), encoded.length), manifest);
+    }
+
+    private void write(String blob, PackedFiles content, LongConsumer beforePart) {
         try {
-            if (!name.isEmpty()) {
-                Set<BlobStore.Blob> present = Set.copyOf(store.list(name.substring(0, name.lastIndexOf('/'))));
-                List<ShardManifest.File> files = repository.manifest(name).getFilesList();
-                return files.stream()
-                                .allMatch(file ->
-                                        present.contains(new BlobStore.Blob(file.getBlob(), file.getBytes(), "")))
-                        ? ShardManifest.newBuilder().addAllFiles(files).build()
-                        : ShardManifest.getDefaultInstance();
+            store.write(blob, content, beforePart);
+        } catch (IOException e) {
+            throw repository.failure(blob, e);
+        }
+        repository.counters.writtenBytes.add(content.size());
+    }
+
+    /** Fails with {@code REPOSITORY}. The empty name stands for {@link Manifest#NONE}. */
+    public Manifest manifest(String name) {
+        if (name.isEmpty()) {
+            return Manifest.NONE;
+        }
+        Matcher place = MANIFEST_NAME.matcher(name);
+        if (!place.matches()) {
+            throw malformed(name);
+        }
+        byte[] bytes = read(place.group(1), Long.parseLong(place.group(2)), Long.parseLong(place.group(3)))
+                .toByteArray();
+        return located(
+                name, repository.call(place.group(1), _ -> BlobRepository.decode(bytes, ShardManifest.parser())));
+    }
+
+    /** The manifest at the end of a listed blob. */
+    Manifest manifest(BlobStore.Blob blob) {
+        long end = blob.bytes() - Integer.BYTES;
+        int length =
+                read(blob.name(), end, Integer.BYTES).asReadOnlyByteBuffer().getInt();
+        return manifest(Manifest.name(blob.name(), end - length, length));
+    }
+
+    private ByteString read(String blob, long offset, long length) {
+        try {
+            return repository.readRange(blob, offset, length).join();
+        } catch (CompletionException e) {
+            throw e.getCause() instanceof SearchException cause ? cause : e;
+        }
+    }
+
+    /** The names of the files come from the repository, so they may be made up. */
+    private Manifest located(String name, ShardManifest stored) {
+        return new Manifest(
+                name,
+                stored.toBuilder()
+                        .setView(ViewFiles.map(stored.getView(), file -> {
+                            if (!file.getName().matches("\\w[\\w.-]*")
+                                    || file.getBytes() <= 0
+                                    || file.getLocation().getOffset() < 0) {
+                                throw malformed(name);
+                            }
+                            return file.toBuilder()
+                                    .setLocation(file.getLocation().toBuilder().setRepository(repository.name()))
+                                    .build();
+                        }))
+                        .build());
+    }
+
+    private static SearchException malformed(String name) {
+        return new SearchException(
+                ErrorCode.REPOSITORY, "manifest is malformed, or has an older format [" + name + "]");
+    }
+
+    /** The manifest of an earlier snapshot if all its blobs still exist, else {@link Manifest#NONE}. So a new snapshot does not inherit the loss of a blob. */
+    public Manifest reusable(String name) {
+        try {
+            if (name.startsWith(BlobRepository.SHARDS + "/")) {
+                Map<String, Long> sizes = store.list(name.substring(0, name.lastIndexOf('/'))).stream()
+                        .collect(Collectors.toMap(BlobStore.Blob::name, BlobStore.Blob::bytes));
+                Manifest manifest = manifest(name);
+                if (ViewFiles.all(manifest.view()).stream()
+                        .allMatch(file -> sizes.getOrDefault(file.getLocation().getBlob(), 0L)
+                                >= file.getLocation().getOffset() + file.getBytes())) {
+                    return manifest;
+                }
             }
         } catch (IOException | SearchException damaged) {
             LOG.warn(
@@ -126,106 +215,33 @@ public final class ShardFiles {
                     name,
                     damaged.getMessage());
         }
-        return ShardManifest.getDefaultInstance();
-    }
-
-    private void write(String blob, Path file, Runnable checkCancelled) {
-        try {
-            store.write(blob, file, bytes -> throttle(uploads, bytes, checkCancelled));
-        } catch (IOException e) {
-            throw repository.failure(blob, e);
-        }
-    }
-
-    private static ShardManifest.File.Builder identity(Path path) {
-        try (RandomAccessFile file = new RandomAccessFile(path.toFile(), "r")) {
-            byte[] footer = new byte[(int) Math.min(FOOTER_BYTES, file.length())];
-            file.seek(file.length() - footer.length);
-            file.readFully(footer);
-            return ShardManifest.File.newBuilder()
-                    .setName(path.getFileName().toString())
-                    .setBytes(file.length())
-                    .setFooter(ByteString.copyFrom(footer));
-        } catch (IOException e) {
-            throw DurableFiles.failure("file can not be read [" + path + "]", e);
-        }
-    }
-
-    private static List<Integer> checksums(Path path) {
-        try (FileChannel file = FileChannel.open(path);
-                Arena arena = Arena.ofConfined()) {
-            MemorySegment content = file.map(FileChannel.MapMode.READ_ONLY, 0, file.size(), arena);
-            List<Integer> checksums = new ArrayList<>();
-            for (long position = 0; position < content.byteSize(); position += BLOCK_BYTES) {
-                checksums.add(DurableFiles.checksum(
-                        content.asSlice(position, Math.min(BLOCK_BYTES, content.byteSize() - position))
-                                .asByteBuffer()));
-            }
-            return checksums;
-        } catch (IOException e) {
-            throw DurableFiles.failure("file can not be read [" + path + "]", e);
-        }
-    }
-
-    /** The place of a file in a directory. The name comes from the repository, so it may be made up. */
-    public static Path path(Path directory, ShardManifest.File file) {
-        if (!file.getName().matches("\\w[\\w.-]*")
-                || file.getChecksumsCount() != Math.ceilDiv(file.getBytes(), BLOCK_BYTES)) {
-            throw new SearchException(ErrorCode.REPOSITORY, "manifest is malformed [" + file.getName() + "]");
-        }
-        return directory.resolve(file.getName());
+        return Manifest.NONE;
     }
 
     /**
-     * Writes the whole file into the directory, without a sync.
+     * Writes a file of a manifest into the directory and verifies it, without a sync. After a broken connection it continues where it was.
      *
-     * @param progress gets the size of each block; throws to end the download
+     * @param progress gets the size of each part; throws to end the download
      */
-    public void download(ShardManifest.File file, Path directory, LongConsumer progress) {
-        Path path = path(directory, file);
-        read(file, 0, file.getChecksumsCount(), (block, bytes) -> {
-            int length = bytes.remaining();
-            writeBlock(path, block, bytes);
-            progress.accept(length);
-            throttle(restores, length, () -> progress.accept(0));
-        });
-    }
-
-    public static void writeBlock(Path path, int block, ByteBuffer bytes) {
-        try (FileChannel file = FileChannel.open(path, StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
-            file.position((long) block * BLOCK_BYTES);
-            while (bytes.hasRemaining()) {
-                file.write(bytes);
-            }
-        } catch (IOException e) {
-            throw DurableFiles.failure("file can not be written [" + path + "]", e);
-        }
-    }
-
-    /** Reads and verifies the blocks [first, end). After a broken connection it continues with the block that it was reading. */
-    public void read(ShardManifest.File file, int first, int end, BlockConsumer consumer) {
-
-        String name = file.getBlob() + "] of file [" + file.getName();
+    public void download(ViewFile file, Path directory, LongConsumer progress) {
+        Path path = directory.resolve(file.getName());
+        String name = file.getLocation().getBlob() + "] of file [" + file.getName();
+        long start = file.getLocation().getOffset();
+        byte[] buffer = new byte[(int) Math.min(BUFFER_BYTES, file.getBytes())];
         int failures = 0;
-        for (int block = first; block < end; ) {
-            long from = (long) block * BLOCK_BYTES;
-            ReadableByteChannel opened = repository.call(
-                    name, _ -> store.read(file.getBlob(), from, Math.min(file.getBytes(), (long) end * BLOCK_BYTES)));
-            try (ReadableByteChannel blob = opened;
-                    Arena arena = Arena.ofConfined()) {
-                ByteBuffer bytes =
-                        arena.allocate(Math.min(BLOCK_BYTES, file.getBytes())).asByteBuffer();
-                for (; block < end; block++) {
-                    bytes.clear().limit((int) Math.min(BLOCK_BYTES, file.getBytes() - (long) block * BLOCK_BYTES));
-                    while (bytes.hasRemaining()) {
-                        if (blob.read(bytes) < 0) {
-                            throw new IOException("block [" + block + "] is cut off");
-                        }
+        for (long done = 0; done < file.getBytes(); ) {
+            long from = start + done;
+            try (InputStream blob = Channels.newInputStream(repository.<ReadableByteChannel>call(
+                    name, _ -> store.read(file.getLocation().getBlob(), from, start + file.getBytes())))) {
+                for (; done < file.getBytes(); done += buffer.length) {
+                    int length = (int) Math.min(buffer.length, file.getBytes() - done);
+                    if (blob.readNBytes(buffer, 0, length) < length) {
+                        throw new EOFException("it is cut off");
                     }
-                    if (DurableFiles.checksum(bytes.flip()) != file.getChecksums(block)) {
-                        throw new IOException("block [" + block + "] is damaged");
-                    }
-                    consumer.accept(block, bytes);
+                    writePart(path, done, ByteBuffer.wrap(buffer, 0, length));
+                    repository.counters.readBytes.add(length);
+                    progress.accept(length);
+                    throttle(restores, length, () -> progress.accept(0));
                     failures = 0;
                 }
             } catch (IOException e) {
@@ -233,6 +249,24 @@ public final class ShardFiles {
                     throw repository.failure(name, e);
                 }
             }
+        }
+        try {
+            NativeShardEngine.verifyFile(path);
+        } catch (SearchException e) {
+            throw e.code() == ErrorCode.CORRUPT_INDEX
+                    ? repository.failure(name, new IOException("it is damaged: " + e.getMessage(), e))
+                    : e;
+        }
+    }
+
+    private static void writePart(Path path, long position, ByteBuffer bytes) {
+        try (FileChannel file = FileChannel.open(path, StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
+            file.position(position);
+            while (bytes.hasRemaining()) {
+                file.write(bytes);
+            }
+        } catch (IOException e) {
+            throw DurableFiles.failure("file can not be written [" + path + "]", e);
         }
     }
 

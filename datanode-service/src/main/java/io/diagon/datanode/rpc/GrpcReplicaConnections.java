@@ -1,12 +1,17 @@
 package io.diagon.datanode.rpc;
 
 import io.diagon.datanode.replication.ReplicaConnections;
+import io.diagon.error.GrpcFailures;
+import io.diagon.protocol.cache.CachedFiles;
+import io.diagon.protocol.cache.CachedFilesRequest;
 import io.diagon.protocol.cluster.Node;
 import io.diagon.protocol.replication.ReplicateRequest;
 import io.diagon.protocol.replication.ReplicateResponse;
 import io.diagon.protocol.replication.ReplicationServiceGrpc;
 import io.grpc.ManagedChannel;
+import io.grpc.StatusRuntimeException;
 import io.grpc.stub.StreamObserver;
+import java.time.Duration;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.Map;
@@ -32,6 +37,16 @@ public final class GrpcReplicaConnections implements ReplicaConnections, AutoClo
         return ReplicationServiceGrpc.newStub(channel(address(node)))
                 .withExecutor(executor)
                 .replicate(answers);
+    }
+
+    public CachedFiles listCachedFiles(Node node, CachedFilesRequest request, Duration timeout) {
+        try {
+            return ReplicationServiceGrpc.newBlockingStub(channel(address(node)))
+                    .withDeadlineAfter(timeout)
+                    .listCachedFiles(request);
+        } catch (StatusRuntimeException e) {
+            throw GrpcFailures.fromStatus(e);
+        }
     }
 
     private synchronized ManagedChannel channel(String address) {

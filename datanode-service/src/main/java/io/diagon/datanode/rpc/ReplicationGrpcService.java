@@ -4,6 +4,8 @@ import io.diagon.datanode.replication.ReplicaSession;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.GrpcFailures;
 import io.diagon.error.SearchException;
+import io.diagon.protocol.cache.CachedFiles;
+import io.diagon.protocol.cache.CachedFilesRequest;
 import io.diagon.protocol.replication.CopyProgress;
 import io.diagon.protocol.replication.FileProgress;
 import io.diagon.protocol.replication.FilesWanted;
@@ -21,6 +23,7 @@ import java.util.function.Supplier;
 /** Receives the streams from primaries to the copies on this node. The log is synced, and a file is verified, while the next requests run. */
 public final class ReplicationGrpcService extends ReplicationServiceGrpc.ReplicationServiceImplBase {
     private final Function<Runnable, ReplicaSession> sessions;
+    private final Function<CachedFilesRequest, CachedFiles> cache;
     private final Executor executor;
     /** One for each primary that writes to a copy here. */
     private final Set<Session> streams = ConcurrentHashMap.newKeySet();
@@ -29,7 +32,11 @@ public final class ReplicationGrpcService extends ReplicationServiceGrpc.Replica
      * @param sessions creates a session; its argument is called when the copy closes
      * @param executor of virtual threads; a primary has a limited number of requests under way
      */
-    public ReplicationGrpcService(Function<Runnable, ReplicaSession> sessions, Executor executor) {
+    public ReplicationGrpcService(
+            Function<Runnable, ReplicaSession> sessions,
+            Function<CachedFilesRequest, CachedFiles> cache,
+            Executor executor) {
+        this.cache = cache;
         this.sessions = sessions;
         this.executor = executor;
     }
@@ -39,6 +46,11 @@ public final class ReplicationGrpcService extends ReplicationServiceGrpc.Replica
         Session stream = new Session(observer);
         streams.add(stream);
         return stream;
+    }
+
+    @Override
+    public void listCachedFiles(CachedFilesRequest request, StreamObserver<CachedFiles> observer) {
+        Calls.answer(observer, () -> cache.apply(request));
     }
 
     /** Ends the streams. They do not end by themselves. */

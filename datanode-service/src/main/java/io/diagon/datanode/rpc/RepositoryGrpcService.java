@@ -1,8 +1,12 @@
 package io.diagon.datanode.rpc;
 
+import io.diagon.cluster.ClusterState;
 import io.diagon.datanode.repository.BlobRepository;
 import io.diagon.datanode.repository.BlobUsage;
+import io.diagon.datanode.repository.FileCache;
 import io.diagon.datanode.repository.Repositories;
+import io.diagon.datanode.repository.UploadedIndices;
+import io.diagon.protocol.cluster.DanglingIndicesResponse;
 import io.diagon.protocol.repository.IntegrityResponse;
 import io.diagon.protocol.repository.ReadMetadataRequest;
 import io.diagon.protocol.repository.RepositoryServiceGrpc;
@@ -12,12 +16,17 @@ import io.diagon.protocol.repository.VerifyRequest;
 import io.diagon.protocol.repository.VerifyResponse;
 import io.diagon.protocol.snapshot.Repository;
 import io.grpc.stub.StreamObserver;
+import java.util.function.Supplier;
 
 /** Reads repositories for coordinators. Calls block on virtual threads. */
 public final class RepositoryGrpcService extends RepositoryServiceGrpc.RepositoryServiceImplBase {
     private final Repositories repositories;
+    private final FileCache cache;
+    private final Supplier<ClusterState> state;
 
-    public RepositoryGrpcService(Repositories repositories) {
+    public RepositoryGrpcService(Repositories repositories, FileCache cache, Supplier<ClusterState> state) {
+        this.cache = cache;
+        this.state = state;
         this.repositories = repositories;
     }
 
@@ -39,7 +48,10 @@ public final class RepositoryGrpcService extends RepositoryServiceGrpc.Repositor
 
     @Override
     public void verifyIntegrity(Repository request, StreamObserver<IntegrityResponse> observer) {
-        Calls.answer(observer, () -> BlobUsage.verify(repositories.get(request)));
+        Calls.answer(
+                observer,
+                () -> cache.withTemporaryDirectory(
+                        directory -> BlobUsage.verify(repositories.get(request), directory)));
     }
 
     @Override
@@ -54,5 +66,10 @@ public final class RepositoryGrpcService extends RepositoryServiceGrpc.Repositor
     @Override
     public void readMetadata(ReadMetadataRequest request, StreamObserver<SnapshotMetadata> observer) {
         Calls.answer(observer, () -> repositories.get(request.getRepository()).metadata(request.getSnapshotUuid()));
+    }
+
+    @Override
+    public void listUploadedIndices(Repository request, StreamObserver<DanglingIndicesResponse> observer) {
+        Calls.answer(observer, () -> UploadedIndices.list(repositories.get(request), state.get()));
     }
 }

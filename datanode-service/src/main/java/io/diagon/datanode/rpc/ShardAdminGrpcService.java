@@ -47,6 +47,9 @@ public final class ShardAdminGrpcService extends ShardAdminServiceGrpc.ShardAdmi
     private final PrimaryGroups groups;
     private final EngineProvider engines;
     private final RequestCache cache;
+    /** Evicts the remote pages of a shard. */
+    private final Consumer<IndexShard> fileCache;
+
     private final ShardStatistics shardStatistics;
     private final NodeStatistics nodeStatistics;
     private final WorkerPool analyses;
@@ -61,6 +64,7 @@ public final class ShardAdminGrpcService extends ShardAdminServiceGrpc.ShardAdmi
             PrimaryGroups groups,
             EngineProvider engines,
             RequestCache cache,
+            Consumer<IndexShard> fileCache,
             ShardStatistics shardStatistics,
             NodeStatistics nodeStatistics,
             WorkerPool analyses,
@@ -69,6 +73,7 @@ public final class ShardAdminGrpcService extends ShardAdminServiceGrpc.ShardAdmi
         this.groups = groups;
         this.engines = engines;
         this.cache = cache;
+        this.fileCache = fileCache;
         this.shardStatistics = shardStatistics;
         this.nodeStatistics = nodeStatistics;
         this.analyses = analyses;
@@ -110,6 +115,7 @@ public final class ShardAdminGrpcService extends ShardAdminServiceGrpc.ShardAdmi
                 observer,
                 () -> each(request.getShardsList(), shard -> {
                     if (shard.assignment().primary()) {
+                        groups.of(shard, COPIES_TIMEOUT_MILLIS).idle().wake();
                         shard.maintenance().forceMerge(request.getMaxNumSegments(), request.getOnlyExpungeDeletes());
                         awaitCopies(shard);
                     }
@@ -119,6 +125,11 @@ public final class ShardAdminGrpcService extends ShardAdminServiceGrpc.ShardAdmi
     @Override
     public void clearCache(ShardsRequest request, StreamObserver<ShardsResponse> observer) {
         Calls.answer(observer, () -> each(request.getShardsList(), cache::clear));
+    }
+
+    @Override
+    public void clearFileCache(ShardsRequest request, StreamObserver<ShardsResponse> observer) {
+        Calls.answer(observer, () -> each(request.getShardsList(), fileCache::accept));
     }
 
     @Override

@@ -57,8 +57,7 @@ public final class FetchPhase {
         return request.getShardsList().stream()
                 .map(fetch -> {
                     long kind = ShortTasks.kind(shape, Integer.highestOneBit(fetch.getDocsCount()));
-                    boolean isShort = shortTasks.areShort(kind, request.getShardsCount())
-                            && !shards.isRemote(fetch.getTarget().getShard());
+                    boolean isShort = shortTasks.areShort(kind, request.getShardsCount());
                     Function<IndexShard, ByteString> work = shard -> {
                         if (memory.portionIsFull()) {
                             return ByteString.EMPTY;
@@ -70,7 +69,7 @@ public final class FetchPhase {
                     };
                     CompletableFuture<ShardResult> first =
                             isShort ? tryOnEventLoop(fetch.getTarget(), kind, work) : null;
-                    return (first != null ? first : answer(fetch.getTarget(), pool::execute, work))
+                    return (first != null ? first : answer(fetch.getTarget(), threads(fetch.getTarget()), work))
                             .thenCompose(result -> result.getFailure().getCode()
                                             != ErrorCode.SCRIPT_HOST_REQUIRED.number()
                                     ? CompletableFuture.completedFuture(result)
@@ -80,6 +79,10 @@ public final class FetchPhase {
                                             shard -> scripts.host(shard.id(), isOverdue, () -> work.apply(shard))));
                 })
                 .toList();
+    }
+
+    private Executor threads(ShardTarget target) {
+        return pool.orRemote(shards.mayWait(target.getShard()))::execute;
     }
 
     /** Returns null if the fetch has to run in the pool. */
@@ -105,7 +108,7 @@ public final class FetchPhase {
 
     public List<CompletableFuture<ShardResult>> statistics(NodeStatisticsRequest request) {
         return request.getTargetsList().stream()
-                .map(target -> answer(target, pool::execute, shard -> {
+                .map(target -> answer(target, threads(target), shard -> {
                     try (ReaderLeases.Lease lease = readers.use(shard, target.getReaderId(), 0)) {
                         return lease.searcher().statistics(request.getShardSearchRequest());
                     }

@@ -35,10 +35,13 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import java.util.stream.Gatherers;
 import org.jspecify.annotations.Nullable;
 
-/** Searches the shards of a request in parallel, in tasks of the search pool. Short searches run on the calling thread instead, those with scripts in the {@link ScriptPool}. */
+/** Searches the shards of a request in parallel, in tasks of the search pool. Short searches run on the calling thread instead, those with scripts in the {@link ScriptPool}.
+ *
+ * <p>The file has over 400 lines because a query moves between these threads, and must be answered once. */
 public final class QueryPhase {
     private static final ByteString TIMED_OUT =
             ShardSearchResponse.newBuilder().setTimedOut(true).build().toByteString();
@@ -99,6 +102,7 @@ public final class QueryPhase {
             }
         };
         pool.forEachQueued(expire);
+        pool.orRemote(true).forEachQueued(expire);
         scripts.threads().forEachQueued(expire);
     }
 
@@ -123,8 +127,10 @@ public final class QueryPhase {
                 .toList();
         if (queries.size() > MAX_TASKS) {
             queries.stream()
-                    .gather(Gatherers.windowFixed(Math.ceilDiv(queries.size(), MAX_TASKS)))
-                    .forEach(part -> new Task(part).enqueue(pool));
+                    .collect(Collectors.groupingBy(ShardQuery::threads))
+                    .forEach((threads, own) -> own.stream()
+                            .gather(Gatherers.windowFixed(Math.ceilDiv(own.size(), MAX_TASKS)))
+                            .forEach(part -> new Task(part).enqueue(threads)));
         } else {
             for (ShardQuery query : queries) {
                 if (!query.runIfShort(queries.size())) {
@@ -217,7 +223,11 @@ public final class QueryPhase {
         }
 
         void enqueue() {
-            new Task(List.of(this)).enqueue(hasScripts ? scripts.threads() : pool);
+            new Task(List.of(this)).enqueue(hasScripts ? scripts.threads() : threads());
+        }
+
+        WorkerPool threads() {
+            return pool.orRemote(shards.mayWait(target.getShard()));
         }
 
         void run() {
@@ -289,12 +299,20 @@ public final class QueryPhase {
                 return timedOut();
             }
             IndexShard shard = shards.get(target.getShard());
+            if (onCaller > 0 && shard.remote().isSuspended()) {
+                return null;
+            }
+            if (shared.request.getCanMatch()
+                    && target.getReaderId().isEmpty()
+                    && !shard.remote().mayMatch(shared.request.getShardSearchRequest())) {
+                return result().setResponse(ByteString.EMPTY).build();
+            }
             counter(shard).begin(1);
             try (ReaderLeases.Lease lease =
                     readers.use(shard, target.getReaderId(), shared.request.getKeepAliveMillis())) {
                 // The first search on a reader prepares data for all others, so it may take longer.
                 long kind = ShortTasks.kind(shared.request.getShape(), lease.generation());
-                if (onCaller > 0 && (shard.settings().isRemote() || !shortTasks.areShort(kind, onCaller))) {
+                if (onCaller > 0 && !shortTasks.areShort(kind, onCaller)) {
                     return null;
                 }
                 ShardResult.Builder answer = result().setReaderGeneration(lease.generation());

@@ -93,6 +93,11 @@ public final class ReaderLeases {
         shards.values().forEach(ShardLeases::closeExpired);
     }
 
+    /** Closes the readers that only wait for a fetch phase. A search that loses its reader runs again. */
+    public void closeUnused(IndexShard shard) {
+        leases(shard).closeUnused();
+    }
+
     /** The number of open readers. */
     public int size() {
         return shards.values().stream().mapToInt(ShardLeases::size).sum();
@@ -149,6 +154,10 @@ public final class ReaderLeases {
 
         synchronized void closeAll() {
             closed = true;
+            closeUnused();
+        }
+
+        synchronized void closeUnused() {
             for (Lease lease : byGeneration.values()) {
                 if (lease.users == 0) {
                     drop(lease);

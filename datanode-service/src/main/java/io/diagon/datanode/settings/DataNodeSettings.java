@@ -35,9 +35,11 @@ public record DataNodeSettings(
     /**
      * @param directories in which repositories of the type {@code fs} may be
      * @param s3Endpoints patterns of the values that the setting {@code endpoint} may have
-     * @param cacheBytes disk space for the blocks of remote snapshots
+     * @param cacheBytes disk space for the pages of remote segments; 0: a quarter of the disk
+     * @param searchOnly whether the node takes only search replicas
      */
-    public record SnapshotStorage(List<Path> directories, List<String> s3Endpoints, long cacheBytes) {}
+    public record SnapshotStorage(
+            List<Path> directories, List<String> s3Endpoints, long cacheBytes, boolean searchOnly) {}
 
     /**
      * Upper limits of what the node uses.

@@ -25,6 +25,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * One opening of a shard: from its assignment to this node until it is closed or has failed. A shard that is reopened is a new object. Thread-safe.
+ *
+ * <p>The file has over 400 lines because each change of the state concerns all parts of the shard, and their order matters.
  */
 public final class IndexShard {
     private static final Logger LOG = LoggerFactory.getLogger(IndexShard.class);
@@ -42,6 +44,7 @@ public final class IndexShard {
     private final ShardLifecycle lifecycle;
     private final ReplicationState replicationState;
     private final ReplicaView replicaView = new ReplicaView(this);
+    private final RemoteState remote = new RemoteState(this);
     private final RecoveryProgress recovery;
     /** Held from the first write of a request to its last record in the log, so that the log is in the order of sequence numbers. */
     private final ReentrantLock writeLock = new ReentrantLock();
@@ -110,6 +113,10 @@ public final class IndexShard {
                 opened = result;
                 if (assignment().primary()) {
                     becomePrimary(assignment());
+                } else if (assignment().searchOnly()
+                        && remote.isIdle()
+                        && result.maxSeqNo() >= remote.recorded().getSummary().getCheckpoint()) {
+                    markInSync(assignment().primaryTerm());
                 }
             } finally {
                 writeLock.unlock();
@@ -177,10 +184,14 @@ public final class IndexShard {
     }
 
     /** Makes an open replica the primary. It first indexes the operations after its view, which may take seconds. Searches go on meanwhile. */
-    public void promote(ShardAssignment wanted, DynamicMappingWriter writes) {
+    public void promote(ShardAssignment wanted, DynamicMappingWriter writes, ShardSource source) {
         writeLock.lock();
         try {
             OpenedShard open = openedCopy();
+            if (!remote.recorded().getManifest().isEmpty()
+                    && wanted.needsManifest(open.engine().describe(), replicationState.maxSeqNo(), remote.recorded())) {
+                open.maintenance().install(0, source.fetchRecorded(this, store.incoming(key())));
+            }
             new LogReplay(this, open, writes).run();
             becomePrimary(wanted);
             open.maintenance().written();
@@ -288,6 +299,11 @@ public final class IndexShard {
         lifecycle.onClose(listener);
     }
 
+    /** Adds a listener that runs on a virtual thread when the shard has started. */
+    public void onStarted(Runnable listener) {
+        lifecycle.onStarted(listener);
+    }
+
     /** Removes a listener of {@link #onClose}. */
     public void removeCloseListener(Runnable listener) {
         lifecycle.removeCloseListener(listener);
@@ -311,7 +327,7 @@ public final class IndexShard {
         return recentStats;
     }
 
-    void readStats() {
+    public void readStats() {
         recentStats = opened().engine().stats();
     }
 
@@ -349,6 +365,15 @@ public final class IndexShard {
 
     public ReplicationState replicationState() {
         return replicationState;
+    }
+
+    public RemoteState remote() {
+        return remote;
+    }
+
+    /** As of the last {@link #update}. */
+    public IndexMetadata index() {
+        return appliedIndex;
     }
 
     public ReplicaView replicaView() {

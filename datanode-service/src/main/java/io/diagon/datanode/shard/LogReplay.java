@@ -69,6 +69,9 @@ final class LogReplay {
     }
 
     private void write() {
+        if (batch.isEmpty()) {
+            return;
+        }
         writes.replay(shard.id(), opened.engine(), batch, shard.assignment().primaryTerm(), opened.engine()::write);
         shard.recovery().replayedLocally(batch.size());
         batch.clear();

@@ -42,6 +42,10 @@ public final class ReplicaView {
         refreshRequest = request;
     }
 
+    public boolean isStale() {
+        return isStale;
+    }
+
     public void setStale(boolean stale) {
         isStale = stale;
     }
@@ -55,7 +59,7 @@ public final class ReplicaView {
 
     /** Fails with {@code REPLICA_BEHIND} if the log has operations that the view lacks. */
     public void requireCoversLog() {
-        if (!covers(Long.MAX_VALUE)) {
+        if (shard.assignment().searchOnly() || !covers(Long.MAX_VALUE)) {
             throw behind("has writes that only its primary can read");
         }
     }
@@ -76,6 +80,7 @@ public final class ReplicaView {
 
     private boolean covers(long seqNo) {
         return shard.assignment().primary()
+                || shard.assignment().searchOnly()
                 || installed.getCheckpoint()
                         >= Math.min(seqNo, shard.replicationState().maxSeqNo());
     }

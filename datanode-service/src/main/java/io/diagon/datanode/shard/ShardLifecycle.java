@@ -105,6 +105,10 @@ final class ShardLifecycle {
         }
     }
 
+    void onStarted(Runnable listener) {
+        var _ = started.thenRunAsync(listener, Thread::startVirtualThread);
+    }
+
     void removeCloseListener(Runnable listener) {
         closeListeners.remove(listener);
     }

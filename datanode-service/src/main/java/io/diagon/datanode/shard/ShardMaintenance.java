@@ -21,7 +21,11 @@ import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Refreshes, commits and merges one open shard. A replica only installs and commits views. A failure of the disk fails the shard. Thread-safe. */
+/**
+ * Refreshes, commits and merges one open shard. A replica only installs and commits views. A failure of the disk fails the shard. Thread-safe.
+ *
+ * <p>The file has over 400 lines because all this work shares the counters that tell when the next commit is due.
+ */
 public final class ShardMaintenance {
     /** Writes wait while more segments wait for a merge. Each segment slows searches down. */
     private static final int MAX_WAITING_SEGMENTS = 100;
@@ -74,7 +78,7 @@ public final class ShardMaintenance {
     }
 
     /** Grows with every write, refresh, commit and merge. */
-    long changes() {
+    public long changes() {
         return changes.get();
     }
 
@@ -89,7 +93,7 @@ public final class ShardMaintenance {
                 && (dirty.get() || shard.refreshListeners().any());
     }
 
-    long nanosSinceLastWrite() {
+    public long nanosSinceLastWrite() {
         return System.nanoTime() - lastWriteNanos;
     }
 
@@ -158,13 +162,17 @@ public final class ShardMaintenance {
                 segmentChanges.incrementAndGet();
             }
             if (view.getCheckpoint() > shard.replicationState().maxSeqNo()) {
-                flush();
+                if (!shard.assignment().searchOnly()) {
+                    flush();
+                }
                 shard.replicationState().logged(view.getCheckpoint());
             }
             shard.replicaView().set(primaryTerm, view);
             changed();
         } catch (SearchException e) {
-            shard.fail(e); // the engine may be ahead of the log and of the commit
+            if (e.code() != ErrorCode.REPOSITORY) {
+                shard.fail(e); // the engine may be ahead of the log and of the commit
+            }
             throw e;
         }
     }
@@ -247,6 +255,7 @@ public final class ShardMaintenance {
     /** Commits everything written before the call, and keeps the files of the commit for the user until the result is closed. */
     public CommitSnapshot holdCommit(String user) {
         shard.replicaView().catchUp();
+        shard.remote().resume();
         flushLock.lock();
         try {
             var _ = guarded(this::commit);
@@ -256,6 +265,38 @@ public final class ShardMaintenance {
         } finally {
             flushLock.unlock();
         }
+    }
+
+    /** Returns the current view of a primary, when all in-sync copies have its operations. */
+    public SharedView share() {
+        shard.remote().resume();
+        SharedView view = guarded(() -> SharedView.of(engine));
+        try {
+            awaitGlobalCheckpoint(view.summary().getCheckpoint());
+            return view;
+        } catch (RuntimeException e) {
+            view.close();
+            throw e;
+        }
+    }
+
+    /** Deletes the files of the segments that have a location in the view. Reads then take their pages from there. */
+    public void releaseFiles(ShardView uploaded) {
+        if (guarded(() -> engine.releaseFiles(uploaded))) {
+            segmentChanges.incrementAndGet();
+            changed();
+            flush();
+        }
+    }
+
+    /** Copies one remote segment to the disk. Returns whether there was one. */
+    public boolean downloadFile() {
+        boolean hasChanged = guarded(engine::downloadFile);
+        if (hasChanged) {
+            segmentChanges.incrementAndGet();
+            changed();
+        }
+        return hasChanged;
     }
 
     /** Starts a new log file when the current one is large: the log is trimmed by whole files. */
@@ -284,7 +325,7 @@ public final class ShardMaintenance {
         return segmentChanges.get() > committedSegmentChanges;
     }
 
-    boolean uncommitted() {
+    public boolean uncommitted() {
         return hasReplacedFiles() || translog.stats().uncommittedOperations() > 0;
     }
 
@@ -297,7 +338,9 @@ public final class ShardMaintenance {
 
     /** Merges until the merge policy finds nothing to merge. */
     public void merge() {
-        while (shard.state() == ShardState.STARTED && shard.assignment().primary()) {
+        while (shard.state() == ShardState.STARTED
+                && shard.assignment().primary()
+                && !shard.remote().isIdle()) {
             long start = System.nanoTime();
             if (!guarded(() -> engine.merge(merged -> viewListener.onMerged(merged)))) {
                 return;

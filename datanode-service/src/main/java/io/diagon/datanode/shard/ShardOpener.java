@@ -2,9 +2,7 @@ package io.diagon.datanode.shard;
 
 import io.diagon.cluster.ShardKey;
 import io.diagon.datanode.translog.Translog;
-import io.diagon.engine.EngineView;
 import io.diagon.engine.ShardEngine;
-import io.diagon.engine.ViewTransfer;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.protocol.cluster.IndexMetadata;
@@ -55,6 +53,11 @@ final class ShardOpener {
             store.moveAside(key);
         }
         ShardRecord known = store.record(key);
+        if (known != null
+                && assignment.discards(known, createEmpty, shard.remote().recorded())) {
+            store.delete(key);
+            known = null;
+        }
         assignment.requireUsable(known, createEmpty);
         return known;
     }
@@ -75,6 +78,7 @@ final class ShardOpener {
         Translog translog = store.openLog(key, shard.observer());
         ShardEngine engine = null;
         try {
+            shard.replicationState().resetMaxSeqNo(translog.stats().maxSeqNo());
             engine = source.open(
                     shard,
                     index,
@@ -94,11 +98,8 @@ final class ShardOpener {
                     Math.max(committed, translog.stats().maxSeqNo()));
             if (shard.assignment().primary()) {
                 replay(opened);
-            } else {
-                try (EngineView view = engine.acquireView();
-                        ViewTransfer own = engine.transfer(view, view)) {
-                    shard.replicaView().set(0, own.description());
-                }
+            } else if (!shard.assignment().searchOnly()) {
+                shard.replicaView().set(0, engine.describe());
             }
             translog.releaseFiles();
             return opened;

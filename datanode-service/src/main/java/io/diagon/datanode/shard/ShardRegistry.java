@@ -50,9 +50,9 @@ public final class ShardRegistry {
         return List.copyOf(shards.values());
     }
 
-    /** Whether reads of the shard may wait for a repository. */
-    public boolean isRemote(ShardId id) {
+    /** See {@link RemoteState#mayWait}. */
+    public boolean mayWait(ShardId id) {
         IndexShard shard = shards.get(ShardKey.of(id));
-        return shard != null && shard.settings().isRemote();
+        return shard != null && shard.remote().mayWait();
     }
 }

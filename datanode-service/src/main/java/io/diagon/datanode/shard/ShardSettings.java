@@ -1,6 +1,5 @@
 package io.diagon.datanode.shard;
 
-import io.diagon.cluster.Snapshots;
 import io.diagon.index.IndexSortSettings;
 import io.diagon.protocol.cluster.IndexMetadata;
 import io.diagon.protocol.lifecycle.Split;
@@ -26,7 +25,7 @@ import java.util.Map;
  * @param maxDepth limit of levels of objects in documents
  * @param maxNestedObjects limit of nested documents in one document
  * @param slowLog from when operations are logged
- * @param isRemote whether reads may wait for a repository, so that no event loop may run them
+ * @param isPartial whether uploaded segments leave the disk
  */
 public record ShardSettings(
         Duration refreshInterval,
@@ -41,7 +40,7 @@ public record ShardSettings(
         int maxDepth,
         int maxNestedObjects,
         SlowLog.Settings slowLog,
-        boolean isRemote) {
+        boolean isPartial) {
 
     /** The log starts a new file when the current one is larger than this. */
     static final long GENERATION_THRESHOLD_BYTES = 64L << 20;
@@ -67,7 +66,7 @@ public record ShardSettings(
                 IndexSettings.DEPTH_LIMIT.in(settings),
                 IndexSettings.NESTED_OBJECTS_LIMIT.in(settings),
                 SlowLog.Settings.of(settings),
-                Snapshots.isRemote(index));
+                IndexSettings.DATA_LOCALITY.in(settings).equals("partial"));
     }
 
     private static long retentionBytes(IndexMetadata index) {

@@ -276,7 +276,7 @@ public final class ShardStore {
     }
 
     /** A failure is only logged. */
-    static void deleteUnused(Path directory) {
+    public static void deleteUnused(Path directory) {
         try {
             DurableFiles.deleteTree(directory);
         } catch (IOException e) {
@@ -289,7 +289,7 @@ public final class ShardStore {
         return directory(key).resolve("incoming");
     }
 
-    /** Directory for the links to the files of a commit that the user reads, such as a snapshot. */
+    /** Directory for the links to the files of a commit that the user reads, such as a split. */
     public Path heldCommit(ShardKey key, String user) {
         return directory(key).resolve(HELD + user);
     }

@@ -4,6 +4,7 @@ import io.diagon.cluster.ClusterState;
 import io.diagon.cluster.Snapshots;
 import io.diagon.datanode.repository.BlobRepository;
 import io.diagon.datanode.repository.BlobUsage;
+import io.diagon.datanode.repository.UploadSweep;
 import io.diagon.protocol.repository.SnapshotMetadata;
 import io.diagon.protocol.snapshot.OperationResult;
 import io.diagon.protocol.snapshot.RepositoryOperation;
@@ -17,11 +18,10 @@ import java.util.Set;
 final class OperationEnd {
     private OperationEnd() {}
 
-    /** @param claim throws if the operation has ended */
     static OperationResult run(
-            ClusterState state, RepositoryOperation operation, BlobRepository repository, Runnable claim) {
+            ClusterState state, RepositoryOperation operation, BlobRepository repository, UploadSweep.Cluster cluster) {
         if (operation.hasDelete()) {
-            return BlobUsage.delete(repository, operation.getDelete().getUuidsList(), claim);
+            return BlobUsage.delete(repository, operation.getDelete(), cluster);
         }
         List<Snapshot> existing = repository.list();
         if (existing.stream().noneMatch(other -> other.getUuid().equals(operation.getId()))) {
@@ -57,7 +57,7 @@ final class OperationEnd {
             }
             boolean isWhole = Snapshots.shards(snapshot.build())
                     .allMatch(shard -> shard.getFailure().isEmpty());
-            claim.run();
+            cluster.claim();
             repository.add(
                     snapshot.setState(isWhole ? Snapshot.State.SUCCESS : Snapshot.State.PARTIAL)
                             .setEndMillis(System.currentTimeMillis())
@@ -72,8 +72,8 @@ final class OperationEnd {
         SnapshotMetadata.Builder metadata = SnapshotMetadata.newBuilder().addAllSecurity(creation.getSecurityList());
         creation.getSnapshot()
                 .getIndicesList()
-                .forEach(index ->
-                        metadata.addIndices(state.indexByUuid(index.getUuid()).orElseThrow()));
+                .forEach(index -> metadata.addIndices(state.indexByUuid(index.getUuid()).orElseThrow().toBuilder()
+                        .clearUploads()));
         if (creation.getSnapshot().getIncludeGlobalState()) {
             metadata.getGlobalBuilder()
                     .putAllPersistentSettings(state.persistentSettings())

@@ -2,26 +2,38 @@ package io.diagon.datanode.snapshot;
 
 import io.diagon.cluster.ClusterState;
 import io.diagon.cluster.ShardKey;
-import io.diagon.cluster.Snapshots;
+import io.diagon.cluster.Uploads;
+import io.diagon.datanode.admission.WorkerPool;
 import io.diagon.datanode.recovery.CommitSnapshot;
-import io.diagon.datanode.repository.BlobRepository;
+import io.diagon.datanode.remote.PeerCaches;
+import io.diagon.datanode.remote.RemoteShards;
+import io.diagon.datanode.repository.FileCache;
+import io.diagon.datanode.repository.Manifest;
 import io.diagon.datanode.repository.Repositories;
 import io.diagon.datanode.repository.ShardFiles;
+import io.diagon.datanode.repository.UploadName;
 import io.diagon.datanode.shard.EngineProvider;
 import io.diagon.datanode.shard.IndexShard;
+import io.diagon.datanode.shard.OnDemandEngine;
 import io.diagon.datanode.shard.ShardRegistry;
 import io.diagon.datanode.shard.ShardSource;
+import io.diagon.datanode.shard.SharedView;
 import io.diagon.engine.NativeShardEngine;
 import io.diagon.engine.ShardEngine;
+import io.diagon.engine.ViewFiles;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.index.DocumentRouter;
 import io.diagon.protocol.cluster.IndexMetadata;
 import io.diagon.protocol.lifecycle.RecoverySource;
-import io.diagon.protocol.repository.ShardManifest;
 import io.diagon.protocol.shard.CombineRequest;
+import io.diagon.protocol.shard.EngineStats;
 import io.diagon.protocol.shard.ShardConfig;
 import io.diagon.protocol.shard.ShardRecovery;
+import io.diagon.protocol.upload.ShardUpload;
+import io.diagon.protocol.upload.ViewSummary;
+import io.diagon.protocol.view.ShardView;
+import io.diagon.protocol.view.ViewFile;
 import io.diagon.storage.DurableFiles;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -29,83 +41,193 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.FutureTask;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Supplier;
-import java.util.stream.Collectors;
 
-/** Gives a new primary the files that the {@link RecoverySource} of its index names. They become the files of the engine only when all are there. */
+/**
+ * Opens the engine of a copy from the newest of its sources: its commit, the recorded manifest, or the {@link RecoverySource} of a new primary. An
+ * idle shard starts with a suspended engine, so it opens without a request.
+ */
 public final class RecoverySources implements ShardSource {
     private final Supplier<ClusterState> state;
     private final ShardRegistry shards;
     private final Repositories repositories;
+    private final FileCache cache;
+    private final WorkerPool pool;
     private final EngineProvider engines;
-    private final BlockCache cache;
+    private final RemoteShards remote;
+    private final PeerCaches peers;
 
-    public RecoverySources(
-            Supplier<ClusterState> state,
-            ShardRegistry shards,
-            Repositories repositories,
-            EngineProvider engines,
-            BlockCache cache) {
-        this.state = state;
-        this.shards = shards;
-        this.repositories = repositories;
+    public RecoverySources(RemoteShards.Context node, EngineProvider engines, RemoteShards remote, PeerCaches peers) {
+        this.state = node.state();
+        this.shards = node.shards();
+        this.repositories = node.repositories();
+        this.cache = node.cache();
+        this.pool = node.pools().recovery();
         this.engines = engines;
-        this.cache = cache;
+        this.remote = remote;
+        this.peers = peers;
     }
 
     @Override
-    public ShardEngine open(IndexShard shard, IndexMetadata index, boolean isNew, ShardConfig config) {
-        Path directory = shard.store().engine(shard.key());
-        RecoverySource source = index.getRecoverySource();
-        if (!source.getShardsList().contains(shard.id().getNumber()) || !(isNew || Snapshots.isRemote(index))) {
-            return engines.open(directory, config);
+    public ShardEngine open(IndexShard shard, IndexMetadata index, boolean isNew, ShardConfig plain) {
+        ShardConfig config = plain.toBuilder().setCache(cache.handle()).build();
+        ShardUpload recorded = shard.remote().recorded();
+        shard.remote()
+                .setRecordedSegments(
+                        () -> recordedManifest(shard.index(), shard.id().getNumber())
+                                .view()
+                                .getSegmentsList());
+        if (isNew
+                && recorded.getManifest().isEmpty()
+                && index.getRecoverySource().getShardsList().contains(shard.id().getNumber())) {
+            fill(shard, index, config);
         }
-        ShardConfig filled = config.toBuilder().setCommitted(true).build();
-        if (source.hasIndexUuid()) {
-            install(shard, incoming -> combine(shard, index, incoming));
-            return engines.open(directory, filled);
+        if (shard.assignment().searchOnly()) {
+            peers.warm(shard);
         }
-        BlobRepository repository = repositories.get(
-                Snapshots.repository(state.get(), source.getSnapshot().getRepository()));
-        Map<Boolean, List<ShardManifest.File>> byRemote =
-                repository.manifest(source.getSnapshot().getManifests(shard.id().getNumber())).getFilesList().stream()
-                        .collect(Collectors.groupingBy(file ->
-                                Snapshots.isRemote(index) && file.getName().endsWith(".seg")));
-        install(
-                shard,
-                incoming -> download(shard, repository.files(), byRemote.getOrDefault(false, List.of()), incoming));
-        return Snapshots.isRemote(index)
-                ? RemoteEngine.open(
-                        new CachedSegments(
-                                directory, byRemote.getOrDefault(true, List.of()), repository.files(), cache),
-                        remote -> engines.open(directory, remote),
-                        filled,
-                        cache)
-                : openAndSync(directory, byRemote.getOrDefault(false, List.of()), filled);
+        long maxSeqNo = shard.replicationState().maxSeqNo();
+        Optional<EngineStats> idle = shard.remote().isIdle()
+                        && (shard.assignment().primary() || shard.assignment().searchOnly())
+                        && !config.getDropDamagedSegments()
+                ? idleStats(shard, recorded.getSummary())
+                : Optional.empty();
+        // The log of an idle shard is trimmed, so only the first opening of another shard counts on it.
+        Function<ShardConfig, ShardEngine> opener =
+                next -> openNewest(shard, next, idle.isEmpty() && next.getLastGeneration() == 0 ? maxSeqNo : -1);
+        OnDemandEngine engine = new OnDemandEngine(
+                config,
+                idle.orElse(EngineStats.getDefaultInstance()),
+                next -> Thread.currentThread().isVirtual() ? pool.call(() -> opener.apply(next)) : opener.apply(next));
+        if (idle.isEmpty()) {
+            engine.resume();
+        }
+        return engine;
     }
 
-    /** The disk writes the files while the engine verifies them. After a crash before the end, the shard is still new and is restored again. */
-    private ShardEngine openAndSync(Path directory, List<ShardManifest.File> files, ShardConfig config) {
-        FutureTask<Path> sync = new FutureTask<>(() -> {
-            for (ShardManifest.File file : files) {
-                DurableFiles.sync(ShardFiles.path(directory, file));
-            }
-            return directory;
-        });
-        Thread.ofVirtual().name("diagon-restore-sync").start(sync);
-        ShardEngine engine = engines.open(directory, config);
-        try {
-            sync.get();
-            return engine;
-        } catch (ExecutionException | InterruptedException e) {
-            engine.close();
-            throw new SearchException(ErrorCode.IO, "files can not be synced [" + directory + "]", e);
+    /** Empty if the disk has later operations, because the cluster state is old. */
+    private static Optional<EngineStats> idleStats(IndexShard shard, ViewSummary summary) {
+        Path directory = createDirectory(shard.store().engine(shard.key()));
+        ShardView commit = NativeShardEngine.describeCommit(directory);
+        long localBytes = commit.getSegmentsList().stream()
+                .mapToLong(
+                        segment -> directory.resolve(segment.getName()).toFile().length())
+                .sum();
+        return Math.max(commit.getCheckpoint(), shard.replicationState().maxSeqNo()) > summary.getCheckpoint()
+                ? Optional.empty()
+                : Optional.of(EngineStats.newBuilder()
+                        .setDocs(summary.getDocs())
+                        .setDeletedDocs(summary.getDeletedDocs())
+                        .setSegments(summary.getSegments())
+                        .setStoreBytes(summary.getBytes())
+                        .setRemoteBytes(Math.max(0, summary.getBytes() - localBytes))
+                        .setMaxSeqNo(summary.getCheckpoint())
+                        .setCommittedSeqNo(summary.getCheckpoint())
+                        .addAllTimeRanges(summary.getTimeRangesList())
+                        .build());
+    }
+
+    private ShardEngine openNewest(IndexShard shard, ShardConfig config, long maxSeqNo) {
+        Path directory = shard.store().engine(shard.key());
+        ShardUpload recorded = shard.remote().recorded();
+        if (recorded.getManifest().isEmpty()) {
+            return engines.open(directory, config);
         }
+        ShardView commit = NativeShardEngine.describeCommit(directory);
+        if (!shard.assignment().needsManifest(commit, maxSeqNo, recorded)) {
+            // A copy that was never resumed has no commit.
+            return engines.open(
+                    directory,
+                    config.toBuilder()
+                            .setCommitted(config.getCommitted() && maxSeqNo >= 0)
+                            .build());
+        }
+        return cache.withTemporaryDirectory(
+                incoming -> openView(shard, config, fetchRecorded(shard, incoming), incoming));
+    }
+
+    /** Commits the view, so that the log can continue after it. */
+    private ShardEngine openView(IndexShard shard, ShardConfig config, ShardView view, Path incoming) {
+        ShardEngine engine = engines.open(
+                shard.store().engine(shard.key()),
+                config.toBuilder()
+                        .setView(view)
+                        .setIncoming(incoming.toAbsolutePath().toString())
+                        .build());
+        try {
+            engine.flush();
+            shard.replicationState().globalCheckpoint().advance(view.getCheckpoint());
+            return engine;
+        } catch (RuntimeException e) {
+            engine.close();
+            throw e;
+        }
+    }
+
+    @Override
+    public ShardView fetchRecorded(IndexShard shard, Path incoming) {
+        ShardView view = recordedManifest(shard.index(), shard.id().getNumber()).view();
+        if (view.hasDeletions()) {
+            files(Uploads.repository(shard.index())).download(view.getDeletions(), createDirectory(incoming), _ -> {});
+        }
+        return view;
+    }
+
+    private Manifest recordedManifest(IndexMetadata index, int shard) {
+        return index.containsUploads(shard)
+                ? files(Uploads.repository(index))
+                        .manifest(Uploads.of(index, shard).getManifest())
+                : Manifest.NONE;
+    }
+
+    private ShardFiles files(String repository) {
+        return repositories.get(state.get(), repository).files();
+    }
+
+    private static Path createDirectory(Path directory) {
+        try {
+            return Files.createDirectories(directory);
+        } catch (IOException e) {
+            throw DurableFiles.failure("directory can not be created [" + directory + "]", e);
+        }
+    }
+
+    /** Writes the first commit. A shard that names the blobs of its source records them at once, because the sweep spares them only until it starts. */
+    private void fill(IndexShard shard, IndexMetadata index, ShardConfig config) {
+        List<ViewFile> inherited = new ArrayList<>();
+        if (index.getRecoverySource().hasIndexUuid()) {
+            install(shard, incoming -> inherited.addAll(combine(shard, index, incoming)));
+        } else {
+            inherited.addAll(restore(shard, index, config));
+        }
+        if (!inherited.isEmpty()) {
+            try (ShardEngine engine = engines.open(shard.store().engine(shard.key()), config)) {
+                remote.uploader(shard).upload(() -> SharedView.of(engine), inherited);
+            }
+        }
+    }
+
+    /** Returns the segments that stay in the repository: those that this cluster has uploaded to the repository of the new index. */
+    private List<ViewFile> restore(IndexShard shard, IndexMetadata index, ShardConfig config) {
+        RecoverySource.Snapshot snapshot = index.getRecoverySource().getSnapshot();
+        ShardFiles files = files(snapshot.getRepository());
+        Manifest manifest = files.manifest(snapshot.getManifests(shard.id().getNumber()));
+        boolean sharesBlobs = snapshot.getRepository().equals(Uploads.repository(index))
+                && manifest.name().startsWith(UploadName.root(state.get(), snapshot.getRepository()) + "/");
+        ShardView view = manifest.view();
+        return cache.withTemporaryDirectory(incoming -> {
+            download(
+                    shard,
+                    files,
+                    ViewFiles.all(sharesBlobs ? view.toBuilder().clearSegments().build() : view),
+                    incoming);
+            openView(shard, config, sharesBlobs ? view : ViewFiles.withoutLocations(view), incoming)
+                    .close();
+            return sharesBlobs ? view.getSegmentsList() : List.of();
+        });
     }
 
     private static void install(IndexShard shard, Consumer<Path> fill) {
@@ -126,12 +248,12 @@ public final class RecoverySources implements ShardSource {
         }
     }
 
-    private void download(IndexShard shard, ShardFiles repository, List<ShardManifest.File> files, Path directory) {
+    private void download(IndexShard shard, ShardFiles repository, List<ViewFile> files, Path directory) {
         shard.recovery()
                 .filling(
                         ShardRecovery.Type.SNAPSHOT,
                         files.size(),
-                        files.stream().mapToLong(ShardManifest.File::getBytes).sum());
+                        files.stream().mapToLong(ViewFile::getBytes).sum());
         AtomicLong received = new AtomicLong();
         for (int i = 0; i < files.size(); i++) {
             int complete = i;
@@ -145,7 +267,8 @@ public final class RecoverySources implements ShardSource {
         shard.recovery().received(received.get(), files.size(), 0);
     }
 
-    private void combine(IndexShard shard, IndexMetadata index, Path directory) {
+    /** Returns the uploaded segments of the source shards. */
+    private List<ViewFile> combine(IndexShard shard, IndexMetadata index, Path directory) {
         shard.recovery().filling(ShardRecovery.Type.LOCAL_SHARDS, 0, 0);
         IndexMetadata source = state.get()
                 .indexByUuid(index.getRecoverySource().getIndexUuid())
@@ -153,6 +276,7 @@ public final class RecoverySources implements ShardSource {
                         SearchException.noSuchIndex(index.getRecoverySource().getIndexUuid()));
         int number = shard.id().getNumber();
         CombineRequest.Builder request = CombineRequest.newBuilder()
+                .setCache(cache.handle())
                 .setDirectory(directory.toAbsolutePath().toString());
         if (index.getNumberOfShards() > source.getNumberOfShards()) {
             int slots = DocumentRouter.routingShards(index) / index.getNumberOfShards();
@@ -170,6 +294,12 @@ public final class RecoverySources implements ShardSource {
                         commits.getLast().directory().toAbsolutePath().toString());
             }
             NativeShardEngine.combine(request.build());
+            IndexMetadata newest = state.get()
+                    .indexByUuid(source.getUuid())
+                    .orElseThrow(() -> SearchException.noSuchIndex(source.getName()));
+            return DocumentRouter.overlapping(index, number, source).stream()
+                    .flatMap(each -> recordedManifest(newest, each).view().getSegmentsList().stream())
+                    .toList();
         } finally {
             commits.forEach(CommitSnapshot::close);
         }

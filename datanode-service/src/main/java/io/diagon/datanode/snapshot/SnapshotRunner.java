@@ -4,14 +4,19 @@ import io.diagon.cluster.ClusterState;
 import io.diagon.cluster.ShardCopies;
 import io.diagon.cluster.ShardKey;
 import io.diagon.cluster.Snapshots;
+import io.diagon.cluster.Uploads;
 import io.diagon.datanode.cluster.AppliedState;
-import io.diagon.datanode.recovery.CommitSnapshot;
+import io.diagon.datanode.remote.PeerCaches;
+import io.diagon.datanode.remote.RemoteShards;
 import io.diagon.datanode.repository.BlobRepository;
+import io.diagon.datanode.repository.Manifest;
 import io.diagon.datanode.repository.Repositories;
+import io.diagon.datanode.repository.UploadSweep;
 import io.diagon.datanode.shard.IndexShard;
 import io.diagon.datanode.shard.ShardRegistry;
 import io.diagon.datanode.shard.ShardState;
-import io.diagon.engine.NativeShardEngine;
+import io.diagon.datanode.shard.SharedView;
+import io.diagon.engine.ViewFiles;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.GrpcFailures;
 import io.diagon.error.SearchException;
@@ -20,6 +25,7 @@ import io.diagon.protocol.cluster.ClusterCommand;
 import io.diagon.protocol.cluster.CommandResponse;
 import io.diagon.protocol.cluster.NodeRole;
 import io.diagon.protocol.cluster.ShardRouting;
+import io.diagon.protocol.repository.ShardManifest;
 import io.diagon.protocol.snapshot.OperationReport;
 import io.diagon.protocol.snapshot.OperationResult;
 import io.diagon.protocol.snapshot.Repository;
@@ -27,7 +33,8 @@ import io.diagon.protocol.snapshot.RepositoryOperation;
 import io.diagon.protocol.snapshot.ShardSnapshot;
 import io.diagon.protocol.snapshot.Snapshot;
 import io.diagon.protocol.snapshot.SnapshotState;
-import java.nio.file.Path;
+import io.diagon.protocol.upload.ShardUpload;
+import io.diagon.protocol.view.ViewFile;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -59,6 +66,8 @@ public final class SnapshotRunner implements AutoCloseable {
     private final ShardRegistry shards;
     private final Repositories repositories;
     private final Executor uploads;
+    private final RemoteShards remote;
+    private final PeerCaches peers;
     /** By id. Used by the thread of this class only. */
     private final Map<String, Progress> running = new HashMap<>();
 
@@ -97,7 +106,11 @@ public final class SnapshotRunner implements AutoCloseable {
             LeaderClient master,
             ShardRegistry shards,
             Repositories repositories,
-            Executor uploads) {
+            Executor uploads,
+            RemoteShards remote,
+            PeerCaches peers) {
+        this.remote = remote;
+        this.peers = peers;
         this.nodeId = nodeId;
         this.state = state;
         this.master = master;
@@ -173,28 +186,21 @@ public final class SnapshotRunner implements AutoCloseable {
         }
     }
 
-    /** The commit is made after the start of the snapshot, so it has every write that was acknowledged before. Writes go on meanwhile. */
+    /** The view is made after the start of the snapshot, so it has every write that was acknowledged before. Writes go on meanwhile. */
     private void upload(String id, Repository definition, IndexShard shard, Progress progress) {
         long start = System.currentTimeMillis();
         ShardSnapshot.Builder result;
-        try (CommitSnapshot commit = shard.maintenance().holdCommit(id)) {
-            BlobRepository repository = repositories.get(definition);
-            List<Path> files = NativeShardEngine.commitFiles(commit.directory()).stream()
-                    .map(commit.directory()::resolve)
-                    .toList();
-            result = repository
-                    .files()
-                    .upload(
-                            shard.key(),
-                            files,
-                            progress.previousManifest(repository, shard.key()),
-                            NativeShardEngine::verifyFile,
-                            () -> checkRunning(id));
+        try {
+            result = Uploads.repository(shard.index()).equals(definition.getName())
+                    ? nameUpload(shard)
+                    : copy(id, repositories.get(definition), shard, progress);
         } catch (RuntimeException | LinkageError e) {
             if (e instanceof SearchException known && known.code() == ErrorCode.CORRUPT_INDEX) {
                 shard.fail(e); // a replica takes over, and uploads its own files
             }
-            if (closed || shard.state() != ShardState.STARTED) {
+            if (closed
+                    || shard.state() != ShardState.STARTED
+                    || (e instanceof SearchException known && known.code().retryable())) {
                 progress.uploading.remove(shard.key());
                 return;
             }
@@ -212,6 +218,61 @@ public final class SnapshotRunner implements AutoCloseable {
                 .setSnapshot(result)
                 .build());
         Thread.ofVirtual().name("diagon-snapshot-report").start(() -> reportShards(id, progress));
+    }
+
+    /** The repository has the segments already, so the snapshot copies nothing. */
+    private ShardSnapshot.Builder nameUpload(IndexShard shard) {
+        ShardUpload upload = remote.uploadNow(shard);
+        return ShardSnapshot.newBuilder()
+                .setManifest(upload.getManifest())
+                .setSummary(upload.getSummary())
+                .setFiles((int) upload.getSummary().getSegments() + 1)
+                .setBytes(upload.getSummary().getBytes());
+    }
+
+    /** The manifest counts as a file. */
+    private ShardSnapshot.Builder copy(String id, BlobRepository repository, IndexShard shard, Progress progress) {
+        shard.replicaView().catchUp();
+        shard.maintenance().refreshUncounted();
+        try (SharedView view = shard.maintenance().share()) {
+            Manifest previous = repository.files().reusable(progress.previousManifest(repository, shard.key()));
+            ShardManifest draft = view.draft(previous.view().getSegmentsList()).build();
+            List<ViewFile> files = ViewFiles.all(draft.getView());
+            ShardSnapshot.Builder result =
+                    ShardSnapshot.newBuilder().setSummary(view.summary()).setFiles(files.size() + 1);
+            Manifest manifest = previous;
+            if (!previous.has(draft.getView())) {
+                manifest = repository.files().uploadSnapshot(view.files(), draft, shard.key(), () -> checkRunning(id));
+                List<ViewFile> added =
+                        files.stream().filter(file -> !file.hasLocation()).toList();
+                result.setNewFiles(added.size() + 1).setNewBytes(bytes(added, manifest));
+            }
+            return result.setManifest(manifest.name()).setBytes(bytes(files, manifest));
+        }
+    }
+
+    private static long bytes(List<ViewFile> files, Manifest manifest) {
+        return files.stream().mapToLong(ViewFile::getBytes).sum()
+                + manifest.content().getSerializedSize();
+    }
+
+    private UploadSweep.Cluster clusterFor(RepositoryOperation operation) {
+        return new UploadSweep.Cluster() {
+            @Override
+            public ClusterState claim() {
+                long version = report(OperationReport.newBuilder().setId(operation.getId()));
+                ClusterState reached = state.awaitVersion(version);
+                if (reached.version() < version) {
+                    throw new SearchException(ErrorCode.NODE_NOT_CONNECTED, "cluster state is late");
+                }
+                return reached;
+            }
+
+            @Override
+            public Set<String> openBlobs(String prefix) {
+                return peers.openBlobs(prefix);
+            }
+        };
     }
 
     private void checkRunning(String id) {
@@ -238,24 +299,22 @@ public final class SnapshotRunner implements AutoCloseable {
         }
     }
 
-    private void report(OperationReport.Builder report) {
+    /** Returns the version of the cluster state after the report. */
+    private long report(OperationReport.Builder report) {
         ClusterCommand command =
                 ClusterCommand.newBuilder().setReportOperation(report).build();
         CommandResponse answer = master.execute(command, REPORT_TIMEOUT, Duration.ZERO);
         if (answer.hasFailure()) {
             throw new SearchException(answer.getFailure());
         }
+        return answer.getVersion();
     }
 
     private void finish(ClusterState current, RepositoryOperation operation, Repository definition, Progress progress) {
         try {
             OperationResult result;
             try {
-                result = OperationEnd.run(
-                        current,
-                        operation,
-                        repositories.get(definition),
-                        () -> report(OperationReport.newBuilder().setId(operation.getId())));
+                result = OperationEnd.run(current, operation, repositories.get(definition), clusterFor(operation));
             } catch (RuntimeException e) {
                 if (closed
                         || (e instanceof SearchException known && known.code().retryable())) {

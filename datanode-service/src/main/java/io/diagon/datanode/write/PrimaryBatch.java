@@ -87,7 +87,7 @@ final class PrimaryBatch implements PrimaryGroup.Batch, AutoCloseable {
     /** Parses the documents. The caller does not hold the write lock yet, so that the batches of one shard use several cores. */
     void prepare() {
         boolean usesLibrary = engine.needsPrepare();
-        if (usesLibrary || operations.size() >= MIN_PREPARED) {
+        if (usesLibrary || shard.remote().mayWait() || operations.size() >= MIN_PREPARED) {
             prepared = pool.call(() -> engine.prepare(request(
                     usesLibrary
                             ? Stream.concat(operations.stream(), likelySources())

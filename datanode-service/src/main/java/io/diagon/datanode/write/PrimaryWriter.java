@@ -74,7 +74,7 @@ public final class PrimaryWriter {
             shard.maintenance().awaitMerges(timeout);
             batch = new PrimaryBatch(
                     shard,
-                    pool,
+                    pool.orRemote(shard.remote().mayWait()),
                     writes,
                     new UpdateTranslator(scripts, bulk.getShard().getIndexName()),
                     bulk.getOperationsList(),

@@ -56,7 +56,8 @@ public final class ShardReader {
         CompletableFuture<ShardResult> result = new CompletableFuture<>();
         complete(get, result, () -> {
             if (!isShort(get) || !begin(get, memory, false, result)) {
-                pool.execute(() -> complete(get, result, () -> begin(get, memory, true, result)));
+                pool.orRemote(shards.mayWait(get.getShard()))
+                        .execute(() -> complete(get, result, () -> begin(get, memory, true, result)));
             }
         });
         return result;
@@ -64,10 +65,7 @@ public final class ShardReader {
 
     private boolean isShort(ShardGet get) {
         GetRequest request = get.getRequest();
-        return request.getDocumentsCount() == 1
-                && !request.getRefresh()
-                && shortTasks.areShort(kind(get), 1)
-                && !shards.isRemote(get.getShard());
+        return request.getDocumentsCount() == 1 && !request.getRefresh() && shortTasks.areShort(kind(get), 1);
     }
 
     private static long kind(ShardGet get) {
@@ -86,6 +84,9 @@ public final class ShardReader {
         if (!started || (shard.assignment().primary() && group == null)) {
             waiting.execute(() -> complete(get, result, () -> result.complete(getOnceStarted(get, memory))));
             return true;
+        }
+        if (!mayWait && shard.remote().isSuspended()) {
+            return false;
         }
         long start = System.nanoTime();
         GetRequest request = get.getRequest();
@@ -111,7 +112,8 @@ public final class ShardReader {
         IndexShard shard = shards.awaitStarted(get.getShard(), WAIT_MILLIS);
         Optional<PrimaryGroup> primary =
                 shard.assignment().primary() ? Optional.of(groups.of(shard, WAIT_MILLIS)) : Optional.empty();
-        GetResponse response = pool.call(() -> read(shard, get.getRequest(), memory));
+        GetResponse response =
+                pool.orRemote(shard.remote().mayWait()).call(() -> read(shard, get.getRequest(), memory));
         return result(get, primary.isPresent() ? acknowledged(primary.get(), response) : response);
     }
 

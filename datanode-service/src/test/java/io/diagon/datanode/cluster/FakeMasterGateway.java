@@ -2,6 +2,8 @@ package io.diagon.datanode.cluster;
 
 import io.diagon.protocol.common.ShardId;
 import io.diagon.protocol.mapping.IndexMapping;
+import io.diagon.protocol.upload.ShardUpload;
+import io.diagon.protocol.upload.UploadReports;
 
 /** Adds all fields, removes all copies, and rejects handoffs. */
 public class FakeMasterGateway implements MasterGateway {
@@ -24,5 +26,10 @@ public class FakeMasterGateway implements MasterGateway {
             String targetAllocationId,
             long requiredFreeBytes) {
         return false;
+    }
+
+    @Override
+    public ShardUpload report(UploadReports.Report report) {
+        throw new UnsupportedOperationException();
     }
 }

@@ -19,6 +19,7 @@ import io.diagon.datanode.shard.ShardRegistry;
 import io.diagon.datanode.shard.ShardStore;
 import io.diagon.datanode.write.PrimaryWriter;
 import io.diagon.memory.RequestBreaker;
+import io.diagon.protocol.cache.CachedFiles;
 import io.diagon.protocol.cluster.ClusterStateMessage;
 import io.diagon.protocol.cluster.InSyncCopies;
 import io.diagon.protocol.cluster.IndexMetadata;
@@ -73,8 +74,10 @@ final class RecordedCopies implements AutoCloseable {
         this.disk = disk;
         DiskSpace diskSpace = new DiskSpace(disk.root());
         DynamicMappingWriter writes = new DynamicMappingWriter((shard, needed) -> needed);
-        ReplicationGrpcService replication =
-                new ReplicationGrpcService(closed -> new ReplicaSession(there, pool, diskSpace, closed), executor);
+        ReplicationGrpcService replication = new ReplicationGrpcService(
+                closed -> new ReplicaSession(there, pool, diskSpace, closed),
+                _ -> CachedFiles.getDefaultInstance(),
+                executor);
         this.groups = new PrimaryGroups(
                 PRIMARY,
                 () -> state,
@@ -122,7 +125,7 @@ final class RecordedCopies implements AutoCloseable {
         boolean primary = copy.equals(PRIMARY);
         Path data = disk.root().resolve(copy);
         DurableFiles.createDirectories(data);
-        ShardAssignment assignment = new ShardAssignment(copy, 1, "cluster", primary, false);
+        ShardAssignment assignment = new ShardAssignment(copy, 1, "cluster", primary, false, false);
         return open(new ShardStore(data, disk), assignment, primary, engines, (failed, cause) -> {});
     }
 
@@ -153,7 +156,7 @@ final class RecordedCopies implements AutoCloseable {
     static IndexShard promote(RecordedDisk disk, String copy, EngineProvider engines) {
         return open(
                 new ShardStore(disk.root().resolve(copy), disk),
-                new ShardAssignment(copy, 2, "cluster", true, true),
+                new ShardAssignment(copy, 2, "cluster", true, true, false),
                 false,
                 engines,
                 (failed, cause) -> {

@@ -94,11 +94,12 @@ public final class ServiceCollector implements MultiCollector {
         }
     }
 
-    /** Names, addresses, directories and ports of a single node. */
+    /** Names, addresses, directories, ports and disk space of a single node. */
     private static boolean differsByNode(String name) {
         return name.startsWith("node.")
                 || name.startsWith("path.")
                 || name.startsWith("grpc.")
+                || name.equals("search.filecachesize")
                 || name.equals("raft.directory")
                 || name.equals("raft.port");
     }

@@ -244,10 +244,19 @@ public record ClusterState(
                 .toList();
     }
 
+    /** The data nodes that take search replicas, or those that take all other copies. Nodes that are being drained take none. */
+    public List<Node> dataNodes(boolean searchOnly) {
+        return nodes.values().stream()
+                .filter(node -> node.getRolesList().contains(NodeRole.DATA)
+                        && node.getSearchOnly() == searchOnly
+                        && !node.getDraining())
+                .toList();
+    }
+
     /** The node with this role that has been in the cluster for the longest time. It does the work that only one node should do. */
     public Optional<Node> oldestNode(NodeRole role) {
         return nodes.values().stream()
-                .filter(node -> node.getRolesList().contains(role))
+                .filter(node -> node.getRolesList().contains(role) && !node.getSearchOnly())
                 .min(Comparator.comparingLong(Node::getJoinedMillis));
     }
 

@@ -152,13 +152,15 @@ public final class ClusterStateBuilder {
         }
     }
 
-    /** The index with the primary terms, the in-sync sets and the recovery source of {@code shards}. */
+    /** The index with the primary terms, the in-sync sets, the uploads and the recovery source of {@code shards}. */
     public static IndexMetadata withShards(IndexMetadata index, IndexMetadata shards) {
         IndexMetadata.Builder changed = index.toBuilder()
                 .clearPrimaryTerms()
                 .addAllPrimaryTerms(shards.getPrimaryTermsList())
                 .clearInSync()
                 .addAllInSync(shards.getInSyncList())
+                .clearUploads()
+                .putAllUploads(shards.getUploadsMap())
                 .clearRecoverySource();
         return (shards.hasRecoverySource() ? changed.setRecoverySource(shards.getRecoverySource()) : changed).build();
     }

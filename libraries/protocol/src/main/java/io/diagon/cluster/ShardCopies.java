@@ -52,7 +52,10 @@ public final class ShardCopies {
         Set<String> nodes = new HashSet<>(state.nodes().keySet());
         for (int shard : shards) {
             nodes.retainAll(state.shards(index.getUuid()).stream()
-                    .filter(copy -> copy.getShard() == shard && isActive(copy) && (copy.getPrimary() || !onlyPrimaries))
+                    .filter(copy -> copy.getShard() == shard
+                            && isActive(copy)
+                            && !copy.getSearchOnly()
+                            && (copy.getPrimary() || !onlyPrimaries))
                     .map(ShardRouting::getNodeId)
                     .toList());
         }

@@ -46,7 +46,8 @@ public final class Snapshots {
                 .toList();
     }
 
-    private static List<String> location(Repository repository) {
+    /** Repositories with equal locations have the same blobs. */
+    public static List<String> location(Repository repository) {
         return Stream.of(RepositorySettings.LOCATION, RepositorySettings.BUCKET, RepositorySettings.BASE_PATH)
                 .map(setting -> setting.in(repository.getSettingsMap()))
                 .toList();

@@ -128,6 +128,16 @@ public final class ClusterSettings {
             Setting.dynamic("cluster.blocks.read_only_allow_delete", "false", ValueType.bool());
     public static final Setting<Integer> DEFAULT_REPLICAS = Setting.dynamic(
             "cluster.default_number_of_replicas", "1", ValueType.integer(0, IndexSettings.MAX_REPLICAS));
+    /** New indices get it as {@code index.remote_store.repository}. */
+    public static final Setting<String> DEFAULT_REPOSITORY =
+            Setting.dynamic("cluster.remote_store.repository", "", ValueType.text());
+
+    public static final Setting<Duration> SWEEP_INTERVAL =
+            Setting.dynamic("cluster.remote_store.sweep_interval", "1h", ValueType.duration("1s"));
+    /** Whether the searches of an index with search replicas fail rather than go to its other copies. */
+    public static final Setting<Boolean> STRICT_SEARCH_REPLICAS =
+            Setting.dynamic("cluster.routing.search_replica.strict", "true", ValueType.bool());
+
     public static final Setting<Boolean> CLOSE_ENABLED =
             Setting.dynamic("cluster.indices.close.enable", "true", ValueType.bool());
 
@@ -189,6 +199,9 @@ public final class ClusterSettings {
                                     READ_ONLY_BLOCK,
                                     READ_ONLY_ALLOW_DELETE_BLOCK,
                                     DEFAULT_REPLICAS,
+                                    DEFAULT_REPOSITORY,
+                                    SWEEP_INTERVAL,
+                                    STRICT_SEARCH_REPLICAS,
                                     CLOSE_ENABLED,
                                     SEARCH_TIMEOUT,
                                     REPORTED_VERSION,
@@ -248,6 +261,7 @@ public final class ClusterSettings {
     public static Map<String, String> portable(Map<String, String> settings) {
         Map<String, String> portable = new HashMap<>(settings);
         portable.remove(MASTERS.name());
+        portable.remove(DEFAULT_REPOSITORY.name());
         return portable;
     }
 

@@ -29,6 +29,24 @@ public final class IndexSettings {
     public static final Setting<ReplicaBounds> AUTO_EXPAND_REPLICAS =
             Setting.dynamic("index.auto_expand_replicas", "false", ReplicaBounds::parse);
 
+    public static final Setting<Integer> SEARCH_REPLICAS =
+            Setting.dynamic("index.number_of_search_replicas", "0", ValueType.integer(0, MAX_REPLICAS));
+    public static final Setting<ReplicaBounds> AUTO_EXPAND_SEARCH_REPLICAS =
+            Setting.dynamic("index.auto_expand_search_replicas", "false", ReplicaBounds::parse);
+
+    /** The repository that primaries upload their segments to; empty: none. It can be set once. */
+    public static final Setting<String> REPOSITORY =
+            Setting.dynamic("index.remote_store.repository", "", ValueType.text());
+
+    public static final Setting<Duration> UPLOAD_INTERVAL =
+            Setting.dynamic("index.remote_store.upload_interval", "5m", ValueType.duration("1s"));
+    /** The time without writes after which an uploaded shard becomes idle; -1: never. */
+    public static final Setting<Duration> IDLE_AFTER =
+            Setting.dynamic("index.remote_store.idle_after", "10m", ValueType.duration("-1"));
+    /** Whether copies keep all uploaded segments on their disks, or only the pages in use. */
+    public static final Setting<String> DATA_LOCALITY =
+            Setting.dynamic("index.store.data_locality", "FULL", ValueType.choice("full", "partial"));
+
     /** Index patterns do not match a hidden index unless the request expands to hidden indices. */
     public static final Setting<Boolean> HIDDEN = Setting.dynamic("index.hidden", "false", ValueType.bool());
 
@@ -212,6 +230,12 @@ public final class IndexSettings {
                     ROUTING_SHARDS,
                     REPLICAS,
                     AUTO_EXPAND_REPLICAS,
+                    SEARCH_REPLICAS,
+                    AUTO_EXPAND_SEARCH_REPLICAS,
+                    REPOSITORY,
+                    UPLOAD_INTERVAL,
+                    IDLE_AFTER,
+                    DATA_LOCALITY,
                     HIDDEN,
                     PRIORITY,
                     REFRESH_INTERVAL,

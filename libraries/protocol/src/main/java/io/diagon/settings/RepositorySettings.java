@@ -40,7 +40,7 @@ public final class RepositorySettings {
     public static final Setting<String> ENCRYPTION_TYPE = Setting.fixed(
             "server_side_encryption_type", "bucket_default", ValueType.choice("bucket_default", "AES256", "aws:kms"));
     /** The size of the parts of an upload. */
-    public static final Setting<Long> PART_BYTES = Setting.fixed("buffer_size", "16mb", ValueType.size("5mb"));
+    public static final Setting<Long> PART_BYTES = Setting.fixed("buffer_size", "256mb", ValueType.size("5mb"));
 
     public static final Setting<Integer> MAX_RETRIES = Setting.fixed("max_retries", "8", ValueType.integer(0, 100));
     public static final Setting<Duration> READ_TIMEOUT = Setting.fixed("read_timeout", "50s", ValueType.duration("1s"));

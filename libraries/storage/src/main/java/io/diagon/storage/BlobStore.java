@@ -1,15 +1,32 @@
 package io.diagon.storage;
 
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.channels.ReadableByteChannel;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.function.LongConsumer;
+import java.util.function.Predicate;
 
 /** Named sequences of bytes. Names are paths with slashes. A blob is durable when its write returns. Thread-safe. */
 public interface BlobStore extends AutoCloseable {
     /** @param uploadId set if this is an upload that was never completed */
     record Blob(String name, long bytes, String uploadId) {}
+
+    /** The bytes of a blob to write. They may be read more than once. */
+    interface Content {
+        long size();
+
+        /** The bytes in [from, to). */
+        InputStream open(long from, long to);
+    }
+
+    /** Buckets charge by these kinds of requests. A listing costs as much as a PUT. */
+    enum Request {
+        GET,
+        PUT,
+        LIST,
+        DELETE
+    }
 
     /** Readers see the whole blob or none. */
     void write(String name, byte[] content) throws IOException;
@@ -19,7 +36,7 @@ public interface BlobStore extends AutoCloseable {
      *
      * @param beforePart gets the size of each part; it may wait or throw
      */
-    void write(String name, Path file, LongConsumer beforePart) throws IOException;
+    void write(String name, Content content, LongConsumer beforePart) throws IOException;
 
     /**
      * Reads the bytes in [from, to). The channel may continue after them, and ends early if the blob is shorter.
@@ -29,7 +46,12 @@ public interface BlobStore extends AutoCloseable {
     ReadableByteChannel read(String name, long from, long to) throws IOException;
 
     /** @param directory without a slash at its end; blobs in its subdirectories are included */
-    List<Blob> list(String directory) throws IOException;
+    default List<Blob> list(String directory) throws IOException {
+        return list(directory, _ -> true);
+    }
+
+    /** Only the wanted blobs take memory. */
+    List<Blob> list(String directory, Predicate<Blob> isWanted) throws IOException;
 
     /** Uploads that were never completed. They take space, but are no blobs. */
     List<Blob> listUploads() throws IOException;

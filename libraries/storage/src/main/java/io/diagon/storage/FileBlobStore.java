@@ -1,7 +1,7 @@
 package io.diagon.storage;
 
-import java.io.EOFException;
 import java.io.IOException;
+import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
 import java.nio.channels.ReadableByteChannel;
 import java.nio.file.FileVisitResult;
@@ -16,15 +16,19 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.function.LongConsumer;
+import java.util.function.Predicate;
 
 /** Blobs as files in a directory that all data nodes share. */
 public final class FileBlobStore implements BlobStore {
     private static final long PART_BYTES = 4 << 20;
 
     private final Path root;
+    private final Consumer<Request> requests;
 
-    public FileBlobStore(Path root) {
+    public FileBlobStore(Path root, Consumer<Request> requests) {
+        this.requests = requests;
         this.root = root;
     }
 
@@ -38,6 +42,7 @@ public final class FileBlobStore implements BlobStore {
     }
 
     private Path directoryOf(String name) throws IOException {
+        requests.accept(Request.PUT);
         Path directory = Objects.requireNonNull(path(name).getParent());
         DurableFiles.createDirectories(directory);
         return directory;
@@ -50,20 +55,13 @@ public final class FileBlobStore implements BlobStore {
     }
 
     @Override
-    public void write(String name, Path file, LongConsumer beforePart) throws IOException {
+    public void write(String name, Content content, LongConsumer beforePart) throws IOException {
         Path directory = directoryOf(name);
-        try (FileChannel from = FileChannel.open(file);
-                FileChannel to =
-                        FileChannel.open(path(name), StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE)) {
-            long size = from.size();
-            for (long position = 0; position < size; ) {
-                long part = Math.min(PART_BYTES, size - position);
+        try (FileChannel to = FileChannel.open(path(name), StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE)) {
+            for (long position = 0; position < content.size(); position += PART_BYTES) {
+                long part = Math.min(PART_BYTES, content.size() - position);
                 beforePart.accept(part);
-                long copied = from.transferTo(position, part, to);
-                if (copied == 0) {
-                    throw new EOFException(file.toString());
-                }
-                position += copied;
+                content.open(position, position + part).transferTo(Channels.newOutputStream(to));
             }
             to.force(true);
         }
@@ -72,16 +70,21 @@ public final class FileBlobStore implements BlobStore {
 
     @Override
     public ReadableByteChannel read(String name, long from, long to) throws IOException {
+        requests.accept(Request.GET);
         return Files.newByteChannel(path(name)).position(from);
     }
 
     @Override
-    public List<Blob> list(String directory) throws IOException {
+    public List<Blob> list(String directory, Predicate<Blob> isWanted) throws IOException {
+        requests.accept(Request.LIST);
         List<Blob> blobs = new ArrayList<>();
         Files.walkFileTree(path(directory), new SimpleFileVisitor<>() {
             @Override
             public FileVisitResult visitFile(Path file, BasicFileAttributes attributes) {
-                blobs.add(new Blob(root.relativize(file).toString(), attributes.size(), ""));
+                Blob blob = new Blob(root.relativize(file).toString(), attributes.size(), "");
+                if (isWanted.test(blob)) {
+                    blobs.add(blob);
+                }
                 return FileVisitResult.CONTINUE;
             }
 
@@ -106,6 +109,7 @@ public final class FileBlobStore implements BlobStore {
     public void delete(List<Blob> blobs) throws IOException {
         Set<Path> directories = new HashSet<>();
         for (Blob blob : blobs) {
+            requests.accept(Request.DELETE);
             if (Files.deleteIfExists(path(blob.name()))) {
                 directories.add(path(blob.name()).getParent());
             }

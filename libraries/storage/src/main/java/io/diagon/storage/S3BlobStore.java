@@ -2,22 +2,20 @@ package io.diagon.storage;
 
 import io.diagon.settings.RepositorySettings;
 import java.io.ByteArrayInputStream;
-import java.io.DataInputStream;
 import java.io.IOException;
-import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.net.URI;
 import java.nio.channels.Channels;
 import java.nio.channels.ReadableByteChannel;
-import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.Consumer;
 import java.util.function.LongConsumer;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import javax.xml.stream.XMLStreamException;
 import org.jspecify.annotations.Nullable;
@@ -25,7 +23,11 @@ import software.amazon.awssdk.awscore.retry.AwsRetryStrategy;
 import software.amazon.awssdk.core.checksums.RequestChecksumCalculation;
 import software.amazon.awssdk.core.checksums.ResponseChecksumValidation;
 import software.amazon.awssdk.core.exception.SdkException;
+import software.amazon.awssdk.core.interceptor.Context;
+import software.amazon.awssdk.core.interceptor.ExecutionAttributes;
+import software.amazon.awssdk.core.interceptor.ExecutionInterceptor;
 import software.amazon.awssdk.core.sync.RequestBody;
+import software.amazon.awssdk.http.ContentStreamProvider;
 import software.amazon.awssdk.http.urlconnection.UrlConnectionHttpClient;
 import software.amazon.awssdk.regions.Region;
 import software.amazon.awssdk.services.s3.S3Client;
@@ -41,6 +43,7 @@ import software.amazon.awssdk.utils.Md5Utils;
  */
 public final class S3BlobStore implements BlobStore {
     private static final int MAX_PARTS = 10_000;
+    private static final long MAX_PART_BYTES = 5L << 30;
 
     private final S3Client client;
     private final String bucket;
@@ -50,14 +53,21 @@ public final class S3BlobStore implements BlobStore {
     private final @Nullable String kmsKey;
     private final @Nullable String storageClass;
 
-    /** @param directory below the base path */
-    public S3BlobStore(Map<String, String> settings, String directory) {
+    static {
+        // The JDK keeps five connections to a host. A cold search would open dozens again in each round.
+        System.getProperties().putIfAbsent("http.maxConnections", "128");
+    }
+
+    /**
+     * @param directory below the base path
+     * @param requests hears of each attempt
+     */
+    public S3BlobStore(Map<String, String> settings, String directory, Consumer<Request> requests) {
         this.bucket = RepositorySettings.BUCKET.in(settings);
         this.prefix = (RepositorySettings.BASE_PATH.in(settings) + "/" + directory + "/")
                 .replaceAll("/+", "/")
                 .replaceFirst("^/", "");
-        this.partBytes = Math.min(
-                RepositorySettings.PART_BYTES.in(settings), Runtime.getRuntime().maxMemory() / 16);
+        this.partBytes = Math.min(RepositorySettings.PART_BYTES.in(settings), MAX_PART_BYTES);
         this.encryption = switch (RepositorySettings.ENCRYPTION_TYPE.in(settings)) {
             case "aws:kms" -> "aws:kms";
             case "aes256" -> "AES256";
@@ -66,16 +76,16 @@ public final class S3BlobStore implements BlobStore {
         this.kmsKey = settings.get(RepositorySettings.KMS_KEY.name());
         String storage = settings.get(RepositorySettings.STORAGE_CLASS.name());
         this.storageClass = storage == null ? null : storage.toUpperCase(Locale.ROOT);
-        this.client = client(settings);
+        this.client = client(settings, requests);
     }
 
     /** Other servers than Amazon's may not know checksums in trailers, so uploads have an MD5 instead. */
-    private static S3Client client(Map<String, String> settings) {
+    private static S3Client client(Map<String, String> settings, Consumer<Request> requests) {
         S3ClientBuilder builder = S3Client.builder()
                 .httpClientBuilder(
                         UrlConnectionHttpClient.builder().socketTimeout(RepositorySettings.READ_TIMEOUT.in(settings)))
-                .overrideConfiguration(
-                        client -> client.retryStrategy(AwsRetryStrategy.standardRetryStrategy().toBuilder()
+                .overrideConfiguration(client -> client.addExecutionInterceptor(new RequestCounter(requests))
+                        .retryStrategy(AwsRetryStrategy.standardRetryStrategy().toBuilder()
                                 .maxAttempts(RepositorySettings.MAX_RETRIES.in(settings) + 1)
                                 .retryOnExceptionOrCauseInstanceOf(XMLStreamException.class) // a response was cut off
                                 .circuitBreakerEnabled(false)
@@ -97,6 +107,18 @@ public final class S3BlobStore implements BlobStore {
         return builder.build();
     }
 
+    private record RequestCounter(Consumer<Request> requests) implements ExecutionInterceptor {
+        @Override
+        public void beforeTransmission(Context.BeforeTransmission attempt, ExecutionAttributes attributes) {
+            requests.accept(
+                    switch (attempt.httpRequest().method()) {
+                        case PUT, POST -> Request.PUT;
+                        case DELETE -> Request.DELETE;
+                        default -> attempt.httpRequest().numRawQueryParameters() > 0 ? Request.LIST : Request.GET;
+                    });
+        }
+    }
+
     private static <T> T call(Supplier<T> request) throws IOException {
         try {
             return request.get();
@@ -109,27 +131,31 @@ public final class S3BlobStore implements BlobStore {
 
     @Override
     public void write(String name, byte[] content) throws IOException {
+        put(name, () -> new ByteArrayInputStream(content), content.length);
+    }
+
+    private void put(String name, ContentStreamProvider content, long size) throws IOException {
+        String md5 = Md5Utils.md5AsBase64(content.newStream());
         call(() -> client.putObject(
                 put -> put.bucket(bucket)
                         .key(prefix + name)
-                        .contentMD5(Md5Utils.md5AsBase64(content))
+                        .contentMD5(md5)
                         .serverSideEncryption(encryption)
                         .ssekmsKeyId(kmsKey)
                         .storageClass(storageClass),
-                body(content)));
+                body(content, size)));
     }
 
-    private static RequestBody body(byte[] content) {
-        return RequestBody.fromContentProvider(
-                () -> new ByteArrayInputStream(content), content.length, "application/octet-stream");
+    private static RequestBody body(ContentStreamProvider content, long size) {
+        return RequestBody.fromContentProvider(content, size, "application/octet-stream");
     }
 
     @Override
-    public void write(String name, Path file, LongConsumer beforePart) throws IOException {
-        long size = Files.size(file);
+    public void write(String name, Content content, LongConsumer beforePart) throws IOException {
+        long size = content.size();
         if (size <= partBytes) {
             beforePart.accept(size);
-            write(name, Files.readAllBytes(file));
+            put(name, () -> content.open(0, size), size);
             return;
         }
         String key = prefix + name;
@@ -139,21 +165,23 @@ public final class S3BlobStore implements BlobStore {
                         .ssekmsKeyId(kmsKey)
                         .storageClass(storageClass)))
                 .uploadId();
-        try (InputStream content = Files.newInputStream(file)) {
+        try {
             List<CompletedPart> parts = new ArrayList<>();
             long length = Math.max(partBytes, Math.ceilDiv(size, MAX_PARTS));
             for (long position = 0; position < size; position += length) {
-                byte[] part = new byte[Math.toIntExact(Math.min(length, size - position))];
-                new DataInputStream(content).readFully(part);
-                beforePart.accept(part.length);
+                long from = position;
+                long bytes = Math.min(length, size - from);
+                ContentStreamProvider part = () -> content.open(from, from + bytes);
+                beforePart.accept(bytes);
+                String md5 = Md5Utils.md5AsBase64(part.newStream());
                 int number = parts.size() + 1;
                 String tag = call(() -> client.uploadPart(
                                 put -> put.bucket(bucket)
                                         .key(key)
                                         .uploadId(upload)
                                         .partNumber(number)
-                                        .contentMD5(Md5Utils.md5AsBase64(part)),
-                                body(part)))
+                                        .contentMD5(md5),
+                                body(part, bytes)))
                         .eTag();
                 parts.add(CompletedPart.builder().partNumber(number).eTag(tag).build());
             }
@@ -186,13 +214,14 @@ public final class S3BlobStore implements BlobStore {
     }
 
     @Override
-    public List<Blob> list(String directory) throws IOException {
+    public List<Blob> list(String directory, Predicate<Blob> isWanted) throws IOException {
         return call(() ->
                 client
                         .listObjectsV2Paginator(list -> list.bucket(bucket).prefix(prefix + directory + "/"))
                         .contents()
                         .stream()
                         .map(object -> new Blob(object.key().substring(prefix.length()), object.size(), ""))
+                        .filter(isWanted)
                         .toList());
     }
 

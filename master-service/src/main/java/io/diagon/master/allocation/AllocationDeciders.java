@@ -1,6 +1,6 @@
 package io.diagon.master.allocation;
 
-import io.diagon.cluster.ShardCopies;
+import io.diagon.cluster.Uploads;
 import io.diagon.protocol.cluster.AllocationDecision;
 import io.diagon.protocol.cluster.AllocationDecision.Verdict;
 import io.diagon.protocol.cluster.Node;
@@ -20,6 +20,7 @@ final class AllocationDeciders {
             new EnableDecider(),
             new NodeShutdownDecider(),
             new SameShardDecider(),
+            new SearchReplicaDecider(),
             new ResizeDecider(),
             new FilterDecider(),
             new AwarenessDecider(),
@@ -104,6 +105,7 @@ final class AllocationDeciders {
             if (failures >= maxRetries
                     && isDue
                     && (!copy.getPrimary()
+                            || Uploads.isIdle(index.metadata(), copy.getShard())
                             || (index.isNewPrimary(copy) && !index.metadata().hasRecoverySource()))
                     && copy.getState() == ShardRouting.State.UNASSIGNED) {
                 return yes("copy has waited after [" + failures + "] failed allocation attempts");
@@ -176,6 +178,20 @@ final class AllocationDeciders {
         }
     }
 
+    /** Places search replicas on search nodes, and all other copies elsewhere. */
+    private static final class SearchReplicaDecider extends AllocationDecider {
+        SearchReplicaDecider() {
+            super("search_replica_allocation");
+        }
+
+        @Override
+        AllocationDecision canAllocate(AllocationRound round, MutableIndexRouting index, ShardRouting copy, Node node) {
+            return copy.getSearchOnly() == node.getSearchOnly()
+                    ? yes()
+                    : no("nodes with the role [search] have all search replicas, and no other copies");
+        }
+    }
+
     /** Limits the number of copies on a node, in total and for each index. */
     private static final class ShardsLimitDecider extends AllocationDecider {
         ShardsLimitDecider() {
@@ -201,7 +217,7 @@ final class AllocationDeciders {
         }
     }
 
-    /** Limits the concurrent recoveries to and from a node. An unassigned primary is not limited: it does not recover from another node. */
+    /** Limits the concurrent recoveries to and from a node. Unassigned primaries and search replicas take little or nothing from other nodes, and are not limited. */
     private static final class ThrottlingDecider extends AllocationDecider {
         ThrottlingDecider() {
             super("throttling");
@@ -209,7 +225,7 @@ final class AllocationDeciders {
 
         @Override
         AllocationDecision canAllocate(AllocationRound round, MutableIndexRouting index, ShardRouting copy, Node node) {
-            if (copy.getPrimary() && copy.getState() == ShardRouting.State.UNASSIGNED) {
+            if (copy.getSearchOnly() || (copy.getPrimary() && copy.getState() == ShardRouting.State.UNASSIGNED)) {
                 return yes();
             }
             int limit = round.settings().get(ClusterSettings.CONCURRENT_RECOVERIES);
@@ -218,7 +234,7 @@ final class AllocationDeciders {
                         + ClusterSettings.CONCURRENT_RECOVERIES.name() + "]");
             }
             String source = index.primary(copy.getShard()).getNodeId();
-            if (round.outgoingRecoveries(source) >= limit) {
+            if (round.counts().outgoingRecoveries(source) >= limit) {
                 return throttle("reached the limit of outgoing shard recoveries [" + limit + "] on the node [" + source
                         + "] which holds the primary, cluster setting [" + ClusterSettings.CONCURRENT_RECOVERIES.name()
                         + "]");
@@ -251,22 +267,15 @@ final class AllocationDeciders {
             boolean ready =
                     switch (when) {
                         case "always" -> true;
-                        case "indices_primaries_active" ->
-                            round.copies().filter(ShardRouting::getPrimary).allMatch(ShardCopies::isActive);
-                        default ->
-                            round.copies()
-                                    .allMatch(other ->
-                                            ShardCopies.isActive(other) || ShardCopies.isRelocationTarget(other));
+                        case "indices_primaries_active" -> round.counts().inactivePrimaries() == 0;
+                        default -> round.counts().inactiveCopies() == 0;
                     };
             if (!ready) {
                 return no("rebalancing is not allowed until all copies are active, cluster setting ["
                         + ClusterSettings.ALLOW_REBALANCE.name() + "=" + when + "]");
             }
             int limit = round.settings().get(ClusterSettings.CONCURRENT_REBALANCE);
-            long relocating = round.copies()
-                    .filter(other -> other.getState() == ShardRouting.State.RELOCATING)
-                    .count();
-            return limit >= 0 && relocating >= limit
+            return limit >= 0 && round.counts().relocations() >= limit
                     ? throttle("reached the limit of concurrently rebalancing shards [" + limit + "], cluster setting ["
                             + ClusterSettings.CONCURRENT_REBALANCE.name() + "]")
                     : yes();

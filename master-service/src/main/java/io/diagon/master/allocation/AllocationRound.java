@@ -14,7 +14,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -75,11 +74,6 @@ record AllocationRound(
         }
     }
 
-    /** All copies of all indices. */
-    Stream<ShardRouting> copies() {
-        return indices.values().stream().flatMap(index -> index.shards().stream());
-    }
-
     Optional<Node> node(String nodeId) {
         return nodes.stream().filter(node -> node.getId().equals(nodeId)).findFirst();
     }
@@ -91,35 +85,8 @@ record AllocationRound(
                 .orElse(true);
     }
 
-    /** The number of replicas that recover from primaries on the node. */
-    int outgoingRecoveries(String nodeId) {
-        int outgoing = 0;
-        for (MutableIndexRouting index : indices.values()) {
-            for (ShardRouting copy : index.shards()) {
-                if (!copy.getPrimary()
-                        && copy.getState() == ShardRouting.State.INITIALIZING
-                        && index.copies(copy.getShard())
-                                .anyMatch(other ->
-                                        other.getPrimary() && other.getNodeId().equals(nodeId))) {
-                    outgoing++;
-                }
-            }
-        }
-        return outgoing;
-    }
-
     /** The disk usage of the node after all its current recoveries have completed. */
     DiskUsage expectedDisk(String nodeId) {
-        long incomingBytes = 0;
-        for (MutableIndexRouting index : indices.values()) {
-            for (ShardRouting copy : index.shards()) {
-                if (copy.getState() == ShardRouting.State.INITIALIZING
-                        && !copy.getPrimary()
-                        && copy.getNodeId().equals(nodeId)) {
-                    incomingBytes += reports.size(index.uuid(), copy.getShard());
-                }
-            }
-        }
-        return reports.disk(nodeId).after(incomingBytes);
+        return reports.disk(nodeId).after(counts.incomingBytes(nodeId));
     }
 }

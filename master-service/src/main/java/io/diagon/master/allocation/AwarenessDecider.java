@@ -2,7 +2,6 @@ package io.diagon.master.allocation;
 
 import io.diagon.protocol.cluster.AllocationDecision;
 import io.diagon.protocol.cluster.Node;
-import io.diagon.protocol.cluster.NodeRole;
 import io.diagon.protocol.cluster.ShardRouting;
 import io.diagon.settings.ClusterSettings;
 import java.util.List;
@@ -31,15 +30,16 @@ final class AwarenessDecider extends AllocationDecider {
 
     private AllocationDecision checkSpread(
             AllocationRound round, MutableIndexRouting index, ShardRouting copy, Node node) {
+        if (copy.getSearchOnly()) {
+            return yes(); // its loss loses no data, and pods of a Deployment may all be in one zone
+        }
         for (String attribute : round.settings().get(ClusterSettings.AWARENESS)) {
             String value = node.getAttributesOrDefault(attribute, "");
             if (value.isEmpty()) {
                 return no("node does not contain the awareness attribute [" + attribute + "]");
             }
             List<String> values = Stream.concat(
-                            round.state().nodes().values().stream()
-                                    .filter(other ->
-                                            other.getRolesList().contains(NodeRole.DATA) && !other.getDraining())
+                            round.state().dataNodes(false).stream()
                                     .map(other -> other.getAttributesOrDefault(attribute, "")),
                             round.settings().get(ClusterSettings.forcedAwareness(attribute)).stream())
                     .filter(other -> !other.isEmpty())
@@ -67,7 +67,10 @@ final class AwarenessDecider extends AllocationDecider {
                 && (other.getAllocationId().equals(copy.getAllocationId())
                         || (!copy.getRelocatingNodeId().isEmpty()
                                 && other.getNodeId().equals(copy.getRelocatingNodeId())));
-        return !itself && !other.getNodeId().isEmpty() && other.getState() != ShardRouting.State.RELOCATING;
+        return !itself
+                && !other.getSearchOnly()
+                && !other.getNodeId().isEmpty()
+                && other.getState() != ShardRouting.State.RELOCATING;
     }
 
     private static String attribute(AllocationRound round, String nodeId, String attribute) {

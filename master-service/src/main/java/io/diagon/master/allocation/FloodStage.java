@@ -42,6 +42,7 @@ public final class FloodStage {
     private static List<ClusterRecord> updateBlock(
             ClusterState state, IndexMetadata index, Set<String> flooded, Set<String> high, ClusterReports reports) {
         Set<String> nodes = state.shards(index.getUuid()).stream()
+                .filter(copy -> !copy.getSearchOnly())
                 .flatMap(copy -> List.of(copy.getNodeId(), copy.getRelocatingNodeId()).stream())
                 .collect(Collectors.toCollection(TreeSet::new));
         boolean blocked = BLOCK.in(index.getSettingsMap());

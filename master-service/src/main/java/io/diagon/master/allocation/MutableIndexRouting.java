@@ -1,6 +1,5 @@
 package io.diagon.master.allocation;
 
-import io.diagon.cluster.Snapshots;
 import io.diagon.protocol.cluster.IndexMetadata;
 import io.diagon.protocol.cluster.ShardRouting;
 import java.util.ArrayList;
@@ -53,9 +52,9 @@ final class MutableIndexRouting {
         return metadata.getInSync(number).getAllocationIdsList();
     }
 
-    /** Whether the copy is the primary of a shard that has never been started, or whose data are in a repository. */
+    /** Whether the copy is the primary of a shard that has never been started. */
     boolean isNewPrimary(ShardRouting copy) {
-        return copy.getPrimary() && (inSync(copy.getShard()).isEmpty() || Snapshots.isRemote(metadataBefore));
+        return copy.getPrimary() && inSync(copy.getShard()).isEmpty();
     }
 
     void replace(ShardRouting copy, ShardRouting after) {
@@ -71,11 +70,6 @@ final class MutableIndexRouting {
     }
 
     void relocate(ShardRouting copy, String nodeId, String allocationId) {
-        if (Snapshots.isRemote(metadataBefore)) { // there are no files to copy
-            incrementPrimaryTerm(copy.getShard());
-            initialize(copy, nodeId, allocationId, true);
-            return;
-        }
         List<ShardRouting> after = new ArrayList<>(shards);
         RoutingChanges.startRelocation(after, copy, nodeId, allocationId);
         replaceAll(after);

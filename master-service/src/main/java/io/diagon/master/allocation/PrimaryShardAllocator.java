@@ -1,6 +1,7 @@
 package io.diagon.master.allocation;
 
 import io.diagon.cluster.ShardCopies;
+import io.diagon.cluster.Uploads;
 import io.diagon.protocol.cluster.AllocationDecision.Verdict;
 import io.diagon.protocol.cluster.Node;
 import io.diagon.protocol.cluster.ShardRouting;
@@ -10,7 +11,8 @@ import java.util.Optional;
 
 /**
  * Assigns unassigned primaries. A shard that was never started gets a new, empty primary. A shard with data gets an in-sync copy: one that is
- * assigned already, or one on the disk of a node. A copy that is not in sync never becomes the primary here.
+ * assigned already, or one on the disk of a node. A copy that is not in sync never becomes the primary here. An idle shard without such a copy
+ * starts from its manifest on any node.
  */
 final class PrimaryShardAllocator {
     private PrimaryShardAllocator() {}
@@ -29,11 +31,16 @@ final class PrimaryShardAllocator {
     }
 
     private static void allocate(AllocationRound round, MutableIndexRouting index, ShardRouting primary) {
-        if (index.isNewPrimary(primary)) {
+        if (promoteReplica(index, primary)) {
+            return;
+        }
+        Optional<CopyOnDisk> onDisk = findOnDisk(round, index, primary);
+        boolean isIdle = Uploads.isIdle(index.metadata(), primary.getShard());
+        if (onDisk.isPresent() && !(isIdle && primary.getFailedAllocations() > 0)) {
+            openExisting(index, primary, onDisk.get());
+        } else if (isIdle || index.isNewPrimary(primary)) {
             ShardBalancer.lightestNode(round, index, primary)
                     .ifPresent(node -> createEmpty(round, index, primary, node.getId()));
-        } else if (!promoteReplica(index, primary)) {
-            findOnDisk(round, index, primary).ifPresent(copy -> openExisting(index, primary, copy));
         }
     }
 
@@ -73,7 +80,8 @@ final class PrimaryShardAllocator {
                 .filter(found -> index.copies(copy.getShard())
                         .noneMatch(other -> other.getNodeId().equals(found.nodeId())))
                 .filter(found -> round.node(found.nodeId())
-                        .filter(node -> isEnabled(round, index, copy, node))
+                        .filter(node ->
+                                !node.getSearchOnly() && !copy.getSearchOnly() && isEnabled(round, index, copy, node))
                         .isPresent())
                 .findFirst();
     }

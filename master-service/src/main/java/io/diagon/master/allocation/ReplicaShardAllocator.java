@@ -66,7 +66,7 @@ final class ReplicaShardAllocator {
 
     /** How long the copy still waits for its node to come back. */
     static long remainingDelayMillis(IndexMetadata index, ShardRouting copy, long nowMillis) {
-        if (!copy.getUnassignedReason().equals(RoutingChanges.NODE_LEFT)) {
+        if (copy.getSearchOnly() || !copy.getUnassignedReason().equals(RoutingChanges.NODE_LEFT)) {
             return 0;
         }
         long delayMillis =

@@ -121,7 +121,9 @@ final class RerouteCommands {
             throw rejected(step, "the primary is not active");
         }
         ShardRouting copy = index.copies(number)
-                .filter(other -> !other.getPrimary() && other.getState() == ShardRouting.State.UNASSIGNED)
+                .filter(other -> !other.getPrimary()
+                        && other.getSearchOnly() == node.getSearchOnly()
+                        && other.getState() == ShardRouting.State.UNASSIGNED)
                 .findFirst()
                 .orElseThrow(() -> rejected(step, "all copies are already assigned"));
         List<AllocationDecision> decisions = requireAllowed(step, index, copy, node);
@@ -149,7 +151,11 @@ final class RerouteCommands {
         index.setInSync(primary.getShard(), List.of());
         index.removeFromRecoverySource(step.getShard().getNumber());
         PrimaryShardAllocator.createEmpty(round, index, primary, node.getId());
-        return List.of(done(step, "all documents of the shard are lost"));
+        return List.of(done(
+                step,
+                index.metadata().containsUploads(primary.getShard())
+                        ? "the operations after the last upload are lost"
+                        : "all documents of the shard are lost"));
     }
 
     private ShardRouting unassignedPrimary(Step step, MutableIndexRouting index) {
@@ -159,6 +165,9 @@ final class RerouteCommands {
         ShardRouting primary = index.primary(step.getShard().getNumber());
         if (primary.getState() != ShardRouting.State.UNASSIGNED) {
             throw rejected(step, "primary is already assigned");
+        }
+        if (round.node(step.getNodeId()).orElseThrow().getSearchOnly()) {
+            throw rejected(step, "a search node has only search replicas");
         }
         if (index.copies(primary.getShard()).anyMatch(copy -> copy.getNodeId().equals(step.getNodeId()))) {
             throw rejected(step, "a copy of this shard is already allocated to this node");

@@ -1,7 +1,6 @@
 package io.diagon.master.allocation;
 
 import io.diagon.cluster.ShardCopies;
-import io.diagon.cluster.Snapshots;
 import io.diagon.index.DocumentRouter;
 import io.diagon.protocol.cluster.AllocationDecision;
 import io.diagon.protocol.cluster.IndexMetadata;
@@ -44,9 +43,6 @@ final class ResizeDecider extends AllocationDecider {
     @Override
     AllocationDecision canRebalance(AllocationRound round, MutableIndexRouting index, ShardRouting copy) {
         IndexMetadata metadata = index.metadata();
-        if (Snapshots.isRemote(metadata)) {
-            return no("a shard of a remote snapshot is unavailable while it moves");
-        }
         return metadata.hasSplit() && metadata.getSplit().getPhase() != Split.Phase.FAILED
                 ? no("the index is being split")
                 : yes();

@@ -40,6 +40,7 @@ public final class RoutingChanges {
                         .build());
         shards.add(ShardRouting.newBuilder()
                 .setShard(copy.getShard())
+                .setSearchOnly(copy.getSearchOnly())
                 .setState(ShardRouting.State.INITIALIZING)
                 .setNodeId(nodeId)
                 .setRelocatingNodeId(copy.getNodeId())

@@ -53,11 +53,12 @@ final class ShardBalancer {
     /** The allowed node with the lowest weight. */
     static Optional<Node> lightestNode(AllocationRound round, MutableIndexRouting index, ShardRouting copy) {
         return round.nodes().stream()
-                .filter(node -> AllocationDeciders.canAllocate(round, index, copy, node) == Verdict.YES)
                 // A node on which the copy has just failed comes last.
-                .min(Comparator.comparing((Node node) ->
+                .sorted(Comparator.comparing((Node node) ->
                                 copy.getFailedAllocations() > 0 && node.getId().equals(copy.getLastNodeId()))
-                        .thenComparing(byWeight(round, index, mass(round, index, copy))));
+                        .thenComparing(byWeight(round, index, mass(round, index, copy))))
+                .filter(node -> AllocationDeciders.canAllocate(round, index, copy, node) == Verdict.YES)
+                .findFirst();
     }
 
     private static Optional<Move> nextMove(AllocationRound round, MutableIndexRouting index) {
@@ -72,20 +73,17 @@ final class ShardBalancer {
 
     /** The move of this copy that improves the balance most; empty if no allowed move improves it enough. */
     static Optional<Move> improvingMove(AllocationRound round, MutableIndexRouting index, ShardRouting copy) {
-        if (copy.getState() != ShardRouting.State.STARTED) {
+        if (copy.getState() != ShardRouting.State.STARTED
+                || AllocationDeciders.canRebalance(round, index, copy) != Verdict.YES) {
             return Optional.empty();
         }
         double mass = mass(round, index, copy);
         double weight = weight(round, index, mass, copy.getNodeId());
         double threshold = threshold(round, mass, copy.getNodeId());
-        List<Node> candidates = round.nodes().stream()
-                .filter(node -> weight - weight(round, index, mass, node.getId()) > threshold)
+        return round.nodes().stream()
+                .filter(node -> node.getSearchOnly() == copy.getSearchOnly()
+                        && weight - weight(round, index, mass, node.getId()) > threshold)
                 .sorted(byWeight(round, index, mass))
-                .toList();
-        if (candidates.isEmpty() || AllocationDeciders.canRebalance(round, index, copy) != Verdict.YES) {
-            return Optional.empty();
-        }
-        return candidates.stream()
                 .filter(node -> AllocationDeciders.canAllocate(round, index, copy, node) == Verdict.YES)
                 .findFirst()
                 .map(node -> new Move(copy, node));

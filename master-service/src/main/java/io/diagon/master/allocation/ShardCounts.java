@@ -1,5 +1,7 @@
 package io.diagon.master.allocation;
 
+import io.diagon.cluster.ShardCopies;
+import io.diagon.cluster.ShardKey;
 import io.diagon.protocol.cluster.ShardRouting;
 import java.util.HashMap;
 import java.util.Map;
@@ -11,6 +13,14 @@ final class ShardCounts {
     private final Map<String, Integer> incomingRecoveries = new HashMap<>();
     private final Map<String, Double> loadByNode = new HashMap<>();
     private final ClusterReports reports;
+    private final Map<String, Long> incomingBytes = new HashMap<>();
+    /** The number of replicas that recover from the primary of each shard. */
+    private final Map<ShardKey, Integer> recoveries = new HashMap<>();
+
+    private final Map<ShardKey, String> primaryNodes = new HashMap<>();
+    private int inactivePrimaries;
+    private int inactiveCopies;
+    private int relocations;
 
     ShardCounts(ClusterReports reports) {
         this.reports = reports;
@@ -26,6 +36,11 @@ final class ShardCounts {
 
     private void count(String indexUuid, ShardRouting copy, int by) {
         String node = copy.getNodeId();
+        if (!ShardCopies.isActive(copy) && !ShardCopies.isRelocationTarget(copy)) {
+            inactiveCopies += by;
+            inactivePrimaries += copy.getPrimary() ? by : 0;
+        }
+        relocations += copy.getState() == ShardRouting.State.RELOCATING ? by : 0;
         if (node.isEmpty()) {
             return;
         }
@@ -34,8 +49,14 @@ final class ShardCounts {
             byNodeAndIndex.computeIfAbsent(node, key -> new HashMap<>()).merge(indexUuid, by, Integer::sum);
             loadByNode.merge(node, by * reports.load(indexUuid, copy.getShard()), Double::sum);
         }
-        if (!copy.getPrimary() && copy.getState() == ShardRouting.State.INITIALIZING) {
+        ShardKey shard = new ShardKey(indexUuid, copy.getShard());
+        if (copy.getPrimary() && by > 0) {
+            primaryNodes.put(shard, node);
+        }
+        if (!copy.getPrimary() && !copy.getSearchOnly() && copy.getState() == ShardRouting.State.INITIALIZING) {
             incomingRecoveries.merge(node, by, Integer::sum);
+            incomingBytes.merge(node, by * reports.size(indexUuid, copy.getShard()), Long::sum);
+            recoveries.merge(shard, by, Integer::sum);
         }
     }
 
@@ -48,6 +69,30 @@ final class ShardCounts {
     /** The number of copies that the node recovers from primaries on other nodes. */
     int incomingRecoveries(String node) {
         return incomingRecoveries.getOrDefault(node, 0);
+    }
+
+    /** The number of replicas that recover from primaries on the node. */
+    int outgoingRecoveries(String node) {
+        return recoveries.entrySet().stream()
+                .filter(shard -> node.equals(primaryNodes.get(shard.getKey())))
+                .mapToInt(Map.Entry::getValue)
+                .sum();
+    }
+
+    long incomingBytes(String node) {
+        return incomingBytes.getOrDefault(node, 0L);
+    }
+
+    int inactivePrimaries() {
+        return inactivePrimaries;
+    }
+
+    int inactiveCopies() {
+        return inactiveCopies;
+    }
+
+    int relocations() {
+        return relocations;
     }
 
     double load(String node) {

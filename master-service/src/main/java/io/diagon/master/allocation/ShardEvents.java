@@ -2,7 +2,6 @@ package io.diagon.master.allocation;
 
 import io.diagon.cluster.ClusterState;
 import io.diagon.cluster.ShardCopies;
-import io.diagon.cluster.Snapshots;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.master.state.Decision;
@@ -59,7 +58,8 @@ public final class ShardEvents {
         InSyncCopies before = copy.get().getCreateEmpty()
                 ? InSyncCopies.getDefaultInstance()
                 : index.get().getInSync(number);
-        InSyncCopies after = RoutingChanges.addInSync(before, command.getAllocationId());
+        InSyncCopies after =
+                copy.get().getSearchOnly() ? before : RoutingChanges.addInSync(before, command.getAllocationId());
         List<ShardRouting> shards = state.shards(index.get().getUuid());
         Optional<ShardRouting> source = ShardCopies.relocationPartner(shards, copy.get());
         List<ShardRouting> routing;
@@ -77,9 +77,7 @@ public final class ShardEvents {
             return Decision.NOTHING;
         }
         IndexMetadata.Builder changed = index.get().toBuilder().setInSync(number, after);
-        if (!Snapshots.isRemote(index.get())) {
-            RoutingChanges.removeFromRecoverySource(changed, number);
-        }
+        RoutingChanges.removeFromRecoverySource(changed, number);
         return new Decision(
                 List.of(Decision.put(changed.build()), Decision.put(RoutingChanges.routing(index.get(), routing))));
     }

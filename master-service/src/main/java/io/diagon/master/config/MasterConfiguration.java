@@ -161,6 +161,7 @@ public class MasterConfiguration {
                 properties.failureDetector().timeouts(),
                 System::currentTimeMillis,
                 meters);
+        properties.remoteStore().repository().ifPresent(duties::setDefaultRepository);
         duties.start(LEADER_DUTIES_INTERVAL);
         return duties;
     }

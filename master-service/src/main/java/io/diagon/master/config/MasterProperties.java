@@ -1,10 +1,12 @@
 package io.diagon.master.config;
 
 import io.diagon.master.discovery.NodeRegistry;
+import io.diagon.protocol.snapshot.Repository;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.context.properties.bind.DefaultValue;
 
@@ -22,7 +24,28 @@ public record MasterProperties(
         @DefaultValue RaftProperties raft,
         @DefaultValue FailureDetectorProperties failureDetector,
         @DefaultValue GrpcProperties grpc,
+        @DefaultValue RemoteStoreProperties remoteStore,
         @DefaultValue Map<String, String> settings) {
+
+    /**
+     * A repository that the leader registers, and that new indices upload to.
+     *
+     * @param type empty: there is none
+     */
+    public record RemoteStoreProperties(
+            @DefaultValue("remote-store") String name,
+            @DefaultValue("") String type,
+            @DefaultValue Map<String, String> settings) {
+        Optional<Repository> repository() {
+            return type.isEmpty()
+                    ? Optional.empty()
+                    : Optional.of(Repository.newBuilder()
+                            .setName(name)
+                            .setType(type)
+                            .putAllSettings(settings)
+                            .build());
+        }
+    }
 
     /**
      * @param name also the id of the Raft peer

@@ -92,7 +92,9 @@ public final class Adoption {
         }
         heard.add(node.getId());
         List<String> missing = newest.nodes().values().stream()
-                .filter(other -> other.getRolesList().contains(NodeRole.DATA) && !heard.contains(other.getId()))
+                .filter(other -> other.getRolesList().contains(NodeRole.DATA)
+                        && !other.getSearchOnly()
+                        && !heard.contains(other.getId()))
                 .map(Node::getName)
                 .toList();
         if (!missing.isEmpty() && System.nanoTime() - firstHeard < wait.toNanos()) {

@@ -2,6 +2,7 @@ package io.diagon.master.discovery;
 
 import io.diagon.cluster.ClusterState;
 import io.diagon.cluster.ShardCopies;
+import io.diagon.cluster.Uploads;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.master.state.Decision;
@@ -44,7 +45,9 @@ public final class ShutdownDecider {
                 continue;
             }
             for (ShardRouting copy : state.shards(index.getUuid())) {
-                if (!copy.getNodeId().equals(node.getId()) || !canServe(index, copy)) {
+                if (!copy.getNodeId().equals(node.getId())
+                        || !canServe(index, copy)
+                        || Uploads.isIdle(index, copy.getShard())) {
                     continue;
                 }
                 if (isLastCopy(state, index, copy) && isReplicaExpected(state, index, copy)) {
@@ -96,6 +99,7 @@ public final class ShutdownDecider {
     private static boolean isOtherCopyMissing(ClusterState state, IndexMetadata index, ShardRouting copy) {
         return state.shards(index.getUuid()).stream()
                 .filter(other -> other.getShard() == copy.getShard()
+                        && !other.getSearchOnly()
                         && !other.getAllocationId().equals(copy.getAllocationId()))
                 .anyMatch(other -> switch (other.getState()) {
                     case UNASSIGNED -> !other.getLastNodeId().isEmpty();
@@ -117,10 +121,12 @@ public final class ShutdownDecider {
     private static boolean isReplicaExpected(ClusterState state, IndexMetadata index, ShardRouting copy) {
         boolean otherNodes = state.nodes().values().stream()
                 .anyMatch(node -> node.getRolesList().contains(NodeRole.DATA)
+                        && !node.getSearchOnly()
                         && !node.getId().equals(copy.getNodeId()));
         return otherNodes
                 || state.shards(index.getUuid()).stream()
                         .anyMatch(other -> other.getShard() == copy.getShard()
+                                && !other.getSearchOnly()
                                 && !other.getLastNodeId().isEmpty());
     }
 

@@ -27,6 +27,10 @@ public final class ClusterSettingsChange {
         all.putAll(transientSettings);
         ClusterSettings.checkTogether(command.getPersistentMap().keySet(), all);
         ClusterSettings.checkTogether(command.getTransientMap().keySet(), all);
+        String repository = ClusterSettings.DEFAULT_REPOSITORY.in(all);
+        if (!repository.isEmpty()) {
+            UploadChanges.requireWritable(state, ClusterSettings.DEFAULT_REPOSITORY, repository);
+        }
         return new Decision(List.of(ClusterRecord.newBuilder()
                 .setSettingsPut(io.diagon.protocol.record.ClusterSettings.newBuilder()
                         .putAllPersistent(persistent)

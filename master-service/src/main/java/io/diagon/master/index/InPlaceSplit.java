@@ -205,6 +205,8 @@ public final class InPlaceSplit {
                 .addAllPrimaryTerms(target.getPrimaryTermsList())
                 .clearInSync()
                 .addAllInSync(target.getInSyncList())
+                .clearUploads()
+                .putAllUploads(target.getUploadsMap())
                 .build();
         Map<String, String> settings = new HashMap<>(source.getSettingsMap());
         Stream.of(IndexSettings.SHARDS, IndexSettings.ROUTING_SHARDS)

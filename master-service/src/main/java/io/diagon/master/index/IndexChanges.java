@@ -2,18 +2,13 @@ package io.diagon.master.index;
 
 import io.diagon.cluster.ClusterState;
 import io.diagon.cluster.IndexTemplates;
-import io.diagon.cluster.ShardCopies;
 import io.diagon.cluster.Snapshots;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
-import io.diagon.master.allocation.RoutingChanges;
 import io.diagon.master.state.Decision;
 import io.diagon.protocol.cluster.ChangeIndexStateCommand;
 import io.diagon.protocol.cluster.IndexMetadata;
-import io.diagon.protocol.cluster.IndexRouting;
-import io.diagon.protocol.cluster.NodeRole;
 import io.diagon.protocol.cluster.PutMappingCommand;
-import io.diagon.protocol.cluster.ShardRouting;
 import io.diagon.protocol.cluster.UpdateIndexSettingsCommand;
 import io.diagon.protocol.mapping.AnalysisSettings;
 import io.diagon.protocol.mapping.IndexMapping;
@@ -21,9 +16,9 @@ import io.diagon.protocol.record.ClusterRecord;
 import io.diagon.settings.IndexSettingRules;
 import io.diagon.settings.IndexSettings;
 import io.diagon.settings.ReplicaBounds;
+import io.diagon.settings.Setting;
 import io.diagon.settings.SimilaritySettings;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -105,55 +100,56 @@ public final class IndexChanges {
                 .build();
     }
 
-    /** Replaces all settings of the index, and adds or removes replicas to match {@code index.number_of_replicas}. */
+    /** Replaces all settings of the index, and adds or removes replicas to match them. */
     static List<ClusterRecord> withSettings(
             ClusterState state, IndexMetadata index, Map<String, String> settings, long nowMillis) {
-        int replicas = IndexSettings.REPLICAS.in(settings);
-        if (replicas > 0 && Snapshots.isRemote(index)) {
+        IndexMetadata changed = index.toBuilder()
+                .clearSettings()
+                .putAllSettings(settings)
+                .setNumberOfReplicas(IndexSettings.REPLICAS.in(settings))
+                .setSettingsVersion(index.getSettingsVersion() + 1)
+                .build();
+        if (changed.getNumberOfReplicas() > 0 && Snapshots.isRemote(index)) {
             throw new SearchException(
                     ErrorCode.ILLEGAL_ARGUMENT,
                     "an index of a remote snapshot has no replicas [" + index.getName() + "]");
         }
-        IndexMetadata.Builder changed = index.toBuilder()
-                .clearSettings()
-                .putAllSettings(settings)
-                .setNumberOfReplicas(replicas)
-                .setSettingsVersion(index.getSettingsVersion() + 1);
-        if (replicas == index.getNumberOfReplicas()) {
-            return List.of(Decision.put(changed.build()));
-        }
-        List<ShardRouting> before = state.shards(index.getUuid());
-        IndexRouting routing = withReplicas(index, before, replicas, nowMillis);
-        removeFromInSync(changed, before, routing.getShardsList());
-        return List.of(Decision.put(routing), Decision.put(changed.build()));
+        UploadChanges.requireSameRepository(index, changed);
+        UploadChanges.checkSettings(state, changed);
+        return ReplicaCounts.apply(state, changed, nowMillis);
     }
 
     /**
      * Applies {@code index.auto_expand_replicas}, for example {@code 0-1} or {@code 1-all}: the index gets as many replicas as there are other
-     * data nodes, within these bounds. Nodes that are being drained do not count.
+     * data nodes, within these bounds. Nodes that are being drained do not count. Search replicas expand to the search nodes in the same way.
      */
     public static Decision autoExpandReplicas(ClusterState state, long nowMillis) {
-        int otherNodes = (int) state.nodes().values().stream()
-                        .filter(node -> node.getRolesList().contains(NodeRole.DATA) && !node.getDraining())
-                        .count()
-                - 1;
+        int otherNodes = state.dataNodes(false).size() - 1;
+        int searchNodes = state.dataNodes(true).size();
         return otherNodes < 0
                 ? Decision.NOTHING
                 : Decision.forEachIndex(
-                        "auto expansion", state, index -> autoExpandReplicas(state, index, otherNodes, nowMillis));
+                        "auto expansion",
+                        state,
+                        index -> autoExpandReplicas(state, index, otherNodes, searchNodes, nowMillis));
     }
 
     private static List<ClusterRecord> autoExpandReplicas(
-            ClusterState state, IndexMetadata index, int otherNodes, long nowMillis) {
-        ReplicaBounds bounds = IndexSettings.AUTO_EXPAND_REPLICAS.in(index.getSettingsMap());
-        if (!bounds.enabled()
-                || Snapshots.isRemote(index)
-                || bounds.replicas(otherNodes) == index.getNumberOfReplicas()) {
-            return List.of();
-        }
+            ClusterState state, IndexMetadata index, int otherNodes, int searchNodes, long nowMillis) {
         Map<String, String> settings = new HashMap<>(index.getSettingsMap());
-        settings.put(IndexSettings.REPLICAS.name(), Integer.toString(bounds.replicas(otherNodes)));
-        return withSettings(state, index, settings, nowMillis);
+        if (!Snapshots.isRemote(index)) {
+            expand(settings, IndexSettings.AUTO_EXPAND_REPLICAS, IndexSettings.REPLICAS, otherNodes);
+        }
+        expand(settings, IndexSettings.AUTO_EXPAND_SEARCH_REPLICAS, IndexSettings.SEARCH_REPLICAS, searchNodes);
+        return settings.equals(index.getSettingsMap()) ? List.of() : withSettings(state, index, settings, nowMillis);
+    }
+
+    private static void expand(
+            Map<String, String> settings, Setting<ReplicaBounds> expansion, Setting<Integer> count, int nodes) {
+        ReplicaBounds bounds = expansion.in(settings);
+        if (bounds.enabled() && bounds.replicas(nodes) != count.in(settings)) {
+            settings.put(count.name(), Integer.toString(bounds.replicas(nodes)));
+        }
     }
 
     public static Decision changeState(ClusterState state, ChangeIndexStateCommand command) {
@@ -174,41 +170,6 @@ public final class IndexChanges {
                 .map(index -> Decision.put(
                         index.toBuilder().setState(command.getState()).build()))
                 .toList());
-    }
-
-    private static IndexRouting withReplicas(
-            IndexMetadata index, List<ShardRouting> shards, int replicas, long nowMillis) {
-        IndexRouting.Builder routing = IndexRouting.newBuilder().setIndexUuid(index.getUuid());
-        for (int shard = 0; shard < index.getNumberOfShards(); shard++) {
-            int number = shard;
-            List<ShardRouting> copies = shards.stream()
-                    .filter(copy ->
-                            copy.getShard() == number && !copy.getPrimary() && !ShardCopies.isRelocationTarget(copy))
-                    .sorted(Comparator.comparing(ShardRouting::getState, Comparator.reverseOrder()))
-                    .limit(replicas)
-                    .toList();
-            Stream.concat(
-                            shards.stream().filter(copy -> copy.getShard() == number && copy.getPrimary()),
-                            copies.stream())
-                    .forEach(copy -> {
-                        routing.addShards(copy);
-                        ShardCopies.relocationPartner(shards, copy).ifPresent(routing::addShards);
-                    });
-            for (int copy = copies.size(); copy < replicas; copy++) {
-                routing.addShards(IndexCreation.unassigned(shard, false, "REPLICA_ADDED", nowMillis));
-            }
-        }
-        return routing.build();
-    }
-
-    /** Removed copies get no further writes, so they leave the in-sync sets. */
-    private static void removeFromInSync(
-            IndexMetadata.Builder index, List<ShardRouting> before, List<ShardRouting> after) {
-        before.stream()
-                .filter(copy -> !copy.getAllocationId().isEmpty() && !after.contains(copy))
-                .forEach(copy -> index.setInSync(
-                        copy.getShard(),
-                        RoutingChanges.removeInSync(index.getInSync(copy.getShard()), copy.getAllocationId())));
     }
 
     static IndexMetadata find(ClusterState state, String uuid) {

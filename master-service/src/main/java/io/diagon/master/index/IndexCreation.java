@@ -148,12 +148,17 @@ public final class IndexCreation {
                 .setNumberOfReplicas(IndexSettings.REPLICAS.in(index.getSettingsMap()))
                 .clearPrimaryTerms()
                 .clearInSync();
+        String repository = ClusterSettings.DEFAULT_REPOSITORY.in(state.settings());
+        if (!repository.isEmpty() && !index.containsSettings(IndexSettings.REPOSITORY.name()) && !index.hasSplit()) {
+            index.putSettings(IndexSettings.REPOSITORY.name(), repository);
+        }
+        IndexMetadata definition = index.build();
+        UploadChanges.checkSettings(state, definition);
         IndexRouting.Builder routing = IndexRouting.newBuilder().setIndexUuid(index.getUuid());
         for (int shard = 0; shard < index.getNumberOfShards(); shard++) {
             index.addPrimaryTerms(0).addInSync(InSyncCopies.getDefaultInstance());
-            for (int copy = 0; copy <= index.getNumberOfReplicas(); copy++) {
-                routing.addShards(unassigned(shard, copy == 0, reason, nowMillis));
-            }
+            routing.addAllShards(ReplicaCounts.adjust(
+                    definition, List.of(unassigned(shard, true, reason, nowMillis)), reason, nowMillis));
         }
         return Decision.of(Decision.put(index.build()), Decision.put(routing.build()));
     }
@@ -164,6 +169,7 @@ public final class IndexCreation {
             return Decision.NOTHING;
         }
         checkFreeName(state, index.getName());
+        MappingRules.checkRestored(index.getMapping()); // it may come from a repository
         return Decision.inSequence(
                 state,
                 List.of(

@@ -31,6 +31,7 @@ public final class Resize {
         if (source.hasRecoverySource()) {
             throw illegalState("index " + source.getName() + " is a remote snapshot, or has not recovered yet");
         }
+        UploadChanges.requireSameRepository(source, target);
         if (isInPlace) {
             return InPlaceSplit.start(state, source, target, nowMillis);
         }

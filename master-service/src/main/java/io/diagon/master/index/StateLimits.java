@@ -14,6 +14,7 @@ import io.diagon.protocol.mapping.FieldMapping;
 import io.diagon.protocol.mapping.IndexMapping;
 import io.diagon.protocol.record.ClusterRecord;
 import io.diagon.settings.ClusterSettings;
+import io.diagon.settings.IndexSettings;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -49,7 +50,14 @@ public final class StateLimits {
         static final Size NONE = new Size(0, 0);
 
         static Size of(IndexMetadata index) {
-            long copies = index.getNumberOfShards() * (index.getNumberOfReplicas() + 1L);
+            long copies = index.getNumberOfShards()
+                            * (index.getNumberOfReplicas()
+                                    + IndexSettings.SEARCH_REPLICAS.in(index.getSettingsMap())
+                                    + 1L)
+                    - index.getNumberOfReplicas()
+                            * index.getUploadsMap().values().stream()
+                                    .filter(upload -> upload.getMark().getIdle())
+                                    .count();
             return new Size(
                     heap(index, index.getMapping()) + copies * COPY_BYTES + definitionOfShards(index),
                     index.getState() == IndexMetadata.State.OPEN ? copies : 0);

@@ -9,6 +9,7 @@ import io.diagon.master.discovery.Membership;
 import io.diagon.master.discovery.NodeRegistry;
 import io.diagon.master.index.InPlaceSplit;
 import io.diagon.master.index.IndexChanges;
+import io.diagon.master.snapshot.RepositoryChanges;
 import io.diagon.master.snapshot.RepositoryOperations;
 import io.diagon.master.state.CommandQueue;
 import io.diagon.master.state.Decision;
@@ -20,7 +21,9 @@ import io.diagon.metrics.LatencyBuckets;
 import io.diagon.protocol.cluster.Node;
 import io.diagon.protocol.cluster.NodeRole;
 import io.diagon.protocol.record.ClusterRecord;
+import io.diagon.protocol.snapshot.Repository;
 import io.diagon.settings.ClusterSettings;
+import io.diagon.settings.RepositorySettings;
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
@@ -42,6 +45,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -70,6 +74,7 @@ public final class LeaderDuties implements AutoCloseable {
     private final Node self;
     private final String clusterName;
     private volatile NodeRegistry.Timeouts timeouts;
+    private volatile @Nullable Repository defaultRepository;
     private final LongSupplier clock;
     private final Timer allocationTimer;
     private final Counter lostNodes;
@@ -124,6 +129,12 @@ public final class LeaderDuties implements AutoCloseable {
         timeouts = next;
     }
 
+    /** Has the leader register the repository, as the default of new indices. Fails if its settings are invalid. */
+    public void setDefaultRepository(Repository repository) {
+        RepositorySettings.check(repository);
+        defaultRepository = repository;
+    }
+
     public void start(Duration interval) {
         var _ = timer.scheduleWithFixedDelay(this::runAll, 0, interval.toMillis(), TimeUnit.MILLISECONDS);
     }
@@ -166,6 +177,10 @@ public final class LeaderDuties implements AutoCloseable {
         }
         leaderTerm = leads ? term : NOT_LEADER;
         if (leads) {
+            Repository repository = defaultRepository;
+            if (repository != null) {
+                run("remote_store", () -> executeIfNeeded(state -> RepositoryChanges.putDefault(state, repository)));
+            }
             run("list_masters", this::updateMasters);
             run("change_masters", this::changeMasters);
             run("remove_nodes", this::removeUnresponsiveNodes);
@@ -205,6 +220,7 @@ public final class LeaderDuties implements AutoCloseable {
     }
 
     private void runFullRound() {
+        run("sweep", () -> executeIfNeeded(state -> RepositoryOperations.startSweeps(state, clock.getAsLong())));
         run("flood_stage", () -> executeIfNeeded(state -> floodStage.decide(state, registry.reports())));
         run(
                 "auto_expand_replicas",

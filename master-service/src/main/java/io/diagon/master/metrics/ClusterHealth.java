@@ -2,6 +2,7 @@ package io.diagon.master.metrics;
 
 import io.diagon.cluster.ClusterState;
 import io.diagon.cluster.ShardCopies;
+import io.diagon.cluster.Uploads;
 import io.diagon.protocol.cluster.IndexMetadata;
 import io.diagon.protocol.cluster.Node;
 import io.diagon.protocol.cluster.ShardRouting;
@@ -49,7 +50,7 @@ record ClusterHealth(int withoutPrimary, int underReplicated, int incomplete, in
         }
         return new ClusterHealth(
                 primary ? 0 : 1,
-                activeInSync < index.getNumberOfReplicas() + 1 ? 1 : 0,
+                activeInSync < Uploads.replicas(index, shard) + 1 ? 1 : 0,
                 incomplete ? 1 : 0,
                 activeInSync > 0 && onStayingNodes == 0 ? 1 : 0);
     }

@@ -121,11 +121,15 @@ public final class MasterCollector implements MultiCollector {
     private static void addNodes(Samples samples, ClusterState state) {
         for (NodeRole role : List.of(NodeRole.MASTER, NodeRole.DATA, NodeRole.COORDINATOR)) {
             long count = state.nodes().values().stream()
-                    .filter(node -> node.getRolesList().contains(role))
+                    .filter(node -> node.getRolesList().contains(role) && !node.getSearchOnly())
                     .count();
             String name = role == NodeRole.DATA ? "data-node" : role.name().toLowerCase(Locale.ROOT);
             samples.gauge("diagon_cluster_nodes", "registered nodes", count, "role", name);
         }
+        // An autoscaler removes search nodes, which must not look like the loss of a data node.
+        long searchNodes =
+                state.nodes().values().stream().filter(Node::getSearchOnly).count();
+        samples.gauge("diagon_cluster_nodes", "registered nodes", searchNodes, "role", "search-node");
         samples.gauge(
                 "diagon_cluster_nodes_leaving",
                 "nodes that are shutting down",

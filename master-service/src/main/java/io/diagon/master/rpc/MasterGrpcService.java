@@ -22,6 +22,7 @@ import io.diagon.master.index.Rollover;
 import io.diagon.master.index.StateLimits;
 import io.diagon.master.index.StoredCodeChanges;
 import io.diagon.master.index.TemplateChanges;
+import io.diagon.master.index.UploadChanges;
 import io.diagon.master.leader.LeaderDuties;
 import io.diagon.master.snapshot.RepositoryChanges;
 import io.diagon.master.snapshot.RepositoryOperations;
@@ -79,6 +80,7 @@ public final class MasterGrpcService extends MasterServiceGrpc.MasterServiceImpl
             ClusterCommand.KindCase.SHARD_FAILED,
             ClusterCommand.KindCase.PRIMARY_HANDOFF,
             ClusterCommand.KindCase.NODE_SHUTDOWN,
+            ClusterCommand.KindCase.REPORT_UPLOADS,
             ClusterCommand.KindCase.REPORT_SPLIT,
             ClusterCommand.KindCase.REPORT_OPERATION);
 
@@ -241,6 +243,7 @@ public final class MasterGrpcService extends MasterServiceGrpc.MasterServiceImpl
             case DELETE_REPOSITORY -> state -> RepositoryChanges.delete(state, command.getDeleteRepository());
             case START_OPERATION -> state -> RepositoryOperations.start(state, command.getStartOperation(), now);
             case REPORT_OPERATION -> state -> RepositoryOperations.report(state, command.getReportOperation());
+            case REPORT_UPLOADS -> state -> UploadChanges.report(state, command.getReportUploads(), now);
             case RESTORE -> {
                 List<String> uuids = Stream.generate(MasterGrpcService::randomUuid)
                         .limit(command.getRestore().getIndicesCount())

@@ -3,15 +3,20 @@ package io.diagon.master.snapshot;
 import io.diagon.cluster.ClusterState;
 import io.diagon.cluster.ShardCopies;
 import io.diagon.cluster.Snapshots;
+import io.diagon.cluster.Uploads;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.index.Wildcards;
+import io.diagon.master.index.ClusterSettingsChange;
 import io.diagon.master.state.Decision;
 import io.diagon.protocol.cluster.IndexMetadata;
+import io.diagon.protocol.cluster.UpdateClusterSettingsCommand;
 import io.diagon.protocol.record.ClusterRecord;
 import io.diagon.protocol.snapshot.Repository;
 import io.diagon.protocol.snapshot.SnapshotState;
+import io.diagon.settings.ClusterSettings;
 import io.diagon.settings.RepositorySettings;
+import java.util.List;
 import java.util.stream.Stream;
 
 /** Decides the registration and removal of repositories. The blobs of a repository stay when it is removed. */
@@ -25,7 +30,27 @@ public final class RepositoryChanges {
             return Decision.NOTHING;
         }
         checkUnused(state, repository.getName());
+        if (known != null
+                && (!Snapshots.location(known).equals(Snapshots.location(repository))
+                        || RepositorySettings.READONLY.in(repository.getSettingsMap()))) {
+            checkNoUploads(state, repository.getName());
+        }
         return decision(state.snapshots().toBuilder().putRepositories(repository.getName(), repository));
+    }
+
+    /** Registers the repository of the masters' configuration. A cluster that has no setting for it uploads its new indices there. */
+    public static Decision putDefault(ClusterState state, Repository repository) {
+        String setting = ClusterSettings.DEFAULT_REPOSITORY.name();
+        UpdateClusterSettingsCommand command = UpdateClusterSettingsCommand.newBuilder()
+                .putPersistent(setting, repository.getName())
+                .build();
+        return state.settings().containsKey(setting)
+                ? put(state, repository)
+                : Decision.inSequence(
+                        state,
+                        List.of(
+                                before -> put(before, repository),
+                                next -> ClusterSettingsChange.update(next, command)));
     }
 
     public static Decision delete(ClusterState state, String pattern) {
@@ -36,7 +61,8 @@ public final class RepositoryChanges {
         for (String name : state.snapshots().getRepositoriesMap().keySet()) {
             if (Wildcards.matches(pattern, name)) {
                 checkUnused(state, name);
-                next.removeRepositories(name);
+                checkNoUploads(state, name);
+                next.removeRepositories(name).removeSweptMillis(name);
             }
         }
         return decision(next);
@@ -50,10 +76,21 @@ public final class RepositoryChanges {
                                 .getSnapshot()
                                 .getRepository()
                                 .equals(name))) {
-            throw new SearchException(
-                    ErrorCode.ILLEGAL_INDEX_STATE,
-                    "trying to modify or unregister repository that is currently used [" + name + "]");
+            throw inUse(name);
         }
+    }
+
+    private static void checkNoUploads(ClusterState state, String name) {
+        if (ClusterSettings.DEFAULT_REPOSITORY.in(state.settings()).equals(name)
+                || state.allIndices().stream().map(Uploads::repository).anyMatch(name::equals)) {
+            throw inUse(name);
+        }
+    }
+
+    private static SearchException inUse(String name) {
+        return new SearchException(
+                ErrorCode.ILLEGAL_INDEX_STATE,
+                "trying to modify or unregister repository that is currently used [" + name + "]");
     }
 
     /** The indices that are being restored, and those that search a snapshot. */

@@ -3,6 +3,7 @@ package io.diagon.master.snapshot;
 import io.diagon.cluster.ClusterState;
 import io.diagon.cluster.ShardKey;
 import io.diagon.cluster.Snapshots;
+import io.diagon.cluster.Uploads;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.master.index.InPlaceSplit;
@@ -17,6 +18,7 @@ import io.diagon.protocol.snapshot.ShardSnapshot;
 import io.diagon.protocol.snapshot.Snapshot;
 import io.diagon.protocol.snapshot.SnapshotState;
 import io.diagon.protocol.snapshot.SnapshotStateOrBuilder;
+import io.diagon.settings.ClusterSettings;
 import io.diagon.settings.IndexSettings;
 import io.diagon.settings.RepositorySettings;
 import java.util.ArrayList;
@@ -66,6 +68,32 @@ public final class RepositoryOperations {
                             .build());
         }
         return RepositoryChanges.decision(next.addOperations(added));
+    }
+
+    /** Starts the sweeps that are due. A repository is still swept after the deletion of its last index. */
+    public static Decision startSweeps(ClusterState state, long nowMillis) {
+        SnapshotState.Builder next = state.snapshots().toBuilder();
+        state.allIndices().stream()
+                .filter(Uploads::isEnabled)
+                .map(Uploads::repository)
+                .filter(name -> !next.containsSweptMillis(name))
+                .forEach(name -> next.putSweptMillis(name, nowMillis));
+        long interval = ClusterSettings.SWEEP_INTERVAL.in(state.settings()).toMillis();
+        state.snapshots().getSweptMillisMap().forEach((name, last) -> {
+            if (nowMillis - last >= interval
+                    && !RepositorySettings.READONLY.in(
+                            Snapshots.repository(state, name).getSettingsMap())
+                    && next.getOperationsList().stream()
+                            .noneMatch(other -> other.getRepository().equals(name) && other.hasDelete())) {
+                next.putSweptMillis(name, nowMillis)
+                        .addOperationsBuilder()
+                        .setId("sweep-" + name + "-" + nowMillis)
+                        .setRepository(name)
+                        .getDeleteBuilder()
+                        .setOnlyUploads(true);
+            }
+        });
+        return next.build().equals(state.snapshots()) ? Decision.NOTHING : RepositoryChanges.decision(next);
     }
 
     private static void begin(ClusterState state, RepositoryOperation.Builder operation, long nowMillis) {

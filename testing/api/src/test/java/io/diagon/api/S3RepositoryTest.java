@@ -3,6 +3,7 @@ package io.diagon.api;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.diagon.testing.Tools;
+import io.diagon.testing.UnreliableS3;
 import java.nio.file.Path;
 import java.util.Base64;
 import java.util.List;

@@ -23,7 +23,7 @@ final class SharedCluster {
     private static final String[] DATA_NODE = {
         "--diagon.node.attributes.testattr=test", // published tests look for it
         "--diagon.path.s3-endpoints=http://127.0.0.1:*",
-        "--diagon.search.snapshot-cache-size=8MB" // smaller than the snapshot that S3RepositoryTest searches
+        "--diagon.search.file-cache-size=8MB" // smaller than the snapshot that S3RepositoryTest searches
     };
 
     private static final Deque<ConfigurableApplicationContext> FURTHER_NODES = new ArrayDeque<>();

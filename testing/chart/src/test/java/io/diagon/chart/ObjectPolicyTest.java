@@ -110,9 +110,12 @@ class ObjectPolicyTest {
         List<KubernetesObject> scraped = render.ofKind("Service")
                 .filter(service -> "true".equals(service.map("metadata.labels").get("diagon.io/metrics")))
                 .toList();
+        List<Object> roles = render.name().equals("bucket")
+                ? List.of("master", "coordinator", "data-node", "search-node")
+                : List.of("master", "coordinator", "data-node");
         assertThat(scraped.stream()
                         .map(service -> service.map("metadata.labels").get("app.kubernetes.io/component")))
-                .containsExactlyInAnyOrder("master", "coordinator", "data-node");
+                .containsExactlyInAnyOrderElementsOf(roles);
         assertThat(scraped)
                 .allSatisfy(service -> assertThat(service.list("spec.ports"))
                         .extracting(port -> port.get("name"))

@@ -54,6 +54,23 @@ class ValidationTest {
                 Arguments.of(
                         "snapshots: {enabled: true, repository: {settings: {bucket: a, readonly: true}}}",
                         "set snapshots.policy.enabled to false"),
+                Arguments.of("remoteStore: {enabled: true}", "set remoteStore.repository.settings.bucket"),
+                Arguments.of("remoteStore: {enabled: true, repository: {type: fs}}", "set remoteStore.existingClaim"),
+                Arguments.of(
+                        "remoteStore: {enabled: true, repository: {settings: {readonly: true}}}",
+                        "every upload would fail"),
+                Arguments.of(
+                        "{remoteStore: {enabled: true, existingSecret: a}, snapshots: {enabled: true, existingSecret: b}}",
+                        "use one Secret"),
+                Arguments.of(
+                        "{remoteStore: {enabled: true, name: backup}, snapshots: {enabled: true, existingClaim: a}}",
+                        "choose another name"),
+                Arguments.of(
+                        "{remoteStore: {enabled: true, existingClaim: a}, snapshots: {enabled: true, existingClaim: a}}",
+                        "have the same claim"),
+                Arguments.of(
+                        "searchNodes: {enabled: true, autoscaling: {enabled: true, minReplicas: 11}}",
+                        "searchNodes.autoscaling.minReplicas (11)"),
                 Arguments.of("ingress: {enabled: true}", "set ingress.hosts"),
                 Arguments.of("ingress: {enabled: true, hosts: [{host: a.b}, {host: a.b}]}", "a.b/ twice"),
                 Arguments.of("route: {main: {enabled: true}}", "set route.main.parentRefs"),

@@ -31,6 +31,7 @@ class DashboardsTest {
                         "aggregations.json",
                         "indexing-and-durability.json",
                         "data-nodes.json",
+                        "object-storage.json",
                         "master.json");
     }
 

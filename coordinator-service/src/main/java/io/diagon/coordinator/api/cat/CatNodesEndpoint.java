@@ -243,7 +243,12 @@ final class CatNodesEndpoint implements RestEndpoint {
                 host.getLoadAverage5M() > 0 ? decimal(host.getLoadAverage5M()) : Cell.EMPTY,
                 host.getLoadAverage15M() > 0 ? decimal(host.getLoadAverage15M()) : Cell.EMPTY,
                 Cell.of(letters(node)),
-                Cell.of(node.getRolesList().stream().map(CatNodesEndpoint::role).collect(Collectors.joining(","))),
+                Cell.of(
+                        node.getSearchOnly()
+                                ? "search"
+                                : node.getRolesList().stream()
+                                        .map(CatNodesEndpoint::role)
+                                        .collect(Collectors.joining(","))),
                 Cell.of(node.getId().equals(state.masterNodeId()) ? "*" : "-"),
                 Cell.of(node.getName()),
                 Cell.of(
@@ -274,7 +279,7 @@ final class CatNodesEndpoint implements RestEndpoint {
     }
 
     private static String letters(Node node) {
-        String letters = (node.getRolesList().contains(NodeRole.DATA) ? "d" : "")
+        String letters = (node.getRolesList().contains(NodeRole.DATA) ? (node.getSearchOnly() ? "s" : "d") : "")
                 + (node.getRolesList().contains(NodeRole.MASTER) ? "m" : "");
         return letters.isEmpty() ? "-" : letters;
     }

@@ -44,7 +44,7 @@ final class ShardColumns {
                     Column.number("shard", "s,sh", "number of the shard"), copy -> Cell.of(copy.routing.getShard())),
             new ShardColumn(
                     Column.text("prirep", "p,pr,primaryOrReplica", "p: primary, r: replica"),
-                    copy -> Cell.of(copy.routing.getPrimary() ? "p" : "r")),
+                    copy -> Cell.of(copy.routing.getPrimary() ? "p" : copy.routing.getSearchOnly() ? "s" : "r")),
             new ShardColumn(
                     Column.text("state", "st", "state of the copy"),
                     copy -> Cell.of(copy.routing.getState().name())),

@@ -318,6 +318,7 @@ final class ClusterStateEndpoint implements RestEndpoint {
         json.writeStartObject();
         json.writeStringProperty("state", copy.getState().name());
         json.writeBooleanProperty("primary", copy.getPrimary());
+        json.writeBooleanProperty("searchOnly", copy.getSearchOnly());
         nullable("node", copy.getNodeId(), json);
         nullable("relocating_node", copy.getRelocatingNodeId(), json);
         json.writeNumberProperty("shard", copy.getShard());

@@ -93,6 +93,20 @@ final class ConsoleEndpoint implements RestEndpoint {
         write("heap", sample.getHeap(), json);
         write("engine", sample.getEngine(), json);
         write("disk", sample.getDisk(), json);
+        write(sample.getBucket(), json);
+        json.writeEndObject();
+    }
+
+    private static void write(NodeSample.Bucket bucket, JsonGenerator json) {
+        json.writeObjectPropertyStart("bucket");
+        json.writeNumberProperty("requests", bucket.getRequests());
+        json.writeNumberProperty("read_bytes", bucket.getReadBytes());
+        json.writeNumberProperty("written_bytes", bucket.getWrittenBytes());
+        json.writeNumberProperty("cache_hits", bucket.getCacheHits());
+        json.writeNumberProperty("cache_misses", bucket.getCacheMisses());
+        json.writeNumberProperty("upload_lag_seconds", bucket.getUploadLagSeconds());
+        json.writeNumberProperty("view_lag_seconds", bucket.getViewLagSeconds());
+        write("cache", bucket.getCache(), json);
         json.writeEndObject();
     }
 

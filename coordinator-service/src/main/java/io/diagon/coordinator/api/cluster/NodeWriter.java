@@ -24,7 +24,7 @@ public final class NodeWriter {
         json.writeArrayPropertyStart("roles");
         for (NodeRole role : node.getRolesList()) {
             switch (role) {
-                case DATA -> json.writeString("data");
+                case DATA -> json.writeString(node.getSearchOnly() ? "search" : "data");
                 case MASTER -> json.writeString("cluster_manager");
                 case COORDINATOR, NODE_ROLE_UNSPECIFIED, UNRECOGNIZED -> {}
             }

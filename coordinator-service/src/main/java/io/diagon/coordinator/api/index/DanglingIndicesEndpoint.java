@@ -1,5 +1,6 @@
 package io.diagon.coordinator.api.index;
 
+import io.diagon.cluster.Snapshots;
 import io.diagon.coordinator.core.access.Action;
 import io.diagon.coordinator.core.cluster.NodeClient;
 import io.diagon.coordinator.core.index.IndexCommands;
@@ -21,6 +22,7 @@ import io.diagon.protocol.cluster.IndexMetadata;
 import io.diagon.protocol.cluster.ListDanglingRequest;
 import io.diagon.protocol.cluster.Node;
 import io.diagon.protocol.cluster.NodeRole;
+import io.diagon.protocol.repository.RepositoryServiceGrpc;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -30,11 +32,13 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 import org.springframework.stereotype.Component;
 
-/** {@code _dangling}: lists, imports and deletes the indices that data nodes have brought from an earlier cluster. */
+/** {@code _dangling}: lists, imports and deletes the indices that data nodes have brought from an earlier cluster. With {@code repository}, it lists and imports those that an earlier cluster has uploaded. */
 @Component
 final class DanglingIndicesEndpoint implements RestEndpoint {
     private static final Parameter<Boolean> ACCEPT_DATA_LOSS = Parameter.flag("accept_data_loss");
     private static final ParameterSet CHANGE = ParameterSet.of(ACCEPT_DATA_LOSS, TimeoutParameters.TIMEOUT);
+    private static final Parameter<String> REPOSITORY = Parameter.text("repository");
+    private static final Duration LISTING_TIMEOUT = Duration.ofMinutes(10);
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
     private final IndexCommands commands;
@@ -52,12 +56,13 @@ final class DanglingIndicesEndpoint implements RestEndpoint {
 
     @Override
     public void register(RestRoutes routes) {
-        routes.on(RestMethod.GET, "/_dangling", Action.LIST_DANGLING, _ -> list());
+        routes.on(RestMethod.GET, "/_dangling", Action.LIST_DANGLING, this::list, ParameterSet.of(REPOSITORY));
         routes.on(
                 RestMethod.POST,
                 "/_dangling/{index_uuid}",
                 Action.IMPORT_DANGLING,
                 this::importIndex,
+                ParameterSet.of(REPOSITORY),
                 CHANGE,
                 TimeoutParameters.MASTER);
         routes.on(
@@ -69,8 +74,8 @@ final class DanglingIndicesEndpoint implements RestEndpoint {
                 TimeoutParameters.UNUSED_MASTER);
     }
 
-    private RestResponse list() {
-        Listing listing = askNodes(TIMEOUT);
+    private RestResponse list(RestRequest request) {
+        Listing listing = find(request.get(REPOSITORY, ""), TIMEOUT);
         return RestResponse.object(json -> {
             json.writeObjectPropertyStart("_nodes")
                     .writeNumberProperty("total", listing.nodes())
@@ -95,7 +100,8 @@ final class DanglingIndicesEndpoint implements RestEndpoint {
     }
 
     private RestResponse importIndex(RestRequest request) {
-        IndexMetadata index = copies(request).getFirst().index().getMetadata();
+        IndexMetadata index =
+                copies(request, request.get(REPOSITORY, "")).getFirst().index().getMetadata();
         commands.execute(ClusterCommand.newBuilder().setImportIndex(index), TimeoutParameters.master(request));
         return accepted();
     }
@@ -104,7 +110,7 @@ final class DanglingIndicesEndpoint implements RestEndpoint {
         DeleteDanglingRequest deletion = DeleteDanglingRequest.newBuilder()
                 .setIndexUuid(request.variable("index_uuid"))
                 .build();
-        for (Copy copy : copies(request)) {
+        for (Copy copy : copies(request, "")) {
             client.call(
                     copy.node(),
                     DanglingIndicesServiceGrpc.getDeleteMethod(),
@@ -119,9 +125,9 @@ final class DanglingIndicesEndpoint implements RestEndpoint {
     }
 
     /** Fails unless all nodes answer: a silent one may have newer metadata, or files that would stay. */
-    private List<Copy> copies(RestRequest request) {
+    private List<Copy> copies(RestRequest request, String repository) {
         String uuid = request.variable("index_uuid");
-        Listing listing = askNodes(request.get(TimeoutParameters.TIMEOUT, TIMEOUT));
+        Listing listing = find(repository, request.get(TimeoutParameters.TIMEOUT, TIMEOUT));
         if (!listing.failures().isEmpty()) {
             throw new SearchException(ErrorCode.NODE_NOT_CONNECTED, "Failed to query nodes " + listing.failures());
         }
@@ -133,6 +139,24 @@ final class DanglingIndicesEndpoint implements RestEndpoint {
             throw new SearchException(ErrorCode.ILLEGAL_ARGUMENT, "accept_data_loss must be set to true");
         }
         return copies;
+    }
+
+    private Listing find(String repository, Duration timeout) {
+        if (repository.isEmpty()) {
+            return askNodes(timeout);
+        }
+        Node node = commands.state()
+                .oldestNode(NodeRole.DATA)
+                .orElseThrow(() -> new SearchException(ErrorCode.NODE_NOT_CONNECTED, "no data node"));
+        Map<String, List<Copy>> copies = new TreeMap<>();
+        client.call(
+                        node,
+                        RepositoryServiceGrpc.getListUploadedIndicesMethod(),
+                        Snapshots.repository(commands.state(), repository),
+                        LISTING_TIMEOUT)
+                .getIndicesList()
+                .forEach(index -> copies.put(index.getMetadata().getUuid(), List.of(new Copy(node, index))));
+        return new Listing(1, List.of(), copies);
     }
 
     private Listing askNodes(Duration timeout) {

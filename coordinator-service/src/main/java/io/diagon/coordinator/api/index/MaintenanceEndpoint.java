@@ -42,12 +42,12 @@ final class MaintenanceEndpoint implements RestEndpoint {
     private static final ParameterSet UPGRADE = ParameterSet.withoutEffect(
             "No segment needs an upgrade.", Parameter.flag("only_ancient_segments"), TaskRunner.WAIT_FOR_COMPLETION);
     private static final ParameterSet CACHES = ParameterSet.withoutEffect(
-            "The request always clears the request cache, and no other.",
+            "Without `file`, the request clears the request cache, and no other.",
             Parameter.flag("request"),
             Parameter.flag("query"),
             Parameter.flag("fielddata"),
-            Parameter.list("fields"),
-            Parameter.flag("file"));
+            Parameter.list("fields"));
+    private static final Parameter<Boolean> FILE = Parameter.flag("file");
 
     private static final Duration TIMEOUT = Duration.ofMinutes(5);
     /** A force merge of a large shard can take hours. */
@@ -104,7 +104,14 @@ final class MaintenanceEndpoint implements RestEndpoint {
                     PRIMARY_ONLY,
                     TaskRunner.WAIT_FOR_COMPLETION);
             routes.on(RestMethod.POST, prefix + "/_upgrade", Action.UPGRADE, this::upgrade, indices, UPGRADE);
-            routes.on(RestMethod.POST, prefix + "/_cache/clear", Action.CLEAR_CACHE, this::clearCache, indices, CACHES);
+            routes.on(
+                    RestMethod.POST,
+                    prefix + "/_cache/clear",
+                    Action.CLEAR_CACHE,
+                    this::clearCache,
+                    indices,
+                    CACHES,
+                    ParameterSet.of(FILE));
         }
     }
 
@@ -120,7 +127,13 @@ final class MaintenanceEndpoint implements RestEndpoint {
     }
 
     private RestResponse clearCache(RestRequest request) {
-        return run(request, ShardBroadcast::request, ShardAdminServiceGrpc.getClearCacheMethod(), TIMEOUT);
+        return run(
+                request,
+                ShardBroadcast::request,
+                request.get(FILE, false)
+                        ? ShardAdminServiceGrpc.getClearFileCacheMethod()
+                        : ShardAdminServiceGrpc.getClearCacheMethod(),
+                TIMEOUT);
     }
 
     private RestResponse reloadAnalyzers(RestRequest request) {

@@ -62,6 +62,7 @@ final class IndexActions {
                 only(
                         options,
                         settings(Map.of(IndexSettings.WRITE_BLOCK.name(), Boolean.toString(name.equals("read_only")))));
+            case "remote_store" -> only(options, remoteStore(options), "repository", "data_locality");
             case "replica_count" ->
                 only(
                         options,
@@ -128,7 +129,7 @@ final class IndexActions {
                             }
                         });
             }
-            case "read_only", "read_write", "replica_count", "index_priority", "allocation" ->
+            case "read_only", "read_write", "replica_count", "index_priority", "allocation", "remote_store" ->
                 access.require(Action.PUT_SETTINGS, index);
             case "force_merge" -> {
                 access.require(Action.PUT_SETTINGS, index);
@@ -164,6 +165,16 @@ final class IndexActions {
                             TIMEOUT);
             return true;
         };
+    }
+
+    /** It is done when every shard has a recorded manifest. */
+    private static IndexAction remoteStore(Json options) {
+        IndexAction move = settings(Map.of(
+                IndexSettings.REPOSITORY.name(),
+                options.required("repository").asText(),
+                IndexSettings.DATA_LOCALITY.name(),
+                options.find("data_locality").map(Json::asText).orElse("partial")));
+        return (index, cluster) -> move.run(index, cluster) && index.getUploadsCount() == index.getNumberOfShards();
     }
 
     private static IndexAction rollover(Json options) {

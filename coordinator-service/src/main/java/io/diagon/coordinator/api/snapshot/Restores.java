@@ -4,6 +4,7 @@ import io.diagon.cluster.ClusterState;
 import io.diagon.cluster.DataStreams;
 import io.diagon.cluster.ShardCopies;
 import io.diagon.cluster.Snapshots;
+import io.diagon.cluster.Uploads;
 import io.diagon.coordinator.core.access.Access;
 import io.diagon.coordinator.core.access.Action;
 import io.diagon.coordinator.core.access.resources.SecurityStore;
@@ -89,10 +90,10 @@ public final class Restores {
                 metadata.getIndicesList().stream().collect(Collectors.toMap(IndexMetadata::getName, index -> index));
         Set<String> names = new LinkedHashSet<>();
         for (IndexMetadata source : select(metadata, body)) {
-            IndexMetadata index = restored(source, body)
-                    .setRecoverySource(recoverySource(
-                            repository, snapshot, Objects.requireNonNull(entries.get(source.getName())), body))
-                    .build();
+            Snapshot.Index entry = Objects.requireNonNull(entries.get(source.getName()));
+            IndexMetadata.Builder restored =
+                    restored(source, body).setRecoverySource(recoverySource(repository, snapshot, entry, body));
+            IndexMetadata index = (isRemote(body) ? asIdle(restored, repository, entry) : restored).build();
             if (!names.add(index.getName())) {
                 throw refused("several indices are renamed into the same index [" + index.getName() + "]");
             }
@@ -110,6 +111,20 @@ public final class Restores {
             NamedResources.require(security).restore(resources);
         }
         return List.copyOf(names);
+    }
+
+    /** A remote snapshot is an index of idle shards that never wake. */
+    private static IndexMetadata.Builder asIdle(IndexMetadata.Builder index, String repository, Snapshot.Index entry) {
+        for (int shard : index.getRecoverySource().getShardsList()) {
+            index.putUploads(
+                    shard,
+                    Uploads.idle(
+                            entry.getShards(shard).getManifest(),
+                            entry.getShards(shard).getSummary()));
+        }
+        index.getRecoverySourceBuilder().clearShards().getSnapshotBuilder().clearManifests();
+        return index.putSettings(IndexSettings.REPOSITORY.name(), repository)
+                .putSettings(IndexSettings.DATA_LOCALITY.name(), "partial");
     }
 
     private void authorize(IndexMetadata saved, IndexMetadata index, Access access) {
@@ -146,8 +161,12 @@ public final class Restores {
     }
 
     private static IndexMetadata.Builder restored(IndexMetadata source, Json body) {
-        IndexMetadata.Builder index =
-                source.toBuilder().clearSplit().clearAliases().clearSettings().putAllSettings(settings(source, body));
+        IndexMetadata.Builder index = source.toBuilder()
+                .clearSplit()
+                .clearUploads()
+                .clearAliases()
+                .clearSettings()
+                .putAllSettings(settings(source, body));
         if (source.hasBacking()) {
             String stream = renamed(source.getBacking().getDataStream(), body, "rename_");
             IndexNames.check(stream);

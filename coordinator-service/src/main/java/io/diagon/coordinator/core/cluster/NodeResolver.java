@@ -58,14 +58,15 @@ public final class NodeResolver {
 
     private static boolean isRole(String name) {
         return switch (name) {
-            case "data", "master", "cluster_manager", "ingest", "coordinating_only" -> true;
+            case "data", "search", "master", "cluster_manager", "ingest", "coordinating_only" -> true;
             default -> false;
         };
     }
 
     private static boolean hasRole(Node node, String name) {
         return switch (name) {
-            case "data" -> node.getRolesList().contains(NodeRole.DATA);
+            case "data" -> node.getRolesList().contains(NodeRole.DATA) && !node.getSearchOnly();
+            case "search" -> node.getSearchOnly();
             case "master", "cluster_manager" -> node.getRolesList().contains(NodeRole.MASTER);
             case "coordinating_only" -> node.getRolesList().contains(NodeRole.COORDINATOR);
             default -> false;

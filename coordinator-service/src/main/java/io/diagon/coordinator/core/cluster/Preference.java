@@ -4,6 +4,7 @@ import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.index.Wildcards;
 import io.diagon.protocol.cluster.Node;
+import io.diagon.protocol.cluster.ShardRouting;
 import java.util.List;
 import java.util.Set;
 import java.util.SortedSet;
@@ -26,6 +27,7 @@ public record Preference(Set<Integer> shardNumbers, Kind kind, List<String> node
         PRIMARY_FIRST,
         REPLICA,
         REPLICA_FIRST,
+        SEARCH_REPLICA,
         PREFER_NODES,
         ONLY_NODES,
         CUSTOM
@@ -66,6 +68,7 @@ public record Preference(Set<Integer> shardNumbers, Kind kind, List<String> node
             case "_primary_first" -> of(shards, Kind.PRIMARY_FIRST);
             case "_replica" -> of(shards, Kind.REPLICA);
             case "_replica_first" -> of(shards, Kind.REPLICA_FIRST);
+            case "_search_replica" -> of(shards, Kind.SEARCH_REPLICA);
             case "_prefer_nodes" -> new Preference(shards, Kind.PREFER_NODES, names(text, colon), "");
             case "_only_nodes" -> new Preference(shards, Kind.ONLY_NODES, names(text, colon), "");
             default -> throw new SearchException(ErrorCode.ILLEGAL_ARGUMENT, "no Preference for [" + text + "]");
@@ -96,14 +99,16 @@ public record Preference(Set<Integer> shardNumbers, Kind kind, List<String> node
         return kind == Kind.ONLY_NODES;
     }
 
-    Match match(Node node, boolean primary, Predicate<Node> isLocal) {
+    Match match(Node node, ShardRouting copy, Predicate<Node> isLocal) {
+        boolean primary = copy.getPrimary();
         return switch (kind) {
             case ANY, CUSTOM -> Match.PREFERRED;
             case LOCAL -> isLocal.test(node) ? Match.PREFERRED : Match.FALLBACK;
             case ONLY_LOCAL -> isLocal.test(node) ? Match.PREFERRED : Match.EXCLUDED;
             case PRIMARY -> primary ? Match.PREFERRED : Match.EXCLUDED;
             case PRIMARY_FIRST -> primary ? Match.PREFERRED : Match.FALLBACK;
-            case REPLICA -> primary ? Match.EXCLUDED : Match.PREFERRED;
+            case SEARCH_REPLICA -> copy.getSearchOnly() ? Match.PREFERRED : Match.EXCLUDED;
+            case REPLICA -> primary || copy.getSearchOnly() ? Match.EXCLUDED : Match.PREFERRED;
             case REPLICA_FIRST -> primary ? Match.FALLBACK : Match.PREFERRED;
             case PREFER_NODES -> isNamed(node) ? Match.PREFERRED : Match.FALLBACK;
             case ONLY_NODES -> isNamed(node) ? Match.PREFERRED : Match.EXCLUDED;

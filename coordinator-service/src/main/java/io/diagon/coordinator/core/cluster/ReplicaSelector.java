@@ -3,9 +3,11 @@ package io.diagon.coordinator.core.cluster;
 import io.diagon.cluster.ClusterState;
 import io.diagon.cluster.ShardCopies;
 import io.diagon.cluster.ShardKey;
+import io.diagon.cluster.Uploads;
 import io.diagon.index.DocumentRouter;
 import io.diagon.protocol.cluster.Node;
 import io.diagon.protocol.cluster.ShardRouting;
+import io.diagon.settings.ClusterSettings;
 import java.net.InetAddress;
 import java.net.NetworkInterface;
 import java.net.SocketException;
@@ -40,7 +42,12 @@ public final class ReplicaSelector {
 
     /** The selection for one request, which spreads its shards over equally loaded nodes. Used by one thread. */
     public Selection selection(ClusterState state, Preference preference) {
-        return new Selection(state, preference);
+        return new Selection(state, preference, false);
+    }
+
+    /** Like {@link #selection}, but an index with search replicas uses these, unless the preference names other copies. */
+    public Selection selectionForSearch(ClusterState state, Preference preference) {
+        return new Selection(state, preference, true);
     }
 
     private record Candidate(Node node, Preference.Match match) {}
@@ -48,10 +55,12 @@ public final class ReplicaSelector {
     public final class Selection {
         private final ClusterState state;
         private final Preference preference;
+        private final boolean isSearch;
         private final Map<String, Integer> callsByNode = new HashMap<>();
         private final Map<ShardKey, List<Node>> copiesByShard = new HashMap<>();
 
-        private Selection(ClusterState state, Preference preference) {
+        private Selection(ClusterState state, Preference preference, boolean isSearch) {
+            this.isSearch = isSearch;
             this.state = state;
             this.preference = preference;
         }
@@ -64,9 +73,28 @@ public final class ReplicaSelector {
 
         private List<Node> orderedCopies(String indexUuid, int shard) {
             List<Candidate> candidates = new ArrayList<>(2);
+            List<ShardRouting> copies = new ArrayList<>(2);
+            boolean hasSearchReplicas = false;
             for (ShardRouting copy : state.shards(indexUuid)) {
                 if (copy.getShard() == shard) {
-                    addCandidate(copy, candidates);
+                    copies.add(copy);
+                    hasSearchReplicas |= copy.getSearchOnly();
+                }
+            }
+            for (ShardRouting copy : copies) {
+                if (ShardCopies.isActive(copy)) {
+                    addCandidate(copy, hasSearchReplicas, candidates);
+                }
+            }
+            if (candidates.isEmpty()) {
+                // These copies start within a moment, and the request is repeated until then.
+                boolean isIdle = state.indexByUuid(indexUuid)
+                        .filter(index -> Uploads.isIdle(index, shard))
+                        .isPresent();
+                for (ShardRouting copy : copies) {
+                    if (copy.getSearchOnly() || isIdle) {
+                        addCandidate(copy, hasSearchReplicas, candidates);
+                    }
                 }
             }
             if (candidates.size() > 1) {
@@ -78,12 +106,19 @@ public final class ReplicaSelector {
             return candidates.stream().map(Candidate::node).toList();
         }
 
-        private void addCandidate(ShardRouting copy, List<Candidate> candidates) {
-            Node node = ShardCopies.isActive(copy) ? state.node(copy.getNodeId()) : null;
+        private void addCandidate(ShardRouting copy, boolean hasSearchReplicas, List<Candidate> candidates) {
+            Node node = state.node(copy.getNodeId());
             if (node == null) {
                 return;
             }
-            Preference.Match match = preference.match(node, copy.getPrimary(), isLocal);
+            Preference.Match match = preference.match(node, copy, isLocal);
+            if (hasSearchReplicas
+                    && copy.getSearchOnly() != isSearch
+                    && (preference.kind() == Preference.Kind.ANY || preference.isCustom())) {
+                match = isSearch && !ClusterSettings.STRICT_SEARCH_REPLICAS.in(state.settings())
+                        ? Preference.Match.FALLBACK
+                        : Preference.Match.EXCLUDED;
+            }
             if (match != Preference.Match.EXCLUDED) {
                 candidates.add(new Candidate(node, match));
             }

@@ -2,6 +2,7 @@ package io.diagon.coordinator.core.index;
 
 import io.diagon.cluster.ClusterState;
 import io.diagon.cluster.ShardCopies;
+import io.diagon.cluster.Uploads;
 import io.diagon.coordinator.core.cluster.ClusterStateWatcher;
 import io.diagon.coordinator.core.cluster.MasterClient;
 import io.diagon.error.ErrorCode;
@@ -92,8 +93,9 @@ public final class IndexCommands {
         int expected = copies < 0 ? index.getNumberOfReplicas() + 1 : copies;
         int[] started = new int[index.getNumberOfShards()];
         for (ShardRouting copy : state.shards(index.getUuid())) {
-            if (ShardCopies.isActive(copy)) {
-                started[copy.getShard()]++;
+            if (ShardCopies.isActive(copy) && !copy.getSearchOnly()) {
+                started[copy.getShard()] +=
+                        Uploads.isIdle(index, copy.getShard()) ? index.getNumberOfReplicas() + 1 : 1;
             }
         }
         for (int count : started) {

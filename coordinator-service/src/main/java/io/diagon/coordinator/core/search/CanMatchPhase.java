@@ -1,5 +1,6 @@
 package io.diagon.coordinator.core.search;
 
+import io.diagon.cluster.Uploads;
 import io.diagon.coordinator.core.cluster.PendingResult;
 import io.diagon.coordinator.core.cluster.TrackedRequest;
 import io.diagon.coordinator.core.search.QueryPhase.ShardQueryResult;
@@ -32,7 +33,7 @@ final class CanMatchPhase {
 
     private static boolean isUseful(SearchPlan plan) {
         ShardSearchRequest search = plan.body().getShard();
-        return plan.shards().size() > plan.request().options().fanOut().preFilterShardSize()
+        return (plan.shards().size() > plan.request().options().fanOut().preFilterShardSize() || hasIdleIndices(plan))
                 && !plan.request().options().statistics()
                 && !PipelineReducer.hasScripts(plan.body().getAggregationsList())
                 && search.getSuggestersCount() == 0
@@ -42,18 +43,37 @@ final class CanMatchPhase {
                 && requiredRanges(search.getQuery()).findAny().isPresent();
     }
 
+    /** A suspended shard answers this phase without a request to its repository. */
+    private static boolean hasIdleIndices(SearchPlan plan) {
+        return plan.request().targets().size() > 1
+                && plan.request().targets().stream().anyMatch(target -> Uploads.isIdle(target.index(), 0));
+    }
+
+    /** Whether the request only asks if its query has a match. */
+    static boolean isProbe(ShardSearchRequest request) {
+        return request.getTerminateAfter() == 1
+                && request.equals(probe(request.getQuery(), request.getNowMillis())
+                        .setRestriction(request.getRestriction())
+                        .build());
+    }
+
+    private static ShardSearchRequest.Builder probe(Query query, long nowMillis) {
+        return ShardSearchRequest.newBuilder()
+                .setQuery(query)
+                .setTerminateAfter(1)
+                .setTrackTotalHitsUpTo(1)
+                .setNowMillis(nowMillis);
+    }
+
     /** Returns the plan without the shards that have no match. One shard always stays, to return an empty result. */
     private SearchPlan skipShards(SearchPlan plan, Deadline deadline, TrackedRequest tracked) {
         ShardSearchRequest search = plan.body().getShard();
-        ShardSearchRequest ranges = ShardSearchRequest.newBuilder()
-                .setQuery(Query.newBuilder()
-                        .setBool(BoolQuery.newBuilder()
-                                .addAllFilter(requiredRanges(search.getQuery()).toList())))
-                .setTerminateAfter(1)
-                .setTrackTotalHitsUpTo(1)
-                .setNowMillis(search.getNowMillis())
+        Query ranges = Query.newBuilder()
+                .setBool(BoolQuery.newBuilder()
+                        .addAllFilter(requiredRanges(search.getQuery()).toList()))
                 .build();
-        SearchPlan filter = plan.withRequest(ranges);
+        SearchPlan filter =
+                plan.withRequest(probe(ranges, search.getNowMillis()).build());
         Set<Integer> skipped = queryPhase.start(filter, deadline, tracked).finish().shardResults().stream()
                 .filter(CanMatchPhase::isEmpty)
                 .map(result -> result.shard().ordinal())

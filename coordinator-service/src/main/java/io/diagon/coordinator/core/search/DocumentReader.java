@@ -2,6 +2,7 @@ package io.diagon.coordinator.core.search;
 
 import com.google.protobuf.ByteString;
 import io.diagon.cluster.ClusterState;
+import io.diagon.cluster.ShardCopies;
 import io.diagon.cluster.ShardKey;
 import io.diagon.coordinator.core.access.Access;
 import io.diagon.coordinator.core.cluster.ClusterStateWatcher;
@@ -178,6 +179,7 @@ public final class DocumentReader {
                 return preferred;
             }
             Node primary = state.primary(shard.getIndexUuid(), shard.getNumber())
+                    .filter(ShardCopies::isActive)
                     .map(copy -> state.node(copy.getNodeId()))
                     .orElse(null);
             return primary == null || preferred.contains(primary)

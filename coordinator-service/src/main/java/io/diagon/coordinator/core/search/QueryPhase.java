@@ -118,6 +118,7 @@ public final class QueryPhase {
                 .setUser(plan.request().caller().memory().user())
                 .setTimeoutMillis(deadline.shardMillis())
                 .setKeepAliveMillis(plan.body().getPitKeepAliveMillis())
+                .setCanMatch(CanMatchPhase.isProbe(plan.requests().get(group.variant())))
                 .setOnlySuggests(SearchBodyParser.onlySuggests(plan.body().getShard()))
                 .addAllStatsGroups(plan.body().getStatsGroupsList());
         Boolean cache = plan.request().options().requestCache();

@@ -59,7 +59,7 @@ public final class SearchPlanner {
 
     public SearchPlan plan(SearchRequest request, ClusterState state) {
         Preference preference = Preference.parse(request.options().preference());
-        ReplicaSelector.Selection selection = selector.selection(state, preference);
+        ReplicaSelector.Selection selection = selector.selectionForSearch(state, preference);
         List<PlannedShard> shards = new ArrayList<>();
         Map<Variant, Integer> variants = new LinkedHashMap<>();
         SearchLimits limits = new SearchLimits(request.body());
@@ -142,7 +142,7 @@ public final class SearchPlanner {
     /** Looks up the copies of the shard in the newest cluster state. */
     PlannedShard refreshCopies(PlannedShard shard, SearchRequest request) {
         Preference preference = Preference.parse(request.options().preference());
-        return shard.withCopies(selector.selection(refresh.get(), preference)
+        return shard.withCopies(selector.selectionForSearch(refresh.get(), preference)
                 .copies(shard.id().getIndexUuid(), shard.id().getNumber()));
     }
 

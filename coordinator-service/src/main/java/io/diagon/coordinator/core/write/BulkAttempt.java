@@ -3,6 +3,7 @@ package io.diagon.coordinator.core.write;
 import io.diagon.cluster.ClusterState;
 import io.diagon.cluster.ShardCopies;
 import io.diagon.cluster.ShardKey;
+import io.diagon.cluster.Uploads;
 import io.diagon.coordinator.core.cluster.CrashingRequests;
 import io.diagon.coordinator.core.cluster.NodeClient;
 import io.diagon.coordinator.core.write.BulkExecutor.BulkItemResponse;
@@ -295,7 +296,7 @@ final class BulkAttempt {
             Node primary = null;
             int started = 0;
             for (ShardRouting copy : state.shards(index.getUuid())) {
-                if (copy.getShard() == shard && ShardCopies.isActive(copy)) {
+                if (copy.getShard() == shard && ShardCopies.isActive(copy) && !copy.getSearchOnly()) {
                     started++;
                     primary = copy.getPrimary() ? state.node(copy.getNodeId()) : primary;
                 }
@@ -304,7 +305,11 @@ final class BulkAttempt {
                     + state.indexByUuid(index.getUuid())
                             .map(IndexMetadata::getNumberOfReplicas)
                             .orElse(0);
-            return new ActiveCopies(primary, started, total);
+            // The write wakes an idle shard, and then its primary waits for the replicas.
+            boolean isIdle = state.indexByUuid(index.getUuid())
+                    .filter(newest -> Uploads.isIdle(newest, shard))
+                    .isPresent();
+            return new ActiveCopies(primary, isIdle ? total : started, total);
         }
 
         boolean areEnough(int required) {

@@ -1,8 +1,10 @@
 package io.diagon.cluster.simulation;
 
+import io.diagon.datanode.repository.UploadName;
 import io.diagon.datanode.translog.TermHistory;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** The files of one shard on one node. */
 final class CopyOnDisk {
@@ -15,6 +17,11 @@ final class CopyOnDisk {
     private int synced;
     /** The operations in the commit of the engine. */
     List<Operation> commit = List.of();
+    /** The blob of a remote segment in the commit. */
+    @Nullable
+    UploadName remote;
+
+    long primaryTerm;
     /** The first operation that the log still has. */
     private int logStart;
 
@@ -52,6 +59,7 @@ final class CopyOnDisk {
         log.clear();
         synced = 0;
         commit = List.of();
+        remote = null;
         logStart = 0;
     }
 
@@ -59,6 +67,15 @@ final class CopyOnDisk {
     void skipTo(View view) {
         log.addAll(view.operations().subList(log.size(), view.operations().size()));
         trim(log.size());
+    }
+
+    /** Commits the view of a manifest, and trims the log up to it. */
+    void commitManifest(View view) {
+        log.subList(0, Math.min(log.size(), view.operations().size())).clear();
+        log.addAll(0, view.operations());
+        commit = view.operations();
+        remote = view.remote();
+        trim(commit.size());
     }
 
     void delete() {

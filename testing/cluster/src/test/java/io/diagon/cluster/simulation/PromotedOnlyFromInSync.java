@@ -1,11 +1,12 @@
 package io.diagon.cluster.simulation;
 
 import io.diagon.cluster.ClusterState;
+import io.diagon.cluster.Uploads;
 import io.diagon.protocol.cluster.IndexMetadata;
 import io.diagon.protocol.cluster.ShardRouting;
 import java.util.List;
 
-/** Only an in-sync copy becomes the primary of a shard that has data. There is always an in-sync copy. */
+/** Only an in-sync copy becomes the primary of a shard that has data and is not idle. There is always an in-sync copy. */
 final class PromotedOnlyFromInSync implements Invariant {
     @Override
     public void committed(ClusterState before, ClusterState after) {
@@ -13,7 +14,7 @@ final class PromotedOnlyFromInSync implements Invariant {
             IndexMetadata index = after.indexByUuid(known.getUuid()).orElseThrow();
             for (int shard = 0; shard < index.getNumberOfShards(); shard++) {
                 List<String> inSync = known.getInSync(shard).getAllocationIdsList();
-                if (inSync.isEmpty()) {
+                if (inSync.isEmpty() || Uploads.isIdle(known, shard)) {
                     continue;
                 }
                 ShardRouting primary = after.primary(index.getUuid(), shard).orElseThrow();

@@ -23,7 +23,8 @@ final class SimulatedClients {
 
     void start() {
         if (!stopped) {
-            cluster.time.after(50 + cluster.time.draw(200), VirtualTime.OUTSIDE, this::start);
+            boolean pauses = cluster.hasBucket && cluster.time.chance(50); // so that shards become idle
+            cluster.time.after(50 + cluster.time.draw(pauses ? 8000 : 200), VirtualTime.OUTSIDE, this::start);
             write(cluster.someState(), cluster.time.draw(cluster.index().getNumberOfShards()));
         }
     }
@@ -61,8 +62,8 @@ final class SimulatedClients {
             if (primary == null) {
                 return;
             }
-            if (copy.locked) {
-                cluster.time.after(50, process, () -> take(process, shard, value, key, compares));
+            if (copy.locked || (!primary.stopped() && !primary.uploader.wake())) {
+                cluster.time.after(copy.locked ? 50 : 500, process, () -> take(process, shard, value, key, compares));
                 return;
             }
             long expected = compares ? primary.latest(key) : -1;

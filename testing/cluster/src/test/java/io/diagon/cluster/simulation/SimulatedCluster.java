@@ -2,6 +2,7 @@ package io.diagon.cluster.simulation;
 
 import io.diagon.cluster.ClusterState;
 import io.diagon.master.index.IndexCreation;
+import io.diagon.master.snapshot.RepositoryChanges;
 import io.diagon.protocol.cluster.CreateIndexCommand;
 import io.diagon.protocol.cluster.IndexMetadata;
 import io.diagon.protocol.cluster.RerouteCommand;
@@ -9,6 +10,7 @@ import io.diagon.protocol.cluster.ShardRouting;
 import io.diagon.protocol.common.ShardId;
 import io.diagon.protocol.record.ClusterNamed;
 import io.diagon.protocol.record.ClusterRecord;
+import io.diagon.protocol.snapshot.Repository;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -28,6 +30,10 @@ final class SimulatedCluster {
     final VirtualTime time;
     final SimulatedNetwork network;
     final SimulatedMasters masters;
+    final SimulatedBucket bucket = new SimulatedBucket(this);
+    /** Half of the runs have one. */
+    final boolean hasBucket;
+
     final Acknowledged acknowledged = new Acknowledged();
     /** The rule that is broken; null: none. */
     @Nullable
@@ -45,6 +51,7 @@ final class SimulatedCluster {
             new PromotedOnlyFromInSync(),
             new NeverTwoCopiesOnANode(),
             new NoCompareAndSetTwice(),
+            bucket,
             new EventuallyGreen());
     private final Map<String, Integer> faults = new TreeMap<>();
     private IndexMetadata index = IndexMetadata.getDefaultInstance();
@@ -57,6 +64,7 @@ final class SimulatedCluster {
         this.network = new SimulatedNetwork(time);
         this.masters = new SimulatedMasters(this);
         this.broken = broken;
+        this.hasBucket = Math.floorMod(seed - 1, 4) < 2;
         this.trace = trace;
     }
 
@@ -80,6 +88,16 @@ final class SimulatedCluster {
     }
 
     private void create(int shards, int replicas) {
+        if (hasBucket) {
+            masters.carryOut(state -> RepositoryChanges.putDefault(
+                    state,
+                    Repository.newBuilder()
+                            .setName(SimulatedBucket.NAME)
+                            .setType("s3")
+                            .putSettings("bucket", "simulated")
+                            .build()));
+            bucket.sweep();
+        }
         CreateIndexCommand command = CreateIndexCommand.newBuilder()
                 .setName(INDEX)
                 .putSettings("index.number_of_shards", Integer.toString(shards))
@@ -92,6 +110,7 @@ final class SimulatedCluster {
     private void heal(SimulatedClients clients) {
         note("from now on nothing fails");
         network.heal();
+        bucket.isFaulty = false;
         long end = time.now() + HEALTHY_MILLIS;
         long before;
         do {

@@ -1,7 +1,9 @@
 package io.diagon.cluster.simulation;
 
 import io.diagon.cluster.ShardKey;
+import io.diagon.cluster.Uploads;
 import io.diagon.datanode.replication.ReplicaPosition;
+import io.diagon.datanode.repository.UploadName;
 import io.diagon.datanode.shard.ShardAssignment;
 import io.diagon.datanode.shard.ShardState;
 import io.diagon.datanode.translog.TermHistory;
@@ -9,6 +11,7 @@ import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.protocol.common.ShardId;
 import io.diagon.protocol.shard.ShardRecord;
+import io.diagon.protocol.upload.ShardUpload;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -31,7 +34,7 @@ final class SimulatedCopy {
     /** The operations in the engine. A replica has those of its view. */
     List<Operation> indexed = new ArrayList<>();
 
-    View view = new View(0, List.of());
+    View view = new View(0, List.of(), null);
 
     /** Of the primary that has sent the view. */
     private long viewTerm;
@@ -59,6 +62,9 @@ final class SimulatedCopy {
             return;
         }
         state = ShardState.RECOVERING;
+        if (record() instanceof ShardRecord found && assignment.discards(found, createEmpty, recorded())) {
+            disk.delete();
+        }
         if (!broken(Rule.OPEN_ONLY_THE_ASSIGNED_COPY)) {
             assignment.requireUsable(record(), createEmpty);
         }
@@ -68,7 +74,9 @@ final class SimulatedCopy {
         disk.present = true;
         disk.clusterUuid = assignment.clusterUuid();
         opened = true;
-        show(new View(1, disk.commit));
+        show(new View(1, disk.commit, disk.remote));
+        disk.primaryTerm = assignment.primaryTerm();
+        startFromNewest(assignment);
         if (assignment.primary()) {
             becomePrimary(assignment);
         }
@@ -80,6 +88,7 @@ final class SimulatedCopy {
                 ? ShardRecord.newBuilder()
                         .setShard(id)
                         .setAllocationId(disk.allocationId)
+                        .setPrimaryTerm(disk.primaryTerm)
                         .build()
                 : null;
     }
@@ -89,7 +98,14 @@ final class SimulatedCopy {
             assignment = wanted;
         } else if (!locked) {
             if (opened && wanted.primary()) {
-                becomePrimary(wanted);
+                try {
+                    if (assignment.isPromotedBy(wanted)) {
+                        startFromNewest(wanted);
+                    }
+                    becomePrimary(wanted);
+                } catch (SearchException bucketIsDown) {
+                    fail();
+                }
             } else {
                 assignment = wanted;
             }
@@ -112,6 +128,23 @@ final class SimulatedCopy {
             state = ShardState.STARTED;
         }
         process.cluster.touch();
+    }
+
+    ShardUpload recorded() {
+        return Uploads.of(process.state().indexByUuid(id.getIndexUuid()).orElseThrow(), id.getNumber());
+    }
+
+    private void startFromNewest(ShardAssignment as) {
+        if (as.needsManifest(view.description(), disk.maxSeqNo(), recorded())
+                && !(broken(Rule.START_FROM_THE_NEWER_VIEW) && view.remote() != null)) {
+            SimulatedBucket.Manifest manifest = process.cluster.bucket.get(recorded());
+            show(new View(view.generation() + 1, manifest.operations(), manifest.segment()));
+            disk.commitManifest(view);
+        }
+    }
+
+    void setRemote(@Nullable UploadName blob) {
+        view = new View(view.generation() + 1, view.operations(), blob);
     }
 
     void requireOpen() {
@@ -215,7 +248,7 @@ final class SimulatedCopy {
 
     void refresh() {
         if (indexed.size() > view.operations().size()) {
-            view = new View(view.generation() + 1, List.copyOf(indexed));
+            view = new View(view.generation() + 1, List.copyOf(indexed), view.remote());
             process.cluster.touch();
         }
     }
@@ -231,6 +264,7 @@ final class SimulatedCopy {
         refresh();
         if (view.checkpoint() <= globalCheckpoint || broken(Rule.COMMIT_ONLY_ACKNOWLEDGED_VIEWS)) {
             disk.commit = view.operations();
+            disk.remote = view.remote();
             disk.trim(broken(Rule.TRIM_ONLY_TO_THE_COMMIT) ? disk.log.size() : disk.commit.size());
             process.cluster.touch();
         }

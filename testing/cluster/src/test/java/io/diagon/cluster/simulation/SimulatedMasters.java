@@ -2,6 +2,7 @@ package io.diagon.cluster.simulation;
 
 import io.diagon.cluster.ClusterState;
 import io.diagon.cluster.ClusterStateBuilder;
+import io.diagon.cluster.Uploads;
 import io.diagon.datanode.shard.ShardAssignment;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
@@ -11,6 +12,7 @@ import io.diagon.master.allocation.ShardEvents;
 import io.diagon.master.discovery.Membership;
 import io.diagon.master.discovery.NodeRegistry;
 import io.diagon.master.discovery.ShutdownDecider;
+import io.diagon.master.index.UploadChanges;
 import io.diagon.master.state.Decision;
 import io.diagon.master.state.Decision.Decider;
 import io.diagon.protocol.cluster.HeartbeatRequest;
@@ -26,6 +28,8 @@ import io.diagon.protocol.cluster.ShardStartedCommand;
 import io.diagon.protocol.common.ShardId;
 import io.diagon.protocol.record.ClusterRecord;
 import io.diagon.protocol.record.RecordBatch;
+import io.diagon.protocol.upload.ShardUpload;
+import io.diagon.protocol.upload.UploadReports;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -256,6 +260,20 @@ final class SimulatedMasters {
                 .setTargetAllocationId(target)
                 .build();
         call(primary.process, 6_000, before -> HandoffDecider.decide(before, command, now()), done);
+    }
+
+    void report(SimulatedCopy primary, UploadReports.Report.Builder report, Consumer<@Nullable ShardUpload> done) {
+        UploadReports command = UploadReports.newBuilder()
+                .addReports(report.setShard(primary.id))
+                .build();
+        cluster.network.<ShardUpload>call(
+                primary.process.end(),
+                END,
+                2_000,
+                () -> carryOut(before -> UploadChanges.report(before, command, now())) == null
+                        ? null
+                        : Uploads.of(cluster.index(), primary.id.getNumber()),
+                done);
     }
 
     void leaving(SimulatedProcess from, boolean gone, Consumer<@Nullable Answer> done) {

@@ -22,6 +22,7 @@ final class SimulatedPrimary {
 
     final SimulatedCopy copy;
     final ReplicationTracker tracker;
+    final SimulatedUploader uploader;
     private final SimulatedCluster cluster;
     private final Map<String, SimulatedReplicaSender> senders = new TreeMap<>();
     private final List<Waiter> waiters = new ArrayList<>();
@@ -34,6 +35,7 @@ final class SimulatedPrimary {
         this.cluster = copy.process.cluster;
         copy.disk.sync();
         this.tracker = new ReplicationTracker(term, copy.assignment.allocationId(), inSync, copy.disk.maxSeqNo());
+        this.uploader = new SimulatedUploader(this);
         cluster.primaryStarted(this);
     }
 
@@ -71,6 +73,9 @@ final class SimulatedPrimary {
 
     void tick() {
         copy.refresh();
+        if (cluster.hasBucket && !stopped && copy.opened) {
+            uploader.tick();
+        }
         List.copyOf(senders.values()).forEach(SimulatedReplicaSender::tick);
     }
 

@@ -2,6 +2,7 @@ package io.diagon.cluster.tests;
 
 import io.diagon.testing.LocalCluster;
 import io.diagon.testing.RestClient;
+import io.diagon.testing.UnreliableS3;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -19,7 +20,7 @@ final class FaultyCluster implements AutoCloseable {
     private final List<List<TcpProxy>> toMasters = new ArrayList<>();
 
     FaultyCluster() {
-        cluster = LocalCluster.start(MASTERS, 0, "--diagon.failure-detector.timeout=3s");
+        cluster = LocalCluster.start(UnreliableS3.environment(), MASTERS, 0, "--diagon.failure-detector.timeout=3s");
         for (int node = 0; node < DATA_NODES; node++) {
             List<TcpProxy> masters = new ArrayList<>();
             for (int master = 0; master < MASTERS; master++) {
@@ -56,6 +57,7 @@ final class FaultyCluster implements AutoCloseable {
         cluster.startNode(
                 name(node),
                 masters,
+                "--diagon.path.s3-endpoints=http://127.0.0.1:*",
                 "--diagon.grpc.advertised-port=" + toNodes.get(node).port());
     }
 

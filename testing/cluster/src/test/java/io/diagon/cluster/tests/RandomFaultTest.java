@@ -5,27 +5,34 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.diagon.testing.Poll;
 import io.diagon.testing.RestClient;
 import io.diagon.testing.Suite;
+import io.diagon.testing.Tools;
+import io.diagon.testing.UnreliableS3;
 import java.io.UncheckedIOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /** Injects random faults into nodes and networks while clients write and read. The same seed gives the same faults. */
 @Tag("full")
 class RandomFaultTest {
     private static final int ROUNDS = 20;
     private static final int FAULTS = 4;
+    private static final int BUCKET_ROUNDS = 100;
     private static final String INDEX = "registers";
 
-    private static FaultyCluster cluster;
-    private static RestClient rest;
+    private FaultyCluster cluster;
+    private RestClient rest;
 
-    @BeforeAll
-    static void start() {
+    @BeforeEach
+    void start() {
         cluster = new FaultyCluster();
         rest = cluster.rest();
         rest.put("/" + INDEX, """
@@ -35,8 +42,8 @@ class RandomFaultTest {
         green();
     }
 
-    @AfterAll
-    static void stop() {
+    @AfterEach
+    void stop() {
         cluster.close();
     }
 
@@ -74,7 +81,46 @@ class RandomFaultTest {
         assertThat(acknowledged).isPositive();
     }
 
-    private static void green() {
+    /** In each round a node and the bucket fail, while shards upload, become idle and wake. Then the caches are emptied, so a missing blob shows. */
+    @Test
+    void theSameHoldsWithAFaultyBucket(@TempDir Path disk) throws Exception {
+        Tools.requirePrograms("minio");
+        Random random = new Random(Suite.seed());
+        Nemesis nemesis = new Nemesis(cluster, random);
+        try (UnreliableS3 s3 = new UnreliableS3(disk)) {
+            rest.put("/_snapshot/s3", """
+    {"type": "s3", "settings": {"bucket": "%s", "endpoint": "%s", "path_style_access": true}}""".formatted(UnreliableS3.BUCKET, s3.endpoint()));
+            rest.put("/_cluster/settings", "{\"persistent\": {\"cluster.remote_store.sweep_interval\": \"5s\"}}");
+            rest.put("/" + INDEX + "/_settings", """
+    {"remote_store": {"repository": "s3", "upload_interval": "1s", "idle_after": "500ms"}, "store.data_locality": "partial"}""");
+            for (int round = 0; round < BUCKET_ROUNDS; round++) {
+                DocumentClients clients = new DocumentClients(rest, INDEX, "b" + round + "-", 50, random.nextLong());
+                try (clients) {
+                    Thread.sleep(random.nextInt(1000));
+                    s3.degrade(
+                            Duration.ofMillis(List.of(0, 30, 500, 4000).get(random.nextInt(4))),
+                            random.nextInt(4) == 0);
+                    nemesis.injectFault();
+                    s3.degrade(Duration.ZERO, false);
+                }
+                green();
+                if (random.nextInt(3) == 0) {
+                    Poll.until(
+                            "idle",
+                            () -> !rest.text("GET", "/_cat/shards?h=prirep", "").contains("r"));
+                }
+                rest.post("/_cache/clear?file=true", "");
+                clients.readAll();
+                rest.post("/" + INDEX + "/_refresh", "");
+                Histories.check(rest, INDEX, clients.histories());
+                System.out.printf(
+                        "round %d: %d operations acknowledged, %d failed%n",
+                        round, clients.acknowledged(), clients.failed());
+            }
+        }
+    }
+
+    private void green() {
         Poll.until(
                 "green",
                 () -> rest.send(

@@ -1,9 +1,7 @@
-package io.diagon.api;
+package io.diagon.testing;
 
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
-import io.diagon.testing.Poll;
-import io.diagon.testing.RestClient;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -16,6 +14,7 @@ import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Base64;
 import java.util.Locale;
 import java.util.Map;
@@ -23,14 +22,17 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.locks.LockSupport;
 
 /** MinIO behind a proxy that throttles some requests and breaks the connections of others. */
-final class UnreliableS3 implements AutoCloseable {
-    static final String BUCKET = "backups";
+public final class UnreliableS3 implements AutoCloseable {
+    public static final String BUCKET = "backups";
+    private static final String USER = "diagon";
+    private static final String PASSWORD = "secret-of-the-test";
 
     /** The system properties in which the client of S3 looks for its credentials. */
     private static final Map<String, String> CREDENTIALS =
-            Map.of("aws.accessKeyId", "diagon", "aws.secretAccessKey", "secret-of-the-test");
+            Map.of("aws.accessKeyId", USER, "aws.secretAccessKey", PASSWORD);
 
     private static final byte[] SLOW_DOWN =
             "<Error><Code>SlowDown</Code><Message>Reduce the rate.</Message></Error>".getBytes(StandardCharsets.UTF_8);
@@ -42,8 +44,10 @@ final class UnreliableS3 implements AutoCloseable {
     private final HttpServer proxy = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
     private final AtomicInteger requests = new AtomicInteger();
     private final Set<String> seen = ConcurrentHashMap.newKeySet();
+    private volatile Duration delay = Duration.ZERO;
+    private volatile boolean isDown;
 
-    UnreliableS3(Path directory) throws IOException {
+    public UnreliableS3(Path directory) throws IOException {
         Files.createDirectories(directory.resolve(BUCKET));
         InetSocketAddress address;
         try (ServerSocket free = new ServerSocket(0)) {
@@ -61,9 +65,9 @@ final class UnreliableS3 implements AutoCloseable {
         server.environment()
                 .putAll(Map.of(
                         "MINIO_ROOT_USER",
-                        CREDENTIALS.get("aws.accessKeyId"),
+                        USER,
                         "MINIO_ROOT_PASSWORD",
-                        CREDENTIALS.get("aws.secretAccessKey"),
+                        PASSWORD,
                         "MINIO_KMS_SECRET_KEY",
                         "key:" + Base64.getEncoder().encodeToString(new byte[32]),
                         "MINIO_BROWSER",
@@ -86,19 +90,31 @@ final class UnreliableS3 implements AutoCloseable {
         proxy.start();
     }
 
-    String endpoint() {
+    public String endpoint() {
         return "http://127.0.0.1:" + proxy.getAddress().getPort();
     }
 
     /** The kinds of requests and faults so far. */
-    Set<String> seen() {
+    public Set<String> seen() {
         return seen;
+    }
+
+    /** With it, other processes find the credentials. */
+    public static Map<String, String> environment() {
+        return Map.of("AWS_ACCESS_KEY_ID", USER, "AWS_SECRET_ACCESS_KEY", PASSWORD);
+    }
+
+    /** Later requests wait for this time, and then fail if the server is down. */
+    public void degrade(Duration wait, boolean down) {
+        delay = wait;
+        isDown = down;
     }
 
     private void handle(HttpExchange exchange) throws IOException {
         byte[] body = exchange.getRequestBody().readAllBytes();
         int number = requests.incrementAndGet();
-        if (number % 11 == 0) {
+        LockSupport.parkNanos(delay.toNanos());
+        if (isDown || number % 11 == 0) {
             seen.add("throttled");
             exchange.sendResponseHeaders(503, SLOW_DOWN.length);
             exchange.getResponseBody().write(SLOW_DOWN);

@@ -1,0 +1,67 @@
+package io.diagon.datanode.repository;
+
+import io.diagon.cluster.ClusterState;
+import io.diagon.cluster.ShardKey;
+import io.diagon.cluster.Uploads;
+import io.diagon.protocol.upload.ShardUpload;
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
+import java.util.HexFormat;
+import java.util.Optional;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * Names the blobs of one upload: {@code indices/CLUSTER/REPOSITORY/INDEX/SHARD/TERM-NUMBER-KIND-RANDOM}. Each cluster and each name of a repository has
+ * a root of its own, so a sweep sees only the blobs whose users it knows.
+ *
+ * @param number ascends within the term. A primary begins the next upload only when the last one is recorded, or will never be reported.
+ */
+public record UploadName(String root, ShardKey shard, long term, long number) {
+    static final String INDICES = "indices";
+    private static final Pattern BLOB =
+            Pattern.compile("(" + INDICES + "/[^/]+/[^/]+)/([^/]+)/(\\d{1,9})/(\\d{1,18})-(\\d{1,18})-[^/]+");
+
+    public static String root(ClusterState state, String repository) {
+        return INDICES + "/" + state.clusterUuid() + "/"
+                + URLEncoder.encode(repository, StandardCharsets.UTF_8).replace(".", "%2E");
+    }
+
+    /** The beginning of the names of all blobs that the primaries of the shard upload. */
+    public static String prefix(String root, ShardKey shard) {
+        return root + "/" + shard.indexUuid() + "/" + shard.number() + "/";
+    }
+
+    static Optional<UploadName> of(String blob) {
+        Matcher parts = BLOB.matcher(blob);
+        return parts.matches()
+                ? Optional.of(new UploadName(
+                        parts.group(1),
+                        new ShardKey(parts.group(2), Integer.parseInt(parts.group(3))),
+                        Long.parseLong(parts.group(4)),
+                        Long.parseLong(parts.group(5))))
+                : Optional.empty();
+    }
+
+    String newBlob(String kind) {
+        return prefix(root, shard) + term + "-" + number + "-" + kind + "-"
+                + HexFormat.of().toHexDigits(ThreadLocalRandom.current().nextInt());
+    }
+
+    /**
+     * Whether the masters will record this upload no more. Then its blobs are garbage, unless a manifest names them now.
+     *
+     * @param state newer than the blob; an older one may not have the index yet
+     */
+    public boolean isFinished(ClusterState state) {
+        return state.indexByUuid(shard.indexUuid())
+                .filter(index -> shard.number() < index.getNumberOfShards())
+                .map(index -> {
+                    ShardUpload recorded = Uploads.of(index, shard.number());
+                    return term < index.getPrimaryTerms(shard.number())
+                            || (term == recorded.getPrimaryTerm() && number <= recorded.getNumber());
+                })
+                .orElse(true);
+    }
+}

@@ -1,0 +1,54 @@
+package io.diagon.engine;
+
+import io.diagon.protocol.view.BlobLocation;
+import io.diagon.protocol.view.ShardView;
+import io.diagon.protocol.view.ViewFile;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
+
+/** Functions on the files of a view. */
+public final class ViewFiles {
+    private ViewFiles() {}
+
+    /** The segments, and then the deletions. */
+    public static List<ViewFile> all(ShardView view) {
+        return Stream.concat(
+                        view.getSegmentsList().stream(),
+                        view.hasDeletions() ? Stream.of(view.getDeletions()) : Stream.empty())
+                .toList();
+    }
+
+    public static ShardView map(ShardView view, UnaryOperator<ViewFile> change) {
+        ShardView.Builder changed = view.toBuilder().clearSegments();
+        view.getSegmentsList().forEach(segment -> changed.addSegments(change.apply(segment)));
+        return (view.hasDeletions() ? changed.setDeletions(change.apply(view.getDeletions())) : changed).build();
+    }
+
+    public static boolean hasRemoteSegments(ShardView view) {
+        return view.getSegmentsList().stream().anyMatch(ViewFile::hasLocation);
+    }
+
+    public static ShardView withoutLocations(ShardView view) {
+        return map(view, file -> file.toBuilder().clearLocation().build());
+    }
+
+    /** Gives each segment the location of an uploaded one with the same content. The other segments stay as they are. */
+    public static ShardView withLocations(ShardView view, List<ViewFile> uploaded) {
+        Map<String, BlobLocation> locations = new HashMap<>();
+        uploaded.forEach(file -> locations.put(contentId(file), file.getLocation()));
+        return map(view, file -> {
+            BlobLocation location = locations.get(contentId(file));
+            return location == null
+                    ? file
+                    : file.toBuilder().setLocation(location).build();
+        });
+    }
+
+    /** The random part of the name. A resize changes only the number before it. */
+    private static String contentId(ViewFile file) {
+        return file.getName().substring(file.getName().indexOf('-') + 1);
+    }
+}

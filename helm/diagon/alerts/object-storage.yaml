@@ -1,0 +1,24 @@
+# Repositories and uploads.
+groups:
+  - name: diagon-object-storage
+    rules:
+      # `for` is longer than the window, so one short outage does not fire.
+      - alert: DiagonRepositoryFails
+        expr: sum by (cluster, namespace, node) (increase(diagon_repository_failures_total[10m])) > 0
+        for: 15m
+        labels:
+          severity: critical
+        annotations:
+          summary: A data node cannot use a repository
+          description: Requests of data node {{ $labels.node }} of cluster {{ $labels.cluster }} to a repository keep failing. Uploads and searches of remote segments may fail.
+          runbook_url: https://diagon.io/docs/guides/runbooks/DiagonRepositoryFails.md
+      # Six times the default of index.remote_store.upload_interval.
+      - alert: DiagonUploadLag
+        expr: max by (cluster, namespace, node) (diagon_upload_lag_seconds) > 1800
+        for: 10m
+        labels:
+          severity: warning
+        annotations:
+          summary: Uploads fall behind
+          description: A primary on data node {{ $labels.node }} of cluster {{ $labels.cluster }} has not uploaded a change for {{ $value | humanizeDuration }}.
+          runbook_url: https://diagon.io/docs/guides/runbooks/DiagonUploadLag.md

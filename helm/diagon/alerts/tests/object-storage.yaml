@@ -1,0 +1,50 @@
+# One of two clusters has a problem. Its alert fires after the time in `for`, and no alert fires for the other cluster.
+rule_files: [../object-storage.yaml]
+evaluation_interval: 1m
+tests:
+  - name: DiagonRepositoryFails
+    interval: 1m
+    input_series:
+      - series: 'diagon_repository_failures_total{cluster="bad", namespace="search", node="data-0"}'
+        values: '0+1x60'
+      - series: 'diagon_repository_failures_total{cluster="good", namespace="search", node="data-0"}'
+        values: '0x9 5x50'
+    alert_rule_test:
+      - eval_time: 14m
+        alertname: DiagonRepositoryFails
+        exp_alerts: []
+      - eval_time: 26m
+        alertname: DiagonRepositoryFails
+        exp_alerts:
+          - exp_labels:
+              severity: critical
+              cluster: bad
+              namespace: search
+              node: data-0
+            exp_annotations:
+              summary: A data node cannot use a repository
+              description: Requests of data node data-0 of cluster bad to a repository keep failing. Uploads and searches of remote segments may fail.
+              runbook_url: https://diagon.io/docs/guides/runbooks/DiagonRepositoryFails.md
+  - name: DiagonUploadLag
+    interval: 1m
+    input_series:
+      - series: 'diagon_upload_lag_seconds{cluster="bad", namespace="search", node="data-0"}'
+        values: '0+60x60'
+      - series: 'diagon_upload_lag_seconds{cluster="good", namespace="search", node="data-0"}'
+        values: '0+60x5 0+60x5 0+60x5 0+60x5 0+60x5 0+60x5 0+60x5 0+60x5 0+60x5'
+    alert_rule_test:
+      - eval_time: 39m
+        alertname: DiagonUploadLag
+        exp_alerts: []
+      - eval_time: 45m
+        alertname: DiagonUploadLag
+        exp_alerts:
+          - exp_labels:
+              severity: warning
+              cluster: bad
+              namespace: search
+              node: data-0
+            exp_annotations:
+              summary: Uploads fall behind
+              description: A primary on data node data-0 of cluster bad has not uploaded a change for 45m 0s.
+              runbook_url: https://diagon.io/docs/guides/runbooks/DiagonUploadLag.md

@@ -1,0 +1,47 @@
+package io.diagon.cluster;
+
+import io.diagon.protocol.cluster.IndexMetadata;
+import io.diagon.protocol.cluster.IndexMetadataOrBuilder;
+import io.diagon.protocol.upload.IdleMark;
+import io.diagon.protocol.upload.ShardUpload;
+import io.diagon.protocol.upload.ViewSummary;
+import io.diagon.settings.IndexSettings;
+
+/** Questions about the indices whose segments are in a repository. */
+public final class Uploads {
+    private Uploads() {}
+
+    /** Empty if the index has none. */
+    public static String repository(IndexMetadataOrBuilder index) {
+        return index.getSettingsOrDefault(IndexSettings.REPOSITORY.name(), "");
+    }
+
+    /** Whether the primaries upload. Those of a remote snapshot only read. */
+    public static boolean isEnabled(IndexMetadata index) {
+        return !repository(index).isEmpty() && !Snapshots.isRemote(index);
+    }
+
+    /** Its manifest is empty if the masters have recorded none. */
+    public static ShardUpload of(IndexMetadata index, int shard) {
+        return index.getUploadsOrDefault(shard, ShardUpload.getDefaultInstance());
+    }
+
+    /** Whether the recorded manifest has all operations, so that the shard needs no replica and opens on any node. */
+    public static boolean isIdle(IndexMetadata index, int shard) {
+        return of(index, shard).getMark().getIdle();
+    }
+
+    /** The replicas that the shard needs now, without search replicas. */
+    public static int replicas(IndexMetadata index, int shard) {
+        return isIdle(index, shard) ? 0 : index.getNumberOfReplicas();
+    }
+
+    /** The record for a manifest that no primary of this index has uploaded. */
+    public static ShardUpload idle(String manifest, ViewSummary summary) {
+        return ShardUpload.newBuilder()
+                .setManifest(manifest)
+                .setSummary(summary)
+                .setMark(IdleMark.newBuilder().setIdle(true))
+                .build();
+    }
+}
