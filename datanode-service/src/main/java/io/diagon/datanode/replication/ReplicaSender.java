@@ -109,7 +109,7 @@ final class ReplicaSender implements Runnable {
                 throw new SearchException(ErrorCode.ILLEGAL_STATE, "copy has lost acknowledged operations");
             }
             sessionsWithoutView++;
-            // If the repository is down, the next session sends the files that the primary has.
+            // If the copy can not read the repository, the next session sends the files that the primary has.
             try (ViewSender views = ViewSender.start(group, allocationId, target, wakeup, sessionsWithoutView == 1)) {
                 sendRecords(stream, views, position + 1);
             }

@@ -3,6 +3,7 @@ package io.diagon.datanode.shard;
 import com.google.protobuf.ByteString;
 import io.diagon.cluster.Uploads;
 import io.diagon.engine.NativeShardEngine;
+import io.diagon.error.SearchException;
 import io.diagon.protocol.shard.MayMatchRequest;
 import io.diagon.protocol.upload.ShardUpload;
 import io.diagon.protocol.view.ViewFile;
@@ -27,9 +28,13 @@ public final class RemoteState {
         return recorded().getMark().getIdle();
     }
 
-    /** The segments that a primary has uploaded. It may read the manifest, and fail with {@code REPOSITORY}. */
+    /** The segments of the recorded manifest; none if the repository does not answer. */
     public List<ViewFile> recordedSegments() {
-        return recordedSegments.get();
+        try {
+            return recordedSegments.get();
+        } catch (SearchException unavailable) {
+            return List.of();
+        }
     }
 
     public void setRecordedSegments(Supplier<List<ViewFile>> reader) {

@@ -89,7 +89,9 @@ class RemoteStoreTest extends SharedClusterTest {
         rest.put("/remote/_settings", "{\"routing.allocation.exclude._name\": \"" + node + "\"}");
         Poll.until(
                 "the shard has moved",
-                () -> !rest.text("GET", "/_cat/shards/remote?h=node", "").contains(node));
+                () -> rest.text("GET", "/_cat/shards/remote?h=node", "")
+                        .lines()
+                        .noneMatch(line -> line.matches(node + "( .*)?")));
         assertSameAnswers("remote");
 
         rest.put("/remote/_settings", "{\"routing.allocation.exclude._name\": null}");

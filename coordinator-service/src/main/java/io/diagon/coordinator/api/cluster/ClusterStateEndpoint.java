@@ -1,6 +1,7 @@
 package io.diagon.coordinator.api.cluster;
 
 import io.diagon.cluster.ClusterState;
+import io.diagon.cluster.Uploads;
 import io.diagon.coordinator.core.access.Action;
 import io.diagon.coordinator.core.cluster.ClusterStateWatcher;
 import io.diagon.coordinator.core.index.SettingsWriter;
@@ -319,6 +320,9 @@ final class ClusterStateEndpoint implements RestEndpoint {
         json.writeStringProperty("state", copy.getState().name());
         json.writeBooleanProperty("primary", copy.getPrimary());
         json.writeBooleanProperty("searchOnly", copy.getSearchOnly());
+        if (Uploads.isIdle(index, copy.getShard())) {
+            json.writeBooleanProperty("idle", true);
+        }
         nullable("node", copy.getNodeId(), json);
         nullable("relocating_node", copy.getRelocatingNodeId(), json);
         json.writeNumberProperty("shard", copy.getShard());

@@ -37,8 +37,8 @@ class BucketTest {
                     () -> rest.send("GET", "/_cat/indices/logs?h=health,docs.count", "")
                             .text()
                             .matches("green +4999\\s*"));
-            assertThat(rest.search(
-                                    "logs?pre_filter_shard_size=1",
+            assertThat(rest.post(
+                                    "/logs/_search?pre_filter_shard_size=1",
                                     "{\"size\": 0, \"query\": {\"range\": {\"sold\": {\"gt\": \"2200\"}}}}")
                             .at("/_shards/skipped")
                             .asInt())
