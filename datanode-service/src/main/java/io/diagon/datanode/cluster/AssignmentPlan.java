@@ -24,6 +24,7 @@ public final class AssignmentPlan {
      * @param primary whether it is open as the primary
      * @param inSyncTerm term of the primary that marked this replica as in sync; 0: none
      * @param reopenedTerm term in which it is the primary, if it was reopened in that term; 0: none
+     * @param term of its assignment; 0: it is closed
      * @param clusterUuid cluster that the files belong to; empty: there are no files yet
      */
     public record LocalCopy(
@@ -32,7 +33,8 @@ public final class AssignmentPlan {
             String clusterUuid,
             boolean primary,
             long inSyncTerm,
-            long reopenedTerm) {}
+            long reopenedTerm,
+            long term) {}
 
     private final ClusterState state;
     private final String nodeId;
@@ -91,7 +93,11 @@ public final class AssignmentPlan {
             actions.add(new ShardAction.Open(id, index, assignment, copy.getCreateEmpty(), copy.getSalvage()));
             return;
         }
-        if (mustReopen(view, copy)) {
+        // A primary may have opened by an old record, or another one may have uploaded since. Then the sweep deletes
+        // blobs of its view.
+        boolean mayHaveOldBlobs =
+                view.primary() && view.term() != assignment.primaryTerm() && index.containsUploads(copy.getShard());
+        if (mayHaveOldBlobs || mustReopen(view, copy)) {
             actions.add(new ShardAction.Close(key, false));
             return;
         }

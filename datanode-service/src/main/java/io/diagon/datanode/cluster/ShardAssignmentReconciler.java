@@ -1,6 +1,7 @@
 package io.diagon.datanode.cluster;
 
 import io.diagon.cluster.ShardKey;
+import io.diagon.cluster.Uploads;
 import io.diagon.datanode.recovery.RecoveryProgress;
 import io.diagon.datanode.shard.DynamicMappingWriter;
 import io.diagon.datanode.shard.IndexShard;
@@ -15,6 +16,7 @@ import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.membership.LeaderClient;
 import io.diagon.protocol.shard.ShardRecord;
+import io.diagon.settings.IndexSettings;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
@@ -130,12 +132,13 @@ public final class ShardAssignmentReconciler implements IndexShard.FailureListen
                                 shard.assignment().clusterUuid(),
                                 shard.assignment().primary(),
                                 shard.replicationState().inSyncTerm(),
-                                shard.replicationState().reopenedTerm()));
+                                shard.replicationState().reopenedTerm(),
+                                shard.assignment().primaryTerm()));
             } else if (record != null) {
                 views.put(
                         key,
                         new AssignmentPlan.LocalCopy(
-                                ShardState.CLOSED, record.getAllocationId(), record.getClusterUuid(), false, 0, 0));
+                                ShardState.CLOSED, record.getAllocationId(), record.getClusterUuid(), false, 0, 0, 0));
             }
         }
         return views;
@@ -174,6 +177,12 @@ public final class ShardAssignmentReconciler implements IndexShard.FailureListen
         String allocationId = open.assignment().allocationId();
         if (busy.contains(key) || !delays.mayOpen(key, allocationId, System.nanoTime())) {
             return;
+        }
+        if (!confirmed
+                && open.index().containsUploads(key.number())
+                && !Uploads.isIdle(open.index(), key.number())
+                && IndexSettings.DATA_LOCALITY.in(open.index().getSettingsMap()).equals("partial")) {
+            return; // the sweep may have deleted the manifest that the state from the disk names
         }
         IndexShard before = registry.find(key);
         RecoveryProgress recovery = before != null && before.recovery().continues(allocationId)

@@ -77,7 +77,7 @@ public final class BlobRepository {
         return definition.getName();
     }
 
-    /** Reads a few megabytes at most. The result fails with {@code REPOSITORY}, at the latest after ten seconds. */
+    /** Reads a few megabytes at most. The result fails with {@code REPOSITORY}, at the latest after eight seconds. */
     public CompletableFuture<ByteString> readRange(String blob, long offset, long length) {
         CompletableFuture<ByteString> result = new CompletableFuture<>();
         var _ = reads.read(store, blob, offset, length).whenComplete((bytes, cause) -> {

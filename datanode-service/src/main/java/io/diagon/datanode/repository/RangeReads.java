@@ -24,7 +24,8 @@ import java.util.concurrent.atomic.AtomicInteger;
  * platform threads, because the callers wait in native code, where they may pin all carriers. Thread-safe.
  */
 final class RangeReads implements AutoCloseable {
-    private static final Duration TIMEOUT = Duration.ofSeconds(10);
+    /** Less than a coordinator waits for a node, so that the error names the repository. */
+    private static final Duration TIMEOUT = Duration.ofSeconds(8);
     /** A few times the usual latency of a bucket. A shorter delay would double the requests of a busy node. */
     private static final Duration HEDGE_DELAY = Duration.ofMillis(400);
 

@@ -54,11 +54,11 @@ class AssignmentPlanTest {
     @Test
     void reopenedPrimaryIsReportedUntilItHasANewTerm() {
         AssignmentPlan.LocalCopy reopened =
-                new AssignmentPlan.LocalCopy(ShardState.STARTED, "allocation", "cluster", true, 0, 5);
+                new AssignmentPlan.LocalCopy(ShardState.STARTED, "allocation", "cluster", true, 0, 5, 1);
         assertThat(plan(routing("me", ShardRouting.State.STARTED), Map.of(SHARD, reopened)))
                 .hasAtLeastOneElementOfType(ShardAction.ReportReopened.class);
         AssignmentPlan.LocalCopy before =
-                new AssignmentPlan.LocalCopy(ShardState.STARTED, "allocation", "cluster", true, 0, 4);
+                new AssignmentPlan.LocalCopy(ShardState.STARTED, "allocation", "cluster", true, 0, 4, 1);
         assertThat(plan(routing("me", ShardRouting.State.STARTED), Map.of(SHARD, before)))
                 .doesNotHaveAnyElementsOfTypes(ShardAction.ReportReopened.class);
     }
@@ -111,7 +111,7 @@ class AssignmentPlanTest {
     }
 
     private static AssignmentPlan.LocalCopy view(ShardState state) {
-        return new AssignmentPlan.LocalCopy(state, "allocation", "cluster", true, 0, 0);
+        return new AssignmentPlan.LocalCopy(state, "allocation", "cluster", true, 0, 0, 1);
     }
 
     private static ShardRouting routing(String node, ShardRouting.State state) {

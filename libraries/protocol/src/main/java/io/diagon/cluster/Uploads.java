@@ -6,9 +6,15 @@ import io.diagon.protocol.upload.IdleMark;
 import io.diagon.protocol.upload.ShardUpload;
 import io.diagon.protocol.upload.ViewSummary;
 import io.diagon.settings.IndexSettings;
+import io.diagon.settings.Setting;
+import java.util.List;
 
 /** Questions about the indices whose segments are in a repository. */
 public final class Uploads {
+    /** Without a repository, these must have their defaults. */
+    public static final List<Setting<?>> DEPENDENT_SETTINGS = List.of(
+            IndexSettings.SEARCH_REPLICAS, IndexSettings.AUTO_EXPAND_SEARCH_REPLICAS, IndexSettings.DATA_LOCALITY);
+
     private Uploads() {}
 
     /** Empty if the index has none. */

@@ -1,5 +1,6 @@
 package io.diagon.master.allocation;
 
+import io.diagon.cluster.Uploads;
 import io.diagon.protocol.cluster.AllocationDecision.Verdict;
 import io.diagon.protocol.cluster.Node;
 import io.diagon.protocol.cluster.ShardRouting;
@@ -17,6 +18,13 @@ import java.util.Optional;
 final class ShardBalancer {
     /** A move has to be worth this share of the loads involved. Loads change all the time, and copies must not follow each change. */
     private static final double LOAD_MARGIN = 0.1;
+    /**
+     * An idle shard moves only to a node that has fewer copies by this share, and by this number. Nodes stay less even, but idle shards keep their cached
+     * pages while the replicas of others come and go.
+     */
+    private static final double IDLE_MARGIN = 0.2;
+
+    private static final int IDLE_MARGIN_COPIES = 10;
 
     private ShardBalancer() {}
 
@@ -80,8 +88,13 @@ final class ShardBalancer {
         double mass = mass(round, index, copy);
         double weight = weight(round, index, mass, copy.getNodeId());
         double threshold = threshold(round, mass, copy.getNodeId());
+        int copies = round.counts().onNode(copy.getNodeId());
+        double maxCopies = copy.getPrimary() && Uploads.isIdle(index.metadata(), copy.getShard())
+                ? copies - Math.max(IDLE_MARGIN_COPIES, IDLE_MARGIN * copies)
+                : Double.MAX_VALUE;
         return round.nodes().stream()
                 .filter(node -> node.getSearchOnly() == copy.getSearchOnly()
+                        && round.counts().onNode(node.getId()) < maxCopies
                         && weight - weight(round, index, mass, node.getId()) > threshold)
                 .sorted(byWeight(round, index, mass))
                 .filter(node -> AllocationDeciders.canAllocate(round, index, copy, node) == Verdict.YES)

@@ -84,10 +84,7 @@ public final class UploadChanges {
         if (Uploads.isEnabled(index)) {
             requireWritable(state, IndexSettings.REPOSITORY, Uploads.repository(index));
         } else if (!Snapshots.isRemote(index)) {
-            for (Setting<?> setting : List.of(
-                    IndexSettings.SEARCH_REPLICAS,
-                    IndexSettings.AUTO_EXPAND_SEARCH_REPLICAS,
-                    IndexSettings.DATA_LOCALITY)) {
+            for (Setting<?> setting : Uploads.DEPENDENT_SETTINGS) {
                 if (!setting.in(settings).equals(setting.in(Map.of()))) {
                     throw invalid("[" + setting.name() + "] needs [" + IndexSettings.REPOSITORY.name() + "]");
                 }

@@ -32,7 +32,6 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -58,9 +57,6 @@ public final class LeaderDuties implements AutoCloseable {
     private static final Duration COMMAND_TIMEOUT = Duration.ofSeconds(15);
     /** A full round looks at every index, the others at those that recover. The pause keeps its share of the time constant, but lets moves of shards begin later in a large cluster. */
     private static final Duration PAUSE_PER_HUNDRED_INDICES = Duration.ofMillis(50);
-
-    /** A round that changes more leaves the other indices to the next one, so that its Raft entry does not grow with the cluster. */
-    private static final int ALLOCATION_BYTES = 1 << 20;
 
     private static final Duration LOG_INTERVAL = Duration.ofMinutes(1);
     private static final Duration PROBE_INTERVAL = Duration.ofSeconds(1);
@@ -310,17 +306,11 @@ public final class LeaderDuties implements AutoCloseable {
 
     private Decision allocate(Supplier<List<Allocator.Change>> round) {
         long start = System.nanoTime();
-        List<ClusterRecord> records = new ArrayList<>();
-        long bytes = 0;
-        for (Allocator.Change change : round.get()) {
-            bytes += change.index().getSerializedSize() + change.routing().getSerializedSize();
-            if (bytes > ALLOCATION_BYTES && !records.isEmpty()) {
-                break;
-            }
-            records.addAll(change.records());
-        }
+        List<ClusterRecord> records = round.get().stream()
+                .flatMap(change -> change.records().stream())
+                .toList();
         allocationTimer.record(System.nanoTime() - start, TimeUnit.NANOSECONDS);
-        return new Decision(records);
+        return new Decision(records, true);
     }
 
     /** Decides on the current state first. Most runs change nothing and need no place in the command queue. */

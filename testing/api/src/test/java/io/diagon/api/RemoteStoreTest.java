@@ -137,6 +137,8 @@ class RemoteStoreTest extends SharedClusterTest {
                         .at("/snapshots/0/stats/incremental/size_in_bytes")
                         .asLong())
                 .isZero();
+        rest.post("/_snapshot/bucket/s/_restore?wait_for_completion=true", """
+    {"rename_pattern": ".+", "rename_replacement": "logs", "index_settings": {"index.remote_store.repository": ""}}""");
         rest.put("/remote/_block/write", "");
         rest.post("/remote/_split/halves", "{\"settings\": {\"number_of_shards\": 2}}");
         rest.ok("DELETE", "/remote", "");
@@ -147,6 +149,7 @@ class RemoteStoreTest extends SharedClusterTest {
 
         rest.ok("DELETE", "/from-bucket,from-other,halves", "");
         Poll.until("the blobs are deleted", () -> sweep() > 100_000);
+        assertSameAnswers("logs");
     }
 
     @Test

@@ -208,6 +208,10 @@ public final class Restores {
                                         .orElse(true)
                                 && ignored.stream().anyMatch(pattern -> Wildcards.matches(pattern, name))))
                 .forEach(removed::add);
+        String repository = IndexSettings.REPOSITORY.name();
+        if (removed.contains(repository) || "".equals(asked.values().get(repository))) {
+            Uploads.DEPENDENT_SETTINGS.forEach(setting -> removed.add(setting.name()));
+        }
         if (isRemote(body)) {
             asked.values().put(IndexSettings.REPLICAS.name(), "0");
             removed.add(IndexSettings.WAIT_FOR_ACTIVE_SHARDS.name());

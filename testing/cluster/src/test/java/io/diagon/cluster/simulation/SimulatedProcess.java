@@ -182,7 +182,7 @@ final class SimulatedProcess implements VirtualTime.Place {
                 views.put(
                         ShardKey.of(cluster.shard(number)),
                         new AssignmentPlan.LocalCopy(
-                                ShardState.CLOSED, disk.allocationId, disk.clusterUuid, false, 0, 0));
+                                ShardState.CLOSED, disk.allocationId, disk.clusterUuid, false, 0, 0, 0));
             }
         });
         for (SimulatedCopy copy : copies.values()) {
@@ -195,7 +195,8 @@ final class SimulatedProcess implements VirtualTime.Place {
                             as.clusterUuid(),
                             as.primary(),
                             copy.inSyncTerm,
-                            copy.reopenedTerm));
+                            copy.reopenedTerm,
+                            as.primaryTerm()));
         }
         return views;
     }
