@@ -47,13 +47,13 @@ class SectionBytes {
     if (bytes.size() < kFooterBytes) return sections;
     size_t footer = bytes.size() - kFooterBytes;
     const auto first = read<uint64_t>(bytes, footer);
-    for (auto at = first; at < std::min<uint64_t>(footer, first + read<uint64_t>(bytes, footer + 8));) {
+    for (auto at = first + 8; at < std::min<uint64_t>(footer, first + read<uint64_t>(bytes, footer + 8));) {
       auto length = read<uint32_t>(bytes, at);
-      if (length > footer - at || footer - at - length < 20) return {};
+      if (length > footer - at || footer - at - length < 28) return {};
       auto begin = read<uint64_t>(bytes, at + 4 + length), size = read<uint64_t>(bytes, at + 12 + length);
       if (begin > footer || size > footer - begin) return {};
       sections.emplace_back(bytes.substr(at + 4, length), bytes.substr(begin, size));
-      at += 20 + length;
+      at += 28 + length;
     }
     return sections;
   }
