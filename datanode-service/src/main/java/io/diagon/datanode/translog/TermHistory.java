@@ -8,7 +8,7 @@ import java.util.List;
  * The parts of a log by the primary terms in which they were written. Only one primary writes in a term, and logs have no gaps. So two logs are equal
  * up to the end of the last term that both have. The idea is that of Kafka's leader epochs (KIP-101). Immutable.
  *
- * @param starts oldest first; terms and sequence numbers increase
+ * @param starts oldest first; terms increase, and sequence numbers never decrease
  */
 public record TermHistory(List<TermStart> starts) {
     /** Older terms are dropped. A log that ends in a dropped term has nothing in common with this one. */
@@ -25,7 +25,9 @@ public record TermHistory(List<TermStart> starts) {
     public TermHistory begin(long term, long maxSeqNo) {
         List<TermStart> next = new ArrayList<>();
         for (TermStart start : starts) {
-            if (start.getFirstSeqNo() <= maxSeqNo) {
+            // A log that began from a manifest has no earlier term. So its first term stays, even without operations.
+            boolean followsManifest = next.isEmpty() && maxSeqNo >= 0 && start.getFirstSeqNo() == maxSeqNo + 1;
+            if (start.getFirstSeqNo() <= maxSeqNo || followsManifest) {
                 next.add(start);
             }
         }

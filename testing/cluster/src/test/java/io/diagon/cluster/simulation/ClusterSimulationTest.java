@@ -60,6 +60,12 @@ class ClusterSimulationTest {
         new SimulatedCluster(6711955, null, null).run();
     }
 
+    /** In this run, a primary opens from a manifest, and its replica is promoted before the first write. */
+    @Test
+    void copiesOfAManifestKeepTheirCommonHistory() {
+        new SimulatedCluster(5313, null, null).run();
+    }
+
     /** The last events before the failure. */
     static String trace(long seed, @Nullable Rule broken) {
         Deque<String> last = new ArrayDeque<>();
