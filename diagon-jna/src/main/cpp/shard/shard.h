@@ -157,7 +157,7 @@ class Shard {
   std::vector<Segment> with_local_files(std::vector<Segment> segments) const;
   // Needs install_mutex_.
   void replace_core(const std::shared_ptr<const SegmentCore>& core);
-  // Loads the pages that the lookups of the ids need, so that nobody waits for a bucket under a lock.
+  // Loads the pages that the lookups of the ids need, so that no thread waits for a bucket under a lock.
   void load_ids(const std::vector<IdKey>& ids) const;
 
   // ---- shard_merge.cpp ----

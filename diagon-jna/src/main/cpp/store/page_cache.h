@@ -66,7 +66,7 @@ class PageCache {
 
   void finish(uint64_t ticket, std::string_view bytes);
   void fail(uint64_t ticket, const std::string& reason);
-  // Evicts chunks until at most `bytes` are left, as far as pins allow.
+  // Evicts chunks until at most `bytes` are left. Pinned chunks stay.
   void trim(uint64_t bytes);
   Stats stats() const;
   // The files whose blobs begin with the prefix.

@@ -38,7 +38,7 @@ import org.slf4j.LoggerFactory;
 public final class RemoteShards {
     private static final Logger LOG = LoggerFactory.getLogger(RemoteShards.class);
     private static final Duration RETRY_DELAY = Duration.ofSeconds(5);
-    /** An idle shard that nobody reads for this long is suspended. The next search then needs one more request, and builds its ordinals again. */
+    /** An idle shard is suspended after this time without a read. The next search then needs one more request, and builds its ordinals again. */
     private static final Duration SUSPEND_AFTER = Duration.ofMinutes(5);
     /** The same while the heads of open segments overfill the cache, and the least time in any case. */
     private static final Duration SUSPEND_EARLY = Duration.ofSeconds(5);

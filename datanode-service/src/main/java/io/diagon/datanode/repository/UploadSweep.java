@@ -16,7 +16,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Finds the uploaded blobs that nobody needs. It lists the blobs first, and then reads the roots: the blobs that nodes have open, the recorded
+ * Finds the unreferenced uploaded blobs. It lists the blobs first, and then reads the roots: the blobs that nodes have open, the recorded
  * manifests, and the snapshots. A blob of a finished upload that has left all roots is never named again. If a root is unknown, nothing is garbage.
  */
 public final class UploadSweep {

@@ -40,7 +40,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * The decisions of the masters for 100 data nodes in three zones, with shards of 20 GB of which 98 % are idle. It prints the size of the cluster state
+ * Simulates the masters of 100 data nodes in three zones. A shard has 20 GB, and 98 % of the shards are idle. It prints the size of the cluster state
  * and the work after the loss of a zone. Nodes start every assigned copy in the next round.
  */
 class PetabyteTest {
