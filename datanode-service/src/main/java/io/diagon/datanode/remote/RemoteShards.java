@@ -245,10 +245,12 @@ public final class RemoteShards {
         }
 
         private boolean hasManifest() {
-            return shard.state() == ShardState.STARTED
-                    && !shard.replicaView().isStale()
-                    && shard.replicationState().maxSeqNo()
-                            >= shard.remote().recorded().getSummary().getCheckpoint();
+            return shard.state() == ShardState.STARTED && !shard.replicaView().isStale() && reachesManifest();
+        }
+
+        private boolean reachesManifest() {
+            return shard.replicationState().maxSeqNo()
+                    >= shard.remote().recorded().getSummary().getCheckpoint();
         }
 
         /** The primary of an idle shard sends no views. A search replica that has missed the last one opens its engine again, from the manifest. */
@@ -259,8 +261,7 @@ public final class RemoteShards {
                 engine().suspend();
                 engine().resume();
                 shard.replicationState().logged(engine().stats().getMaxSeqNo());
-                if (shard.replicationState().maxSeqNo()
-                        >= shard.remote().recorded().getSummary().getCheckpoint()) {
+                if (reachesManifest()) {
                     shard.replicaView().setStale(false);
                     shard.markInSync(shard.assignment().primaryTerm());
                 }

@@ -9,6 +9,7 @@ import io.diagon.settings.ClusterSettings;
 import io.diagon.settings.IndexSettings;
 import java.util.List;
 import java.util.function.Function;
+import java.util.stream.Stream;
 
 /**
  * Asks all allocation deciders. One NO makes the result NO; otherwise one THROTTLE makes it THROTTLE. The deciders that look at a single setting or
@@ -41,6 +42,17 @@ final class AllocationDeciders {
 
     static Verdict canRebalance(AllocationRound round, MutableIndexRouting index, ShardRouting copy) {
         return verdict(decider -> decider.canRebalance(round, index, copy));
+    }
+
+    /** The nodes for which the limits of concurrent recoveries allow the copy now. */
+    static Stream<Node> unthrottledNodes(AllocationRound round, MutableIndexRouting index, ShardRouting copy) {
+        if (ThrottlingDecider.isExempt(copy)) {
+            return round.nodes().stream();
+        }
+        int limit = round.settings().get(ClusterSettings.CONCURRENT_RECOVERIES);
+        return round.counts().outgoingRecoveries(index.primary(copy.getShard()).getNodeId()) >= limit
+                ? Stream.empty()
+                : round.nodes().stream().filter(node -> round.counts().incomingRecoveries(node.getId()) < limit);
     }
 
     private static Verdict verdict(Function<AllocationDecider, AllocationDecision> question) {
@@ -223,9 +235,13 @@ final class AllocationDeciders {
             super("throttling");
         }
 
+        static boolean isExempt(ShardRouting copy) {
+            return copy.getSearchOnly() || (copy.getPrimary() && copy.getState() == ShardRouting.State.UNASSIGNED);
+        }
+
         @Override
         AllocationDecision canAllocate(AllocationRound round, MutableIndexRouting index, ShardRouting copy, Node node) {
-            if (copy.getSearchOnly() || (copy.getPrimary() && copy.getState() == ShardRouting.State.UNASSIGNED)) {
+            if (isExempt(copy)) {
                 return yes();
             }
             int limit = round.settings().get(ClusterSettings.CONCURRENT_RECOVERIES);

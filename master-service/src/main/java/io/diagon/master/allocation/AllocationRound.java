@@ -22,6 +22,7 @@ import org.slf4j.LoggerFactory;
  *
  * @param nodes the data nodes that have sent a report to this leader
  * @param indices by uuid, in the order of {@code index.priority}
+ * @param awarenessValues see {@link AwarenessDecider#values}
  */
 record AllocationRound(
         ClusterState state,
@@ -30,6 +31,7 @@ record AllocationRound(
         List<Node> nodes,
         Map<String, MutableIndexRouting> indices,
         ShardCounts counts,
+        Map<String, Integer> awarenessValues,
         Supplier<String> allocationIds,
         long nowMillis) {
     private static final Logger LOG = LoggerFactory.getLogger(AllocationRound.class);
@@ -43,8 +45,7 @@ record AllocationRound(
             Supplier<String> allocationIds,
             long nowMillis) {
         List<Node> nodes = state.nodes().values().stream()
-                .filter(node -> node.getRolesList().contains(NodeRole.DATA))
-                .filter(node -> reports.disks().containsKey(node.getId()))
+                .filter(node -> hasReported(reports, node))
                 .toList();
         ShardCounts counts = new ShardCounts(reports);
         Map<String, MutableIndexRouting> indices = new LinkedHashMap<>();
@@ -56,7 +57,20 @@ record AllocationRound(
         if (selected.size() < state.indices().size()) {
             counts.includeOthers(state.table().copiesByNode());
         }
-        return new AllocationRound(state, reports, settings, nodes, indices, counts, allocationIds, nowMillis);
+        return new AllocationRound(
+                state,
+                reports,
+                settings,
+                nodes,
+                indices,
+                counts,
+                AwarenessDecider.values(state, settings),
+                allocationIds,
+                nowMillis);
+    }
+
+    private static boolean hasReported(ClusterReports reports, Node node) {
+        return node.getRolesList().contains(NodeRole.DATA) && reports.disks().containsKey(node.getId());
     }
 
     /** Runs a phase for each index. If it fails for an index, all changes of the round to that index are reverted, and the other indices go on. */
@@ -75,7 +89,7 @@ record AllocationRound(
     }
 
     Optional<Node> node(String nodeId) {
-        return nodes.stream().filter(node -> node.getId().equals(nodeId)).findFirst();
+        return Optional.ofNullable(state.node(nodeId)).filter(node -> hasReported(reports, node));
     }
 
     /** Whether the deciders let the copy stay on its node. A copy on a node without a report stays. */

@@ -1,11 +1,14 @@
 package io.diagon.master.allocation;
 
+import io.diagon.cluster.ClusterState;
 import io.diagon.protocol.cluster.AllocationDecision;
 import io.diagon.protocol.cluster.Node;
 import io.diagon.protocol.cluster.ShardRouting;
 import io.diagon.settings.ClusterSettings;
-import java.util.List;
-import java.util.stream.Stream;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Set;
 
 /**
  * Spreads the copies of a shard over the values of an attribute such as the zone. No value gets more than its even share, rounded up.
@@ -28,6 +31,18 @@ final class AwarenessDecider extends AllocationDecider {
         return checkSpread(round, index, copy, node);
     }
 
+    /** The number of different values of each awareness attribute. */
+    static Map<String, Integer> values(ClusterState state, AllocationSettings settings) {
+        Map<String, Integer> counts = new HashMap<>();
+        for (String attribute : settings.get(ClusterSettings.AWARENESS)) {
+            Set<String> values = new HashSet<>(settings.get(ClusterSettings.forcedAwareness(attribute)));
+            state.dataNodes(false).forEach(node -> values.add(node.getAttributesOrDefault(attribute, "")));
+            values.remove("");
+            counts.put(attribute, values.size());
+        }
+        return counts;
+    }
+
     private AllocationDecision checkSpread(
             AllocationRound round, MutableIndexRouting index, ShardRouting copy, Node node) {
         if (copy.getSearchOnly()) {
@@ -38,22 +53,16 @@ final class AwarenessDecider extends AllocationDecider {
             if (value.isEmpty()) {
                 return no("node does not contain the awareness attribute [" + attribute + "]");
             }
-            List<String> values = Stream.concat(
-                            round.state().dataNodes(false).stream()
-                                    .map(other -> other.getAttributesOrDefault(attribute, "")),
-                            round.settings().get(ClusterSettings.forcedAwareness(attribute)).stream())
-                    .filter(other -> !other.isEmpty())
-                    .distinct()
-                    .toList();
+            int values = round.awarenessValues().getOrDefault(attribute, 0);
             int copies = index.metadata().getNumberOfReplicas() + 1;
-            int limit = (copies + values.size() - 1) / Math.max(1, values.size());
+            int limit = (copies + values - 1) / Math.max(1, values);
             long count = 1
                     + index.copies(copy.getShard())
                             .filter(other -> isOtherCopy(other, copy))
                             .filter(other -> value.equals(attribute(round, other.getNodeId(), attribute)))
                             .count();
             if (count > limit) {
-                return no("there are [" + copies + "] copies of this shard and [" + values.size()
+                return no("there are [" + copies + "] copies of this shard and [" + values
                         + "] values for attribute [" + attribute + "] and so there may be at most [" + limit
                         + "] copies with the value [" + value + "], and this would be [" + count + "]");
             }

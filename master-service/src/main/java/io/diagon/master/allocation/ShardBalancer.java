@@ -60,7 +60,9 @@ final class ShardBalancer {
 
     /** The allowed node with the lowest weight. */
     static Optional<Node> lightestNode(AllocationRound round, MutableIndexRouting index, ShardRouting copy) {
-        return round.nodes().stream()
+        // Most copies wait for many rounds after the loss of a zone, so the throttle is asked before the nodes are
+        // sorted.
+        return AllocationDeciders.unthrottledNodes(round, index, copy)
                 // A node on which the copy has just failed comes last.
                 .sorted(Comparator.comparing((Node node) ->
                                 copy.getFailedAllocations() > 0 && node.getId().equals(copy.getLastNodeId()))
@@ -70,7 +72,11 @@ final class ShardBalancer {
     }
 
     private static Optional<Move> nextMove(AllocationRound round, MutableIndexRouting index) {
-        return round.nodes().stream()
+        return index.shards().stream()
+                .filter(copy -> mayRebalance(round, index, copy))
+                .map(ShardRouting::getNodeId)
+                .distinct()
+                .flatMap(id -> round.node(id).stream())
                 .sorted(byWeight(round, index, 1).reversed())
                 .flatMap(heavy -> index.shards().stream()
                         .filter(copy -> copy.getNodeId().equals(heavy.getId()))
@@ -79,10 +85,14 @@ final class ShardBalancer {
                 .findFirst();
     }
 
+    private static boolean mayRebalance(AllocationRound round, MutableIndexRouting index, ShardRouting copy) {
+        return copy.getState() == ShardRouting.State.STARTED
+                && AllocationDeciders.canRebalance(round, index, copy) == Verdict.YES;
+    }
+
     /** The move of this copy that improves the balance most; empty if no allowed move improves it enough. */
     static Optional<Move> improvingMove(AllocationRound round, MutableIndexRouting index, ShardRouting copy) {
-        if (copy.getState() != ShardRouting.State.STARTED
-                || AllocationDeciders.canRebalance(round, index, copy) != Verdict.YES) {
+        if (!mayRebalance(round, index, copy)) {
             return Optional.empty();
         }
         double mass = mass(round, index, copy);

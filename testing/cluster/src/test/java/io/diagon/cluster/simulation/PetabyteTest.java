@@ -63,7 +63,7 @@ class PetabyteTest {
         create(shards);
         System.out.printf(
                 "%d shards: state of %d kB%n", shards, state.toMessage().getSerializedSize() / 1000);
-        measure("quiet round", this::round);
+        measure("quiet round", () -> round(true));
         IndexMetadata active = Objects.requireNonNull(state.indices().get("logs-0"));
         measure(
                 "one upload",
@@ -79,7 +79,7 @@ class PetabyteTest {
                 () -> IntStream.range(0, NODES)
                         .filter(node -> node % 3 == 0)
                         .forEach(node -> commit(Membership.left(state, id(node), 0))));
-        measure("until yellow", this::round);
+        measure("until yellow", () -> round(true));
         assertThat(copies().filter(ShardRouting::getPrimary)).allMatch(ShardCopies::isActive);
         measure("until green", this::settle);
     }
@@ -116,7 +116,7 @@ class PetabyteTest {
                     id(index),
                     0));
         }
-        round();
+        round(true);
         for (int number = 0; number < shards / SHARDS_PER_INDEX; number++) {
             IndexMetadata index = state.indexByUuid(id(number)).orElseThrow();
             UploadReports.Builder reports = UploadReports.newBuilder();
@@ -157,30 +157,26 @@ class PetabyteTest {
 
     private void settle() {
         int rounds = 0;
-        for (;
-                !copies().allMatch(copy -> ShardCopies.isActive(copy) || ShardCopies.isRelocationTarget(copy));
-                rounds++) {
+        for (; !state.table().lackingReplicas().isEmpty(); rounds++) {
             assertThat(rounds).isLessThan(100);
-            round();
+            round(false);
         }
         System.out.printf("  green after %d rounds%n", rounds);
     }
 
-    private void round() {
+    /** The leader makes a full round now and then. Between two of them, it looks only at the indices that recover. */
+    private void round(boolean isFull) {
         ClusterReports.Builder reports = new ClusterReports.Builder();
         state.nodes().keySet().forEach(node -> reports.add(node, new DiskUsage(1L << 41, 1L << 40), List.of()));
+        ClusterReports known = reports.build(new WriteRates(), 0);
+        long now = Duration.ofHours(1).toMillis();
         commit(new Decision(
-                allocator
-                        .allocate(
-                                state,
-                                reports.build(new WriteRates(), 0),
-                                Duration.ofHours(1).toMillis())
-                        .stream()
-                        .flatMap(change -> change.records().stream())
-                        .toList(),
+                (isFull ? allocator.allocate(state, known, now) : allocator.allocateUnassigned(state, known, now))
+                        .stream().flatMap(change -> change.records().stream()).toList(),
                 true));
         Map<String, ShardsStartedCommand.Builder> started = new TreeMap<>();
-        for (IndexMetadata index : state.allIndices()) {
+        for (String uuid : state.table().recovering()) {
+            IndexMetadata index = state.indexByUuid(uuid).orElseThrow();
             for (ShardRouting copy : state.shards(index.getUuid())) {
                 if (copy.getState() == ShardRouting.State.INITIALIZING) {
                     started.computeIfAbsent(copy.getNodeId(), _ -> ShardsStartedCommand.newBuilder())
