@@ -18,6 +18,9 @@ set(CMAKE_CXX_FLAGS_TSAN "-O1 -g1 -fno-omit-frame-pointer -fsanitize=thread")
 if(CMAKE_SYSTEM_PROCESSOR MATCHES "x86_64|AMD64")
   # SSE 4.2 and POPCNT, which every CPU since 2009 has. Wider vectors are selected at run time, see postings/kernels.h.
   add_compile_options(-march=x86-64-v2)
+else()
+  # Hashes and orders of bytes must be the same as on x86-64.
+  add_compile_options(-fsigned-char -Wno-psabi)
 endif()
 
 # gcc collects its garbage from 1 GB on instead of from 256 MB, which saves a twelfth of its time.

@@ -8,14 +8,15 @@ namespace diagon {
 
 // Uses vectors of 16 bytes, which every CPU has. Wider vectors would need run-time dispatch, which costs more than they
 // save.
-AsciiScan::Bits AsciiScan::classify(const uint8_t* bytes) {
+HWY_ATTR AsciiScan::Bits AsciiScan::classify(const uint8_t* bytes) {
   namespace hn = hwy::HWY_NAMESPACE;
   const hn::FixedTag<uint8_t, 16> d;
   uint16_t letters[4], digits[4], words[4], non_ascii[4];
-  auto store = [&](auto mask, uint16_t& bits) { hn::StoreMaskBits(d, mask, reinterpret_cast<uint8_t*>(&bits)); };
+  auto store = [&](auto mask, uint16_t& bits)
+                   HWY_ATTR { hn::StoreMaskBits(d, mask, reinterpret_cast<uint8_t*>(&bits)); };
   for (size_t i = 0; i < 4; ++i) {
     const auto byte = hn::LoadU(d, bytes + 16 * i);
-    auto within = [&](auto value, uint8_t first, uint8_t last) {
+    auto within = [&](auto value, uint8_t first, uint8_t last) HWY_ATTR {
       const auto distance = hn::Sub(value, hn::Set(d, first));
       return hn::Eq(hn::Min(distance, hn::Set(d, static_cast<uint8_t>(last - first))), distance);
     };

@@ -1,7 +1,8 @@
 #include "postings/kernels.h"
 
-// More targets take longer to compile and are not faster.
-#define HWY_DISABLED_TARGETS (HWY_SSSE3 | HWY_AVX3_DL)
+// More targets take longer to compile and are not faster. Arm64 uses NEON, because the kernels need vectors of a known
+// size.
+#define HWY_DISABLED_TARGETS (HWY_SSSE3 | HWY_AVX3_DL | HWY_SVE | HWY_SVE2 | HWY_SVE_256 | HWY_SVE2_128)
 #include <algorithm>
 #include <bit>
 #include <cstring>

@@ -53,6 +53,7 @@ TEST(PagesTest, APageOfAWrittenFileIsVerifiedWhenItComesBackFromTheDisk) {
 
 TEST(PagesTest, AnUnreadablePageIsAnError) {
   if (::madvise(nullptr, 0, MADV_POPULATE_READ) != 0) GTEST_SKIP() << "the kernel is older than Linux 5.14";
+  if (::madvise(nullptr, 0, -1) == 0) GTEST_SKIP() << "an emulator accepts every advice, and ignores it";
   const TemporaryDirectory directory;
   const std::string path = directory.path() + "/file";
   const auto file = write_pages(path);

@@ -168,13 +168,13 @@ int close(int descriptor) {
 }
 
 int rename(const char* from, const char* to) noexcept {
-  auto done = static_cast<int>(::syscall(SYS_rename, from, to));
+  auto done = static_cast<int>(::syscall(SYS_renameat, AT_FDCWD, from, AT_FDCWD, to));
   if (done == 0 && diagon::recorder != nullptr) diagon::recorder->renamed(from, to);
   return done;
 }
 
 int unlink(const char* path) noexcept {
-  auto done = static_cast<int>(::syscall(SYS_unlink, path));
+  auto done = static_cast<int>(::syscall(SYS_unlinkat, AT_FDCWD, path, 0));
   if (done == 0 && diagon::recorder != nullptr) diagon::recorder->removed(path);
   return done;
 }
