@@ -1,7 +1,7 @@
 CLANG_FORMAT ?= clang-format-16
 CPP := $(shell find diagon-jna/src -name '*.cpp' -o -name '*.h' 2>/dev/null)
 
-.PHONY: run build test test-full bench bench-vectors bench-knn bench-hybrid bench-cluster bench-quality bench-rest bench-logs bench-scripts bench-snapshots bench-indices images instructions sanitize fuzz format check clean
+.PHONY: run build test test-full test-arm64 dist bench bench-vectors bench-knn bench-hybrid bench-cluster bench-quality bench-rest bench-logs bench-scripts bench-snapshots bench-indices images instructions sanitize fuzz format check clean
 
 # RUN: --secure turns on TLS and logins
 run:
@@ -21,6 +21,17 @@ test:
 # All tests with a new seed, or only PART: units, api, cluster, stress or comparison
 test-full:
 	@scripts/suite full $(PART)
+
+# The C++ tests for Arm64, in an emulator
+test-arm64:
+	scripts/prerequisites g++-aarch64-linux-gnu qemu-user mmdebstrap
+	diagon-jna/build-native diagon-jna/target/native Release diagon-jna/target/classes/linux-x86-64
+	diagon-jna/test-arm64
+
+# All files of a release, in target/dist. DIST: --archive builds only the archive
+dist: build
+	scripts/prerequisites patchelf unzip zip
+	scripts/dist $(DIST)
 
 # Records the number of instructions of searches, with which the tests compare
 instructions:

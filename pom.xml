@@ -4,7 +4,7 @@
 
   <groupId>io.diagon</groupId>
   <artifactId>diagon-parent</artifactId>
-  <version>0.1.0-SNAPSHOT</version>
+  <version>1.0.0</version>
   <packaging>pom</packaging>
   <name>Diagon Search</name>
   <description>A distributed search engine with the REST API of OpenSearch</description>
@@ -34,6 +34,7 @@
     <module>coordinator-service</module>
     <module>datanode-service</module>
     <module>standalone</module>
+    <module>command</module>
     <module>testing/api</module>
     <module>testing/chart</module>
     <module>testing/cluster</module>
@@ -75,6 +76,7 @@
     <aws-sdk.version>2.59.7</aws-sdk.version>
     <cron-utils.version>9.2.1</cron-utils.version>
     <uap-java.version>1.6.1</uap-java.version>
+    <picocli.version>4.7.7</picocli.version>
     <palantir-java-format.version>2.90.0</palantir-java-format.version>
 
     <!-- Dependencies that the enforcer forbids. Modules that use services override it -->
@@ -446,6 +448,11 @@
           <groupId>io.github.ascopes</groupId>
           <artifactId>protobuf-maven-plugin</artifactId>
           <version>3.10.3</version>
+        </plugin>
+        <plugin>
+          <groupId>org.cyclonedx</groupId>
+          <artifactId>cyclonedx-maven-plugin</artifactId>
+          <version>2.9.1</version>
         </plugin>
         <plugin>
           <groupId>org.codehaus.mojo</groupId>

@@ -5,7 +5,7 @@
   <parent>
     <groupId>io.diagon</groupId>
     <artifactId>diagon-parent</artifactId>
-    <version>0.1.0-SNAPSHOT</version>
+    <version>1.0.0</version>
   </parent>
   <artifactId>coordinator-service</artifactId>
   <name>Diagon Search: coordinator</name>
@@ -112,6 +112,10 @@
       <groupId>io.diagon</groupId>
       <artifactId>test-kit</artifactId>
       <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>com.unboundid</groupId>
+      <artifactId>unboundid-ldapsdk</artifactId>
     </dependency>
   </dependencies>
 

@@ -17,7 +17,7 @@ metadata:
     app.kubernetes.io/instance: diagon
     app.kubernetes.io/name: diagon
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 0.1.0
+    app.kubernetes.io/version: 1.0.0
 spec:
   podSelector:
     matchLabels:
@@ -53,7 +53,7 @@ metadata:
     app.kubernetes.io/instance: diagon
     app.kubernetes.io/name: diagon
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 0.1.0
+    app.kubernetes.io/version: 1.0.0
 spec:
   podSelector:
     matchLabels:
@@ -88,7 +88,7 @@ metadata:
     app.kubernetes.io/instance: diagon
     app.kubernetes.io/name: diagon
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 0.1.0
+    app.kubernetes.io/version: 1.0.0
 spec:
   podSelector:
     matchLabels:
@@ -122,7 +122,7 @@ metadata:
     app.kubernetes.io/instance: diagon
     app.kubernetes.io/name: diagon
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 0.1.0
+    app.kubernetes.io/version: 1.0.0
 automountServiceAccountToken: false
 ---
 apiVersion: v1
@@ -135,7 +135,7 @@ metadata:
     app.kubernetes.io/instance: diagon
     app.kubernetes.io/name: diagon
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 0.1.0
+    app.kubernetes.io/version: 1.0.0
 automountServiceAccountToken: false
 ---
 apiVersion: v1
@@ -148,7 +148,7 @@ metadata:
     app.kubernetes.io/instance: diagon
     app.kubernetes.io/name: diagon
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 0.1.0
+    app.kubernetes.io/version: 1.0.0
 automountServiceAccountToken: false
 ---
 apiVersion: v1
@@ -161,7 +161,7 @@ metadata:
     app.kubernetes.io/instance: diagon
     app.kubernetes.io/name: diagon
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 0.1.0
+    app.kubernetes.io/version: 1.0.0
 automountServiceAccountToken: false
 ---
 apiVersion: v1
@@ -174,7 +174,7 @@ metadata:
     app.kubernetes.io/instance: diagon
     app.kubernetes.io/name: diagon
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 0.1.0
+    app.kubernetes.io/version: 1.0.0
 data:
   application.yaml: |
     diagon:
@@ -210,7 +210,7 @@ metadata:
     app.kubernetes.io/instance: diagon
     app.kubernetes.io/name: diagon
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 0.1.0
+    app.kubernetes.io/version: 1.0.0
 data:
   application.yaml: |
     diagon:
@@ -255,7 +255,7 @@ metadata:
     app.kubernetes.io/instance: diagon
     app.kubernetes.io/name: diagon
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 0.1.0
+    app.kubernetes.io/version: 1.0.0
     diagon.io/node-group: default
 data:
   application.yaml: |
@@ -295,7 +295,7 @@ metadata:
     app.kubernetes.io/instance: diagon
     app.kubernetes.io/name: diagon
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 0.1.0
+    app.kubernetes.io/version: 1.0.0
 data:
   application.yaml: |
     {}
@@ -310,7 +310,7 @@ metadata:
     app.kubernetes.io/instance: diagon
     app.kubernetes.io/name: diagon
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 0.1.0
+    app.kubernetes.io/version: 1.0.0
 data:
   certificates.sh: |
     #!/bin/bash
@@ -451,7 +451,7 @@ metadata:
     app.kubernetes.io/instance: diagon
     app.kubernetes.io/name: diagon
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 0.1.0
+    app.kubernetes.io/version: 1.0.0
 rules:
   - apiGroups: [""]
     resources: [configmaps]
@@ -468,7 +468,7 @@ metadata:
     app.kubernetes.io/instance: diagon
     app.kubernetes.io/name: diagon
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 0.1.0
+    app.kubernetes.io/version: 1.0.0
 rules:
   - apiGroups: [""]
     resources: [configmaps]
@@ -493,7 +493,7 @@ metadata:
     app.kubernetes.io/instance: diagon
     app.kubernetes.io/name: diagon
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 0.1.0
+    app.kubernetes.io/version: 1.0.0
 rules:
   - apiGroups: [""]
     resources: [configmaps]
@@ -510,7 +510,7 @@ metadata:
     app.kubernetes.io/instance: diagon
     app.kubernetes.io/name: diagon
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 0.1.0
+    app.kubernetes.io/version: 1.0.0
 rules:
   - apiGroups: [""]
     resources: [secrets]
@@ -531,7 +531,7 @@ metadata:
     app.kubernetes.io/instance: diagon
     app.kubernetes.io/name: diagon
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 0.1.0
+    app.kubernetes.io/version: 1.0.0
 roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: Role
@@ -551,7 +551,7 @@ metadata:
     app.kubernetes.io/instance: diagon
     app.kubernetes.io/name: diagon
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 0.1.0
+    app.kubernetes.io/version: 1.0.0
 roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: Role
@@ -571,7 +571,7 @@ metadata:
     app.kubernetes.io/instance: diagon
     app.kubernetes.io/name: diagon
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 0.1.0
+    app.kubernetes.io/version: 1.0.0
 roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: Role
@@ -591,7 +591,7 @@ metadata:
     app.kubernetes.io/instance: diagon
     app.kubernetes.io/name: diagon
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 0.1.0
+    app.kubernetes.io/version: 1.0.0
 roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: Role
@@ -611,7 +611,7 @@ metadata:
     app.kubernetes.io/instance: diagon
     app.kubernetes.io/name: diagon
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 0.1.0
+    app.kubernetes.io/version: 1.0.0
 spec:
   type: ClusterIP
   selector:
@@ -636,7 +636,7 @@ metadata:
     app.kubernetes.io/instance: diagon
     app.kubernetes.io/name: diagon
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 0.1.0
+    app.kubernetes.io/version: 1.0.0
     diagon.io/metrics: "true"
 spec:
   clusterIP: None
@@ -660,7 +660,7 @@ metadata:
     app.kubernetes.io/instance: diagon
     app.kubernetes.io/name: diagon
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 0.1.0
+    app.kubernetes.io/version: 1.0.0
     diagon.io/metrics: "true"
 spec:
   clusterIP: None
@@ -689,7 +689,7 @@ metadata:
     app.kubernetes.io/instance: diagon
     app.kubernetes.io/name: diagon
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 0.1.0
+    app.kubernetes.io/version: 1.0.0
     diagon.io/metrics: "true"
 spec:
   clusterIP: None
@@ -722,7 +722,7 @@ metadata:
     app.kubernetes.io/instance: diagon
     app.kubernetes.io/name: diagon
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 0.1.0
+    app.kubernetes.io/version: 1.0.0
 spec:
   replicas: 1
   revisionHistoryLimit: 5
@@ -782,7 +782,7 @@ spec:
           whenUnsatisfiable: ScheduleAnyway
       containers:
         - name: coordinator
-          image: "diagon-coordinator:0.1.0"
+          image: "diagon-coordinator:1.0.0"
           imagePullPolicy: IfNotPresent
           securityContext:
             allowPrivilegeEscalation: false
@@ -883,7 +883,7 @@ metadata:
     app.kubernetes.io/instance: diagon
     app.kubernetes.io/name: diagon
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 0.1.0
+    app.kubernetes.io/version: 1.0.0
     diagon.io/node-group: default
 spec:
   serviceName: diagon-data-headless
@@ -945,7 +945,7 @@ spec:
           whenUnsatisfiable: ScheduleAnyway
       containers:
         - name: data-node
-          image: "diagon-datanode:0.1.0"
+          image: "diagon-datanode:1.0.0"
           imagePullPolicy: IfNotPresent
           securityContext:
             allowPrivilegeEscalation: false
@@ -1059,7 +1059,7 @@ metadata:
     app.kubernetes.io/instance: diagon
     app.kubernetes.io/name: diagon
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 0.1.0
+    app.kubernetes.io/version: 1.0.0
 spec:
   serviceName: diagon-master-headless
   replicas: 1
@@ -1118,7 +1118,7 @@ spec:
           whenUnsatisfiable: ScheduleAnyway
       containers:
         - name: master
-          image: "diagon-master:0.1.0"
+          image: "diagon-master:1.0.0"
           imagePullPolicy: IfNotPresent
           securityContext:
             allowPrivilegeEscalation: false
@@ -1222,7 +1222,7 @@ metadata:
     app.kubernetes.io/instance: diagon
     app.kubernetes.io/name: diagon
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 0.1.0
+    app.kubernetes.io/version: 1.0.0
 spec:
   backoffLimit: 1
   ttlSecondsAfterFinished: 600
@@ -1233,7 +1233,7 @@ spec:
         app.kubernetes.io/instance: diagon
         app.kubernetes.io/name: diagon
         app.kubernetes.io/part-of: diagon
-        app.kubernetes.io/version: 0.1.0
+        app.kubernetes.io/version: 1.0.0
     spec:
       restartPolicy: Never
       serviceAccountName: diagon-secrets
@@ -1250,7 +1250,7 @@ spec:
       containers:
         - name: secrets
           # The coordinator's image has curl and openssl.
-          image: "diagon-coordinator:0.1.0"
+          image: "diagon-coordinator:1.0.0"
           imagePullPolicy: IfNotPresent
           command: [bash, /scripts/secrets.sh]
           env:

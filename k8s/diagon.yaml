@@ -17,7 +17,7 @@ metadata:
     app.kubernetes.io/instance: diagon
     app.kubernetes.io/name: diagon
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 0.1.0
+    app.kubernetes.io/version: 1.0.0
 spec:
   podSelector:
     matchLabels:
@@ -53,7 +53,7 @@ metadata:
     app.kubernetes.io/instance: diagon
     app.kubernetes.io/name: diagon
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 0.1.0
+    app.kubernetes.io/version: 1.0.0
 spec:
   podSelector:
     matchLabels:
@@ -88,7 +88,7 @@ metadata:
     app.kubernetes.io/instance: diagon
     app.kubernetes.io/name: diagon
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 0.1.0
+    app.kubernetes.io/version: 1.0.0
 spec:
   podSelector:
     matchLabels:
@@ -122,7 +122,7 @@ metadata:
     app.kubernetes.io/instance: diagon
     app.kubernetes.io/name: diagon
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 0.1.0
+    app.kubernetes.io/version: 1.0.0
 spec:
   maxUnavailable: 1
   selector:
@@ -141,7 +141,7 @@ metadata:
     app.kubernetes.io/instance: diagon
     app.kubernetes.io/name: diagon
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 0.1.0
+    app.kubernetes.io/version: 1.0.0
 spec:
   maxUnavailable: 1
   selector:
@@ -160,7 +160,7 @@ metadata:
     app.kubernetes.io/instance: diagon
     app.kubernetes.io/name: diagon
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 0.1.0
+    app.kubernetes.io/version: 1.0.0
 spec:
   maxUnavailable: 1
   selector:
@@ -179,7 +179,7 @@ metadata:
     app.kubernetes.io/instance: diagon
     app.kubernetes.io/name: diagon
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 0.1.0
+    app.kubernetes.io/version: 1.0.0
 automountServiceAccountToken: false
 ---
 apiVersion: v1
@@ -192,7 +192,7 @@ metadata:
     app.kubernetes.io/instance: diagon
     app.kubernetes.io/name: diagon
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 0.1.0
+    app.kubernetes.io/version: 1.0.0
 automountServiceAccountToken: false
 ---
 apiVersion: v1
@@ -205,7 +205,7 @@ metadata:
     app.kubernetes.io/instance: diagon
     app.kubernetes.io/name: diagon
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 0.1.0
+    app.kubernetes.io/version: 1.0.0
 automountServiceAccountToken: false
 ---
 apiVersion: v1
@@ -218,7 +218,7 @@ metadata:
     app.kubernetes.io/instance: diagon
     app.kubernetes.io/name: diagon
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 0.1.0
+    app.kubernetes.io/version: 1.0.0
 automountServiceAccountToken: false
 ---
 apiVersion: v1
@@ -231,7 +231,7 @@ metadata:
     app.kubernetes.io/instance: diagon
     app.kubernetes.io/name: diagon
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 0.1.0
+    app.kubernetes.io/version: 1.0.0
 data:
   application.yaml: |
     diagon:
@@ -269,7 +269,7 @@ metadata:
     app.kubernetes.io/instance: diagon
     app.kubernetes.io/name: diagon
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 0.1.0
+    app.kubernetes.io/version: 1.0.0
 data:
   application.yaml: |
     diagon:
@@ -314,7 +314,7 @@ metadata:
     app.kubernetes.io/instance: diagon
     app.kubernetes.io/name: diagon
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 0.1.0
+    app.kubernetes.io/version: 1.0.0
     diagon.io/node-group: default
 data:
   application.yaml: |
@@ -354,7 +354,7 @@ metadata:
     app.kubernetes.io/instance: diagon
     app.kubernetes.io/name: diagon
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 0.1.0
+    app.kubernetes.io/version: 1.0.0
 data:
   application.yaml: |
     {}
@@ -369,7 +369,7 @@ metadata:
     app.kubernetes.io/instance: diagon
     app.kubernetes.io/name: diagon
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 0.1.0
+    app.kubernetes.io/version: 1.0.0
 data:
   certificates.sh: |
     #!/bin/bash
@@ -510,7 +510,7 @@ metadata:
     app.kubernetes.io/instance: diagon
     app.kubernetes.io/name: diagon
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 0.1.0
+    app.kubernetes.io/version: 1.0.0
 rules:
   - apiGroups: [""]
     resources: [configmaps]
@@ -527,7 +527,7 @@ metadata:
     app.kubernetes.io/instance: diagon
     app.kubernetes.io/name: diagon
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 0.1.0
+    app.kubernetes.io/version: 1.0.0
 rules:
   - apiGroups: [""]
     resources: [configmaps]
@@ -552,7 +552,7 @@ metadata:
     app.kubernetes.io/instance: diagon
     app.kubernetes.io/name: diagon
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 0.1.0
+    app.kubernetes.io/version: 1.0.0
 rules:
   - apiGroups: [""]
     resources: [configmaps]
@@ -569,7 +569,7 @@ metadata:
     app.kubernetes.io/instance: diagon
     app.kubernetes.io/name: diagon
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 0.1.0
+    app.kubernetes.io/version: 1.0.0
 rules:
   - apiGroups: [""]
     resources: [secrets]
@@ -590,7 +590,7 @@ metadata:
     app.kubernetes.io/instance: diagon
     app.kubernetes.io/name: diagon
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 0.1.0
+    app.kubernetes.io/version: 1.0.0
 roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: Role
@@ -610,7 +610,7 @@ metadata:
     app.kubernetes.io/instance: diagon
     app.kubernetes.io/name: diagon
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 0.1.0
+    app.kubernetes.io/version: 1.0.0
 roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: Role
@@ -630,7 +630,7 @@ metadata:
     app.kubernetes.io/instance: diagon
     app.kubernetes.io/name: diagon
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 0.1.0
+    app.kubernetes.io/version: 1.0.0
 roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: Role
@@ -650,7 +650,7 @@ metadata:
     app.kubernetes.io/instance: diagon
     app.kubernetes.io/name: diagon
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 0.1.0
+    app.kubernetes.io/version: 1.0.0
 roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: Role
@@ -670,7 +670,7 @@ metadata:
     app.kubernetes.io/instance: diagon
     app.kubernetes.io/name: diagon
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 0.1.0
+    app.kubernetes.io/version: 1.0.0
 spec:
   type: ClusterIP
   selector:
@@ -695,7 +695,7 @@ metadata:
     app.kubernetes.io/instance: diagon
     app.kubernetes.io/name: diagon
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 0.1.0
+    app.kubernetes.io/version: 1.0.0
     diagon.io/metrics: "true"
 spec:
   clusterIP: None
@@ -719,7 +719,7 @@ metadata:
     app.kubernetes.io/instance: diagon
     app.kubernetes.io/name: diagon
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 0.1.0
+    app.kubernetes.io/version: 1.0.0
     diagon.io/metrics: "true"
 spec:
   clusterIP: None
@@ -748,7 +748,7 @@ metadata:
     app.kubernetes.io/instance: diagon
     app.kubernetes.io/name: diagon
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 0.1.0
+    app.kubernetes.io/version: 1.0.0
     diagon.io/metrics: "true"
 spec:
   clusterIP: None
@@ -781,7 +781,7 @@ metadata:
     app.kubernetes.io/instance: diagon
     app.kubernetes.io/name: diagon
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 0.1.0
+    app.kubernetes.io/version: 1.0.0
 spec:
   replicas: 2
   revisionHistoryLimit: 5
@@ -841,7 +841,7 @@ spec:
           whenUnsatisfiable: ScheduleAnyway
       containers:
         - name: coordinator
-          image: "diagon-coordinator:0.1.0"
+          image: "diagon-coordinator:1.0.0"
           imagePullPolicy: IfNotPresent
           securityContext:
             allowPrivilegeEscalation: false
@@ -942,7 +942,7 @@ metadata:
     app.kubernetes.io/instance: diagon
     app.kubernetes.io/name: diagon
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 0.1.0
+    app.kubernetes.io/version: 1.0.0
     diagon.io/node-group: default
 spec:
   serviceName: diagon-data-headless
@@ -1004,7 +1004,7 @@ spec:
           whenUnsatisfiable: ScheduleAnyway
       containers:
         - name: data-node
-          image: "diagon-datanode:0.1.0"
+          image: "diagon-datanode:1.0.0"
           imagePullPolicy: IfNotPresent
           securityContext:
             allowPrivilegeEscalation: false
@@ -1118,7 +1118,7 @@ metadata:
     app.kubernetes.io/instance: diagon
     app.kubernetes.io/name: diagon
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 0.1.0
+    app.kubernetes.io/version: 1.0.0
 spec:
   serviceName: diagon-master-headless
   replicas: 3
@@ -1177,7 +1177,7 @@ spec:
           whenUnsatisfiable: ScheduleAnyway
       containers:
         - name: master
-          image: "diagon-master:0.1.0"
+          image: "diagon-master:1.0.0"
           imagePullPolicy: IfNotPresent
           securityContext:
             allowPrivilegeEscalation: false
@@ -1281,7 +1281,7 @@ metadata:
     app.kubernetes.io/instance: diagon
     app.kubernetes.io/name: diagon
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 0.1.0
+    app.kubernetes.io/version: 1.0.0
 spec:
   backoffLimit: 1
   ttlSecondsAfterFinished: 600
@@ -1292,7 +1292,7 @@ spec:
         app.kubernetes.io/instance: diagon
         app.kubernetes.io/name: diagon
         app.kubernetes.io/part-of: diagon
-        app.kubernetes.io/version: 0.1.0
+        app.kubernetes.io/version: 1.0.0
     spec:
       restartPolicy: Never
       serviceAccountName: diagon-secrets
@@ -1309,7 +1309,7 @@ spec:
       containers:
         - name: secrets
           # The coordinator's image has curl and openssl.
-          image: "diagon-coordinator:0.1.0"
+          image: "diagon-coordinator:1.0.0"
           imagePullPolicy: IfNotPresent
           command: [bash, /scripts/secrets.sh]
           env:

@@ -19,6 +19,8 @@ commonAnnotations: {}
 
 # -- Name of the search cluster in `GET /` and in metrics. Default: the full name of the release
 clusterName: ""
+# -- Finishes an [upgrade](../../docs/guides/operations/upgrade.md): the cluster takes this feature level when all nodes support it. 0 leaves the level as it is
+featureLevel: 0
 # -- DNS domain of the Kubernetes cluster
 clusterDomain: cluster.local
 

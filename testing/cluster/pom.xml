@@ -5,7 +5,7 @@
   <parent>
     <groupId>io.diagon</groupId>
     <artifactId>diagon-parent</artifactId>
-    <version>0.1.0-SNAPSHOT</version>
+    <version>1.0.0</version>
     <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>cluster-tests</artifactId>
@@ -60,6 +60,12 @@
       <type>pom</type>
       <scope>test</scope>
       <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
+    </dependency>
+    <dependency>
+      <groupId>io.opentelemetry.proto</groupId>
+      <artifactId>opentelemetry-proto</artifactId>
+      <version>1.9.0-alpha</version>
+      <scope>test</scope>
     </dependency>
   </dependencies>
 

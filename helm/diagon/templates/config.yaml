@@ -33,4 +33,8 @@ metadata:
   {{- include "diagon.metadata" (dict "root" . "name" (printf "%s-dynamic" (include "diagon.fullname" .))) | nindent 2 }}
 data:
   application.yaml: |
-    {{- toYaml .Values.dynamicConfig | nindent 4 }}
+    {{- $dynamic := deepCopy .Values.dynamicConfig }}
+    {{- with .Values.featureLevel }}
+    {{- $_ := merge $dynamic (dict "diagon" (dict "cluster" (dict "feature-level" (int .)))) }}
+    {{- end }}
+    {{- toYaml $dynamic | nindent 4 }}

@@ -92,7 +92,7 @@ class BenchSegment final : public SegmentReader, public Snapshot {
   const ShardName& name() const override { return name_; }
   BenchSegment() : schema_(mapping(), std::make_shared<AnalyzerRegistry>(v1::AnalysisSettings())) {
     const char* chosen = std::getenv("DIAGON_BENCH_INDEX");
-    std::string path = chosen != nullptr ? chosen : "/tmp/diagon-bench-" + std::to_string(kSectionFileVersion) + ".seg";
+    std::string path = chosen != nullptr ? chosen : "/tmp/diagon-bench-" + std::to_string(kNewestFileVersion) + ".seg";
     if (!std::filesystem::exists(path)) {
       std::string bytes = make_segment();
       std::ofstream(path, std::ios::binary).write(bytes.data(), static_cast<std::streamsize>(bytes.size()));

@@ -28,6 +28,7 @@
 #include "search/search.h"
 #include "search/security/restricted_snapshot.h"
 #include "search/slices.h"
+#include "search/usage.h"
 #include "shard/combine.h"
 #include "shard/remote_segment.h"
 #include "shard/shard.h"
@@ -538,6 +539,11 @@ int32_t diagon_search(diagon_searcher searcher, const uint8_t* request, int64_t 
   });
 }
 
+void diagon_search_usage(int64_t* out) noexcept {
+  static_assert(sizeof(diagon::SearchUsage) == 5 * sizeof(int64_t));
+  std::memcpy(out, &diagon::search_usage, sizeof(diagon::SearchUsage));
+}
+
 int32_t diagon_fetch(diagon_searcher searcher, const uint8_t* spec, int64_t spec_length, const uint32_t* docs,
                      int64_t doc_count, diagon_buffer* out) noexcept {
   return guarded_read([&] {
@@ -570,6 +576,10 @@ int32_t diagon_script_return(diagon_script_call* call, const uint8_t* values, in
 int64_t diagon_memory_bytes(int32_t category) noexcept {
   if (category < 0 || static_cast<uint32_t>(category) >= diagon::kMemoryCategories) return -1;
   return static_cast<int64_t>(diagon::native_memory::bytes(static_cast<diagon::MemoryCategory>(category)));
+}
+
+int32_t diagon_file_version(int32_t version) noexcept {
+  return guarded([&] { diagon::set_written_file_version(static_cast<uint32_t>(version)); });
 }
 
 void diagon_search_threads(int32_t threads) noexcept {

@@ -17,6 +17,7 @@ constexpr size_t kUnguarded = SIZE_MAX;
 
 std::atomic<uint64_t> process_limit{0};
 thread_local size_t bytes_until_check = kUnguarded;
+thread_local uint64_t allocated_bytes = 0;
 thread_local bool is_guarded = false, is_essential = false;
 
 // Returns 0 if the kernel does not tell.
@@ -62,11 +63,14 @@ void AllocationGuard::admit(size_t bytes) {
 
 void AllocationGuard::set_process_limit(uint64_t bytes) noexcept { process_limit = bytes; }
 
+uint64_t thread_allocated_bytes() noexcept { return allocated_bytes; }
+
 }  // namespace diagon
 
 #ifndef DIAGON_SANITIZED
 
 void* operator new(size_t size) {
+  diagon::allocated_bytes += size;
   if (size < diagon::bytes_until_check)
     diagon::bytes_until_check -= size;
   else

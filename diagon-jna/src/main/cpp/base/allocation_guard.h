@@ -47,4 +47,7 @@ class AllocationGuard {
   bool is_outermost_;
 };
 
+// The sum of all sizes that this thread has passed to operator new.
+uint64_t thread_allocated_bytes() noexcept;
+
 }  // namespace diagon

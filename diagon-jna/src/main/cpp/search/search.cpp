@@ -19,6 +19,7 @@
 #include "search/security/restricted_snapshot.h"
 #include "search/suggest/completion_suggester.h"
 #include "search/suggest/spelling.h"
+#include "search/usage.h"
 
 namespace diagon {
 namespace {
@@ -130,8 +131,9 @@ void run_query(const QueryContext& context, const v1::ShardSearchRequest& reques
   }
   const auto start = std::chrono::steady_clock::now();
   ShardSearcher searcher(context, request, ordinal);
-  if (may_have_helpers(request) && context.knn_results->empty())
-    searcher.allow_helpers(std::chrono::steady_clock::now() - start);
+  const std::chrono::nanoseconds compiling = std::chrono::steady_clock::now() - start;
+  search_usage.compile_nanos += compiling.count();
+  if (may_have_helpers(request) && context.knn_results->empty()) searcher.allow_helpers(compiling);
   if (profiler != nullptr)
     profiler->run(searcher.collector_name(), [&] { searcher.run(response); });
   else
@@ -164,6 +166,9 @@ bool has_match(const QueryContext& context, const v1::Query& query, bool& in_tim
 void search(const Snapshot& snapshot, std::string_view bytes, uint32_t ordinal, int64_t timeout_millis,
             const volatile int32_t* cancelled, const Answer& answer) {
   const SearchingThread searching;
+  search_usage = {};
+  const SearchUsage before = thread_usage();
+  const int64_t start = clock_nanos(CLOCK_MONOTONIC);
   MessageSpace messages;
   const auto& request = messages.parse<v1::ShardSearchRequest>(bytes);
   MemoryBudget memory(request.memory_limit_bytes());
@@ -206,6 +211,7 @@ void search(const Snapshot& snapshot, std::string_view bytes, uint32_t ordinal, 
       response.add_collate_matches(has_match(context, query, in_time));
   });
   response.set_timed_out(!in_time);
+  search_usage.query_nanos = clock_nanos(CLOCK_MONOTONIC) - start;
   if (request.has_fetch()) {
     const auto& hits = response.top_hits().docs();
     std::span<const uint32_t> docs(hits.data(), static_cast<size_t>(hits.size()));
@@ -213,8 +219,10 @@ void search(const Snapshot& snapshot, std::string_view bytes, uint32_t ordinal, 
     docs = docs.subspan(std::min<size_t>(request.fetch_from(), docs.size()));
     run_fetch(snapshot, context, request.fetch(), docs, *response.mutable_fetched());
     if (static_cast<size_t>(response.fetched().documents_size()) < docs.size()) response.clear_fetched();
+    search_usage.fetch_nanos = clock_nanos(CLOCK_MONOTONIC) - start - search_usage.query_nanos;
   }
   answer(response);
+  add_usage(before, thread_usage());
 }
 
 void fetch(const Snapshot& snapshot, std::string_view bytes, const uint32_t* docs, size_t count, const Answer& answer) {

@@ -8,6 +8,7 @@
 
 #include "analysis/library_tokens.h"
 #include "base/allocation_guard.h"
+#include "search/usage.h"
 
 namespace diagon {
 namespace {
@@ -63,26 +64,28 @@ class HelperThreads {
     }
   }
   void join() {
-    for (auto& thread : threads_) thread.get();
+    for (auto& thread : threads_) add_usage({}, thread.get());
   }
 
  private:
-  static void run(SliceQueue& queue, const SliceSearch& search, const Slice& first, std::unique_ptr<SearchingThread>) {
+  static SearchUsage run(SliceQueue& queue, const SliceSearch& search, const Slice& first,
+                         std::unique_ptr<SearchingThread>) {
     const AnalysisScope scope;
     const AllocationGuard guard;
     try {
       for (std::optional<Slice> slice = first; slice; slice = queue.next()) {
         if (!search(*slice)) queue.stop();
-        if (searching_threads > slice_settings().max_threads) return;
+        if (searching_threads > slice_settings().max_threads) break;
       }
     } catch (...) {
       queue.stop();
       throw;
     }
+    return thread_usage();
   }
 
   SliceQueue& queue_;
-  std::vector<std::future<void>> threads_;  // the destructor of a future waits for its thread
+  std::vector<std::future<SearchUsage>> threads_;  // the destructor of a future waits for its thread
 };
 
 }  // namespace

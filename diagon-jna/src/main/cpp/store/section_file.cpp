@@ -7,6 +7,7 @@
 #include <xxhash.h>
 
 #include <algorithm>
+#include <atomic>
 #include <cerrno>
 #include <cstring>
 
@@ -34,7 +35,25 @@ T read(std::string_view bytes, size_t at) {
   return value;
 }
 
+std::atomic<uint32_t> written_version{kOldestFileVersion};
+
+// A later version may compute its checksums in another way, so none covers the number. A damaged number is therefore
+// taken for an unknown one, but an unknown file is never taken for a damaged one.
+void require_known_version(uint32_t version, const std::string& what) {
+  if (version >= kOldestFileVersion && version <= kNewestFileVersion) return;
+  throw Error(ErrorCode::kUnsupportedFormat,
+              "this version does not read the format [" + std::to_string(version) + "] of [" + what + "]: start the " +
+                  (version > kNewestFileVersion ? "newer" : "older") + " version that has written it");
+}
+
 }  // namespace
+
+void set_written_file_version(uint32_t version) {
+  require_known_version(version, "new files");
+  written_version = version;
+}
+
+uint32_t written_file_version() noexcept { return written_version; }
 
 void SectionWriter::write(std::string_view bytes) {
   if (file_ != nullptr)
@@ -113,7 +132,7 @@ std::string SectionWriter::finish() {
   append_value(end, offset);
   append_value(end, uint64_t{directory.size()});
   append_value(end, uint64_t{XXH3_64bits(end.data(), end.size())});
-  append_value(end, kSectionFileVersion);
+  append_value(end, version_);
   append_value(end, kSectionFileMagic);
   write(end);
   return std::move(bytes_);
@@ -140,7 +159,8 @@ std::shared_ptr<const SectionFile> SectionFile::map_remote(const std::shared_ptr
       const std::string path = remote->path();
       return map(path, range.blob, false, std::move(remote));
     } catch (const Error& damaged) {
-      if (is_repair) throw RemoteFailure(ErrorCode::kRepository, damaged.what());
+      const bool is_unknown = damaged.code() == ErrorCode::kUnsupportedFormat;
+      if (is_repair) throw RemoteFailure(is_unknown ? damaged.code() : ErrorCode::kRepository, damaged.what());
     }
   }
 }
@@ -192,11 +212,7 @@ void SectionFile::open(const std::string& what, Pages::Storage storage, bool is_
   const size_t footer = bytes_.size() - kFooterBytes;
   Pages::fetch(storage, bytes_.substr(footer));
   if (read<uint32_t>(bytes_, footer + 28) != kSectionFileMagic) corrupt("file has no footer", "magic");
-  const auto version = read<uint32_t>(bytes_, footer + 24);
-  if (version > kSectionFileVersion)
-    corrupt("file has a newer format version than this engine reads", std::to_string(version));
-  if (version < kSectionFileVersion)
-    corrupt("file has an older format version than this engine reads", std::to_string(version));
+  require_known_version(read<uint32_t>(bytes_, footer + 24), what_);
   const auto at = read<uint64_t>(bytes_, footer), size = read<uint64_t>(bytes_, footer + 8);
   body_size_ = at + size;
   if (at > footer || size > footer - at || body_size_ + Pages::count(body_size_) * sizeof(uint32_t) != footer)

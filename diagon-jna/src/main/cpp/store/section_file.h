@@ -31,13 +31,18 @@ struct BlobRange;
 //
 // All integers are little-endian. The checksum in the footer is the 64-bit xxh3 of the bytes between the directory and
 // itself, so the footer identifies the content of the file. Opening a large file reads only the footer and the
-// directory. A reader accepts only its own version of the format.
+// directory. Every version ends with its number and the magic.
 //
 // Everything from the small sections on is the head. Readers of fields open with the head alone, which a single request
 // fetches from a bucket.
-inline constexpr uint32_t kSectionFileVersion = 9;
+inline constexpr uint32_t kOldestFileVersion = 9, kNewestFileVersion = 9;
 inline constexpr uint32_t kSectionFileMagic = 0x4E474944;  // "DIGN"
 inline constexpr size_t kFooterBytes = 32;
+
+// Sets the version of the files that this process begins from now on. The default is the oldest, which every node of a
+// cluster reads. Throws kUnsupportedFormat. Thread-safe.
+void set_written_file_version(uint32_t version);
+uint32_t written_file_version() noexcept;
 
 // Writes a section file, either to memory or directly to a file.
 class SectionWriter {
@@ -86,6 +91,7 @@ class SectionWriter {
   void write(std::string_view bytes);
   void end_page(std::string_view page);
 
+  uint32_t version_ = written_file_version();
   FileWriter* file_ = nullptr;
   std::string prefix_;
   std::string bytes_;  // the file, if it is written to memory
@@ -133,7 +139,7 @@ class Section {
 };
 
 // An open section file, in memory or mapped. Immutable. The functions that open one throw kCorruptIndex if its footer
-// or its directory is damaged.
+// or its directory is damaged, and kUnsupportedFormat if it has an unknown version.
 class SectionFile {
  public:
   // `what` names the file in messages.

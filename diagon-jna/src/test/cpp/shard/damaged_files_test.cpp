@@ -94,7 +94,7 @@ ErrorCode refusal(const std::string& directory) {
   return opening;
 }
 
-TEST(DamagedFilesTest, AnyFlippedByteAndAnyTruncationIsCorrupt) {
+TEST(DamagedFilesTest, AnyFlippedByteAndAnyTruncationIsRefused) {
   TemporaryDirectory directory;
   {
     Shard shard(directory.path(), damaged_config());
@@ -116,7 +116,9 @@ TEST(DamagedFilesTest, AnyFlippedByteAndAnyTruncationIsCorrupt) {
         std::string damaged = whole;
         damaged[at] = static_cast<char>(damaged[at] ^ bits);
         replace(path, damaged);
-        ASSERT_EQ(refusal(directory.path()), ErrorCode::kCorruptIndex) << path << " flipped at " << at;
+        const bool is_version = at + 8 >= whole.size() && at + 4 < whole.size();
+        ASSERT_EQ(refusal(directory.path()), is_version ? ErrorCode::kUnsupportedFormat : ErrorCode::kCorruptIndex)
+            << path << " flipped at " << at;
         ++flips;
       }
       replace(path, whole.substr(0, at));
@@ -130,6 +132,33 @@ TEST(DamagedFilesTest, AnyFlippedByteAndAnyTruncationIsCorrupt) {
   EXPECT_EQ(refusal(directory.path()), ErrorCode{});
   RecordProperty("flips", flips);
   RecordProperty("cuts", cuts);
+}
+
+TEST(DamagedFilesTest, AFileOfAnUnknownFormatIsNeitherDroppedNorChanged) {
+  TemporaryDirectory directory;
+  v1::ShardConfig config = damaged_config();
+  {
+    Shard shard(directory.path(), config);
+    write(shard, 0, 3, source);
+    write(shard, 1, 1, source, true);
+    shard.flush();
+  }
+  config.set_drop_damaged_segments(true);
+  for (const auto& entry : std::filesystem::directory_iterator(directory.path())) {
+    const std::string known = contents(entry);
+    std::string newer = known;
+    newer[newer.size() - 8] = kNewestFileVersion + 1;
+    replace(entry, newer);
+    try {
+      const Shard shard(directory.path(), config);
+      ADD_FAILURE() << "opened " << entry;
+    } catch (const Error& error) {
+      EXPECT_EQ(error.code(), ErrorCode::kUnsupportedFormat) << error.what();
+    }
+    EXPECT_EQ(contents(entry), newer);
+    replace(entry, known);
+  }
+  EXPECT_EQ(Shard(directory.path(), config).stats().docs(), 2u);
 }
 
 TEST(DamagedFilesTest, ALargeSegmentOpensUnreadAndEveryDamagedPageFailsItsReaders) {

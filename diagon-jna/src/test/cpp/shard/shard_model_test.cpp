@@ -212,7 +212,8 @@ TEST(ShardModelTest, DamagedFilesAreReportedAsCorrupt) {
         Shard shard(directory.path(), model_config());
         ADD_FAILURE() << "opened with byte " << at << " of " << entry.path() << " flipped";
       } catch (const Error& error) {
-        EXPECT_EQ(error.code(), ErrorCode::kCorruptIndex) << error.what();
+        const bool is_version = at + 8 >= size && at + 4 < size;
+        EXPECT_EQ(error.code(), is_version ? ErrorCode::kUnsupportedFormat : ErrorCode::kCorruptIndex) << error.what();
       }
       flip();
     }

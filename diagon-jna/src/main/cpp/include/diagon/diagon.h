@@ -17,7 +17,7 @@
 #define DIAGON_API __attribute__((visibility("default")))
 #define DIAGON_OK 0
 /* Changes whenever the signature or the meaning of a function changes. */
-#define DIAGON_ABI_VERSION 13
+#define DIAGON_ABI_VERSION 14
 
 #ifdef __cplusplus
 extern "C" {
@@ -177,6 +177,8 @@ DIAGON_API int32_t diagon_searcher_close(diagon_searcher searcher) DIAGON_NOEXCE
 DIAGON_API int32_t diagon_search(diagon_searcher searcher, const uint8_t* request, int64_t request_length,
                                  uint32_t ordinal, int64_t timeout_millis, const volatile int32_t* cancelled,
                                  diagon_buffer* out) DIAGON_NOEXCEPT;
+/* Writes five numbers about the last diagon_search of this thread: the members of SearchUsage (search/usage.h). */
+DIAGON_API void diagon_search_usage(int64_t* out) DIAGON_NOEXCEPT;
 /* FetchSpec and document numbers -> ShardFetchResponse */
 DIAGON_API int32_t diagon_fetch(diagon_searcher searcher, const uint8_t* spec, int64_t spec_length,
                                 const uint32_t* docs, int64_t doc_count, diagon_buffer* out) DIAGON_NOEXCEPT;
@@ -236,6 +238,8 @@ DIAGON_API int64_t diagon_memory_bytes(int32_t category) DIAGON_NOEXCEPT;
 DIAGON_API void diagon_memory_limit(int64_t bytes, int64_t process_bytes) DIAGON_NOEXCEPT;
 /* A long search starts helper threads while fewer threads than this search. The default is 1. */
 DIAGON_API void diagon_search_threads(int32_t threads) DIAGON_NOEXCEPT;
+/* Sets the format of new segments and commits in this process. The default is the oldest that the engine reads. */
+DIAGON_API int32_t diagon_file_version(int32_t version) DIAGON_NOEXCEPT;
 
 #ifdef __cplusplus
 }

@@ -9,6 +9,7 @@ const VIEWS = [
   {name: 'indices', title: 'Indices', needs: ['GET /_resolve/index/{index}']},
   {name: 'explore', title: 'Explore', needs: ['GET /_resolve/index/{index}', 'GET /_field_caps', 'GET /_search']},
   {name: 'queries', title: 'Queries', needs: []},
+  {name: 'insights', title: 'Insights', needs: ['GET /_insights/top_queries']},
 ];
 
 const darkSystem = matchMedia('(prefers-color-scheme: dark)');

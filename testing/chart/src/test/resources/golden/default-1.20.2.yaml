@@ -11,8 +11,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: diagon
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: diagon-0.1.0
+    app.kubernetes.io/version: 1.0.0
+    helm.sh/chart: diagon-1.0.0
 spec:
   podSelector:
     matchLabels:
@@ -50,8 +50,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: diagon
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: diagon-0.1.0
+    app.kubernetes.io/version: 1.0.0
+    helm.sh/chart: diagon-1.0.0
 spec:
   podSelector:
     matchLabels:
@@ -88,8 +88,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: diagon
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: diagon-0.1.0
+    app.kubernetes.io/version: 1.0.0
+    helm.sh/chart: diagon-1.0.0
 spec:
   podSelector:
     matchLabels:
@@ -125,8 +125,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: diagon
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: diagon-0.1.0
+    app.kubernetes.io/version: 1.0.0
+    helm.sh/chart: diagon-1.0.0
 spec:
   maxUnavailable: 1
   selector:
@@ -147,8 +147,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: diagon
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: diagon-0.1.0
+    app.kubernetes.io/version: 1.0.0
+    helm.sh/chart: diagon-1.0.0
 spec:
   maxUnavailable: 1
   selector:
@@ -169,8 +169,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: diagon
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: diagon-0.1.0
+    app.kubernetes.io/version: 1.0.0
+    helm.sh/chart: diagon-1.0.0
 spec:
   maxUnavailable: 1
   selector:
@@ -191,8 +191,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: diagon
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: diagon-0.1.0
+    app.kubernetes.io/version: 1.0.0
+    helm.sh/chart: diagon-1.0.0
 automountServiceAccountToken: false
 ---
 # Source: diagon/templates/access.yaml
@@ -207,8 +207,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: diagon
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: diagon-0.1.0
+    app.kubernetes.io/version: 1.0.0
+    helm.sh/chart: diagon-1.0.0
 automountServiceAccountToken: false
 ---
 # Source: diagon/templates/access.yaml
@@ -223,8 +223,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: diagon
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: diagon-0.1.0
+    app.kubernetes.io/version: 1.0.0
+    helm.sh/chart: diagon-1.0.0
 automountServiceAccountToken: false
 ---
 # Source: diagon/templates/secrets-job.yaml
@@ -239,8 +239,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: diagon
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: diagon-0.1.0
+    app.kubernetes.io/version: 1.0.0
+    helm.sh/chart: diagon-1.0.0
   annotations:
     was/hook: pre-install,pre-upgrade
     was/hook-delete-policy: before-hook-creation,hook-succeeded
@@ -258,8 +258,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: diagon
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: diagon-0.1.0
+    app.kubernetes.io/version: 1.0.0
+    helm.sh/chart: diagon-1.0.0
 data:
   application.yaml: |
     diagon:
@@ -299,8 +299,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: diagon
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: diagon-0.1.0
+    app.kubernetes.io/version: 1.0.0
+    helm.sh/chart: diagon-1.0.0
 data:
   application.yaml: |
     diagon:
@@ -347,9 +347,9 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: diagon
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 0.1.0
+    app.kubernetes.io/version: 1.0.0
     diagon.io/node-group: default
-    helm.sh/chart: diagon-0.1.0
+    helm.sh/chart: diagon-1.0.0
 data:
   application.yaml: |
     diagon:
@@ -390,8 +390,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: diagon
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: diagon-0.1.0
+    app.kubernetes.io/version: 1.0.0
+    helm.sh/chart: diagon-1.0.0
 data:
   application.yaml: |
     {}
@@ -408,8 +408,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: diagon
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: diagon-0.1.0
+    app.kubernetes.io/version: 1.0.0
+    helm.sh/chart: diagon-1.0.0
   annotations:
     was/hook: pre-install,pre-upgrade
     was/hook-delete-policy: before-hook-creation,hook-succeeded
@@ -556,8 +556,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: diagon
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: diagon-0.1.0
+    app.kubernetes.io/version: 1.0.0
+    helm.sh/chart: diagon-1.0.0
 data:
   smoke-test.sh: |
     #!/bin/bash
@@ -644,8 +644,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: diagon
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: diagon-0.1.0
+    app.kubernetes.io/version: 1.0.0
+    helm.sh/chart: diagon-1.0.0
 rules:
   - apiGroups: [""]
     resources: [configmaps]
@@ -664,8 +664,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: diagon
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: diagon-0.1.0
+    app.kubernetes.io/version: 1.0.0
+    helm.sh/chart: diagon-1.0.0
 rules:
   - apiGroups: [""]
     resources: [configmaps]
@@ -692,8 +692,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: diagon
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: diagon-0.1.0
+    app.kubernetes.io/version: 1.0.0
+    helm.sh/chart: diagon-1.0.0
 rules:
   - apiGroups: [""]
     resources: [configmaps]
@@ -712,8 +712,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: diagon
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: diagon-0.1.0
+    app.kubernetes.io/version: 1.0.0
+    helm.sh/chart: diagon-1.0.0
   annotations:
     was/hook: pre-install,pre-upgrade
     was/hook-delete-policy: before-hook-creation,hook-succeeded
@@ -739,8 +739,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: diagon
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: diagon-0.1.0
+    app.kubernetes.io/version: 1.0.0
+    helm.sh/chart: diagon-1.0.0
 roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: Role
@@ -762,8 +762,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: diagon
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: diagon-0.1.0
+    app.kubernetes.io/version: 1.0.0
+    helm.sh/chart: diagon-1.0.0
 roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: Role
@@ -785,8 +785,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: diagon
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: diagon-0.1.0
+    app.kubernetes.io/version: 1.0.0
+    helm.sh/chart: diagon-1.0.0
 roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: Role
@@ -808,8 +808,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: diagon
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: diagon-0.1.0
+    app.kubernetes.io/version: 1.0.0
+    helm.sh/chart: diagon-1.0.0
   annotations:
     was/hook: pre-install,pre-upgrade
     was/hook-delete-policy: before-hook-creation,hook-succeeded
@@ -834,8 +834,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: diagon
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: diagon-0.1.0
+    app.kubernetes.io/version: 1.0.0
+    helm.sh/chart: diagon-1.0.0
 spec:
   type: ClusterIP
   selector:
@@ -862,9 +862,9 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: diagon
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 0.1.0
+    app.kubernetes.io/version: 1.0.0
     diagon.io/metrics: "true"
-    helm.sh/chart: diagon-0.1.0
+    helm.sh/chart: diagon-1.0.0
 spec:
   clusterIP: None
   selector:
@@ -889,9 +889,9 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: diagon
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 0.1.0
+    app.kubernetes.io/version: 1.0.0
     diagon.io/metrics: "true"
-    helm.sh/chart: diagon-0.1.0
+    helm.sh/chart: diagon-1.0.0
 spec:
   clusterIP: None
   selector:
@@ -921,9 +921,9 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: diagon
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 0.1.0
+    app.kubernetes.io/version: 1.0.0
     diagon.io/metrics: "true"
-    helm.sh/chart: diagon-0.1.0
+    helm.sh/chart: diagon-1.0.0
 spec:
   clusterIP: None
   publishNotReadyAddresses: true
@@ -957,8 +957,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: diagon
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: diagon-0.1.0
+    app.kubernetes.io/version: 1.0.0
+    helm.sh/chart: diagon-1.0.0
   annotations:
     was/hook: test
     was/hook-delete-policy: before-hook-creation
@@ -977,7 +977,7 @@ spec:
   containers:
     - name: test
       # The coordinator's image has curl, and the Kubernetes nodes can pull it.
-      image: "diagon-coordinator:0.1.0"
+      image: "diagon-coordinator:1.0.0"
       imagePullPolicy: IfNotPresent
       command: [bash, /test/smoke-test.sh]
       env:
@@ -1023,8 +1023,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: diagon
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: diagon-0.1.0
+    app.kubernetes.io/version: 1.0.0
+    helm.sh/chart: diagon-1.0.0
 spec:
   replicas: 2
   revisionHistoryLimit: 5
@@ -1084,7 +1084,7 @@ spec:
           whenUnsatisfiable: ScheduleAnyway
       containers:
         - name: coordinator
-          image: "diagon-coordinator:0.1.0"
+          image: "diagon-coordinator:1.0.0"
           imagePullPolicy: IfNotPresent
           securityContext:
             allowPrivilegeEscalation: false
@@ -1187,9 +1187,9 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: diagon
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 0.1.0
+    app.kubernetes.io/version: 1.0.0
     diagon.io/node-group: default
-    helm.sh/chart: diagon-0.1.0
+    helm.sh/chart: diagon-1.0.0
 spec:
   serviceName: search-diagon-data-headless
   replicas: 3
@@ -1249,7 +1249,7 @@ spec:
           whenUnsatisfiable: ScheduleAnyway
       containers:
         - name: data-node
-          image: "diagon-datanode:0.1.0"
+          image: "diagon-datanode:1.0.0"
           imagePullPolicy: IfNotPresent
           securityContext:
             allowPrivilegeEscalation: false
@@ -1363,8 +1363,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: diagon
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: diagon-0.1.0
+    app.kubernetes.io/version: 1.0.0
+    helm.sh/chart: diagon-1.0.0
 spec:
   serviceName: search-diagon-master-headless
   replicas: 3
@@ -1422,7 +1422,7 @@ spec:
           whenUnsatisfiable: ScheduleAnyway
       containers:
         - name: master
-          image: "diagon-master:0.1.0"
+          image: "diagon-master:1.0.0"
           imagePullPolicy: IfNotPresent
           securityContext:
             allowPrivilegeEscalation: false
@@ -1528,8 +1528,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: diagon
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: diagon-0.1.0
+    app.kubernetes.io/version: 1.0.0
+    helm.sh/chart: diagon-1.0.0
   annotations:
     was/hook: pre-install,pre-upgrade
     was/hook-delete-policy: before-hook-creation,hook-succeeded
@@ -1545,8 +1545,8 @@ spec:
         app.kubernetes.io/managed-by: Helm
         app.kubernetes.io/name: diagon
         app.kubernetes.io/part-of: diagon
-        app.kubernetes.io/version: 0.1.0
-        helm.sh/chart: diagon-0.1.0
+        app.kubernetes.io/version: 1.0.0
+        helm.sh/chart: diagon-1.0.0
     spec:
       restartPolicy: Never
       serviceAccountName: search-diagon-secrets
@@ -1563,7 +1563,7 @@ spec:
       containers:
         - name: secrets
           # The coordinator's image has curl and openssl.
-          image: "diagon-coordinator:0.1.0"
+          image: "diagon-coordinator:1.0.0"
           imagePullPolicy: IfNotPresent
           command: [bash, /scripts/secrets.sh]
           env:

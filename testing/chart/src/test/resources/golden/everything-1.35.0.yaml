@@ -9,8 +9,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: search
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: diagon-0.1.0
+    app.kubernetes.io/version: 1.0.0
+    helm.sh/chart: diagon-1.0.0
     team: search
 value: 1000100
 globalDefault: false
@@ -26,8 +26,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: search
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: diagon-0.1.0
+    app.kubernetes.io/version: 1.0.0
+    helm.sh/chart: diagon-1.0.0
     team: search
 value: 1000000
 globalDefault: false
@@ -45,8 +45,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: search
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: diagon-0.1.0
+    app.kubernetes.io/version: 1.0.0
+    helm.sh/chart: diagon-1.0.0
     team: search
   annotations:
     owner: search@example.com
@@ -110,8 +110,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: search
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: diagon-0.1.0
+    app.kubernetes.io/version: 1.0.0
+    helm.sh/chart: diagon-1.0.0
     team: search
   annotations:
     owner: search@example.com
@@ -178,8 +178,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: search
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: diagon-0.1.0
+    app.kubernetes.io/version: 1.0.0
+    helm.sh/chart: diagon-1.0.0
     team: search
   annotations:
     owner: search@example.com
@@ -241,8 +241,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: search
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: diagon-0.1.0
+    app.kubernetes.io/version: 1.0.0
+    helm.sh/chart: diagon-1.0.0
     team: search
   annotations:
     owner: search@example.com
@@ -266,8 +266,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: search
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: diagon-0.1.0
+    app.kubernetes.io/version: 1.0.0
+    helm.sh/chart: diagon-1.0.0
     team: search
   annotations:
     owner: search@example.com
@@ -292,8 +292,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: search
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: diagon-0.1.0
+    app.kubernetes.io/version: 1.0.0
+    helm.sh/chart: diagon-1.0.0
     team: search
   annotations:
     owner: search@example.com
@@ -317,8 +317,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: search
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: diagon-0.1.0
+    app.kubernetes.io/version: 1.0.0
+    helm.sh/chart: diagon-1.0.0
     team: search
   annotations:
     owner: search@example.com
@@ -336,8 +336,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: search
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: diagon-0.1.0
+    app.kubernetes.io/version: 1.0.0
+    helm.sh/chart: diagon-1.0.0
     team: search
   annotations:
     owner: search@example.com
@@ -356,8 +356,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: search
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: diagon-0.1.0
+    app.kubernetes.io/version: 1.0.0
+    helm.sh/chart: diagon-1.0.0
     team: search
   annotations:
     owner: search@example.com
@@ -375,8 +375,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: search
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: diagon-0.1.0
+    app.kubernetes.io/version: 1.0.0
+    helm.sh/chart: diagon-1.0.0
     team: search
   annotations:
     owner: search@example.com
@@ -403,8 +403,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: search
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: diagon-0.1.0
+    app.kubernetes.io/version: 1.0.0
+    helm.sh/chart: diagon-1.0.0
     team: search
   annotations:
     owner: search@example.com
@@ -456,8 +456,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: search
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: diagon-0.1.0
+    app.kubernetes.io/version: 1.0.0
+    helm.sh/chart: diagon-1.0.0
     team: search
   annotations:
     owner: search@example.com
@@ -517,9 +517,9 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: search
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 0.1.0
+    app.kubernetes.io/version: 1.0.0
     diagon.io/node-group: default
-    helm.sh/chart: diagon-0.1.0
+    helm.sh/chart: diagon-1.0.0
     team: search
   annotations:
     owner: search@example.com
@@ -568,9 +568,9 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: search
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 0.1.0
+    app.kubernetes.io/version: 1.0.0
     diagon.io/node-group: hot
-    helm.sh/chart: diagon-0.1.0
+    helm.sh/chart: diagon-1.0.0
     team: search
   annotations:
     owner: search@example.com
@@ -623,8 +623,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: search
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: diagon-0.1.0
+    app.kubernetes.io/version: 1.0.0
+    helm.sh/chart: diagon-1.0.0
     team: search
   annotations:
     owner: search@example.com
@@ -654,8 +654,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: search
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: diagon-0.1.0
+    app.kubernetes.io/version: 1.0.0
+    helm.sh/chart: diagon-1.0.0
     team: search
   annotations:
     owner: search@example.com
@@ -702,8 +702,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: search
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: diagon-0.1.0
+    app.kubernetes.io/version: 1.0.0
+    helm.sh/chart: diagon-1.0.0
     team: search
   annotations:
     owner: search@example.com
@@ -852,8 +852,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: search
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: diagon-0.1.0
+    app.kubernetes.io/version: 1.0.0
+    helm.sh/chart: diagon-1.0.0
     team: search
   annotations:
     owner: search@example.com
@@ -942,8 +942,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: search
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: diagon-0.1.0
+    app.kubernetes.io/version: 1.0.0
+    helm.sh/chart: diagon-1.0.0
     team: search
 rules:
   - apiGroups: [""]
@@ -961,8 +961,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: search
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: diagon-0.1.0
+    app.kubernetes.io/version: 1.0.0
+    helm.sh/chart: diagon-1.0.0
     team: search
 roleRef:
   apiGroup: rbac.authorization.k8s.io
@@ -985,8 +985,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: search
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: diagon-0.1.0
+    app.kubernetes.io/version: 1.0.0
+    helm.sh/chart: diagon-1.0.0
     team: search
   annotations:
     owner: search@example.com
@@ -1008,8 +1008,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: search
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: diagon-0.1.0
+    app.kubernetes.io/version: 1.0.0
+    helm.sh/chart: diagon-1.0.0
     team: search
   annotations:
     owner: search@example.com
@@ -1039,8 +1039,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: search
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: diagon-0.1.0
+    app.kubernetes.io/version: 1.0.0
+    helm.sh/chart: diagon-1.0.0
     team: search
   annotations:
     owner: search@example.com
@@ -1062,8 +1062,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: search
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: diagon-0.1.0
+    app.kubernetes.io/version: 1.0.0
+    helm.sh/chart: diagon-1.0.0
     team: search
   annotations:
     owner: search@example.com
@@ -1091,8 +1091,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: search
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: diagon-0.1.0
+    app.kubernetes.io/version: 1.0.0
+    helm.sh/chart: diagon-1.0.0
     team: search
   annotations:
     owner: search@example.com
@@ -1117,8 +1117,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: search
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: diagon-0.1.0
+    app.kubernetes.io/version: 1.0.0
+    helm.sh/chart: diagon-1.0.0
     team: search
   annotations:
     owner: search@example.com
@@ -1143,8 +1143,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: search
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: diagon-0.1.0
+    app.kubernetes.io/version: 1.0.0
+    helm.sh/chart: diagon-1.0.0
     team: search
   annotations:
     owner: search@example.com
@@ -1169,8 +1169,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: search
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: diagon-0.1.0
+    app.kubernetes.io/version: 1.0.0
+    helm.sh/chart: diagon-1.0.0
     team: search
   annotations:
     owner: search@example.com
@@ -1197,8 +1197,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: search
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: diagon-0.1.0
+    app.kubernetes.io/version: 1.0.0
+    helm.sh/chart: diagon-1.0.0
     team: search
   annotations:
     lb: internal
@@ -1235,9 +1235,9 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: search
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 0.1.0
+    app.kubernetes.io/version: 1.0.0
     diagon.io/metrics: "true"
-    helm.sh/chart: diagon-0.1.0
+    helm.sh/chart: diagon-1.0.0
     team: search
   annotations:
     owner: search@example.com
@@ -1265,9 +1265,9 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: search
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 0.1.0
+    app.kubernetes.io/version: 1.0.0
     diagon.io/metrics: "true"
-    helm.sh/chart: diagon-0.1.0
+    helm.sh/chart: diagon-1.0.0
     team: search
   annotations:
     owner: search@example.com
@@ -1300,9 +1300,9 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: search
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 0.1.0
+    app.kubernetes.io/version: 1.0.0
     diagon.io/metrics: "true"
-    helm.sh/chart: diagon-0.1.0
+    helm.sh/chart: diagon-1.0.0
     team: search
   annotations:
     a: b
@@ -1340,8 +1340,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: search
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: diagon-0.1.0
+    app.kubernetes.io/version: 1.0.0
+    helm.sh/chart: diagon-1.0.0
     team: search
   annotations:
     owner: search@example.com
@@ -1368,8 +1368,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: search
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: diagon-0.1.0
+    app.kubernetes.io/version: 1.0.0
+    helm.sh/chart: diagon-1.0.0
     team: search
   annotations:
     a: b
@@ -1448,8 +1448,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: search
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: diagon-0.1.0
+    app.kubernetes.io/version: 1.0.0
+    helm.sh/chart: diagon-1.0.0
     team: search
   annotations:
     owner: search@example.com
@@ -1644,8 +1644,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: search
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: diagon-0.1.0
+    app.kubernetes.io/version: 1.0.0
+    helm.sh/chart: diagon-1.0.0
     team: search
   annotations:
     owner: search@example.com
@@ -1664,8 +1664,8 @@ spec:
         app.kubernetes.io/managed-by: Helm
         app.kubernetes.io/name: search
         app.kubernetes.io/part-of: diagon
-        app.kubernetes.io/version: 0.1.0
-        helm.sh/chart: diagon-0.1.0
+        app.kubernetes.io/version: 1.0.0
+        helm.sh/chart: diagon-1.0.0
         team: search
       annotations:
         checksum/config: 8a63f3314c886322e1cfd4c510ab30a7f3e586c021c980fb5c6876dfa0749031
@@ -1797,8 +1797,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: search
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: diagon-0.1.0
+    app.kubernetes.io/version: 1.0.0
+    helm.sh/chart: diagon-1.0.0
     team: search
   annotations:
     owner: search@example.com
@@ -1838,9 +1838,9 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: search
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 0.1.0
+    app.kubernetes.io/version: 1.0.0
     diagon.io/node-group: default
-    helm.sh/chart: diagon-0.1.0
+    helm.sh/chart: diagon-1.0.0
     team: search
   annotations:
     owner: search@example.com
@@ -2073,9 +2073,9 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: search
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 0.1.0
+    app.kubernetes.io/version: 1.0.0
     diagon.io/node-group: hot
-    helm.sh/chart: diagon-0.1.0
+    helm.sh/chart: diagon-1.0.0
     team: search
   annotations:
     owner: search@example.com
@@ -2308,8 +2308,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: search
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: diagon-0.1.0
+    app.kubernetes.io/version: 1.0.0
+    helm.sh/chart: diagon-1.0.0
     team: search
   annotations:
     owner: search@example.com
@@ -2514,8 +2514,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: search
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: diagon-0.1.0
+    app.kubernetes.io/version: 1.0.0
+    helm.sh/chart: diagon-1.0.0
     team: search
   annotations:
     owner: search@example.com
@@ -2533,8 +2533,8 @@ spec:
         app.kubernetes.io/managed-by: Helm
         app.kubernetes.io/name: search
         app.kubernetes.io/part-of: diagon
-        app.kubernetes.io/version: 0.1.0
-        helm.sh/chart: diagon-0.1.0
+        app.kubernetes.io/version: 1.0.0
+        helm.sh/chart: diagon-1.0.0
         team: search
       annotations:
         linkerd.io/inject: disabled
@@ -2614,8 +2614,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: search
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: diagon-0.1.0
+    app.kubernetes.io/version: 1.0.0
+    helm.sh/chart: diagon-1.0.0
     team: search
   annotations:
     nginx.ingress.kubernetes.io/backend-protocol: HTTPS
@@ -2668,8 +2668,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: search
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: diagon-0.1.0
+    app.kubernetes.io/version: 1.0.0
+    helm.sh/chart: diagon-1.0.0
     team: search
   annotations:
     owner: search@example.com
@@ -2694,8 +2694,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: search
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: diagon-0.1.0
+    app.kubernetes.io/version: 1.0.0
+    helm.sh/chart: diagon-1.0.0
     team: search
   annotations:
     owner: search@example.com
@@ -2721,8 +2721,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: search
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: diagon-0.1.0
+    app.kubernetes.io/version: 1.0.0
+    helm.sh/chart: diagon-1.0.0
     team: search
   annotations:
     owner: search@example.com
@@ -2751,8 +2751,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: search
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: diagon-0.1.0
+    app.kubernetes.io/version: 1.0.0
+    helm.sh/chart: diagon-1.0.0
     team: search
   annotations:
     owner: search@example.com
@@ -2780,8 +2780,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: search
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: diagon-0.1.0
+    app.kubernetes.io/version: 1.0.0
+    helm.sh/chart: diagon-1.0.0
     team: search
   annotations:
     owner: search@example.com
@@ -2809,8 +2809,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: search
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: diagon-0.1.0
+    app.kubernetes.io/version: 1.0.0
+    helm.sh/chart: diagon-1.0.0
     team: search
   annotations:
     owner: search@example.com
@@ -2838,8 +2838,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: search
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: diagon-0.1.0
+    app.kubernetes.io/version: 1.0.0
+    helm.sh/chart: diagon-1.0.0
     team: search
   annotations:
     owner: search@example.com
@@ -2871,8 +2871,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: search
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: diagon-0.1.0
+    app.kubernetes.io/version: 1.0.0
+    helm.sh/chart: diagon-1.0.0
     team: search
   annotations:
     owner: search@example.com
@@ -2890,8 +2890,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: search
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: diagon-0.1.0
+    app.kubernetes.io/version: 1.0.0
+    helm.sh/chart: diagon-1.0.0
     team: search
   annotations:
     owner: search@example.com
@@ -2910,8 +2910,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: search
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: diagon-0.1.0
+    app.kubernetes.io/version: 1.0.0
+    helm.sh/chart: diagon-1.0.0
     team: search
     release: prometheus
 spec:

@@ -11,8 +11,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: diagon
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: diagon-0.1.0
+    app.kubernetes.io/version: 1.0.0
+    helm.sh/chart: diagon-1.0.0
 spec:
   podSelector:
     matchLabels:
@@ -50,8 +50,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: diagon
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: diagon-0.1.0
+    app.kubernetes.io/version: 1.0.0
+    helm.sh/chart: diagon-1.0.0
 spec:
   podSelector:
     matchLabels:
@@ -88,8 +88,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: diagon
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: diagon-0.1.0
+    app.kubernetes.io/version: 1.0.0
+    helm.sh/chart: diagon-1.0.0
 spec:
   podSelector:
     matchLabels:
@@ -125,8 +125,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: diagon
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: diagon-0.1.0
+    app.kubernetes.io/version: 1.0.0
+    helm.sh/chart: diagon-1.0.0
 automountServiceAccountToken: false
 ---
 # Source: diagon/templates/access.yaml
@@ -141,8 +141,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: diagon
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: diagon-0.1.0
+    app.kubernetes.io/version: 1.0.0
+    helm.sh/chart: diagon-1.0.0
 automountServiceAccountToken: false
 ---
 # Source: diagon/templates/access.yaml
@@ -157,8 +157,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: diagon
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: diagon-0.1.0
+    app.kubernetes.io/version: 1.0.0
+    helm.sh/chart: diagon-1.0.0
 automountServiceAccountToken: false
 ---
 # Source: diagon/templates/secrets-job.yaml
@@ -173,8 +173,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: diagon
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: diagon-0.1.0
+    app.kubernetes.io/version: 1.0.0
+    helm.sh/chart: diagon-1.0.0
   annotations:
     was/hook: pre-install,pre-upgrade
     was/hook-delete-policy: before-hook-creation,hook-succeeded
@@ -192,8 +192,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: diagon
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: diagon-0.1.0
+    app.kubernetes.io/version: 1.0.0
+    helm.sh/chart: diagon-1.0.0
 data:
   application.yaml: |
     diagon:
@@ -231,8 +231,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: diagon
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: diagon-0.1.0
+    app.kubernetes.io/version: 1.0.0
+    helm.sh/chart: diagon-1.0.0
 data:
   application.yaml: |
     diagon:
@@ -279,9 +279,9 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: diagon
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 0.1.0
+    app.kubernetes.io/version: 1.0.0
     diagon.io/node-group: default
-    helm.sh/chart: diagon-0.1.0
+    helm.sh/chart: diagon-1.0.0
 data:
   application.yaml: |
     diagon:
@@ -322,8 +322,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: diagon
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: diagon-0.1.0
+    app.kubernetes.io/version: 1.0.0
+    helm.sh/chart: diagon-1.0.0
 data:
   application.yaml: |
     {}
@@ -340,8 +340,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: diagon
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: diagon-0.1.0
+    app.kubernetes.io/version: 1.0.0
+    helm.sh/chart: diagon-1.0.0
   annotations:
     was/hook: pre-install,pre-upgrade
     was/hook-delete-policy: before-hook-creation,hook-succeeded
@@ -488,8 +488,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: diagon
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: diagon-0.1.0
+    app.kubernetes.io/version: 1.0.0
+    helm.sh/chart: diagon-1.0.0
 data:
   smoke-test.sh: |
     #!/bin/bash
@@ -576,8 +576,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: diagon
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: diagon-0.1.0
+    app.kubernetes.io/version: 1.0.0
+    helm.sh/chart: diagon-1.0.0
 rules:
   - apiGroups: [""]
     resources: [configmaps]
@@ -596,8 +596,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: diagon
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: diagon-0.1.0
+    app.kubernetes.io/version: 1.0.0
+    helm.sh/chart: diagon-1.0.0
 rules:
   - apiGroups: [""]
     resources: [configmaps]
@@ -624,8 +624,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: diagon
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: diagon-0.1.0
+    app.kubernetes.io/version: 1.0.0
+    helm.sh/chart: diagon-1.0.0
 rules:
   - apiGroups: [""]
     resources: [configmaps]
@@ -644,8 +644,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: diagon
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: diagon-0.1.0
+    app.kubernetes.io/version: 1.0.0
+    helm.sh/chart: diagon-1.0.0
   annotations:
     was/hook: pre-install,pre-upgrade
     was/hook-delete-policy: before-hook-creation,hook-succeeded
@@ -671,8 +671,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: diagon
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: diagon-0.1.0
+    app.kubernetes.io/version: 1.0.0
+    helm.sh/chart: diagon-1.0.0
 roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: Role
@@ -694,8 +694,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: diagon
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: diagon-0.1.0
+    app.kubernetes.io/version: 1.0.0
+    helm.sh/chart: diagon-1.0.0
 roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: Role
@@ -717,8 +717,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: diagon
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: diagon-0.1.0
+    app.kubernetes.io/version: 1.0.0
+    helm.sh/chart: diagon-1.0.0
 roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: Role
@@ -740,8 +740,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: diagon
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: diagon-0.1.0
+    app.kubernetes.io/version: 1.0.0
+    helm.sh/chart: diagon-1.0.0
   annotations:
     was/hook: pre-install,pre-upgrade
     was/hook-delete-policy: before-hook-creation,hook-succeeded
@@ -766,8 +766,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: diagon
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: diagon-0.1.0
+    app.kubernetes.io/version: 1.0.0
+    helm.sh/chart: diagon-1.0.0
 spec:
   type: ClusterIP
   selector:
@@ -794,9 +794,9 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: diagon
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 0.1.0
+    app.kubernetes.io/version: 1.0.0
     diagon.io/metrics: "true"
-    helm.sh/chart: diagon-0.1.0
+    helm.sh/chart: diagon-1.0.0
 spec:
   clusterIP: None
   selector:
@@ -821,9 +821,9 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: diagon
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 0.1.0
+    app.kubernetes.io/version: 1.0.0
     diagon.io/metrics: "true"
-    helm.sh/chart: diagon-0.1.0
+    helm.sh/chart: diagon-1.0.0
 spec:
   clusterIP: None
   selector:
@@ -853,9 +853,9 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: diagon
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 0.1.0
+    app.kubernetes.io/version: 1.0.0
     diagon.io/metrics: "true"
-    helm.sh/chart: diagon-0.1.0
+    helm.sh/chart: diagon-1.0.0
 spec:
   clusterIP: None
   publishNotReadyAddresses: true
@@ -889,8 +889,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: diagon
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: diagon-0.1.0
+    app.kubernetes.io/version: 1.0.0
+    helm.sh/chart: diagon-1.0.0
   annotations:
     was/hook: test
     was/hook-delete-policy: before-hook-creation
@@ -909,7 +909,7 @@ spec:
   containers:
     - name: test
       # The coordinator's image has curl, and the Kubernetes nodes can pull it.
-      image: "diagon-coordinator:0.1.0"
+      image: "diagon-coordinator:1.0.0"
       imagePullPolicy: IfNotPresent
       command: [bash, /test/smoke-test.sh]
       env:
@@ -955,8 +955,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: diagon
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: diagon-0.1.0
+    app.kubernetes.io/version: 1.0.0
+    helm.sh/chart: diagon-1.0.0
 spec:
   replicas: 1
   revisionHistoryLimit: 5
@@ -1016,7 +1016,7 @@ spec:
           whenUnsatisfiable: ScheduleAnyway
       containers:
         - name: coordinator
-          image: "diagon-coordinator:0.1.0"
+          image: "diagon-coordinator:1.0.0"
           imagePullPolicy: IfNotPresent
           securityContext:
             allowPrivilegeEscalation: false
@@ -1119,9 +1119,9 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: diagon
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 0.1.0
+    app.kubernetes.io/version: 1.0.0
     diagon.io/node-group: default
-    helm.sh/chart: diagon-0.1.0
+    helm.sh/chart: diagon-1.0.0
 spec:
   serviceName: search-diagon-data-headless
   replicas: 1
@@ -1182,7 +1182,7 @@ spec:
           whenUnsatisfiable: ScheduleAnyway
       containers:
         - name: data-node
-          image: "diagon-datanode:0.1.0"
+          image: "diagon-datanode:1.0.0"
           imagePullPolicy: IfNotPresent
           securityContext:
             allowPrivilegeEscalation: false
@@ -1301,8 +1301,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: diagon
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: diagon-0.1.0
+    app.kubernetes.io/version: 1.0.0
+    helm.sh/chart: diagon-1.0.0
 spec:
   serviceName: search-diagon-master-headless
   replicas: 1
@@ -1361,7 +1361,7 @@ spec:
           whenUnsatisfiable: ScheduleAnyway
       containers:
         - name: master
-          image: "diagon-master:0.1.0"
+          image: "diagon-master:1.0.0"
           imagePullPolicy: IfNotPresent
           securityContext:
             allowPrivilegeEscalation: false
@@ -1470,8 +1470,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: diagon
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: diagon-0.1.0
+    app.kubernetes.io/version: 1.0.0
+    helm.sh/chart: diagon-1.0.0
   annotations:
     was/hook: pre-install,pre-upgrade
     was/hook-delete-policy: before-hook-creation,hook-succeeded
@@ -1487,8 +1487,8 @@ spec:
         app.kubernetes.io/managed-by: Helm
         app.kubernetes.io/name: diagon
         app.kubernetes.io/part-of: diagon
-        app.kubernetes.io/version: 0.1.0
-        helm.sh/chart: diagon-0.1.0
+        app.kubernetes.io/version: 1.0.0
+        helm.sh/chart: diagon-1.0.0
     spec:
       restartPolicy: Never
       serviceAccountName: search-diagon-secrets
@@ -1505,7 +1505,7 @@ spec:
       containers:
         - name: secrets
           # The coordinator's image has curl and openssl.
-          image: "diagon-coordinator:0.1.0"
+          image: "diagon-coordinator:1.0.0"
           imagePullPolicy: IfNotPresent
           command: [bash, /scripts/secrets.sh]
           env:

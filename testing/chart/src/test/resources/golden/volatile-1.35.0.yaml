@@ -11,8 +11,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: diagon
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: diagon-0.1.0
+    app.kubernetes.io/version: 1.0.0
+    helm.sh/chart: diagon-1.0.0
 data:
   application.yaml: |
     diagon:
@@ -48,8 +48,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: diagon
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: diagon-0.1.0
+    app.kubernetes.io/version: 1.0.0
+    helm.sh/chart: diagon-1.0.0
 data:
   application.yaml: |
     diagon:
@@ -89,9 +89,9 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: diagon
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 0.1.0
+    app.kubernetes.io/version: 1.0.0
     diagon.io/node-group: default
-    helm.sh/chart: diagon-0.1.0
+    helm.sh/chart: diagon-1.0.0
 data:
   application.yaml: |
     diagon:
@@ -130,8 +130,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: diagon
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: diagon-0.1.0
+    app.kubernetes.io/version: 1.0.0
+    helm.sh/chart: diagon-1.0.0
 data:
   application.yaml: |
     {}
@@ -148,8 +148,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: diagon
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: diagon-0.1.0
+    app.kubernetes.io/version: 1.0.0
+    helm.sh/chart: diagon-1.0.0
 spec:
   type: ClusterIP
   selector:
@@ -176,9 +176,9 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: diagon
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 0.1.0
+    app.kubernetes.io/version: 1.0.0
     diagon.io/metrics: "true"
-    helm.sh/chart: diagon-0.1.0
+    helm.sh/chart: diagon-1.0.0
 spec:
   clusterIP: None
   selector:
@@ -203,9 +203,9 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: diagon
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 0.1.0
+    app.kubernetes.io/version: 1.0.0
     diagon.io/metrics: "true"
-    helm.sh/chart: diagon-0.1.0
+    helm.sh/chart: diagon-1.0.0
 spec:
   clusterIP: None
   selector:
@@ -235,9 +235,9 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: diagon
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 0.1.0
+    app.kubernetes.io/version: 1.0.0
     diagon.io/metrics: "true"
-    helm.sh/chart: diagon-0.1.0
+    helm.sh/chart: diagon-1.0.0
 spec:
   clusterIP: None
   publishNotReadyAddresses: true
@@ -271,8 +271,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: diagon
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: diagon-0.1.0
+    app.kubernetes.io/version: 1.0.0
+    helm.sh/chart: diagon-1.0.0
 spec:
   replicas: 1
   revisionHistoryLimit: 5
@@ -329,7 +329,7 @@ spec:
           whenUnsatisfiable: ScheduleAnyway
       containers:
         - name: coordinator
-          image: "diagon-coordinator:0.1.0"
+          image: "diagon-coordinator:1.0.0"
           imagePullPolicy: IfNotPresent
           securityContext:
             allowPrivilegeEscalation: false
@@ -417,9 +417,9 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: diagon
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 0.1.0
+    app.kubernetes.io/version: 1.0.0
     diagon.io/node-group: default
-    helm.sh/chart: diagon-0.1.0
+    helm.sh/chart: diagon-1.0.0
 spec:
   serviceName: search-data-headless
   replicas: 1
@@ -480,7 +480,7 @@ spec:
           whenUnsatisfiable: ScheduleAnyway
       containers:
         - name: data-node
-          image: "diagon-datanode:0.1.0"
+          image: "diagon-datanode:1.0.0"
           imagePullPolicy: IfNotPresent
           securityContext:
             allowPrivilegeEscalation: false
@@ -578,8 +578,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: diagon
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: diagon-0.1.0
+    app.kubernetes.io/version: 1.0.0
+    helm.sh/chart: diagon-1.0.0
 spec:
   serviceName: search-master-headless
   replicas: 1
@@ -638,7 +638,7 @@ spec:
           whenUnsatisfiable: ScheduleAnyway
       containers:
         - name: master
-          image: "diagon-master:0.1.0"
+          image: "diagon-master:1.0.0"
           imagePullPolicy: IfNotPresent
           securityContext:
             allowPrivilegeEscalation: false

@@ -11,8 +11,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: diagon
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: diagon-0.1.0
+    app.kubernetes.io/version: 1.0.0
+    helm.sh/chart: diagon-1.0.0
 spec:
   podSelector:
     matchLabels:
@@ -50,8 +50,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: diagon
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: diagon-0.1.0
+    app.kubernetes.io/version: 1.0.0
+    helm.sh/chart: diagon-1.0.0
 spec:
   podSelector:
     matchLabels:
@@ -88,8 +88,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: diagon
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: diagon-0.1.0
+    app.kubernetes.io/version: 1.0.0
+    helm.sh/chart: diagon-1.0.0
 spec:
   podSelector:
     matchLabels:
@@ -125,8 +125,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: diagon
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: diagon-0.1.0
+    app.kubernetes.io/version: 1.0.0
+    helm.sh/chart: diagon-1.0.0
 spec:
   maxUnavailable: 1
   selector:
@@ -147,8 +147,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: diagon
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: diagon-0.1.0
+    app.kubernetes.io/version: 1.0.0
+    helm.sh/chart: diagon-1.0.0
 spec:
   maxUnavailable: 1
   unhealthyPodEvictionPolicy: AlwaysAllow
@@ -170,8 +170,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: diagon
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: diagon-0.1.0
+    app.kubernetes.io/version: 1.0.0
+    helm.sh/chart: diagon-1.0.0
 spec:
   maxUnavailable: 1
   selector:
@@ -192,8 +192,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: diagon
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: diagon-0.1.0
+    app.kubernetes.io/version: 1.0.0
+    helm.sh/chart: diagon-1.0.0
 automountServiceAccountToken: false
 ---
 # Source: diagon/templates/access.yaml
@@ -208,8 +208,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: diagon
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: diagon-0.1.0
+    app.kubernetes.io/version: 1.0.0
+    helm.sh/chart: diagon-1.0.0
 automountServiceAccountToken: false
 ---
 # Source: diagon/templates/access.yaml
@@ -224,8 +224,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: diagon
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: diagon-0.1.0
+    app.kubernetes.io/version: 1.0.0
+    helm.sh/chart: diagon-1.0.0
 automountServiceAccountToken: false
 ---
 # Source: diagon/templates/secrets-job.yaml
@@ -240,8 +240,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: diagon
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: diagon-0.1.0
+    app.kubernetes.io/version: 1.0.0
+    helm.sh/chart: diagon-1.0.0
   annotations:
     was/hook: pre-install,pre-upgrade
     was/hook-delete-policy: before-hook-creation,hook-succeeded
@@ -259,8 +259,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: diagon
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: diagon-0.1.0
+    app.kubernetes.io/version: 1.0.0
+    helm.sh/chart: diagon-1.0.0
 data:
   application.yaml: |
     diagon:
@@ -302,8 +302,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: diagon
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: diagon-0.1.0
+    app.kubernetes.io/version: 1.0.0
+    helm.sh/chart: diagon-1.0.0
 data:
   application.yaml: |
     diagon:
@@ -350,9 +350,9 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: diagon
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 0.1.0
+    app.kubernetes.io/version: 1.0.0
     diagon.io/node-group: a
-    helm.sh/chart: diagon-0.1.0
+    helm.sh/chart: diagon-1.0.0
 data:
   application.yaml: |
     diagon:
@@ -395,9 +395,9 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: diagon
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 0.1.0
+    app.kubernetes.io/version: 1.0.0
     diagon.io/node-group: b
-    helm.sh/chart: diagon-0.1.0
+    helm.sh/chart: diagon-1.0.0
 data:
   application.yaml: |
     diagon:
@@ -440,9 +440,9 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: diagon
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 0.1.0
+    app.kubernetes.io/version: 1.0.0
     diagon.io/node-group: cold
-    helm.sh/chart: diagon-0.1.0
+    helm.sh/chart: diagon-1.0.0
 data:
   application.yaml: |
     diagon:
@@ -486,8 +486,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: diagon
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: diagon-0.1.0
+    app.kubernetes.io/version: 1.0.0
+    helm.sh/chart: diagon-1.0.0
 data:
   application.yaml: |
     {}
@@ -504,8 +504,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: diagon
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: diagon-0.1.0
+    app.kubernetes.io/version: 1.0.0
+    helm.sh/chart: diagon-1.0.0
   annotations:
     was/hook: pre-install,pre-upgrade
     was/hook-delete-policy: before-hook-creation,hook-succeeded
@@ -652,8 +652,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: diagon
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: diagon-0.1.0
+    app.kubernetes.io/version: 1.0.0
+    helm.sh/chart: diagon-1.0.0
 data:
   smoke-test.sh: |
     #!/bin/bash
@@ -740,8 +740,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: diagon
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: diagon-0.1.0
+    app.kubernetes.io/version: 1.0.0
+    helm.sh/chart: diagon-1.0.0
 rules:
   - apiGroups: [""]
     resources: [configmaps]
@@ -760,8 +760,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: diagon
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: diagon-0.1.0
+    app.kubernetes.io/version: 1.0.0
+    helm.sh/chart: diagon-1.0.0
 rules:
   - apiGroups: [""]
     resources: [configmaps]
@@ -788,8 +788,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: diagon
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: diagon-0.1.0
+    app.kubernetes.io/version: 1.0.0
+    helm.sh/chart: diagon-1.0.0
 rules:
   - apiGroups: [""]
     resources: [configmaps]
@@ -808,8 +808,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: diagon
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: diagon-0.1.0
+    app.kubernetes.io/version: 1.0.0
+    helm.sh/chart: diagon-1.0.0
   annotations:
     was/hook: pre-install,pre-upgrade
     was/hook-delete-policy: before-hook-creation,hook-succeeded
@@ -835,8 +835,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: diagon
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: diagon-0.1.0
+    app.kubernetes.io/version: 1.0.0
+    helm.sh/chart: diagon-1.0.0
 roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: Role
@@ -858,8 +858,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: diagon
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: diagon-0.1.0
+    app.kubernetes.io/version: 1.0.0
+    helm.sh/chart: diagon-1.0.0
 roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: Role
@@ -881,8 +881,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: diagon
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: diagon-0.1.0
+    app.kubernetes.io/version: 1.0.0
+    helm.sh/chart: diagon-1.0.0
 roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: Role
@@ -904,8 +904,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: diagon
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: diagon-0.1.0
+    app.kubernetes.io/version: 1.0.0
+    helm.sh/chart: diagon-1.0.0
   annotations:
     was/hook: pre-install,pre-upgrade
     was/hook-delete-policy: before-hook-creation,hook-succeeded
@@ -930,8 +930,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: diagon
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: diagon-0.1.0
+    app.kubernetes.io/version: 1.0.0
+    helm.sh/chart: diagon-1.0.0
 spec:
   type: ClusterIP
   selector:
@@ -958,9 +958,9 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: diagon
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 0.1.0
+    app.kubernetes.io/version: 1.0.0
     diagon.io/metrics: "true"
-    helm.sh/chart: diagon-0.1.0
+    helm.sh/chart: diagon-1.0.0
 spec:
   clusterIP: None
   selector:
@@ -985,9 +985,9 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: diagon
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 0.1.0
+    app.kubernetes.io/version: 1.0.0
     diagon.io/metrics: "true"
-    helm.sh/chart: diagon-0.1.0
+    helm.sh/chart: diagon-1.0.0
 spec:
   clusterIP: None
   selector:
@@ -1017,9 +1017,9 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: diagon
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 0.1.0
+    app.kubernetes.io/version: 1.0.0
     diagon.io/metrics: "true"
-    helm.sh/chart: diagon-0.1.0
+    helm.sh/chart: diagon-1.0.0
 spec:
   clusterIP: None
   publishNotReadyAddresses: true
@@ -1053,8 +1053,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: diagon
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: diagon-0.1.0
+    app.kubernetes.io/version: 1.0.0
+    helm.sh/chart: diagon-1.0.0
   annotations:
     was/hook: test
     was/hook-delete-policy: before-hook-creation
@@ -1073,7 +1073,7 @@ spec:
   containers:
     - name: test
       # The coordinator's image has curl, and the Kubernetes nodes can pull it.
-      image: "diagon-coordinator:0.1.0"
+      image: "diagon-coordinator:1.0.0"
       imagePullPolicy: IfNotPresent
       command: [bash, /test/smoke-test.sh]
       env:
@@ -1119,8 +1119,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: diagon
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: diagon-0.1.0
+    app.kubernetes.io/version: 1.0.0
+    helm.sh/chart: diagon-1.0.0
 spec:
   replicas: 2
   revisionHistoryLimit: 5
@@ -1180,7 +1180,7 @@ spec:
           whenUnsatisfiable: ScheduleAnyway
       containers:
         - name: coordinator
-          image: "diagon-coordinator:0.1.0"
+          image: "diagon-coordinator:1.0.0"
           imagePullPolicy: IfNotPresent
           securityContext:
             allowPrivilegeEscalation: false
@@ -1283,9 +1283,9 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: diagon
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 0.1.0
+    app.kubernetes.io/version: 1.0.0
     diagon.io/node-group: a
-    helm.sh/chart: diagon-0.1.0
+    helm.sh/chart: diagon-1.0.0
 spec:
   serviceName: search-diagon-data-headless
   replicas: 2
@@ -1347,7 +1347,7 @@ spec:
           whenUnsatisfiable: ScheduleAnyway
       containers:
         - name: data-node
-          image: "diagon-datanode:0.1.0"
+          image: "diagon-datanode:1.0.0"
           imagePullPolicy: IfNotPresent
           securityContext:
             allowPrivilegeEscalation: false
@@ -1466,9 +1466,9 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: diagon
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 0.1.0
+    app.kubernetes.io/version: 1.0.0
     diagon.io/node-group: b
-    helm.sh/chart: diagon-0.1.0
+    helm.sh/chart: diagon-1.0.0
 spec:
   serviceName: search-diagon-data-headless
   replicas: 1
@@ -1530,7 +1530,7 @@ spec:
           whenUnsatisfiable: ScheduleAnyway
       containers:
         - name: data-node
-          image: "diagon-datanode:0.1.0"
+          image: "diagon-datanode:1.0.0"
           imagePullPolicy: IfNotPresent
           securityContext:
             allowPrivilegeEscalation: false
@@ -1649,9 +1649,9 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: diagon
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 0.1.0
+    app.kubernetes.io/version: 1.0.0
     diagon.io/node-group: cold
-    helm.sh/chart: diagon-0.1.0
+    helm.sh/chart: diagon-1.0.0
 spec:
   serviceName: search-diagon-data-headless
   replicas: 1
@@ -1705,7 +1705,7 @@ spec:
           whenUnsatisfiable: ScheduleAnyway
       containers:
         - name: data-node
-          image: "diagon-datanode:0.1.0"
+          image: "diagon-datanode:1.0.0"
           imagePullPolicy: IfNotPresent
           securityContext:
             allowPrivilegeEscalation: false
@@ -1825,8 +1825,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: diagon
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: diagon-0.1.0
+    app.kubernetes.io/version: 1.0.0
+    helm.sh/chart: diagon-1.0.0
 spec:
   serviceName: search-diagon-master-headless
   replicas: 3
@@ -1885,7 +1885,7 @@ spec:
           whenUnsatisfiable: ScheduleAnyway
       containers:
         - name: master
-          image: "diagon-master:0.1.0"
+          image: "diagon-master:1.0.0"
           imagePullPolicy: IfNotPresent
           securityContext:
             allowPrivilegeEscalation: false
@@ -1994,8 +1994,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: diagon
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: diagon-0.1.0
+    app.kubernetes.io/version: 1.0.0
+    helm.sh/chart: diagon-1.0.0
   annotations:
     was/hook: pre-install,pre-upgrade
     was/hook-delete-policy: before-hook-creation,hook-succeeded
@@ -2011,8 +2011,8 @@ spec:
         app.kubernetes.io/managed-by: Helm
         app.kubernetes.io/name: diagon
         app.kubernetes.io/part-of: diagon
-        app.kubernetes.io/version: 0.1.0
-        helm.sh/chart: diagon-0.1.0
+        app.kubernetes.io/version: 1.0.0
+        helm.sh/chart: diagon-1.0.0
     spec:
       restartPolicy: Never
       serviceAccountName: search-diagon-secrets
@@ -2029,7 +2029,7 @@ spec:
       containers:
         - name: secrets
           # The coordinator's image has curl and openssl.
-          image: "diagon-coordinator:0.1.0"
+          image: "diagon-coordinator:1.0.0"
           imagePullPolicy: IfNotPresent
           command: [bash, /scripts/secrets.sh]
           env:

@@ -1,7 +1,7 @@
 package io.diagon.datanode;
 
-import io.diagon.cluster.BuildVersion;
 import io.diagon.cluster.ClusterState;
+import io.diagon.cluster.FeatureLevels;
 import io.diagon.cluster.ShardKey;
 import io.diagon.datanode.admission.IndexingPressure;
 import io.diagon.datanode.admission.ScriptPool;
@@ -17,6 +17,7 @@ import io.diagon.datanode.cluster.ShardAssignmentReconciler;
 import io.diagon.datanode.cluster.StartupReadiness;
 import io.diagon.datanode.cluster.StateFile;
 import io.diagon.datanode.disk.DiskSpace;
+import io.diagon.datanode.format.FileFormat;
 import io.diagon.datanode.metrics.MetricSources;
 import io.diagon.datanode.metrics.NodeGauges;
 import io.diagon.datanode.metrics.NodeMetrics;
@@ -65,8 +66,10 @@ import io.diagon.datanode.snapshot.SnapshotRunner;
 import io.diagon.datanode.split.Splits;
 import io.diagon.datanode.write.PrimaryWriter;
 import io.diagon.datanode.write.ShardReader;
+import io.diagon.membership.FeatureLevelFile;
 import io.diagon.membership.LeaderClient;
 import io.diagon.membership.MasterAddresses;
+import io.diagon.membership.MasterVersions;
 import io.diagon.membership.Membership;
 import io.diagon.memory.BreakerLimit;
 import io.diagon.memory.RequestBreaker;
@@ -109,6 +112,8 @@ public final class DataNode implements AutoCloseable {
 
     private final DataNodeSettings settings;
     private final NodeIdentity identity;
+    private final FeatureLevelFile featureLevel;
+    private final EngineProvider plain;
     private final ShardStore store;
     private final CallJournal journal;
     private final DiskSpace diskSpace;
@@ -176,10 +181,16 @@ public final class DataNode implements AutoCloseable {
             throws IOException {
         this.settings = settings;
         this.attributes = settings.attributes();
+        MasterAddresses masters = MasterAddresses.of(settings.masters());
+        Function<String, ManagedChannel> toMaster = address -> channels.apply(NodeRole.MASTER, address);
+        // Both checks of the version come before the first change of a file.
+        this.featureLevel = new FeatureLevelFile(settings.data());
+        MasterVersions.requireSupported(masters.current(), toMaster);
         this.identity = NodeIdentity.open(settings.data());
         this.store = new ShardStore(settings.data());
         CrashLoopDetector crashes = new CrashLoopDetector(store);
         this.journal = crashes.inspect(settings.data().resolve("calls"));
+        this.plain = plain;
         EngineProvider engines = new JournaledEngines(plain, journal);
         this.diskSpace = new DiskSpace(settings.data());
         this.stateFile = new StateFile(settings.data().resolve("cluster-state"));
@@ -187,8 +198,6 @@ public final class DataNode implements AutoCloseable {
         this.pools = ThreadPools.of(settings.limits());
         this.timer = new ScheduledThreadPoolExecutor(
                 2, Thread.ofPlatform().name("diagon-timer-", 0).daemon().factory());
-        MasterAddresses masters = MasterAddresses.of(settings.masters());
-        Function<String, ManagedChannel> toMaster = address -> channels.apply(NodeRole.MASTER, address);
         this.heartbeats = new LeaderClient(masters::current, toMaster, state::current);
         this.membership = new Membership(heartbeats, this::node, this::report, HEARTBEAT_INTERVAL);
         this.stateWatcher = new ClusterStateWatcher(
@@ -306,7 +315,9 @@ public final class DataNode implements AutoCloseable {
                 writes,
                 metrics);
         return new Services(
-                LargeRequests.charged(new ShardSearchGrpcService(queryPhase, fetch, shards, readers, breaker), breaker),
+                LargeRequests.charged(
+                        new ShardSearchGrpcService(queryPhase, fetch, shards, readers, breaker, metrics::slowLog),
+                        breaker),
                 LargeRequests.charged(
                         new ShardWriteGrpcService(
                                 writer,
@@ -365,6 +376,7 @@ public final class DataNode implements AutoCloseable {
     public synchronized void start(Server started) throws IOException {
         server = started;
         state.restore(stateFile.read());
+        applyFeatureLevel(state.current().featureLevel());
         reconciler.reconcile(reconciler.keys());
         membership.start();
         stateWatcher.start();
@@ -390,6 +402,7 @@ public final class DataNode implements AutoCloseable {
 
     private void applyState(ClusterState before, ClusterState newest) {
         long start = System.nanoTime();
+        applyFeatureLevel(newest.featureLevel());
         dangling.keepIfAdopted(before, newest);
         reconciler.confirm();
         connections.retain(newest.nodes().values());
@@ -397,6 +410,16 @@ public final class DataNode implements AutoCloseable {
         splits.reconcile();
         metrics.stateApplied(System.nanoTime() - start);
         stateFile.write(newest);
+    }
+
+    private void applyFeatureLevel(int level) {
+        try {
+            featureLevel.raise(level);
+            FileFormat.setFeatureLevel(level);
+            plain.setFileVersion(FileFormat.SEGMENT.written());
+        } catch (IOException e) {
+            LOG.warn("feature level can not be stored, so new files keep their formats [{}]", level, e);
+        }
     }
 
     private void everySecond() {
@@ -423,7 +446,7 @@ public final class DataNode implements AutoCloseable {
     }
 
     private Node node() {
-        return Node.newBuilder()
+        return FeatureLevels.thisNode()
                 .setId(identity.id())
                 .setName(settings.name())
                 .setEphemeralId(identity.ephemeralId())
@@ -434,7 +457,6 @@ public final class DataNode implements AutoCloseable {
                 .setSearchOnly(settings.snapshots().searchOnly())
                 .putAllAttributes(attributes)
                 .setWriteBufferBytes(settings.limits().writeBufferBytes())
-                .setVersion(BuildVersion.CURRENT)
                 .build();
     }
 

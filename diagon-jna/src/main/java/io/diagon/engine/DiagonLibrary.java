@@ -8,7 +8,7 @@ import com.sun.jna.NativeLibrary;
  */
 final class DiagonLibrary {
     /** {@code DIAGON_ABI_VERSION} of the header that this class was written for. */
-    private static final int ABI_VERSION = 13;
+    private static final int ABI_VERSION = 14;
 
     static {
         Native.register(DiagonLibrary.class, NativeLibrary.getInstance("diagon"));
@@ -142,4 +142,8 @@ final class DiagonLibrary {
     static native void diagon_memory_limit(long bytes, long processBytes);
 
     static native void diagon_search_threads(int threads);
+
+    static native int diagon_file_version(int version);
+
+    static native void diagon_search_usage(long[] out);
 }

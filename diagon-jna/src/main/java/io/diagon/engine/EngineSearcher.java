@@ -17,6 +17,11 @@ public interface EngineSearcher extends AutoCloseable {
      */
     ByteString search(ByteString request, int ordinal, long timeoutMillis, Cancellation cancellation);
 
+    /** Of the last successful {@link #search} of the calling platform thread. */
+    default SearchUsage lastUsage() {
+        return SearchUsage.UNKNOWN;
+    }
+
     /** Loads documents of this searcher as a {@code FetchSpec} says, and returns a {@code ShardFetchResponse}. */
     ByteString fetch(ByteString fetchSpec, int[] docs);
 

@@ -40,6 +40,13 @@ final class NativeSearcher implements EngineSearcher {
     }
 
     @Override
+    public SearchUsage lastUsage() {
+        long[] values = new long[5];
+        DiagonLibrary.diagon_search_usage(values);
+        return new SearchUsage(values[0], values[1], values[2], values[3], values[4]);
+    }
+
+    @Override
     public ByteString fetch(ByteString fetchSpec, int[] docs) {
         try (NativeCall call = new NativeCall()) {
             NativeCall.Argument spec = call.argument(fetchSpec);

@@ -105,6 +105,13 @@ public final class NativeShardEngine implements ShardEngine {
         DiagonLibrary.diagon_memory_limit(bytes, processBytes);
     }
 
+    /** Sets the format of new segments and commits in this process. Fails with {@code UNSUPPORTED_FORMAT}. */
+    public static void setFileVersion(int version) {
+        try (NativeCall call = new NativeCall()) {
+            call.check(DiagonLibrary.diagon_file_version(version));
+        }
+    }
+
     /** Lets a long search start helper threads while fewer threads than this search in the process. */
     public static void limitSearchThreads(int threads) {
         DiagonLibrary.diagon_search_threads(threads);

@@ -1,6 +1,7 @@
 package io.diagon.coordinator.config;
 
 import io.diagon.cluster.ClusterState;
+import io.diagon.coordinator.api.insights.TopQueries;
 import io.diagon.coordinator.core.access.resources.SecuritySource;
 import io.diagon.coordinator.core.cluster.ClusterStateWatcher;
 import io.diagon.coordinator.core.cluster.CrashingRequests;
@@ -147,6 +148,14 @@ class SearchConfiguration {
     }
 
     @Bean
+    TopQueries topQueries(ClusterStateWatcher watcher) {
+        TopQueries queries = new TopQueries();
+        watcher.onChange(state -> queries.configure(state.settings()));
+        queries.configure(watcher.current().settings());
+        return queries;
+    }
+
+    @Bean
     Searches searches(
             ClusterStateWatcher watcher,
             DocumentReader reader,
@@ -155,8 +164,10 @@ class SearchConfiguration {
             SearchPhases phases,
             PointsInTime pointsInTime,
             SearchContexts contexts,
-            SearchTasks tasks) {
-        return new Searches(watcher::current, reader, pipelines, embeddings, phases, pointsInTime, contexts, tasks);
+            SearchTasks tasks,
+            TopQueries topQueries) {
+        return new Searches(
+                watcher::current, reader, pipelines, embeddings, phases, pointsInTime, contexts, tasks, topQueries);
     }
 
     @Bean

@@ -22,6 +22,7 @@ import io.diagon.ingest.IngestPipelines;
 import io.diagon.ingest.pipeline.OperationStats;
 import io.diagon.ingest.processors.ProcessorFiles;
 import io.diagon.membership.MasterAddresses;
+import io.diagon.membership.MasterVersions;
 import io.diagon.memory.RequestBreaker;
 import io.diagon.script.ScriptThreads;
 import io.micrometer.core.instrument.FunctionCounter;
@@ -37,7 +38,9 @@ class WriteConfiguration {
     @Bean
     MasterClient masterClient(
             ClusterConfiguration.DiscoveryProperties discovery, GrpcChannels channels, ClusterStateWatcher watcher) {
-        return new MasterClient(MasterAddresses.of(discovery.masters()), channels::open, watcher);
+        MasterAddresses masters = MasterAddresses.of(discovery.masters());
+        MasterVersions.requireSupported(masters.current(), channels::open);
+        return new MasterClient(masters, channels::open, watcher);
     }
 
     @Bean

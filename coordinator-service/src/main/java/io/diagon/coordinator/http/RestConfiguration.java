@@ -3,6 +3,7 @@ package io.diagon.coordinator.http;
 import io.diagon.coordinator.core.cluster.ClusterStateWatcher;
 import io.diagon.memory.BreakerLimit;
 import io.diagon.memory.RequestBreaker;
+import io.diagon.tracing.Tracing;
 import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
@@ -38,6 +39,7 @@ class RestConfiguration {
             RestRoutes routes,
             Optional<RestSecurity> security,
             MeterRegistry meters,
+            Tracing tracing,
             RequestBreaker breaker,
             LoopResources loops,
             Cors cors,
@@ -57,7 +59,7 @@ class RestConfiguration {
                 .description("limit for the request bodies in memory")
                 .register(meters);
         return new HttpConnections(
-                new RestDispatcher(routes, new RestMetrics(meters), cors),
+                new RestDispatcher(routes, new RestMetrics(meters), cors, tracing),
                 security.orElse(RestSecurity.OFF),
                 bodies,
                 stats,

@@ -9,6 +9,8 @@ import io.diagon.dsl.format.DateMathNames;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.memory.CurrentUser;
+import io.diagon.tracing.Trace;
+import io.diagon.tracing.Tracing;
 import io.netty.channel.EventLoop;
 import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpRequest;
@@ -34,14 +36,15 @@ import org.slf4j.MDC;
 final class RestDispatcher {
     private static final Logger LOG = LoggerFactory.getLogger(RestDispatcher.class);
     private static final String OLD_PLUGINS = "/_opendistro/";
-    private static final String OPAQUE_ID = "X-Opaque-Id";
 
     private final RestRoutes routes;
     private final RestMetrics metrics;
     private final Cors cors;
+    private final Tracing tracing;
     private final ConsoleFiles console = new ConsoleFiles();
 
-    RestDispatcher(RestRoutes routes, RestMetrics metrics, Cors cors) {
+    RestDispatcher(RestRoutes routes, RestMetrics metrics, Cors cors, Tracing tracing) {
+        this.tracing = tracing;
         this.cors = cors;
         this.routes = routes;
         this.metrics = metrics;
@@ -75,6 +78,7 @@ final class RestDispatcher {
         private RestApi api = RestApi.OTHER;
         private @Nullable Throwable cause;
         private boolean isAudited;
+        private Trace trace = Trace.NONE;
 
         Exchange(
                 HttpRequest request,
@@ -87,13 +91,13 @@ final class RestDispatcher {
             this.body = body;
             this.out = out;
             this.loop = loop;
-            this.opaqueId = request.headers().get(OPAQUE_ID);
+            this.opaqueId = request.headers().get(Tracing.OPAQUE_ID);
         }
 
         void start(@Nullable Exception rejection) {
             metrics.requestStarted();
             if (opaqueId != null) {
-                out.header(OPAQUE_ID, opaqueId);
+                out.header(Tracing.OPAQUE_ID, opaqueId);
             }
             if (rejection == null && ConsoleFiles.serves(request)) {
                 Thread.startVirtualThread(this::serveConsole);
@@ -136,6 +140,7 @@ final class RestDispatcher {
                     Cors.rejectOtherSites(request);
                 }
                 Access access = login.authorize(route.action(), parameters.getOrDefault("index", ""));
+                trace = tracing.begin(() -> method + " " + route.path(), request.headers()::get);
                 parameters.computeIfPresent("index", (_, indices) -> access.inTenant(indices));
                 BodyDecoder decoder = BodyDecoder.of(request, body.size(), route.otherContentType());
                 Runnable work = () -> handle(route, decoder, new Target(method, path, parameters, access));
@@ -217,16 +222,20 @@ final class RestDispatcher {
                 if (timer != null) {
                     timer.cancel(false);
                 }
-                try {
-                    if (pending.isReady()) {
-                        advance(pending);
-                    } else {
-                        Thread.startVirtualThread(() -> advance(pending));
-                    }
-                } catch (RuntimeException failure) {
-                    respond(onFailure(failure));
-                }
+                trace.run(() -> advanceIfReady(pending));
             });
+        }
+
+        private void advanceIfReady(PendingResult<RestResponse> pending) {
+            try {
+                if (pending.isReady()) {
+                    advance(pending);
+                } else {
+                    Thread.startVirtualThread(() -> advance(pending));
+                }
+            } catch (RuntimeException failure) {
+                respond(onFailure(failure));
+            }
         }
 
         private void advance(PendingResult<RestResponse> pending) {
@@ -242,14 +251,14 @@ final class RestDispatcher {
             });
         }
 
-        /** Works for the request's user, and adds the client's {@code X-Opaque-Id} to everything that is logged meanwhile. */
+        /** Works for the request's user and in its trace, and adds the client's {@code X-Opaque-Id} to everything that is logged meanwhile. */
         private void inContext(Runnable work) {
             if (opaqueId == null) {
-                CurrentUser.run(body.memory().user(), work);
+                CurrentUser.run(body.memory().user(), () -> trace.run(work));
                 return;
             }
             try (var _ = MDC.putCloseable("opaque_id", opaqueId)) {
-                CurrentUser.run(body.memory().user(), work);
+                CurrentUser.run(body.memory().user(), () -> trace.run(work));
             }
         }
 
@@ -273,6 +282,7 @@ final class RestDispatcher {
                 out.abort();
                 LOG.debug("response could not be sent", failure);
             }
+            trace.end();
             body.close();
             metrics.requestEnded();
         }
@@ -295,6 +305,8 @@ final class RestDispatcher {
                 ResponseWriter.write(written, query, out);
             }
             out.finish();
+            (written.status() < 500 ? trace : trace.failed(Integer.toString(written.status())))
+                    .tag("http.response.status_code", written.status());
             metrics.recordResponse(api, written.status(), System.nanoTime() - startNanos, cause);
         }
     }

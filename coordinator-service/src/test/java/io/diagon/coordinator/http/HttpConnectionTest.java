@@ -8,6 +8,7 @@ import io.diagon.coordinator.core.access.Action;
 import io.diagon.coordinator.core.cluster.PendingResult;
 import io.diagon.error.SearchException;
 import io.diagon.memory.RequestBreaker;
+import io.diagon.tracing.Tracing;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.buffer.Unpooled;
@@ -104,7 +105,8 @@ class HttpConnectionTest {
                 new RestDispatcher(
                         routes,
                         new RestMetrics(new SimpleMeterRegistry()),
-                        new Cors(true, "/https://.*\\.example/", 60, "GET", "", false)),
+                        new Cors(true, "/https://.*\\.example/", 60, "GET", "", false),
+                        Tracing.OFF),
                 (request, _) -> request.uri().equals("/stranger")
                         ? CompletableFuture.completedFuture(new Refused(Authenticator.unauthorized()))
                         : RestSecurity.Login.UNRESTRICTED,

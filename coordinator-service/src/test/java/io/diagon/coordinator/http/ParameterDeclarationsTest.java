@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.diagon.coordinator.CoordinatorApplication;
 import io.diagon.coordinator.core.access.Action;
+import io.diagon.testing.Certificates;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -13,22 +14,31 @@ import java.util.TreeSet;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.context.ConfigurableApplicationContext;
 
 /** A route reads a URL parameter, rejects it, or declares that it has no effect. */
 class ParameterDeclarationsTest {
-    private static final Path PAGE = Path.of("../docs/reference/parameters.md");
     private static final Parameter<Boolean> READ = Parameter.flag("read");
     private static final Parameter<Boolean> FORGOTTEN = Parameter.flag("forgotten");
 
     private static ConfigurableApplicationContext application;
 
+    /** Security adds routes. */
     @BeforeAll
-    static void start() {
+    static void start(@TempDir Path security) throws IOException {
+        Certificates.issue(security);
         application = new SpringApplicationBuilder(CoordinatorApplication.class)
                 .properties("spring.config.name=coordinator")
-                .run("--server.port=0", "--diagon.masters=127.0.0.1:1");
+                .run(
+                        "--server.port=0",
+                        "--diagon.masters=127.0.0.1:1",
+                        "--diagon.security.enabled=true",
+                        "--diagon.security.metrics-port=0",
+                        "--diagon.security.transport.directory=" + security.resolve("coordinator"),
+                        "--diagon.security.admin.password-file="
+                                + Files.writeString(security.resolve("password"), "correct horse"));
     }
 
     @AfterAll
@@ -67,12 +77,21 @@ class ParameterDeclarationsTest {
 
     @Test
     void theDocumentationListsTheParametersWithoutEffect() throws IOException {
-        String page = ParametersPage.of(application.getBean(RestRoutes.class));
+        assertPage("parameters.md", ParametersPage.of(application.getBean(RestRoutes.class)));
+    }
+
+    @Test
+    void theDocumentationListsAllEndpoints() throws IOException {
+        assertPage("endpoints.md", EndpointsPage.of(application.getBean(RestRoutes.class)));
+    }
+
+    private static void assertPage(String name, String page) throws IOException {
+        Path file = Path.of("../docs/reference", name);
         if (Boolean.getBoolean("parameters.write")) {
-            Files.writeString(PAGE, page);
+            Files.writeString(file, page);
         }
-        assertThat(Files.readString(PAGE))
-                .as("write %s anew with: %s", PAGE, ParametersPage.COMMAND)
+        assertThat(Files.readString(file))
+                .as("write %s anew with: %s", file, ParametersPage.COMMAND)
                 .isEqualTo(page);
     }
 }

@@ -49,7 +49,7 @@ final class ParametersPage {
         return parameter.whyNoEffect().map(reason -> "`" + parameter.name() + "` | " + reason);
     }
 
-    private static String list(List<RestRoute> routes) {
+    static String list(List<RestRoute> routes) {
         Map<String, Set<RestMethod>> methods = new TreeMap<>();
         routes.forEach(route ->
                 methods.computeIfAbsent(route.path(), _ -> new TreeSet<>()).add(route.method()));

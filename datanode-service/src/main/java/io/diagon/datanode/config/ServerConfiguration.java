@@ -49,7 +49,7 @@ class ServerConfiguration {
         return node.services().dangling();
     }
 
-    /** Services have no interceptors: each would cost time in every call. */
+    /** Services have none of Spring's interceptors: each would cost time in every call. */
     @Bean
     GrpcServiceConfigurer plainServices() {
         return (service, server) -> service.service().bindService();

@@ -2,11 +2,14 @@ package io.diagon.datanode.metrics;
 
 import io.diagon.datanode.shard.ShardObserver;
 import io.diagon.metrics.LatencyBuckets;
+import io.diagon.protocol.node.SlowLogEntries;
 import io.diagon.protocol.shard.ShardRecovery;
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Timer;
 import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Deque;
 import java.util.EnumMap;
 import java.util.Locale;
 import java.util.Map;
@@ -14,6 +17,9 @@ import java.util.concurrent.TimeUnit;
 
 /** The timers and counters that the code writes to. Thread-safe. */
 public final class NodeMetrics implements ShardObserver {
+    private static final int KEPT_SLOW_ENTRIES = 100;
+
+    private final Deque<SlowLogEntries.Entry> slowLog = new ArrayDeque<>();
     private final MeterRegistry registry;
     private final NodeSampler sampler = new NodeSampler();
     private final Timer query;
@@ -200,5 +206,22 @@ public final class NodeMetrics implements ShardObserver {
     @Override
     public void failed() {
         failures.increment();
+    }
+
+    @Override
+    public void slow(SlowLogEntries.Entry entry) {
+        synchronized (slowLog) {
+            if (slowLog.size() == KEPT_SLOW_ENTRIES) {
+                slowLog.removeFirst();
+            }
+            slowLog.addLast(entry);
+        }
+    }
+
+    /** The last hundred entries, the oldest first. */
+    public SlowLogEntries slowLog() {
+        synchronized (slowLog) {
+            return SlowLogEntries.newBuilder().addAllEntries(slowLog).build();
+        }
     }
 }

@@ -9,6 +9,7 @@ import io.diagon.engine.EngineSearcher;
 import io.diagon.engine.EngineView;
 import io.diagon.engine.MemoryCategory;
 import io.diagon.engine.PreparedBatch;
+import io.diagon.engine.SearchUsage;
 import io.diagon.engine.ShardEngine;
 import io.diagon.engine.ViewTransfer;
 import io.diagon.protocol.mapping.AnalysisSettings;
@@ -201,6 +202,11 @@ public final class JournaledEngines implements EngineProvider {
         }
 
         private record Searcher(EngineSearcher searcher, Calls calls) implements EngineSearcher {
+            @Override
+            public SearchUsage lastUsage() {
+                return searcher.lastUsage();
+            }
+
             @Override
             public long generation() {
                 return searcher.generation();

@@ -3,6 +3,7 @@ package io.diagon.datanode.repository;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.MessageLite;
 import com.google.protobuf.Parser;
+import io.diagon.datanode.format.FileFormat;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.protocol.repository.SnapshotMetadata;
@@ -47,7 +48,7 @@ import org.jspecify.annotations.Nullable;
  * </pre>
  *
  * No blob ever changes, and no blob lists the snapshots. So a crash at any point leaves only blobs that no snapshot uses. A message is stored with
- * a byte before it that tells whether it is compressed, and the CRC-32C of both after it.
+ * a byte before it, and the CRC-32C of both after it. The lowest bit of the byte tells whether the message is compressed, and the others are its version.
  */
 public final class BlobRepository {
     static final String SNAPSHOTS = "snapshots";
@@ -202,7 +203,7 @@ public final class BlobRepository {
 
     static byte[] encode(MessageLite message, boolean compresses) throws IOException {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
-        bytes.write(compresses ? 1 : 0);
+        bytes.write(FileFormat.REPOSITORY.written() << 1 | (compresses ? 1 : 0));
         try (OutputStream out = compresses ? new GZIPOutputStream(bytes) : bytes) {
             message.writeTo(out);
         }
@@ -213,15 +214,16 @@ public final class BlobRepository {
                 .array();
     }
 
-    static <T> T decode(byte[] content, Parser<T> parser) throws IOException {
+    static <T> T decode(String name, byte[] content, Parser<T> parser) throws IOException {
         int length = content.length - Integer.BYTES;
         if (length < 1
                 || ByteBuffer.wrap(content).getInt(length)
                         != DurableFiles.checksum(ByteBuffer.wrap(content, 0, length))) {
             throw new IOException("checksum does not match");
         }
+        FileFormat.REPOSITORY.requireKnown(Byte.toUnsignedInt(content[0]) >> 1, name);
         InputStream message = new ByteArrayInputStream(content, 1, length - 1);
-        return content[0] == 1
+        return (content[0] & 1) == 1
                 ? parser.parseFrom(readMetadata(new GZIPInputStream(message)))
                 : parser.parseFrom(message);
     }
@@ -230,7 +232,7 @@ public final class BlobRepository {
         for (int attempt = 1; ; attempt++) {
             ReadableByteChannel opened = call(name, store -> store.read(name, 0, Long.MAX_VALUE));
             try (InputStream blob = Channels.newInputStream(opened)) {
-                return decode(readMetadata(blob), parser);
+                return decode(name, readMetadata(blob), parser);
             } catch (IOException e) {
                 if (attempt == READ_ATTEMPTS) { // a broken connection looks like a damaged blob
                     throw failure(name, e);

@@ -64,7 +64,10 @@ public final class BlobUsage {
                         ViewFiles.all(manifest.view()).forEach(file -> files.put(file.getLocation(), file));
                     } catch (SearchException damaged) {
                         anomalies.add(damaged.toFailure().getReason());
-                        uncertain.add(name.substring(0, name.lastIndexOf('/') + 1));
+                        uncertain.add(
+                                damaged.code() == ErrorCode.UNSUPPORTED_FORMAT
+                                        ? BlobRepository.SHARDS
+                                        : name.substring(0, name.lastIndexOf('/') + 1));
                     }
                 });
     }

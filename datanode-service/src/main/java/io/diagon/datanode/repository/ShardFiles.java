@@ -154,7 +154,7 @@ public final class ShardFiles {
         byte[] bytes = read(place.group(1), Long.parseLong(place.group(2)), Long.parseLong(place.group(3)))
                 .toByteArray();
         return located(
-                name, repository.call(place.group(1), _ -> BlobRepository.decode(bytes, ShardManifest.parser())));
+                name, repository.call(place.group(1), _ -> BlobRepository.decode(name, bytes, ShardManifest.parser())));
     }
 
     /** The manifest at the end of a listed blob. */

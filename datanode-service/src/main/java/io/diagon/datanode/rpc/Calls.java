@@ -8,6 +8,7 @@ import io.diagon.memory.CurrentUser;
 import io.diagon.memory.RequestBreaker;
 import io.diagon.protocol.node.NodeResponse;
 import io.diagon.protocol.node.ShardResult;
+import io.diagon.tracing.Trace;
 import io.grpc.Context;
 import io.grpc.stub.StreamObserver;
 import java.util.ArrayList;
@@ -116,7 +117,9 @@ final class Calls {
     /** Does the work for all items in parallel. The results are in the order of the items. */
     static <S, R> List<R> each(List<S> items, Executor executor, Function<S, R> work) {
         List<CompletableFuture<R>> results = new ArrayList<>(items.size());
-        items.forEach(item -> results.add(CompletableFuture.supplyAsync(() -> work.apply(item), executor)));
+        Trace trace = Trace.current();
+        Executor traced = task -> executor.execute(() -> trace.run(task));
+        items.forEach(item -> results.add(CompletableFuture.supplyAsync(() -> work.apply(item), traced)));
         return results.stream().map(CompletableFuture::join).toList();
     }
 }

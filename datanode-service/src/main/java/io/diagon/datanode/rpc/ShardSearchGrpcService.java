@@ -25,7 +25,9 @@ import io.diagon.protocol.node.SearchStatsRequest;
 import io.diagon.protocol.node.ShardResult;
 import io.diagon.protocol.node.ShardSearchServiceGrpc;
 import io.diagon.protocol.node.ShardTarget;
+import io.diagon.protocol.node.SlowLogEntries;
 import io.grpc.stub.StreamObserver;
+import java.util.function.Supplier;
 
 /** Search requests from coordinators. */
 public final class ShardSearchGrpcService extends ShardSearchServiceGrpc.ShardSearchServiceImplBase {
@@ -34,9 +36,16 @@ public final class ShardSearchGrpcService extends ShardSearchServiceGrpc.ShardSe
     private final ShardRegistry shards;
     private final OpenReaders readers;
     private final RequestBreaker breaker;
+    private final Supplier<SlowLogEntries> slowLog;
 
     public ShardSearchGrpcService(
-            QueryPhase query, FetchPhase fetch, ShardRegistry shards, OpenReaders readers, RequestBreaker breaker) {
+            QueryPhase query,
+            FetchPhase fetch,
+            ShardRegistry shards,
+            OpenReaders readers,
+            RequestBreaker breaker,
+            Supplier<SlowLogEntries> slowLog) {
+        this.slowLog = slowLog;
         this.query = query;
         this.fetch = fetch;
         this.shards = shards;
@@ -106,6 +115,11 @@ public final class ShardSearchGrpcService extends ShardSearchServiceGrpc.ShardSe
     @Override
     public void collectSearchStats(SearchStatsRequest request, StreamObserver<SearchStats> observer) {
         Calls.answer(observer, query::stats);
+    }
+
+    @Override
+    public void listSlowLog(SearchStatsRequest request, StreamObserver<SlowLogEntries> observer) {
+        Calls.answer(observer, slowLog);
     }
 
     @Override

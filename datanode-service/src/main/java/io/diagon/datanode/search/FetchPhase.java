@@ -18,6 +18,7 @@ import io.diagon.protocol.node.NodeStatisticsRequest;
 import io.diagon.protocol.node.ShardResult;
 import io.diagon.protocol.node.ShardTarget;
 import io.diagon.script.sandbox.Sandbox;
+import io.diagon.tracing.Trace;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -53,6 +54,7 @@ public final class FetchPhase {
     /** Shards whose turn comes when the portion is full return no documents. */
     public List<CompletableFuture<ShardResult>> fetch(NodeFetchRequest request, ResponseMemory memory) {
         BooleanSupplier isOverdue = Sandbox.after(Duration.ofMillis(request.getScriptMillis()));
+        Trace trace = Trace.current();
         int shape = request.getFetchSpec().hashCode();
         return request.getShardsList().stream()
                 .map(fetch -> {
@@ -63,7 +65,7 @@ public final class FetchPhase {
                             return ByteString.EMPTY;
                         }
                         long start = System.nanoTime();
-                        ByteString documents = fetch(shard, fetch, request.getFetchSpec(), memory);
+                        ByteString documents = fetch(shard, fetch, request.getFetchSpec(), memory, trace);
                         shortTasks.record(kind, System.nanoTime() - start);
                         return documents;
                     };
@@ -116,7 +118,7 @@ public final class FetchPhase {
                 .toList();
     }
 
-    private ByteString fetch(IndexShard shard, ShardFetch fetch, ByteString spec, ResponseMemory memory) {
+    private ByteString fetch(IndexShard shard, ShardFetch fetch, ByteString spec, ResponseMemory memory, Trace trace) {
         long start = System.nanoTime();
         shard.counters().fetch.begin(1);
         try (ReaderLeases.Lease lease =
@@ -130,7 +132,10 @@ public final class FetchPhase {
             long took = System.nanoTime() - start;
             shard.counters().fetch.end(1);
             shard.counters().fetch.record(took);
-            SlowLog.onFetch(shard, took, fetch.getDocsCount());
+            trace.child("shard fetch", shard.id(), start)
+                    .tag("diagon.documents", fetch.getDocsCount())
+                    .end();
+            SlowLog.onFetch(shard, trace, took, fetch.getDocsCount());
             observer.fetched(took);
         }
     }

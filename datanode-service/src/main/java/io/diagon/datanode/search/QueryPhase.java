@@ -14,6 +14,7 @@ import io.diagon.datanode.shard.ShardObserver;
 import io.diagon.datanode.shard.ShardRegistry;
 import io.diagon.datanode.shard.SlowLog;
 import io.diagon.engine.Cancellation;
+import io.diagon.engine.SearchUsage;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.GrpcFailures;
 import io.diagon.error.SearchException;
@@ -25,6 +26,7 @@ import io.diagon.protocol.node.ShardResult;
 import io.diagon.protocol.node.ShardTarget;
 import io.diagon.protocol.search.ShardSearchResponse;
 import io.diagon.settings.BackpressureSettings;
+import io.diagon.tracing.Trace;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -209,6 +211,7 @@ public final class QueryPhase {
     private final class ShardQuery {
         private final ShardTarget target;
         private final Shared shared;
+        private final Trace trace;
         private final AtomicBoolean claimed = new AtomicBoolean();
         /** Never fails. */
         private final CompletableFuture<ShardResult> result = new CompletableFuture<>();
@@ -220,6 +223,7 @@ public final class QueryPhase {
         ShardQuery(ShardTarget target, Shared shared) {
             this.target = target;
             this.shared = shared;
+            this.trace = Trace.current().child("shard query", target.getShard(), shared.arrivalNanos);
         }
 
         void enqueue() {
@@ -282,6 +286,7 @@ public final class QueryPhase {
                     }
                     result.complete(hasScripts && shared.expired(System.nanoTime()) ? timedOut() : failed(e));
                 }
+                QuerySpans.end(trace, result.join());
                 backpressure.onCompleted();
             }
         }
@@ -320,6 +325,7 @@ public final class QueryPhase {
                 ByteString cached = cached(shard, lease);
                 if (cached != null) {
                     count(shard, System.nanoTime() - started);
+                    trace.tag("diagon.request_cache", "hit");
                     return answer.setResponse(cached).build();
                 }
                 long limitMillis = shared.limitMillis(started);
@@ -346,7 +352,13 @@ public final class QueryPhase {
                 }
                 count(shard, took);
                 observer.queried(started - shared.arrivalNanos, took);
-                return answer.setResponse(response).setTookNanos(took).build();
+                SearchUsage usage = lease.searcher().lastUsage();
+                QuerySpans.add(trace, shared.arrivalNanos, started, usage);
+                return answer.setResponse(response)
+                        .setTookNanos(took)
+                        .setCpuNanos(usage.cpuNanos())
+                        .setAllocatedBytes(usage.allocatedBytes())
+                        .build();
             } catch (SearchException e) {
                 if (e.code() != ErrorCode.SCRIPT_HOST_REQUIRED) {
                     shard.counters().queryFailed.increment();
@@ -364,7 +376,7 @@ public final class QueryPhase {
 
         private void count(IndexShard shard, long nanos) {
             counter(shard).record(nanos);
-            SlowLog.onQuery(shard, nanos, shared.request.getShardSearchRequest());
+            SlowLog.onQuery(shard, trace, nanos, shared.request.getShardSearchRequest());
             for (String group : shared.request.getStatsGroupsList()) {
                 shard.counters().queryOf(group).record(nanos);
             }

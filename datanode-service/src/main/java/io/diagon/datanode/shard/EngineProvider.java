@@ -27,4 +27,7 @@ public interface EngineProvider {
                 .mapToLong(this::memoryBytes)
                 .sum();
     }
+
+    /** Sets the format of new segments and commits. An engine without segments ignores it. */
+    default void setFileVersion(int version) {}
 }

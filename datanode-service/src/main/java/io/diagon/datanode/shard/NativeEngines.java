@@ -50,4 +50,9 @@ public final class NativeEngines implements EngineProvider {
     public long memoryBytes(MemoryCategory category) {
         return NativeShardEngine.memoryBytes(category);
     }
+
+    @Override
+    public void setFileVersion(int version) {
+        NativeShardEngine.setFileVersion(version);
+    }
 }

@@ -1,6 +1,7 @@
 package io.diagon.datanode.shard;
 
 import io.diagon.datanode.translog.Translog;
+import io.diagon.protocol.node.SlowLogEntries;
 import io.diagon.protocol.shard.ShardRecovery;
 
 /** Observes the work on the shards of this node, for metrics. Called on the threads that do the work, so it must not block. */
@@ -57,4 +58,7 @@ public interface ShardObserver extends Translog.SyncListener {
 
     /** A copy has failed. */
     default void failed() {}
+
+    /** A slow log has a new line. */
+    default void slow(SlowLogEntries.Entry entry) {}
 }

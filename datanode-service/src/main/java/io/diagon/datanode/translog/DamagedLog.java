@@ -49,6 +49,12 @@ public final class DamagedLog {
             try (Arena arena = Arena.ofConfined();
                     FileChannel channel = FileChannel.open(path)) {
                 MemorySegment file = channel.map(FileChannel.MapMode.READ_ONLY, 0, channel.size(), arena);
+                // A damaged header costs nothing, but the records of an unknown version must not count as lost.
+                var _ = RecordFormat.isIntactHeader(
+                        file.asSlice(0, Math.min(file.byteSize(), RecordFormat.HEADER_BYTES))
+                                .toArray(ValueLayout.JAVA_BYTE),
+                        generation.getKey(),
+                        path);
                 long at = RecordFormat.HEADER_BYTES;
                 boolean isSealed = false;
                 while (at < file.byteSize() && !isSealed) {

@@ -10,7 +10,6 @@ import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Arrays;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -32,7 +31,7 @@ final class GenerationReader {
         try (InputStream file = Files.newInputStream(path);
                 DataInputStream input = new DataInputStream(new BufferedInputStream(file, BUFFER_BYTES))) {
             byte[] header = input.readNBytes(RecordFormat.HEADER_BYTES);
-            if (!Arrays.equals(header, RecordFormat.header(number))) {
+            if (!RecordFormat.isIntactHeader(header, number, path)) {
                 throw corrupt(path, 0);
             }
             Generation read = Generation.begun(number, path);

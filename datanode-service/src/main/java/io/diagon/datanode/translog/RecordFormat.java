@@ -3,9 +3,12 @@ package io.diagon.datanode.translog;
 import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.CodedOutputStream;
 import com.google.protobuf.UnsafeByteOperations;
+import io.diagon.datanode.format.FileFormat;
 import io.diagon.protocol.replication.LogRecord;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.util.Arrays;
 import java.util.List;
 import java.util.zip.CRC32C;
 
@@ -14,7 +17,8 @@ import java.util.zip.CRC32C;
  * payload) and, once the file is complete, by a seal (-1, checksum, number of operations). The checksum is the CRC-32C of the length and the payload;
  * in the header, that of all bytes before it.
  *
- * <p>A payload is a {@link LogRecord}.
+ * <p>A payload is a {@link LogRecord}. The version is added to the magic. All versions have the same header, so its checksum tells an unknown version
+ * from damage.
  */
 final class RecordFormat {
     static final int HEADER_BYTES = 20;
@@ -22,12 +26,28 @@ final class RecordFormat {
     static final int SEAL_BYTES = 16;
     static final int SEAL_LENGTH = -1;
 
-    private static final long MAGIC = 0x44474E544C4F4732L; // "DGNTLOG2"
+    private static final long MAGIC = 0x44474E544C4F4730L; // "DGNTLOG0"
 
     private RecordFormat() {}
 
     static byte[] header(long generation) {
-        ByteBuffer buffer = ByteBuffer.allocate(HEADER_BYTES).putLong(MAGIC).putLong(generation);
+        return header(generation, FileFormat.TRANSLOG.written());
+    }
+
+    /** @throws SearchException UNSUPPORTED_FORMAT if the header is intact, and has an unknown version */
+    static boolean isIntactHeader(byte[] header, long generation, Path file) {
+        int version =
+                header.length == HEADER_BYTES ? (int) (ByteBuffer.wrap(header).getLong() - MAGIC) : 0;
+        boolean isIntact = Arrays.equals(header, header(generation, version));
+        if (isIntact) {
+            FileFormat.TRANSLOG.requireKnown(version, file);
+        }
+        return isIntact;
+    }
+
+    static byte[] header(long generation, int version) {
+        ByteBuffer buffer =
+                ByteBuffer.allocate(HEADER_BYTES).putLong(MAGIC + version).putLong(generation);
         return buffer.putInt(checksum(buffer.array(), 0, HEADER_BYTES - Integer.BYTES))
                 .array();
     }

@@ -20,6 +20,7 @@ import io.diagon.protocol.write.WriteBatch;
 import io.diagon.protocol.write.WriteBatchResult;
 import io.diagon.protocol.write.WriteOperation;
 import io.diagon.protocol.write.WriteResult;
+import io.diagon.tracing.Trace;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashSet;
@@ -45,6 +46,7 @@ final class PrimaryBatch implements PrimaryGroup.Batch, AutoCloseable {
     private static final String LABEL = "<update>";
 
     private final IndexShard shard;
+    private final Trace trace = Trace.current();
     private final ShardEngine engine;
     private final WorkerPool pool;
     private final DynamicMappingWriter writes;
@@ -317,7 +319,7 @@ final class PrimaryBatch implements PrimaryGroup.Batch, AutoCloseable {
         }
         long nanosEach = (System.nanoTime() - start) / batch.size();
         count(written, deletes, nanosEach);
-        SlowLog.onWrites(shard, nanosEach, batch);
+        SlowLog.onWrites(shard, trace, nanosEach, batch);
         for (int i = 0; i < batch.size(); i++) {
             WriteResult result = written.get(i);
             WriteOperation asked = operations.get(positions.get(i));

@@ -18,6 +18,7 @@ import io.diagon.protocol.node.RefreshPolicy;
 import io.diagon.protocol.node.ShardBulk;
 import io.diagon.protocol.node.ShardBulkResult;
 import io.diagon.protocol.write.WriteOperation;
+import io.diagon.tracing.Trace;
 
 /**
  * Carries out bulk requests on primaries. A result is returned only when the operations are replicated, and refreshed if the request asks for it.
@@ -62,6 +63,7 @@ public final class PrimaryWriter {
     public ShardBulkResult write(ShardBulk bulk, RefreshPolicy refresh, long timeoutMillis) {
         long start = System.nanoTime();
         long timeout = timeoutMillis > 0 ? timeoutMillis : DEFAULT_TIMEOUT_MILLIS;
+        Trace trace = Trace.current().child("shard write", bulk.getShard(), start);
         PrimaryBatch batch = null;
         boolean done = false;
         try (IndexingPressure.Permit permit = admit(bulk);
@@ -80,11 +82,14 @@ public final class PrimaryWriter {
                     bulk.getOperationsList(),
                     breaker,
                     memory);
+            Trace parsing = trace.child("engine parse", System.nanoTime());
             batch.prepare();
+            parsing.end();
             ShardBulkResult result = write(shard.maintenance(), group, batch, refresh, timeout);
             done = true;
             return result;
         } catch (SearchException e) {
+            trace.failed(e.code().type());
             return ShardBulkResult.newBuilder()
                     .setFailure(e.toFailure())
                     .setMaybeApplied(batch != null && batch.begun())
@@ -93,6 +98,7 @@ public final class PrimaryWriter {
             if (batch != null) {
                 batch.close();
             }
+            trace.tag("diagon.documents", bulk.getOperationsCount()).end();
             observer.indexed(bulk.getOperationsCount(), System.nanoTime() - start, !done);
         }
     }

@@ -8,6 +8,7 @@ import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.protocol.write.WriteOperation;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -128,6 +129,21 @@ class TranslogTest {
             assertThat(replayed(open(), -1)).endsWith(100L);
             Files.write(directory.resolve(Checkpoint.FILE_NAME), new Checkpoint(1, 1, synced).encode());
         }
+    }
+
+    @Test
+    void aGenerationOfAnUnknownFormatIsNeitherOpenedNorSalvaged() throws IOException {
+        try (Translog log = open()) {
+            log.sync(log.append(operations(0, 3)));
+        }
+        byte[] newer = ByteBuffer.wrap(Files.readAllBytes(file(1)))
+                .put(RecordFormat.header(1, 77))
+                .array();
+        Files.write(file(1), newer);
+        assertThatThrownBy(this::open).hasMessageContaining("does not read the format [77]");
+        assertThatThrownBy(() -> DamagedLog.read(directory, _ -> {}))
+                .hasMessageContaining("does not read the format [77]");
+        assertThat(file(1)).hasBinaryContent(newer);
     }
 
     @Test

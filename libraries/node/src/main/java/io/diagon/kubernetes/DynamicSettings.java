@@ -26,7 +26,8 @@ public record DynamicSettings<T>(String prefix, Class<T> type, List<String> keys
             "diagon.search.request-cache-bytes",
             "diagon.discovery.interval",
             "diagon.settings",
-            "diagon.failure-detector");
+            "diagon.failure-detector",
+            "diagon.cluster.feature-level");
 
     public DynamicSettings {
         keys = List.copyOf(keys);

@@ -1,6 +1,7 @@
 package io.diagon.membership;
 
 import io.diagon.cluster.ClusterState;
+import io.diagon.cluster.FeatureGate;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.GrpcFailures;
 import io.diagon.error.SearchException;
@@ -56,6 +57,7 @@ public final class LeaderClient implements AutoCloseable {
 
     /** Like {@link #call}. The masters of another cluster reject the command. */
     public CommandResponse execute(ClusterCommand command, Duration deadline, Duration totalTimeout) {
+        FeatureGate.PROTOCOL.check(command, known.get().featureLevel());
         ClusterCommand named =
                 command.toBuilder().setClusterUuid(known.get().clusterUuid()).build();
         return call(deadline, totalTimeout, stub -> stub.execute(named));

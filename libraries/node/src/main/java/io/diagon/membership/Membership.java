@@ -1,6 +1,7 @@
 package io.diagon.membership;
 
 import io.diagon.cluster.ClusterState;
+import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.protocol.cluster.HeartbeatRequest;
 import io.diagon.protocol.cluster.HeartbeatResponse;
@@ -132,7 +133,7 @@ public final class Membership implements AutoCloseable {
                 nextLog = System.nanoTime() + LOG_INTERVAL.toNanos();
                 // Masters may start after the other nodes and have to elect a leader, so the first failure is not an
                 // error.
-                LOG.atLevel(registered == null ? Level.INFO : Level.ERROR)
+                LOG.atLevel(registered == null && e.code() != ErrorCode.UNSUPPORTED_FORMAT ? Level.INFO : Level.ERROR)
                         .log("no connection to a master: {}", e.getMessage());
             }
         } catch (RuntimeException e) {

@@ -6,6 +6,7 @@ import io.diagon.protocol.cluster.HeartbeatRequest;
 import io.diagon.protocol.cluster.MasterServiceGrpc;
 import io.diagon.protocol.cluster.NodeRole;
 import io.diagon.protocol.cluster.RegisterRequest;
+import io.diagon.protocol.cluster.VersionRequest;
 import io.diagon.protocol.cluster.WatchStateRequest;
 import io.diagon.protocol.node.ShardSearchServiceGrpc;
 import io.diagon.protocol.node.ShardWriteServiceGrpc;
@@ -98,18 +99,21 @@ final class TransportPolicy extends ServerTransportFilter implements ServerInter
                                 ? NodeRole.MASTER
                                 : NodeRole.COORDINATOR);
             case MasterServiceGrpc.SERVICE_NAME ->
-                roles.contains(NodeRole.COORDINATOR) || roles.contains(NodeRole.DATA);
+                roles.contains(NodeRole.COORDINATOR)
+                        || roles.contains(NodeRole.DATA)
+                        || (roles.contains(NodeRole.MASTER)
+                                && method.equals(MasterServiceGrpc.getDescribeVersionMethod()
+                                        .getFullMethodName()));
             default -> false;
         };
     }
 
-    /** @param roles of a coordinator or a data node */
     private static boolean maySend(Set<NodeRole> roles, Object request) {
         boolean isCoordinator = roles.contains(NodeRole.COORDINATOR);
         return switch (request) {
             case RegisterRequest register ->
                 roles.containsAll(register.getNode().getRolesList());
-            case HeartbeatRequest _ -> true;
+            case HeartbeatRequest _, VersionRequest _ -> true;
             case WatchStateRequest watch -> isCoordinator || !watch.hasSecurityVersion();
             case ClusterCommand command ->
                 switch (command.getKindCase()) {

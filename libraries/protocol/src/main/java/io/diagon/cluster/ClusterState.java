@@ -34,6 +34,7 @@ import org.pcollections.TreePMap;
  * The cluster state: nodes, indices, routing, cluster settings, templates and the code of users. Immutable. States are ordered by (term, version).
  *
  * @param adoptedUuid an earlier cluster whose nodes may join this one; empty: none
+ * @param featureLevel see {@link FeatureLevels}; no state with a newer level than its own exists in this process
  * @param nodes by id
  * @param table the indices and their routing
  * @param templates by kind and name
@@ -44,6 +45,7 @@ public record ClusterState(
         String clusterName,
         String clusterUuid,
         String adoptedUuid,
+        int featureLevel,
         long term,
         long version,
         String masterNodeId,
@@ -62,6 +64,7 @@ public record ClusterState(
     public static final ClusterState UNKNOWN = of(ClusterStateMessage.getDefaultInstance());
 
     public ClusterState {
+        FeatureLevels.requireKnown(featureLevel, "the cluster");
         nodes = Collections.unmodifiableSortedMap(new TreeMap<>(nodes));
         persistentSettings = Collections.unmodifiableSortedMap(new TreeMap<>(persistentSettings));
         transientSettings = Collections.unmodifiableSortedMap(new TreeMap<>(transientSettings));
@@ -74,6 +77,7 @@ public record ClusterState(
                 message.getClusterName(),
                 message.getClusterUuid(),
                 message.getAdoptedUuid(),
+                message.getFeatureLevel(),
                 message.getTerm(),
                 message.getVersion(),
                 message.getMasterNodeId(),
@@ -94,6 +98,7 @@ public record ClusterState(
                 .setClusterName(clusterName)
                 .setClusterUuid(clusterUuid)
                 .setAdoptedUuid(adoptedUuid)
+                .setFeatureLevel(featureLevel)
                 .setTerm(term)
                 .setVersion(version)
                 .setMasterNodeId(masterNodeId)
@@ -119,6 +124,7 @@ public record ClusterState(
                 clusterName,
                 clusterUuid,
                 adoptedUuid,
+                featureLevel,
                 term,
                 version,
                 masterNodeId,

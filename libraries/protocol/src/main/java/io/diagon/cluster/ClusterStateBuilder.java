@@ -5,6 +5,8 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import io.diagon.cluster.ClusterState.CodeKey;
 import io.diagon.cluster.ClusterState.PolicyKey;
 import io.diagon.cluster.ClusterState.TemplateKey;
+import io.diagon.error.ErrorCode;
+import io.diagon.error.SearchException;
 import io.diagon.protocol.cluster.IndexMetadata;
 import io.diagon.protocol.cluster.IndexTemplate;
 import io.diagon.protocol.cluster.Node;
@@ -28,6 +30,7 @@ public final class ClusterStateBuilder {
     private String clusterName;
     private String clusterUuid;
     private String adoptedUuid;
+    private int featureLevel;
     private ByteString secret;
     private String masterNodeId;
     private final SortedMap<String, Node> nodes;
@@ -45,6 +48,7 @@ public final class ClusterStateBuilder {
         clusterName = state.clusterName();
         clusterUuid = state.clusterUuid();
         adoptedUuid = state.adoptedUuid();
+        featureLevel = state.featureLevel();
         secret = state.secret();
         masterNodeId = state.masterNodeId();
         nodes = new TreeMap<>(state.nodes());
@@ -89,12 +93,14 @@ public final class ClusterStateBuilder {
     }
 
     private static ClusterState apply(ClusterState state, RecordBatch batch, StateChange change) {
+        FeatureLevels.requireKnown(batch.getFeatureLevel(), "an entry of the Raft log");
         ClusterStateBuilder builder = new ClusterStateBuilder(state);
         batch.getRecordsList().forEach(builder::apply);
         return new ClusterState(
                 builder.clusterName,
                 builder.clusterUuid,
                 builder.adoptedUuid,
+                builder.featureLevel,
                 change.getTerm(),
                 change.getVersion(),
                 builder.masterNodeId,
@@ -118,6 +124,7 @@ public final class ClusterStateBuilder {
                 adoptedUuid = record.getClusterNamed().getAdoptedUuid();
                 secret = record.getClusterNamed().getSecret();
             }
+            case FEATURE_LEVEL_RAISED -> featureLevel = record.getFeatureLevelRaised();
             case NODE_PUT -> nodes.put(record.getNodePut().getId(), record.getNodePut());
             case NODE_REMOVED -> nodes.remove(record.getNodeRemoved());
             case INDEX_PUT -> change(record.getIndexPut().getUuid(), table.with(record.getIndexPut()));
@@ -148,7 +155,10 @@ public final class ClusterStateBuilder {
                         record.getCodeRemoved().getKind(),
                         record.getCodeRemoved().getId()));
             case SECURITY_CHANGED -> {} // only the version changes, which wakes the coordinators
-            case KIND_NOT_SET -> throw new IllegalStateException("unknown record, written by a newer version");
+            case KIND_NOT_SET ->
+                throw new SearchException(
+                        ErrorCode.UNSUPPORTED_FORMAT,
+                        "a record of the Raft log is unknown: start the newer version that has written it");
         }
     }
 

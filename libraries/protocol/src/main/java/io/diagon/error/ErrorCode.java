@@ -88,7 +88,11 @@ public enum ErrorCode {
     /** The engine needs Lucene's analysis on an event loop. A data node then repeats the task in a thread pool. */
     WORKER_THREAD_REQUIRED(72, "illegal_state_exception", 500, false),
     /** The view of a replica is too old for the read. The coordinator asks another copy. */
-    REPLICA_BEHIND(74, "illegal_index_shard_state_exception", 503, true);
+    REPLICA_BEHIND(74, "illegal_index_shard_state_exception", 503, true),
+    /** A file, a record or the cluster is of another version. Nothing is damaged, so nothing may be marked or deleted. */
+    UNSUPPORTED_FORMAT(75, "unsupported_format_exception", 400, false),
+    /** A directory server can not check a login. */
+    LOGIN_UNAVAILABLE(76, "security_exception", 503, true);
 
     private static final ErrorCode[] BY_NUMBER = new ErrorCode[128];
 

@@ -162,7 +162,7 @@ public final class ClusterSettings {
 
     private static final SettingCatalogue CATALOGUE = new SettingCatalogue(
             Stream.concat(
-                            BackpressureSettings.all().stream(),
+                            Stream.concat(BackpressureSettings.all().stream(), TopQuerySettings.all()),
                             Stream.of(
                                     ALLOCATION_ENABLE,
                                     REBALANCE_ENABLE,

@@ -5,6 +5,7 @@ import io.diagon.master.allocation.Allocator;
 import io.diagon.master.allocation.FloodStage;
 import io.diagon.master.discovery.Adoption;
 import io.diagon.master.discovery.NodeRegistry;
+import io.diagon.master.discovery.Upgrade;
 import io.diagon.master.leader.LeaderDuties;
 import io.diagon.master.rpc.ClientConnections;
 import io.diagon.master.rpc.DefinitionChecks;
@@ -13,6 +14,7 @@ import io.diagon.master.rpc.PublishedStates;
 import io.diagon.master.state.CommandQueue;
 import io.diagon.master.state.RaftNode;
 import io.diagon.master.state.RaftPeers;
+import io.diagon.membership.MasterVersions;
 import io.diagon.metrics.HotThreads;
 import io.diagon.metrics.ProcessCounters;
 import io.diagon.protocol.cluster.Node;
@@ -24,6 +26,7 @@ import io.diagon.settings.ClusterSettings;
 import io.diagon.tls.CertificateRoles;
 import io.diagon.tls.Certificates;
 import io.grpc.BindableService;
+import io.grpc.ManagedChannel;
 import io.grpc.ServerBuilder;
 import io.grpc.stub.StreamObserver;
 import io.micrometer.core.instrument.MeterRegistry;
@@ -68,6 +71,7 @@ public class MasterConfiguration {
     RaftNode raftNode(
             MasterProperties properties,
             RaftPeers peers,
+            GrpcChannelFactory channels,
             @Value("${diagon.network.host:127.0.0.1}") String host,
             @Nullable Certificates certificates)
             throws IOException, GeneralSecurityException {
@@ -78,6 +82,12 @@ public class MasterConfiguration {
                         certificates.trust(
                                 (peer, _) -> CertificateRoles.of(peer).contains(NodeRole.MASTER)),
                         true);
+        MasterVersions.requireSupported(
+                peers.peers().stream()
+                        .filter(peer -> !peer.equals(peers.self()))
+                        .map(RaftPeers.Peer::grpcAddress)
+                        .toList(),
+                address -> open(channels, NodeRole.MASTER, address));
         Files.createDirectories(properties.raft().directory());
         RaftNode node = new RaftNode(
                 peers,
@@ -122,11 +132,15 @@ public class MasterConfiguration {
     }
 
     @Bean
-    DynamicSettings<MasterProperties> dynamicMaster(Allocator allocator, LeaderDuties duties) {
+    DynamicSettings<MasterProperties> dynamicMaster(Allocator allocator, LeaderDuties duties, Upgrade upgrade) {
         return new DynamicSettings<>(
-                "diagon", MasterProperties.class, List.of("diagon.settings", "diagon.failure-detector"), next -> {
+                "diagon",
+                MasterProperties.class,
+                List.of("diagon.settings", "diagon.failure-detector", "diagon.cluster.feature-level"),
+                next -> {
                     next.settings().forEach(ClusterSettings::check);
                     allocator.configure(next.settings());
+                    upgrade.configure(next.cluster().featureLevel());
                     duties.setTimeouts(next.failureDetector().timeouts());
                 });
     }
@@ -139,6 +153,7 @@ public class MasterConfiguration {
             NodeRegistry registry,
             Allocator allocator,
             FloodStage floodStage,
+            Upgrade upgrade,
             MeterRegistry meters,
             @Value("${server.port}") int httpPort) {
         Node self = Node.newBuilder()
@@ -156,6 +171,7 @@ public class MasterConfiguration {
                 registry,
                 allocator,
                 floodStage,
+                upgrade,
                 self,
                 properties.cluster().name(),
                 properties.failureDetector().timeouts(),
@@ -168,12 +184,20 @@ public class MasterConfiguration {
 
     @Bean(destroyMethod = "close")
     DefinitionChecks definitionChecks(GrpcChannelFactory channels) {
-        return new DefinitionChecks(node -> {
-            synchronized (channels) { // Spring's factory is not thread-safe
-                return channels.createChannel(
-                        node.getHost() + ':' + node.getGrpcPort(), CertificateRoles.channelTo(NodeRole.DATA));
-            }
-        });
+        return new DefinitionChecks(node -> open(channels, NodeRole.DATA, node.getHost() + ':' + node.getGrpcPort()));
+    }
+
+    private static ManagedChannel open(GrpcChannelFactory channels, NodeRole role, String address) {
+        synchronized (channels) { // Spring's factory is not thread-safe
+            return channels.createChannel(address, CertificateRoles.channelTo(role));
+        }
+    }
+
+    @Bean
+    Upgrade upgrade(MasterProperties properties, RaftNode raft, GrpcChannelFactory channels) {
+        Upgrade upgrade = new Upgrade(raft, new MasterVersions(address -> open(channels, NodeRole.MASTER, address)));
+        upgrade.configure(properties.cluster().featureLevel());
+        return upgrade;
     }
 
     @Bean
@@ -190,11 +214,21 @@ public class MasterConfiguration {
             LeaderDuties duties,
             Allocator allocator,
             DefinitionChecks checks,
+            Upgrade upgrade,
             PublishedStates published) {
         Adoption adoption =
                 new Adoption(properties.cluster().adopt(), properties.cluster().adoptWait(), commands);
         return new MasterGrpcService(
-                raft, commands, registry, adoption, duties, allocator, checks, published, System::currentTimeMillis);
+                raft,
+                commands,
+                registry,
+                adoption,
+                upgrade,
+                duties,
+                allocator,
+                checks,
+                published,
+                System::currentTimeMillis);
     }
 
     /** Tells coordinators the statistics of this process. Data nodes have the other methods of the service. */

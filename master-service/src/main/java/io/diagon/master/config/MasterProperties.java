@@ -58,11 +58,13 @@ public record MasterProperties(
     /**
      * @param adopt the uuid of a cluster that has lost its masters; its nodes may join, and bring their indices
      * @param adoptWait how long the adoption waits for a data node of that cluster
+     * @param featureLevel the leader raises the level of the cluster to this one, when all nodes support it
      */
     public record ClusterProperties(
             @DefaultValue("diagon") String name,
             @DefaultValue("") String adopt,
-            @DefaultValue("2m") Duration adoptWait) {}
+            @DefaultValue("2m") Duration adoptWait,
+            @DefaultValue("0") int featureLevel) {}
 
     /** @param peers every master as {@code id@host:raftPort:grpcPort}; empty if this is the only master. A master that is not among them waits until it is added. */
     public record RaftProperties(

@@ -2,6 +2,7 @@ package io.diagon.master.discovery;
 
 import com.google.protobuf.ByteString;
 import io.diagon.cluster.ClusterState;
+import io.diagon.cluster.FeatureLevels;
 import io.diagon.cluster.ShardCopies;
 import io.diagon.master.allocation.RoutingChanges;
 import io.diagon.master.state.Decision;
@@ -30,6 +31,7 @@ public final class Membership {
 
     /** A node joins. If its process has restarted, its copies are unassigned, so that they recover from its disk. */
     public static Decision joined(ClusterState state, Node node, long nowMillis) {
+        FeatureLevels.requireSupported(node, state.featureLevel(), "the cluster");
         Node known = state.nodes().get(node.getId());
         if (known != null && known.getEphemeralId().equals(node.getEphemeralId())) {
             Node same = node.toBuilder()

@@ -7,6 +7,7 @@ import io.diagon.master.allocation.Allocator;
 import io.diagon.master.allocation.FloodStage;
 import io.diagon.master.discovery.Membership;
 import io.diagon.master.discovery.NodeRegistry;
+import io.diagon.master.discovery.Upgrade;
 import io.diagon.master.index.InPlaceSplit;
 import io.diagon.master.index.IndexChanges;
 import io.diagon.master.snapshot.RepositoryChanges;
@@ -67,6 +68,7 @@ public final class LeaderDuties implements AutoCloseable {
     private final NodeRegistry registry;
     private final Allocator allocator;
     private final FloodStage floodStage;
+    private final Upgrade upgrade;
     private final Node self;
     private final String clusterName;
     private volatile NodeRegistry.Timeouts timeouts;
@@ -94,6 +96,7 @@ public final class LeaderDuties implements AutoCloseable {
             NodeRegistry registry,
             Allocator allocator,
             FloodStage floodStage,
+            Upgrade upgrade,
             Node self,
             String clusterName,
             NodeRegistry.Timeouts timeouts,
@@ -104,6 +107,7 @@ public final class LeaderDuties implements AutoCloseable {
         this.registry = registry;
         this.allocator = allocator;
         this.floodStage = floodStage;
+        this.upgrade = upgrade;
         this.self = self;
         this.clusterName = clusterName;
         this.timeouts = timeouts;
@@ -165,7 +169,11 @@ public final class LeaderDuties implements AutoCloseable {
             raft.stateMachine().current().nodes().values().stream()
                     .filter(node -> node.getRolesList().contains(NodeRole.DATA))
                     .forEach(this::probe);
-            execute(state -> Membership.elected(state, self, clusterName, clock.getAsLong()));
+            execute(state -> Decision.inSequence(
+                    state,
+                    List.of(
+                            upgrade::found,
+                            founded -> Membership.elected(founded, self, clusterName, clock.getAsLong()))));
             LOG.info("elected as leader [{}] in term [{}]", self.getName(), term);
         } else if (!leads && leaderTerm != NOT_LEADER) {
             LOG.info("no longer leader [{}]", self.getName());
@@ -177,6 +185,7 @@ public final class LeaderDuties implements AutoCloseable {
             if (repository != null) {
                 run("remote_store", () -> executeIfNeeded(state -> RepositoryChanges.putDefault(state, repository)));
             }
+            run("feature_level", () -> executeIfNeeded(upgrade.raiseToConfigured()));
             run("list_masters", this::updateMasters);
             run("change_masters", this::changeMasters);
             run("remove_nodes", this::removeUnresponsiveNodes);

@@ -92,7 +92,8 @@ public final class MasterCollector implements MultiCollector {
         samples.gauge("diagon_raft_term", "current Raft term", raft.term());
         samples.gauge("diagon_raft_applied_index", "last applied log entry", raft.appliedIndex());
         samples.gauge("diagon_raft_committed_index", "last log entry that a majority has", raft.committedIndex());
-        samples.gauge("diagon_raft_peers", "masters in the Raft group", raft.groupSize());
+        samples.gauge(
+                "diagon_raft_peers", "masters in the Raft group", raft.members().size());
         if (leads) {
             samples.gauge(
                     "diagon_raft_peers_alive",

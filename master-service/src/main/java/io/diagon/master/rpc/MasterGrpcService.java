@@ -11,6 +11,7 @@ import io.diagon.master.discovery.Adoption;
 import io.diagon.master.discovery.Membership;
 import io.diagon.master.discovery.NodeRegistry;
 import io.diagon.master.discovery.ShutdownDecider;
+import io.diagon.master.discovery.Upgrade;
 import io.diagon.master.index.AliasChanges;
 import io.diagon.master.index.ClusterSettingsChange;
 import io.diagon.master.index.InPlaceSplit;
@@ -35,12 +36,14 @@ import io.diagon.master.state.RaftNode;
 import io.diagon.master.state.RaftPeers;
 import io.diagon.master.state.SecurityChanges;
 import io.diagon.protocol.cluster.ClusterCommand;
+import io.diagon.protocol.cluster.ClusterVersions;
 import io.diagon.protocol.cluster.CommandResponse;
 import io.diagon.protocol.cluster.ExplainAllocationRequest;
 import io.diagon.protocol.cluster.ExplainAllocationResponse;
 import io.diagon.protocol.cluster.HeartbeatRequest;
 import io.diagon.protocol.cluster.HeartbeatResponse;
 import io.diagon.protocol.cluster.MasterServiceGrpc;
+import io.diagon.protocol.cluster.MasterVersion;
 import io.diagon.protocol.cluster.Node;
 import io.diagon.protocol.cluster.PendingTasksRequest;
 import io.diagon.protocol.cluster.PendingTasksResponse;
@@ -48,6 +51,7 @@ import io.diagon.protocol.cluster.RegisterRequest;
 import io.diagon.protocol.cluster.RegisterResponse;
 import io.diagon.protocol.cluster.RerouteCommand;
 import io.diagon.protocol.cluster.RerouteResponse;
+import io.diagon.protocol.cluster.VersionRequest;
 import io.diagon.protocol.cluster.WatchStateRequest;
 import io.diagon.protocol.cluster.WatchStateResponse;
 import io.diagon.protocol.record.ClusterRecord;
@@ -91,6 +95,7 @@ public final class MasterGrpcService extends MasterServiceGrpc.MasterServiceImpl
     private final DefinitionChecks checks;
     private final NodeRegistry registry;
     private final Adoption adoption;
+    private final Upgrade upgrade;
     private final LeaderDuties duties;
     private final Allocator allocator;
     private final LongSupplier clock;
@@ -100,6 +105,7 @@ public final class MasterGrpcService extends MasterServiceGrpc.MasterServiceImpl
             CommandQueue queue,
             NodeRegistry registry,
             Adoption adoption,
+            Upgrade upgrade,
             LeaderDuties duties,
             Allocator allocator,
             DefinitionChecks checks,
@@ -111,6 +117,7 @@ public final class MasterGrpcService extends MasterServiceGrpc.MasterServiceImpl
         this.published = published;
         this.registry = registry;
         this.adoption = adoption;
+        this.upgrade = upgrade;
         this.duties = duties;
         this.allocator = allocator;
         this.limits =
@@ -276,6 +283,7 @@ public final class MasterGrpcService extends MasterServiceGrpc.MasterServiceImpl
             }
             case PUT_CODE -> state -> StoredCodeChanges.put(state, command.getPutCode());
             case DELETE_CODE -> state -> StoredCodeChanges.delete(state, command.getDeleteCode());
+            case RAISE_FEATURE_LEVEL -> upgrade.raise(command.getRaiseFeatureLevel());
             case AWAIT_PENDING_TASKS -> _ -> Decision.NOTHING;
             case REROUTE, KIND_NOT_SET ->
                 throw new SearchException(ErrorCode.ILLEGAL_ARGUMENT, "unknown cluster command");
@@ -335,6 +343,19 @@ public final class MasterGrpcService extends MasterServiceGrpc.MasterServiceImpl
                     .addAllTasks(queue.pendingTasks())
                     .addAllFailingDuties(duties.failing())
                     .build();
+        });
+    }
+
+    @Override
+    public void describeVersion(VersionRequest request, StreamObserver<MasterVersion> observer) {
+        answer(observer, upgrade::ownVersion);
+    }
+
+    @Override
+    public void listVersions(VersionRequest request, StreamObserver<ClusterVersions> observer) {
+        answer(observer, () -> {
+            requireLeader();
+            return upgrade.versions();
         });
     }
 

@@ -1,8 +1,8 @@
 package io.diagon.master.state;
 
-import com.google.protobuf.InvalidProtocolBufferException;
 import io.diagon.cluster.ClusterState;
 import io.diagon.cluster.ClusterStateBuilder;
+import io.diagon.membership.FeatureLevelFile;
 import io.diagon.protocol.cluster.ClusterStateMessage;
 import io.diagon.protocol.record.ClusterRecord;
 import io.diagon.protocol.record.RecordBatch;
@@ -11,6 +11,7 @@ import io.diagon.protocol.security.StoredSecurityState;
 import java.io.File;
 import java.io.FileOutputStream;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -119,14 +120,16 @@ public final class ClusterStateMachine {
     }
 
     /** The state machine for one Raft server. It replaces the state by the one in that server's files. */
-    StateMachine newApplier(Runnable onLogFailure) {
-        return new Applier(onLogFailure);
+    StateMachine newApplier(FeatureLevelFile featureLevel, Runnable onLogFailure) {
+        return new Applier(featureLevel, onLogFailure);
     }
 
     private final class Applier extends BaseStateMachine {
+        private final FeatureLevelFile featureLevel;
         private final Runnable onLogFailure;
 
-        Applier(Runnable onLogFailure) {
+        Applier(FeatureLevelFile featureLevel, Runnable onLogFailure) {
+            this.featureLevel = featureLevel;
             this.onLogFailure = onLogFailure;
         }
 
@@ -180,8 +183,10 @@ public final class ClusterStateMachine {
                 MD5FileUtil.verifySavedMD5(file, digest);
             }
             byte[] bytes = Files.readAllBytes(file.toPath());
+            ClusterStateMessage stored = ClusterStateMessage.parseFrom(bytes);
+            featureLevel.raise(stored.getFeatureLevel());
             security = StoredSecurityState.parseFrom(bytes).getState();
-            publish(ClusterState.of(ClusterStateMessage.parseFrom(bytes)));
+            publish(ClusterState.of(stored));
             setLastAppliedTermIndex(snapshot.getTermIndex());
         }
 
@@ -226,19 +231,25 @@ public final class ClusterStateMachine {
                         entry.getStateMachineLogEntry().getLogData().toByteArray());
                 lock.lock();
                 try {
+                    for (ClusterRecord record : batch.getRecordsList()) {
+                        featureLevel.raise(record.getFeatureLevelRaised());
+                    }
+                    // An entry that fails must not count as applied, or a snapshot would skip it.
+                    ClusterState next = ClusterStateBuilder.apply(current, batch, entry.getTerm());
                     updateLastAppliedTermIndex(entry.getTerm(), entry.getIndex());
                     for (ClusterRecord record : batch.getRecordsList()) {
                         if (record.hasSecurityChanged()) {
                             security = SecurityChanges.apply(security, record.getSecurityChanged());
                         }
                     }
-                    publish(ClusterStateBuilder.apply(current, batch, entry.getTerm()));
+                    publish(next);
                 } finally {
                     lock.unlock();
                 }
                 return CompletableFuture.completedFuture(Message.EMPTY);
-            } catch (InvalidProtocolBufferException malformed) {
-                return CompletableFuture.failedFuture(malformed);
+            } catch (IOException failure) {
+                throw new UncheckedIOException(
+                        failure); // Ratis stops the server, and would go on after a failed future
             }
         }
     }

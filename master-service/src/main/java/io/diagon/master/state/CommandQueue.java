@@ -1,6 +1,7 @@
 package io.diagon.master.state;
 
 import io.diagon.cluster.ClusterState;
+import io.diagon.cluster.FeatureGate;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.master.state.Decision.Decider;
@@ -142,8 +143,11 @@ public final class CommandQueue implements AutoCloseable {
                     "an earlier change is not yet committed by a majority of masters");
         }
         ClusterState state = raft.stateMachine().current();
-        for (RecordBatch batch : decider.decide(state).toBatches(state)) {
-            raft.replicate(batch, COMMIT_TIMEOUT);
+        List<RecordBatch> batches = decider.decide(state).toBatches(state);
+        batches.forEach(batch -> FeatureGate.PROTOCOL.check(batch, state.featureLevel()));
+        for (RecordBatch batch : batches) {
+            raft.replicate(
+                    batch.toBuilder().setFeatureLevel(state.featureLevel()).build(), COMMIT_TIMEOUT);
         }
         return raft.stateMachine().current();
     }

@@ -175,9 +175,13 @@ public final class RaftNode implements AutoCloseable {
                 .orElse(-1L);
     }
 
-    /** The number of masters in the Raft group. */
-    public int groupSize() {
-        return ratis.group().size();
+    /** The ids of the masters in the Raft group. */
+    public List<String> members() {
+        return ratis.group().stream().map(peer -> peer.getId().toString()).toList();
+    }
+
+    public String id() {
+        return peers.self().id();
     }
 
     /** Empty also on a master that does not vote. Such a master would never notice the loss of the leader. */

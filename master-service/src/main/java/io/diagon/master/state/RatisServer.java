@@ -2,6 +2,7 @@ package io.diagon.master.state;
 
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
+import io.diagon.membership.FeatureLevelFile;
 import java.io.File;
 import java.io.IOException;
 import java.time.Duration;
@@ -43,6 +44,7 @@ final class RatisServer implements AutoCloseable {
     private final Duration electionTimeout;
     private final ClusterStateMachine stateMachine;
     private final File directory;
+    private final FeatureLevelFile featureLevel;
     private final RaftProperties properties;
     private final Parameters parameters = new Parameters();
     private final ReentrantLock lifecycle = new ReentrantLock();
@@ -67,6 +69,7 @@ final class RatisServer implements AutoCloseable {
         this.electionTimeout = electionTimeout;
         this.stateMachine = stateMachine;
         this.directory = directory;
+        this.featureLevel = new FeatureLevelFile(directory.toPath());
         this.isEmpty = peers.peers().size() > 1 && !Founding.hasLog(directory.toPath());
         this.properties = properties(peers.self(), directory, electionTimeout, snapshotEvery);
         GrpcConfigKeys.Server.setHost(properties, network.host());
@@ -94,7 +97,7 @@ final class RatisServer implements AutoCloseable {
                                 : List.of()))
                 .setProperties(properties)
                 .setParameters(parameters)
-                .setStateMachine(stateMachine.newApplier(() -> hasFailed = true))
+                .setStateMachine(stateMachine.newApplier(featureLevel, () -> hasFailed = true))
                 .setOption(RaftStorage.StartupOption.RECOVER)
                 .build();
     }
@@ -195,6 +198,7 @@ final class RatisServer implements AutoCloseable {
             }
             hasFailed = true;
             server.close();
+            featureLevel.requireSupported();
             if (directory.getUsableSpace() < RESTART_FREE_BYTES) {
                 throw new SearchException(ErrorCode.DISK_FULL, "the disk of the Raft log is full [" + directory + "]");
             }

@@ -130,7 +130,7 @@ class RaftNodeTest {
 
         leader.reconfigure(wanted, LONG);
 
-        await(() -> added.groupSize() == 2);
+        await(() -> added.members().size() == 2);
         join(leader, "last");
         await(() -> added.stateMachine().current().nodes().size() == 26);
     }
@@ -260,7 +260,7 @@ class RaftNodeTest {
         var _ = start("m2", peers);
         LockSupport.parkNanos(Founding.INTERVAL.multipliedBy(10).toNanos());
 
-        assertThat(empty).allMatch(node -> node.groupSize() == 0);
+        assertThat(empty).allMatch(node -> node.members().size() == 0);
     }
 
     @Test

@@ -36,7 +36,7 @@ class DocumentationTest {
     private static final Pattern CLASS = Pattern.compile("(?:\\w+::)*([A-Z][a-z0-9]\\w*)(?:[.#]\\w+)?");
     private static final Pattern DECLARATION =
             Pattern.compile("\\b(?:class|record|interface|enum|struct|message)\\s+([A-Z]\\w*)");
-    private static final Pattern TARGET = Pattern.compile("\\bmake ([a-z][a-z-]*)");
+    private static final Pattern TARGET = Pattern.compile("\\bmake ([a-z][a-z0-9-]*)");
     private static final Pattern LINK = Pattern.compile("]\\(([^):#\\s]*)(?:#([^)\\s]+))?\\)");
 
     /** All files and directories, relative to the root. */

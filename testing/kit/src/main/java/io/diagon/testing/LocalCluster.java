@@ -32,7 +32,7 @@ public final class LocalCluster implements AutoCloseable {
             "DIAGON_DATA_NODE_OPTS", "-Xmx256m" + QUICK_START,
             "DIAGON_COORDINATOR_OPTS", "-Xmx512m" + QUICK_START);
 
-    private final Path checkout;
+    private volatile Path checkout;
     private final Path directory;
     private final Map<String, String> environment;
     private final RestClient client;
@@ -127,6 +127,11 @@ public final class LocalCluster implements AutoCloseable {
         run(Map.of(), "stop --kill", List.of());
         return new LocalCluster(
                 directory, environment, List.of("--secure", "--data-nodes", "0", "--coordinators", "2"));
+    }
+
+    /** Nodes that start from now on run the services of this built copy of the repository. */
+    public void useCheckout(Path other) {
+        checkout = other;
     }
 
     /** A client of the first coordinator. With security, it logs in as {@code admin}. */

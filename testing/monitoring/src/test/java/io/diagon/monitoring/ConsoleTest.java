@@ -102,6 +102,31 @@ class ConsoleTest {
     }
 
     @Test
+    void expensiveSearchesAndSlowLogsAreShown() {
+        rest.put("/_cluster/settings", "{\"persistent\": {\"search.insights.top_queries.cpu.top_n_size\": 100}}");
+        rest.put("/films/_settings", "{\"search.slowlog.threshold.query.warn\": \"0ms\"}");
+        rest.send("POST", "/films/_search", "{\"query\": {\"prefix\": {\"genre\": \"dra\"}}}", "X-Opaque-Id", "shop");
+        rest.put("/films/_settings", "{\"search.slowlog.threshold.query.warn\": null}");
+        try (Browser browser = new Browser(rest.base())) {
+            browser.open("/_console/#/insights");
+            browser.click("button", "CPU");
+            browser.await(".top-queries summary", "prefix{field{genre}");
+            browser.await(".slow-log td", "shop");
+        }
+    }
+
+    @Test
+    void aNodeShowsItsRequestsToABucket() {
+        rest.put("/_snapshot/bucket", "{\"type\": \"fs\", \"settings\": {\"location\": \"bucket\"}}");
+        try (Browser browser = new Browser(rest.base())) {
+            browser.open("/_console/");
+            browser.await(".storage dd", "requests");
+        } finally {
+            rest.ok("DELETE", "/_snapshot/bucket", "");
+        }
+    }
+
+    @Test
     @Tag("full")
     void aClusterWithoutAMasterIsNotWell() {
         try (Browser browser = new Browser(rest.base())) {

@@ -14,7 +14,7 @@ import org.springframework.stereotype.Component;
 /** Rejects the parts of the OpenSearch API that are not implemented. Without it, their paths would be read as index names. */
 @Component
 final class UnsupportedEndpoint implements RestEndpoint {
-    private static final List<String> APIS = List.of("_plugins", "_security", "_wlm", "_list");
+    private static final List<String> APIS = List.of("_plugins", "_security", "_wlm", "_insights", "_list");
     private static final List<RestMethod> METHODS = List.of(
             RestMethod.GET, RestMethod.HEAD, RestMethod.POST, RestMethod.PUT, RestMethod.DELETE, RestMethod.PATCH);
 

@@ -24,6 +24,7 @@ import io.diagon.error.SearchException;
 import io.diagon.memory.CurrentUser;
 import io.diagon.memory.HeapArrays;
 import io.diagon.memory.RequestMemory;
+import io.diagon.tracing.Trace;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.ExecutionException;
@@ -111,7 +112,7 @@ class MultiSearchEndpoint implements RestEndpoint {
         List<Future<Item>> running = new ArrayList<>(lines.size());
         for (MultiSearchParser.Search line : lines) {
             slots.acquireUninterruptibly();
-            running.add(executor.submit(() -> {
+            running.add(executor.submit(Trace.current().bound(() -> {
                 RequestMemory part = memory.part();
                 try {
                     Item item = search(line, access, task, part);
@@ -122,7 +123,7 @@ class MultiSearchEndpoint implements RestEndpoint {
                 } finally {
                     slots.release();
                 }
-            }));
+            })));
         }
         List<Item> items = new ArrayList<>(lines.size());
         SearchException invalid = null;

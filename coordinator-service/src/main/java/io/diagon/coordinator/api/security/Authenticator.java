@@ -15,6 +15,7 @@ import io.diagon.coordinator.core.access.resources.SecuritySnapshot;
 import io.diagon.coordinator.core.access.resources.UserVariables;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
+import io.diagon.memory.FairShare;
 import java.security.MessageDigest;
 import java.time.Duration;
 import java.util.Base64;
@@ -28,21 +29,30 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import org.springframework.util.function.SingletonSupplier;
 
 /** Finds the user of an {@code Authorization} header. Never blocks; the result is complete at once if the credentials were checked before. Thread-safe. */
 public final class Authenticator implements AutoCloseable {
     private static final int CACHED = 10_000;
+    private static final int MAX_DIRECTORY_LOGINS = 128;
     private static final int MAX_BASIC_LENGTH = 1024;
-    private static final Duration TOKEN_RECHECK = Duration.ofMinutes(5);
+    private static final Duration RECHECK = Duration.ofMinutes(5);
     private static final Duration NODE_SIGNATURE_LIFETIME = Duration.ofMinutes(1);
     private static final Identity COORDINATOR = Identity.of(
-            "node", "coordinator", Privileges.of(Set.of(Action.LIST_TASKS, Action.CANCEL_TASKS, Action.NODES_STATS)));
+            "node",
+            "coordinator",
+            Privileges.of(Set.of(Action.LIST_TASKS, Action.CANCEL_TASKS, Action.NODES_STATS, Action.TOP_QUERIES)));
 
     /** The users of one version of the resources. */
-    private record Logins(SecuritySnapshot resources, Cache<String, Login> cache) {
+    private record Logins(
+            SecuritySnapshot resources,
+            AuthenticationConfig.Domains domains,
+            Supplier<LdapLogins> ldap,
+            Cache<String, Login> cache) {
         Identity get(String key, Supplier<Identity> create) {
             return cache.get(key, _ -> new Login(create.get(), Long.MAX_VALUE)).user;
         }
@@ -53,7 +63,10 @@ public final class Authenticator implements AutoCloseable {
     private final Supplier<SecuritySnapshot> resources;
     private final Passwords passwords;
     private final LongSupplier clock;
-    private final ExecutorService tokenThread = Passwords.thread("token-checks", 1024);
+    private final ExecutorService tokenThread = Passwords.threads("token-checks", 1, 1024);
+    private final ExecutorService directoryThreads = Passwords.threads("ldap", 8, MAX_DIRECTORY_LOGINS);
+    /** By address, so that one client can not fill the queue. */
+    private final FairShare directoryLogins = new FairShare();
 
     /** Used only by the token thread. */
     private final Map<AuthenticationConfig.Issuer, JwtVerifier> verifiers = new HashMap<>();
@@ -78,7 +91,7 @@ public final class Authenticator implements AutoCloseable {
             String credentials = header.substring(space + 1).strip();
             return switch (header.substring(0, Math.max(0, space)).toLowerCase(Locale.ROOT)) {
                 case "basic" -> byPassword(current, header, address);
-                case "bearer" -> byJwt(current, credentials);
+                case "bearer" -> byJwt(current, credentials, address);
                 case "apikey" -> CompletableFuture.completedFuture(byApiToken(current, credentials));
                 case "node" -> CompletableFuture.completedFuture(bySignature(header, credentials, uri));
                 default -> throw unauthorized();
@@ -98,8 +111,12 @@ public final class Authenticator implements AutoCloseable {
         }
         Logins known = logins;
         if (known == null || known.resources != now) {
+            AuthenticationConfig.Domains domains =
+                    now.require(ResourceKind.CONFIG, SecuritySnapshot.CONFIG).domains();
             known = new Logins(
                     now,
+                    domains,
+                    SingletonSupplier.of(() -> new LdapLogins(domains))::obtain,
                     Caffeine.newBuilder()
                             .maximumSize(CACHED)
                             .executor(Runnable::run)
@@ -116,6 +133,20 @@ public final class Authenticator implements AutoCloseable {
         }
         String name = basic[0];
         Resource.User user = current.resources.all(ResourceKind.USERS).get(name);
+        if (user == null && !current.domains.directories().isEmpty()) {
+            return passwords.checkElsewhere(
+                    address,
+                    name,
+                    basic[1],
+                    key -> cached(
+                            current,
+                            "ldap " + key,
+                            () -> atDirectory(
+                                    address,
+                                    () -> new Login(
+                                            current.ldap.get().login(name, basic[1], current.resources),
+                                            recheckMillis()))));
+        }
         return passwords
                 .check(address, name, basic[1], user == null ? null : user.hash())
                 .thenApply(isRight -> {
@@ -178,24 +209,39 @@ public final class Authenticator implements AutoCloseable {
                                 current.resources)));
     }
 
-    private CompletableFuture<Identity> byJwt(Logins current, String token) {
-        String key = "jwt " + Passwords.sha256(token);
+    private CompletableFuture<Identity> cached(Logins current, String key, Supplier<CompletableFuture<Login>> check) {
         Login known = current.cache.getIfPresent(key);
         if (known != null && clock.getAsLong() < known.expiresMillis) {
             return CompletableFuture.completedFuture(known.user);
         }
-        return CompletableFuture.supplyAsync(
-                () -> {
-                    Login login = verify(token, current.resources);
-                    current.cache.put(key, login);
-                    return login.user;
-                },
-                tokenThread);
+        return check.get().thenApply(login -> {
+            current.cache.put(key, login);
+            return login.user;
+        });
     }
 
-    private Login verify(String token, SecuritySnapshot known) {
-        Map<String, AuthenticationConfig.Issuer> issuers =
-                known.require(ResourceKind.CONFIG, SecuritySnapshot.CONFIG).issuers();
+    private CompletableFuture<Login> atDirectory(String address, Supplier<Login> check) {
+        if (!directoryLogins.tryAcquire(address, 1, MAX_DIRECTORY_LOGINS)) {
+            return CompletableFuture.failedFuture(Passwords.tooMany());
+        }
+        return CompletableFuture.supplyAsync(check, directoryThreads)
+                .whenComplete((_, _) -> directoryLogins.release(address, 1));
+    }
+
+    private long recheckMillis() {
+        return clock.getAsLong() + RECHECK.toMillis();
+    }
+
+    private CompletableFuture<Identity> byJwt(Logins current, String token, String address) {
+        return cached(
+                current,
+                "jwt " + Passwords.sha256(token),
+                () -> CompletableFuture.supplyAsync(() -> verify(token, current, address), tokenThread)
+                        .thenCompose(login -> login));
+    }
+
+    private CompletableFuture<Login> verify(String token, Logins current, String address) {
+        Map<String, AuthenticationConfig.Issuer> issuers = current.domains.issuers();
         verifiers.keySet().retainAll(issuers.values());
         for (Map.Entry<String, AuthenticationConfig.Issuer> domain : issuers.entrySet()) {
             JwtVerifier.Subject subject = verifiers
@@ -203,16 +249,22 @@ public final class Authenticator implements AutoCloseable {
                     .verify(token)
                     .orElse(null);
             if (subject != null) {
-                return new Login(
+                Function<List<String>, Login> withRoles = roles -> new Login(
                         Identity.of(
                                 "jwt:" + domain.getKey(),
                                 subject.name(),
-                                subject.backendRoles(),
+                                roles,
                                 List.of(),
                                 subject.attributes(),
                                 subject.lists(),
-                                known),
-                        Math.min(subject.expiresMillis(), clock.getAsLong() + TOKEN_RECHECK.toMillis()));
+                                current.resources),
+                        Math.min(subject.expiresMillis(), recheckMillis()));
+                return current.domains.groups().isEmpty()
+                        ? CompletableFuture.completedFuture(withRoles.apply(subject.backendRoles()))
+                        : atDirectory(
+                                address,
+                                () -> withRoles.apply(
+                                        current.ldap.get().withGroups(subject.backendRoles(), subject.name(), "")));
             }
         }
         throw unauthorized();
@@ -249,5 +301,6 @@ public final class Authenticator implements AutoCloseable {
     @Override
     public void close() {
         tokenThread.shutdownNow();
+        directoryThreads.shutdownNow();
     }
 }

@@ -70,13 +70,14 @@ final class DashboardsEndpoint implements RestEndpoint {
         String config = SecurityApi.PATH + "tenancy/config";
         SecurityApi.on(routes, RestMethod.GET, config, Action.MANAGE_TENANTS, _ -> SecurityApi.json(200, tenancy()));
         SecurityApi.on(routes, RestMethod.PUT, config, Action.MANAGE_TENANTS, this::changeTenancy);
-        // Each change of users and roles empties the caches already.
-        SecurityApi.on(
-                routes,
-                RestMethod.DELETE,
-                SecurityApi.PATH + "cache",
-                Action.MANAGE_USERS,
-                _ -> SecurityApi.status(200, "Cache flushed successfully."));
+        SecurityApi.on(routes, RestMethod.DELETE, SecurityApi.PATH + "cache", Action.MANAGE_USERS, _ -> flushCaches());
+    }
+
+    /** Each change empties the caches of logins on all coordinators, so this stores the same configuration again. */
+    private RestResponse flushCaches() {
+        store.change(known -> List.of(ResourceKind.CONFIG.change(
+                SecuritySnapshot.CONFIG, known.require(ResourceKind.CONFIG, SecuritySnapshot.CONFIG))));
+        return SecurityApi.status(200, "Cache flushed successfully.");
     }
 
     private ObjectNode tenancy() {

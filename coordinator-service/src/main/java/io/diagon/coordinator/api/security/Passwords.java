@@ -6,6 +6,7 @@ import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import io.diagon.coordinator.core.access.resources.ResourceRules;
 import io.diagon.coordinator.core.access.resources.SecurityStore;
+import io.diagon.coordinator.core.cluster.NodeCall;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import java.security.MessageDigest;
@@ -25,6 +26,7 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
+import java.util.function.Function;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.springframework.security.crypto.bcrypt.BCrypt;
@@ -55,8 +57,8 @@ public final class Passwords implements AutoCloseable {
     /** Checked for unknown users, so that the time of a response does not tell which users exist. */
     private final String unknownHash = BCrypt.gensalt(COST) + ".".repeat(31);
 
-    private final ExecutorService normal = thread("password-checks", 1024);
-    private final ExecutorService paced = thread("paced-password-checks", 8);
+    private final ExecutorService normal = threads("password-checks", 1, 1024);
+    private final ExecutorService paced = threads("paced-password-checks", 1, 8);
     private final Cache<String, CompletableFuture<Boolean>> results =
             Caffeine.newBuilder().maximumSize(CACHED).executor(Runnable::run).build();
     private final Cache<String, Set<String>> guesses;
@@ -76,10 +78,10 @@ public final class Passwords implements AutoCloseable {
                 .build();
     }
 
-    static ExecutorService thread(String name, int queue) {
+    static ExecutorService threads(String name, int count, int queue) {
         return new ThreadPoolExecutor(
-                1,
-                1,
+                count,
+                count,
                 0,
                 TimeUnit.SECONDS,
                 new ArrayBlockingQueue<>(queue),
@@ -122,6 +124,27 @@ public final class Passwords implements AutoCloseable {
             if (rejected != null) {
                 results.invalidate(key);
             } else if (isRight) {
+                tried.remove(key);
+            }
+        });
+    }
+
+    /**
+     * Applies the limit of guesses to a password that another server checks.
+     *
+     * @param check gets a key of the name and the password, and fails with UNAUTHENTICATED if they are wrong
+     */
+    <T> CompletableFuture<T> checkElsewhere(
+            String address, String user, String password, Function<String, CompletableFuture<T>> check) {
+        Set<String> tried =
+                guesses.get("directory:" + address + ' ' + LdapLogins.fold(user), _ -> ConcurrentHashMap.newKeySet());
+        if (tried.size() >= MAX_GUESSES) {
+            return CompletableFuture.failedFuture(tooMany());
+        }
+        String key = sha256(salt + user + ':' + password);
+        tried.add(key);
+        return check.apply(key).whenComplete((_, failure) -> {
+            if (failure == null || NodeCall.failure(failure).code() == ErrorCode.LOGIN_UNAVAILABLE) {
                 tried.remove(key);
             }
         });

@@ -158,7 +158,9 @@ final class ResourceEndpoint implements RestEndpoint {
         T resource = ResourceKind.read(json, kind.type());
         ResourceRules.check(name, resource, known);
         if (resource instanceof AuthenticationConfig config) {
-            config.issuers().values().forEach(JwtVerifier::new);
+            AuthenticationConfig.Domains domains = config.domains();
+            domains.issuers().values().forEach(JwtVerifier::new);
+            var _ = new LdapLogins(domains);
         }
         return kind.change(name, resource);
     }

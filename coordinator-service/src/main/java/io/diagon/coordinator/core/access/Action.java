@@ -110,6 +110,8 @@ public enum Action {
     MANAGE_SEARCH_CONTEXTS(Scope.CLUSTER, "cluster:admin/search_contexts"),
     PUT_CLUSTER_SETTINGS(Scope.CLUSTER, "cluster:admin/settings/update"),
     REROUTE(Scope.CLUSTER, "cluster:admin/reroute"),
+    RAISE_FEATURE_LEVEL(Scope.CLUSTER, "cluster:admin/feature_level/update"),
+    TOP_QUERIES(Scope.CLUSTER, "cluster:admin/opensearch/insights/top_queries"),
     LIST_DANGLING(Scope.CLUSTER, "cluster:admin/indices/dangling/list"),
     IMPORT_DANGLING(Scope.CLUSTER, "cluster:admin/indices/dangling/import"),
     DELETE_DANGLING(Scope.CLUSTER, "cluster:admin/indices/dangling/delete"),

@@ -10,6 +10,9 @@ import io.diagon.metrics.ProcessCounters;
 import io.diagon.protocol.cluster.IndexMetadata;
 import io.diagon.protocol.cluster.Node;
 import io.diagon.protocol.cluster.NodeRole;
+import io.diagon.protocol.node.SearchStatsRequest;
+import io.diagon.protocol.node.ShardSearchServiceGrpc;
+import io.diagon.protocol.node.SlowLogEntries;
 import io.diagon.protocol.shard.EngineStats;
 import io.diagon.protocol.shard.FieldBytes;
 import io.diagon.protocol.shard.HotThreadsRequest;
@@ -182,6 +185,14 @@ public final class StatsCollector {
                 NodeSamplesRequest.newBuilder().setAfterMillis(afterMillis).build();
         return client.callAll(
                 toNodes(state, NodeRole.DATA, request), ShardAdminServiceGrpc.getSamplesMethod(), SHORT_TIMEOUT);
+    }
+
+    /** The last entries of the slow logs of each data node. */
+    public Map<Node, NodeClient.Outcome<SlowLogEntries>> slowLogs(ClusterState state) {
+        return client.callAll(
+                toNodes(state, NodeRole.DATA, SearchStatsRequest.getDefaultInstance()),
+                ShardSearchServiceGrpc.getListSlowLogMethod(),
+                SHORT_TIMEOUT);
     }
 
     /** Returns the recoveries of shard copies, in the order of the indices, then by shard, with primaries first. */

@@ -2,12 +2,11 @@ package io.diagon.coordinator.core.cluster;
 
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.atomic.LongAdder;
 
 /** Ends a request early, with its calls to other nodes. Counts what these have cost so far, to find the requests worth ending. Thread-safe. */
 public final class Cancellation {
     private final Set<Runnable> inFlight = ConcurrentHashMap.newKeySet();
-    private final LongAdder engineNanos = new LongAdder();
+    private final RequestCost cost = new RequestCost();
     private volatile boolean cancelled;
 
     /** Adds a call of the request. It is cancelled at once if the request was cancelled before. */
@@ -29,13 +28,8 @@ public final class Cancellation {
         }
     }
 
-    /** Adds the time that a data node has worked for the request. */
-    public void addEngineNanos(long nanos) {
-        engineNanos.add(nanos);
-    }
-
-    public long engineNanos() {
-        return engineNanos.sum();
+    public RequestCost cost() {
+        return cost;
     }
 
     public void cancel() {

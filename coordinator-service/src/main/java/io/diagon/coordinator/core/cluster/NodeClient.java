@@ -1,6 +1,8 @@
 package io.diagon.coordinator.core.cluster;
 
+import com.google.protobuf.Message;
 import io.diagon.cluster.ClusterState;
+import io.diagon.cluster.FeatureGate;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.memory.LargeMessages;
@@ -64,6 +66,7 @@ public final class NodeClient {
 
     private final NodeConnections connections;
     private volatile CallLimits limits;
+    private volatile int featureLevel;
     private final NodeLoad load;
     private final NodeCallMetrics metrics;
     private final Map<String, Guarded> guards = new ConcurrentHashMap<>();
@@ -125,7 +128,7 @@ public final class NodeClient {
     public <Q, R> Map<Node, Outcome<R>> callAll(Map<Node, Q> requests, MethodDescriptor<Q, R> method, Duration limit) {
         Map<Node, NodeCall<R>> calls = new LinkedHashMap<>();
         requests.forEach((node, request) ->
-                calls.put(node, guard(node).write(() -> start(node, method, request, limit))));
+                calls.put(node, guard(node, request).write(() -> start(node, method, request, limit))));
         Map<Node, Outcome<R>> outcomes = new LinkedHashMap<>();
         calls.forEach((node, call) -> outcomes.put(node, outcome(call)));
         return outcomes;
@@ -133,7 +136,7 @@ public final class NodeClient {
 
     /** Sends one write or maintenance request to one node. Fails if the call fails. */
     public <Q, R> R call(Node node, MethodDescriptor<Q, R> method, Q request, Duration limit) {
-        return switch (outcome(guard(node).write(() -> start(node, method, request, limit)))) {
+        return switch (outcome(guard(node, request).write(() -> start(node, method, request, limit)))) {
             case Answered<R> answered -> answered.response();
             case Failed<R> failed -> throw failed.failure();
         };
@@ -151,8 +154,9 @@ public final class NodeClient {
         }
     }
 
-    /** Forgets nodes that have left the cluster. */
+    /** Forgets nodes that have left the cluster, and takes its feature level. */
     public void retain(ClusterState state) {
+        featureLevel = state.featureLevel();
         guards.keySet().removeIf(id -> state.node(id) == null);
         metrics.retain(state.nodes().values().stream().map(Node::getName).toList());
         load.retain(state.nodes().keySet());
@@ -171,10 +175,11 @@ public final class NodeClient {
             Q request,
             Duration limit,
             Function<R, NodeLoad.@Nullable Report> report) {
-        return guard(node).search(() -> start(node, method, request, limit), report);
+        return guard(node, request).search(() -> start(node, method, request, limit), report);
     }
 
-    private NodeGuard guard(Node node) {
+    private <Q> NodeGuard guard(Node node, Q request) {
+        FeatureGate.PROTOCOL.check((Message) request, featureLevel);
         CallLimits now = limits;
         Guarded guarded = guards.get(node.getId());
         if (guarded == null || !guarded.isCurrent(node, now)) {

@@ -1,5 +1,6 @@
 package io.diagon.coordinator.core.cluster;
 
+import io.diagon.cluster.FeatureLevels;
 import io.diagon.error.SearchException;
 import io.diagon.membership.Membership;
 import io.diagon.protocol.cluster.ClusterCommand;
@@ -41,7 +42,7 @@ public final class Registration implements AutoCloseable {
      * @param attributes node attributes such as {@code zone}
      */
     public void start(String name, String host, int httpPort, Map<String, String> attributes) {
-        Node node = Node.newBuilder()
+        Node node = FeatureLevels.thisNode()
                 .setId(id)
                 .setEphemeralId(id)
                 .setName(name)

@@ -92,7 +92,7 @@ public final class QueryPhase {
                                         .setScriptMillis(client.scriptMillis())
                                         .build())),
                 (shard, node, result) -> {
-                    plan.request().cancellation().addEngineNanos(result.getTookNanos());
+                    plan.request().cancellation().cost().add(result);
                     ShardQueryResult decoded = decode(shard, node, result);
                     if (decoded.hasLargeDocuments()) {
                         plan.request().memory().add(decoded.documentBytes(), "<documents>");

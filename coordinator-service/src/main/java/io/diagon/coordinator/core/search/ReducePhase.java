@@ -10,6 +10,7 @@ import io.diagon.protocol.aggregation.PartialAggregation;
 import io.diagon.protocol.search.SearchBody;
 import io.diagon.script.ScriptThreads;
 import io.diagon.script.Scripts;
+import io.diagon.tracing.Trace;
 import java.util.List;
 import java.util.function.Function;
 
@@ -49,6 +50,8 @@ final class ReducePhase {
         SearchHits hits = TopHitsReducer.reduce(run.plan(), HybridReducer.reduce(body, results.shardResults()));
         List<PartialAggregation> aggregations =
                 reduceAggregations(body, results, hasScripts, run.request().memory());
+        run.request().cancellation().cost().addPhases(start - queried.startNanos(), 0);
+        Trace.current().child("reduce", start).end();
         return new SearchRun.Reduced(run, results, hits, aggregations, metrics.phase(Phase.REDUCE, start));
     }
 

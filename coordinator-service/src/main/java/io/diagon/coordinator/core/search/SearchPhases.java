@@ -1,6 +1,7 @@
 package io.diagon.coordinator.core.search;
 
 import io.diagon.cluster.ClusterState;
+import io.diagon.cluster.FeatureGate;
 import io.diagon.coordinator.core.cluster.CrashingRequests;
 import io.diagon.coordinator.core.cluster.NodeClient;
 import io.diagon.coordinator.core.cluster.PendingResult;
@@ -104,6 +105,9 @@ public final class SearchPhases {
     }
 
     private SearchRun firstAttempt(SearchPlan plan) {
+        int level = state.get().featureLevel();
+        FeatureGate.PROTOCOL.check(plan.body(), level);
+        plan.requests().forEach(request -> FeatureGate.PROTOCOL.check(request, level));
         Deadline deadline = Deadline.of(plan.request().nanoTime(), plan.body().getTimeoutMillis(), defaultTimeout);
         return new SearchRun(plan, deadline, new TrackedRequest(crashes, () -> fingerprint(plan)), 1);
     }
@@ -145,7 +149,8 @@ public final class SearchPhases {
                 .start(run.plan(), reduced.hits().hits(), run.deadline().extended(MIN_FETCH_TIME), run.tracked())
                 .then(fetched -> {
                     run.tracked().requireAllowed();
-                    metrics.phase(Phase.FETCH, reduced.endNanos());
+                    long end = metrics.phase(Phase.FETCH, reduced.endNanos());
+                    run.request().cancellation().cost().addPhases(0, end - reduced.endNanos());
                     if (shouldRetry(run, fetched.failures())) {
                         throw new CopyLostException();
                     }

@@ -18,6 +18,7 @@ import io.diagon.protocol.search.TermStatistics;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -35,6 +36,14 @@ public final class Searches {
     private final SearchContexts contexts;
     private final Scrolls scrolls;
     private final SearchTasks tasks;
+    private final Listener listener;
+
+    /** Learns of each search that has ended. It may run on an event loop. */
+    @FunctionalInterface
+    public interface Listener {
+        /** @param response null: the search has failed */
+        void onEnd(SearchRequest search, @Nullable SearchResponse response);
+    }
 
     /** @param reader reads the documents that queries name */
     public Searches(
@@ -45,7 +54,9 @@ public final class Searches {
             SearchPhases phases,
             PointsInTime pointsInTime,
             SearchContexts contexts,
-            SearchTasks tasks) {
+            SearchTasks tasks,
+            Listener listener) {
+        this.listener = listener;
         this.requests = new SearchRequestBuilder(state, this, reader, pipelines, embeddings);
         this.phases = phases;
         this.pointsInTime = pointsInTime;
@@ -73,15 +84,31 @@ public final class Searches {
     public PendingResult<SearchResponse> start(SearchRequest search) {
         String pit = search.body().getPitId();
         if (pit.isEmpty()) {
-            return phases.start(asTask(search));
+            return observe(search, phases::start);
         }
         SearchContext context = contexts.decode(pit, Kind.POINT_IN_TIME);
-        return phases.start(asTask(search), each -> pointsInTime.plan(each, context));
+        return observe(search, task -> phases.start(task, each -> pointsInTime.plan(each, context)));
+    }
+
+    private PendingResult<SearchResponse> observe(
+            SearchRequest search, Function<SearchRequest, PendingResult<SearchResponse>> start) {
+        SearchRequest task = asTask(search);
+        return start.apply(task)
+                .recover(RuntimeException.class, failure -> {
+                    listener.onEnd(task, null);
+                    throw failure;
+                })
+                .then(response -> {
+                    listener.onEnd(task, response);
+                    return response;
+                });
     }
 
     /** Opens a scroll and returns its first page. */
     public ScrollPage scroll(SearchRequest search, long keepAliveMillis) {
-        ScrollPage first = scrolls.start(asTask(search), keepAliveMillis);
+        SearchRequest task = asTask(search);
+        ScrollPage first = scrolls.start(task, keepAliveMillis);
+        listener.onEnd(task, first.response());
         if (search.caller().isTask()) {
             // The id contains the query and can be too long. An operation has to learn that before it writes.
             contexts.decode(first.scrollId(), Kind.SCROLL);

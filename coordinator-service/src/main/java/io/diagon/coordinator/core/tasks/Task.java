@@ -108,7 +108,7 @@ public final class Task implements RunningSearch {
     /** The time that data nodes have worked for the operation. There is no CPU time, because Java does not measure that of virtual threads. */
     @Override
     public long cpuMillis() {
-        return TimeUnit.NANOSECONDS.toMillis(cancellation.engineNanos());
+        return TimeUnit.NANOSECONDS.toMillis(cancellation.cost().engineNanos());
     }
 
     @Override

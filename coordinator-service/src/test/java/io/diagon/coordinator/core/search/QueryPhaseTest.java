@@ -278,8 +278,8 @@ class QueryPhaseTest {
     void aSearchIsCancelledAfterItsTimeInterval() {
         node("a").behaviour = Behaviour.HANG;
         try (SearchTasks tasks = new SearchTasks(new TaskRegistry("own"), () -> current, 1)) {
-            Searches searches =
-                    new Searches(() -> current, null, null, null, service(() -> current), null, null, tasks);
+            Searches searches = new Searches(
+                    () -> current, null, null, null, service(() -> current), null, null, tasks, (_, _) -> {});
 
             assertThatExceptionOfType(SearchPhaseException.class)
                     .isThrownBy(() ->

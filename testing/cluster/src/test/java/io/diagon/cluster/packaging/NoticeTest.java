@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipFile;
 import org.junit.jupiter.api.Test;
@@ -55,7 +56,8 @@ class NoticeTest {
                 jar.stream().map(ZipEntry::getName).forEach(paths::add);
             }
         }
-        Repository.files(Repository.ROOT.resolve("libraries/embeddings/target/module"), ".jar")
+        Stream.of("libraries/embeddings/target/module", "command/target/lib")
+                .flatMap(directory -> Repository.files(Repository.ROOT.resolve(directory), ".jar").stream())
                 .forEach(jar -> paths.add(jar.toString()));
         return paths.stream()
                 .filter(path -> path.endsWith(".jar"))

@@ -15,7 +15,7 @@ import org.testcontainers.containers.wait.strategy.Wait;
 
 /** A cluster of Docker containers with the images of {@code make images}: one master, data nodes, one coordinator, without security. */
 final class ContainerCluster implements AutoCloseable {
-    private static final String TAG = System.getProperty("diagon.images.tag", "0.1.0");
+    private static final String TAG = System.getProperty("diagon.images.tag", "1.0.0");
     private static final int HTTP = 9200;
     /** The same JVM options as in {@link LocalCluster}. */
     private static final String JVM_OPTIONS = "-XX:TieredStopAtLevel=1 -XX:+UseSerialGC";

@@ -1,0 +1,146 @@
+package io.diagon.command;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.URI;
+import java.net.URLEncoder;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.security.KeyStore;
+import java.security.cert.CertificateFactory;
+import java.time.Duration;
+import java.util.Base64;
+import java.util.Objects;
+import java.util.regex.Pattern;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.TrustManagerFactory;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
+
+/** The REST API of the cluster at {@code --url}, or else of the node in {@code --dir}. Only that node gets the password from its directory. */
+final class ClusterClient {
+    @Mixin
+    NodeDirectory directory = new NodeDirectory();
+
+    @Option(
+            names = "--url",
+            paramLabel = "URL",
+            defaultValue = "${env:DIAGON_URL}",
+            description = "Of a coordinator. Default: DIAGON_URL, or the node of --dir")
+    @Nullable
+    String url;
+
+    @Option(
+            names = {"-u", "--user"},
+            paramLabel = "NAME:PASSWORD",
+            defaultValue = "${env:DIAGON_USER}",
+            description = "Default: DIAGON_USER, or admin of the node of --dir")
+    @Nullable
+    String login;
+
+    @Option(names = "--cacert", paramLabel = "FILE", description = "The certificate authority of the cluster, in PEM.")
+    @Nullable
+    Path authority;
+
+    /** Null: requests wait as long as the cluster works on them. */
+    @Nullable
+    Duration timeout;
+
+    private @Nullable HttpClient http;
+
+    /** Returns a response of any status. */
+    HttpResponse<String> send(String method, String path, HttpRequest.BodyPublisher body)
+            throws IOException, InterruptedException {
+        String base = url != null
+                ? url.replaceFirst("/+$", "")
+                : directory.url(directory
+                        .lastLaunch()
+                        .orElseThrow(
+                                () -> new CommandFailure("give --url, or start a node in [" + directory.path() + "]")));
+        boolean usesDirectory = url == null && directory.isSecure();
+        HttpRequest.Builder request = HttpRequest.newBuilder(
+                        URI.create(base + "/" + escape(path.replaceFirst("^/", ""))))
+                .header("Content-Type", "application/json")
+                .method(method, body);
+        String user = login == null && usesDirectory
+                ? "admin:" + Files.readString(directory.adminPassword()).strip()
+                : login;
+        if (user != null) {
+            request.header(
+                    "Authorization",
+                    "Basic " + Base64.getEncoder().encodeToString(user.getBytes(StandardCharsets.UTF_8)));
+        }
+        if (timeout != null) {
+            request.timeout(timeout);
+        }
+        if (http == null) {
+            http = connect(
+                    authority == null && usesDirectory ? directory.security().resolve("ca/ca.crt") : authority);
+        }
+        try {
+            return http.send(request.build(), HttpResponse.BodyHandlers.ofString());
+        } catch (IOException failure) {
+            throw new CommandFailure(
+                    "no answer from [" + base + "]: "
+                            + Objects.requireNonNullElse(failure.getMessage(), "cannot connect"),
+                    failure);
+        }
+    }
+
+    /** @throws CommandFailure with the reason of the cluster, unless the request succeeds */
+    String text(String method, String path, String body) throws IOException, InterruptedException {
+        HttpResponse<String> response = send(method, path, HttpRequest.BodyPublishers.ofString(body));
+        if (response.statusCode() >= 300) {
+            throw new CommandFailure("status " + response.statusCode() + ": "
+                    + (response.body().startsWith("{")
+                            ? JsonMapper.shared()
+                                    .readTree(response.body())
+                                    .at("/error/reason")
+                                    .asString(response.body())
+                            : response.body()));
+        }
+        return response.body();
+    }
+
+    JsonNode json(String method, String path, String body) throws IOException, InterruptedException {
+        return JsonMapper.shared().readTree(text(method, path, body));
+    }
+
+    /** People type spaces, quotes and brackets in query strings. */
+    private static String escape(String path) {
+        return Pattern.compile("[^\\w/?&=,:*@%+.~-]|%(?!\\p{XDigit}{2})")
+                .matcher(path)
+                .replaceAll(found ->
+                        URLEncoder.encode(found.group(), StandardCharsets.UTF_8).replace("+", "%20"));
+    }
+
+    private static HttpClient connect(@Nullable Path authorities) throws IOException {
+        HttpClient.Builder builder =
+                HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).connectTimeout(Duration.ofSeconds(10));
+        if (authorities == null) {
+            return builder.build();
+        }
+        try (InputStream pem = Files.newInputStream(authorities)) {
+            KeyStore trusted = KeyStore.getInstance(KeyStore.getDefaultType());
+            trusted.load(null, null);
+            for (var certificate : CertificateFactory.getInstance("X.509").generateCertificates(pem)) {
+                trusted.setCertificateEntry("authority " + trusted.size(), certificate);
+            }
+            TrustManagerFactory trust = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
+            trust.init(trusted);
+            SSLContext tls = SSLContext.getInstance("TLS");
+            tls.init(null, trust.getTrustManagers(), null);
+            return builder.sslContext(tls).build();
+        } catch (GeneralSecurityException malformed) {
+            throw new CommandFailure("the file has no certificate [" + authorities + "]", malformed);
+        }
+    }
+}

@@ -1,0 +1,65 @@
+package io.diagon.command;
+
+import io.diagon.cluster.BuildVersion;
+import io.diagon.cluster.FeatureLevels;
+import picocli.AutoComplete;
+import picocli.CommandLine;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+
+/** Exits with 0, with 1 after a failure, and with 2 after wrong arguments. */
+@Command(
+        name = "diagon",
+        description = "Runs and operates Diagon Search.",
+        synopsisSubcommandLabel = "COMMAND",
+        subcommands = {
+            Start.class,
+            Status.class,
+            Stop.class,
+            SendRequest.class,
+            Upgrade.class,
+            Diagnose.class,
+            Repair.class
+        })
+public final class Diagon {
+    @Option(
+            names = {"-h", "--help"},
+            usageHelp = true,
+            scope = CommandLine.ScopeType.INHERIT,
+            description = "Shows this help.")
+    boolean wantsHelp;
+
+    public static void main(String[] arguments) {
+        System.exit(new CommandLine(new Diagon())
+                .setExpandAtFiles(false)
+                .setUsageHelpWidth(110)
+                .setExecutionExceptionHandler((failure, _, _) -> {
+                    System.err.println(
+                            "diagon: " + (failure instanceof CommandFailure ? failure.getMessage() : failure));
+                    return 1;
+                })
+                .execute(arguments));
+    }
+
+    @Command(name = "version", description = "Shows the version of this installation.")
+    void version() {
+        System.out.println(describeVersion());
+    }
+
+    static String describeVersion() {
+        return "Diagon Search %s, feature levels %d to %d, Java %s, %s %s %s"
+                .formatted(
+                        BuildVersion.CURRENT,
+                        FeatureLevels.OLDEST,
+                        FeatureLevels.NEWEST,
+                        Runtime.version(),
+                        System.getProperty("os.name"),
+                        System.getProperty("os.version"),
+                        System.getProperty("os.arch"));
+    }
+
+    @Command(name = "completion", description = "Prints completions for bash and zsh: source <(diagon completion)")
+    void completion() {
+        System.out.println(AutoComplete.bash("diagon", new CommandLine(new Diagon())));
+    }
+}

@@ -1,0 +1,54 @@
+package io.diagon.cluster;
+
+import com.google.protobuf.Descriptors.EnumValueDescriptor;
+import com.google.protobuf.Message;
+import io.diagon.error.ErrorCode;
+import io.diagon.error.SearchException;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * Keeps new fields out of requests and Raft records while older nodes may be in the cluster. Protobuf lets such a node ignore an unknown field, and its
+ * answer would be wrong. Immutable.
+ *
+ * @param levels the first feature level of each field, value of an enum and method that is newer than version 1.0, by its full name
+ */
+public record FeatureGate(Map<String, Integer> levels) {
+    /** {@code ProtocolCompatibilityTest} fails until every addition to the {@code .proto} files is here. */
+    public static final FeatureGate PROTOCOL = new FeatureGate(Map.ofEntries());
+
+    /**
+     * Reads the message only while an upgrade is unfinished.
+     *
+     * @param level of the cluster
+     * @throws SearchException UNSUPPORTED_OPERATION if the message uses something of a higher level
+     */
+    public void check(Message message, int level) {
+        if (level < FeatureLevels.NEWEST) {
+            checkValue(message, Math.max(level, FeatureLevels.OLDEST));
+        }
+    }
+
+    void checkValue(Object value, int level) {
+        switch (value) {
+            case Message message ->
+                message.getAllFields().forEach((field, member) -> {
+                    checkName(field.getFullName(), level);
+                    checkValue(member, level);
+                });
+            case List<?> elements -> elements.forEach(element -> checkValue(element, level));
+            case EnumValueDescriptor constant -> checkName(constant.getFullName(), level);
+            default -> {}
+        }
+    }
+
+    private void checkName(String name, int level) {
+        int needed = levels.getOrDefault(name, 0);
+        if (needed > level) {
+            throw new SearchException(
+                    ErrorCode.UNSUPPORTED_OPERATION,
+                    "finish the upgrade first: the cluster has the feature level [%d], and [%s] needs [%d]"
+                            .formatted(level, name, needed));
+        }
+    }
+}
