@@ -13,7 +13,8 @@
 
   <!-- libraries.properties uses these versions too -->
   <properties>
-    <preact.version>10.28.0</preact.version>
+    <!-- 10.28.0 loses the new rows of a keyed list whose last row becomes the first -->
+    <preact.version>10.27.2</preact.version>
     <htm.version>3.1.1</htm.version>
     <uplot.version>1.6.30</uplot.version>
     <codemirror__autocomplete.version>6.20.3</codemirror__autocomplete.version>

@@ -59,12 +59,7 @@ final class ClusterClient {
     /** Returns a response of any status. */
     HttpResponse<String> send(String method, String path, HttpRequest.BodyPublisher body)
             throws IOException, InterruptedException {
-        String base = url != null
-                ? url.replaceFirst("/+$", "")
-                : directory.url(directory
-                        .lastLaunch()
-                        .orElseThrow(
-                                () -> new CommandFailure("give --url, or start a node in [" + directory.path() + "]")));
+        String base = base();
         boolean usesDirectory = url == null && directory.isSecure();
         HttpRequest.Builder request = HttpRequest.newBuilder(
                         URI.create(base + "/" + escape(path.replaceFirst("^/", ""))))
@@ -93,6 +88,20 @@ final class ClusterClient {
                             + Objects.requireNonNullElse(failure.getMessage(), "cannot connect"),
                     failure);
         }
+    }
+
+    private String base() throws IOException {
+        if (url != null && !url.matches("https?://.+")) {
+            throw new CommandFailure("--url must begin with http:// or https://");
+        }
+        return url != null
+                ? url.replaceFirst("/+$", "")
+                : directory
+                        .lastLaunch()
+                        .filter(launch -> launch.role().services().contains(Role.COORDINATOR))
+                        .map(directory::url)
+                        .orElseThrow(() -> new CommandFailure(
+                                "give --url, because no coordinator was started in [" + directory.path() + "]"));
     }
 
     /** @throws CommandFailure with the reason of the cluster, unless the request succeeds */

@@ -79,11 +79,7 @@ final class Diagnose implements Callable<Integer> {
     @Override
     public Integer call() throws IOException, InterruptedException {
         cluster.timeout = Duration.ofSeconds(40);
-        File[] own = cluster.directory
-                .path()
-                .resolve("logs")
-                .toFile()
-                .listFiles((_, name) -> cluster.url == null && name.endsWith(".log"));
+        File[] own = cluster.directory.path().resolve("logs").toFile().listFiles((_, name) -> name.endsWith(".log"));
         List<Path> files = Stream.concat(
                         logs.stream(),
                         Stream.ofNullable(own).flatMap(Stream::of).map(File::toPath))

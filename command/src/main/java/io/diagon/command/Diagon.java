@@ -2,6 +2,10 @@ package io.diagon.command;
 
 import io.diagon.cluster.BuildVersion;
 import io.diagon.cluster.FeatureLevels;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.FileSystemException;
+import java.nio.file.NoSuchFileException;
+import java.util.stream.Stream;
 import picocli.AutoComplete;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -34,11 +38,28 @@ public final class Diagon {
                 .setExpandAtFiles(false)
                 .setUsageHelpWidth(110)
                 .setExecutionExceptionHandler((failure, _, _) -> {
-                    System.err.println(
-                            "diagon: " + (failure instanceof CommandFailure ? failure.getMessage() : failure));
+                    System.err.println("diagon: " + describe(failure));
                     return 1;
                 })
-                .execute(arguments));
+                .execute(withHelpAsOption(arguments)));
+    }
+
+    /** {@code diagon help start} means {@code diagon start --help}. */
+    private static String[] withHelpAsOption(String[] arguments) {
+        return arguments.length > 0 && arguments[0].equals("help")
+                ? Stream.concat(Stream.of(arguments).skip(1), Stream.of("--help"))
+                        .toArray(String[]::new)
+                : arguments;
+    }
+
+    private static String describe(Exception failure) {
+        return switch (failure) {
+            case CommandFailure _ -> String.valueOf(failure.getMessage());
+            case NoSuchFileException missing -> "no such file or directory [" + missing.getFile() + "]";
+            case AccessDeniedException denied -> "this user may not use [" + denied.getFile() + "]";
+            case FileSystemException _ -> "cannot use " + failure.getMessage();
+            default -> failure.toString();
+        };
     }
 
     @Command(name = "version", description = "Shows the version of this installation.")

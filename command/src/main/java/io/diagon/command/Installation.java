@@ -53,11 +53,14 @@ record Installation(Path home) {
         return words;
     }
 
+    Path certificates() {
+        return file("native/certificates", "bin/certificates");
+    }
+
     /** An archive brings its own {@code openssl}. */
     void issueCertificates(Path directory, List<String> hosts) throws IOException, InterruptedException {
-        ProcessBuilder script = new ProcessBuilder(
-                        file("native/certificates", "bin/certificates").toString(), directory.toString())
-                .redirectErrorStream(true);
+        ProcessBuilder script =
+                new ProcessBuilder(certificates().toString(), directory.toString()).redirectErrorStream(true);
         script.command().addAll(hosts);
         script.environment().merge("PATH", home.resolve("native").toString(), (others, own) -> own + ":" + others);
         script.environment().put("OPENSSL_CONF", "/dev/null");

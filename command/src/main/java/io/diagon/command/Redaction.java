@@ -22,11 +22,15 @@ import tools.jackson.databind.node.StringNode;
 record Redaction(Set<String> names) {
     private static final String REMOVED = "<removed>";
     private static final Pattern SECRET_KEY = Pattern.compile(
-            "(?i).*(password|secret|credential|[._-]key$|token$).*|_meta|meta|input_arguments|headers|labels|username|script|null_value|value");
+            "(?i).*(password|secret|credential|[._-]key$|token$|synonyms$|words$|rules$|word_list$).*|_meta|meta|input_arguments|headers|labels|username|script|null_value|value");
     private static final Set<String> MESSAGE_KEYS = Set.of("reason", "details", "lost", "explanation");
     private static final Pattern LOGIN_IN_URL = Pattern.compile("(?<=://)[^/@\\s]*@");
     private static final Pattern WORDS_AND_VALUE =
             Pattern.compile("\\G[A-Za-z ,._-]*+(?:\\[([^\\[\\]]*)](?:\\[\\d{1,4}])?)?");
+    private static final Pattern MEASURE =
+            Pattern.compile("\\b(took_millis|in term|port|level) ?\\[(\\d+|warn|info|debug|trace)]$");
+    private static final Pattern WRONG_VERSION =
+            Pattern.compile("has the feature level \\[\\d+]|does not read the format \\[\\d+]");
     private static final Pattern LOG_LINE = Pattern.compile("(\\d{4}-\\S+ +[A-Z]+ \\d+ --- .*? : )(.*)");
     /** The class of an exception, a frame of Java, and the signal and frames in the report of a crashed JVM. */
     private static final Pattern CODE = Pattern.compile(
@@ -88,12 +92,20 @@ record Redaction(Set<String> names) {
     }
 
     private String message(String text) {
+        return WRONG_VERSION
+                .matcher(text)
+                .results()
+                .map(fact -> " " + fact.group())
+                .collect(Collectors.joining("", beforeFirstValue(text), ""));
+    }
+
+    private String beforeFirstValue(String text) {
         Matcher part = WORDS_AND_VALUE.matcher(text);
         while (part.find()) {
             if (part.group(1) == null) {
                 return part.end() == text.length() ? text : text.substring(0, part.end()) + REMOVED;
             }
-            if (!names.contains(part.group(1))) {
+            if (!names.contains(part.group(1)) && !MEASURE.matcher(part.group()).find()) {
                 return text.substring(0, part.start(1) - 1) + REMOVED;
             }
         }

@@ -1,6 +1,8 @@
 package io.diagon.command;
 
 import java.io.IOException;
+import java.util.List;
+import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -22,14 +24,21 @@ import tools.jackson.databind.node.ObjectNode;
 final class Repair {
     private static final String CONSENT = "--accept-data-loss";
 
-    @Command(name = "explain", description = "Says why a shard is unassigned.")
+    @Command(name = "explain", description = "Lists the shards that have not started, with the reasons.")
     void explain(@Mixin ClusterClient cluster) throws IOException, InterruptedException {
-        boolean isWhole = cluster.json("GET", "_cluster/health", "")
-                        .path("unassigned_shards")
-                        .asInt()
-                == 0;
-        System.out.println(
-                isWhole ? "All shards are assigned." : cluster.text("GET", "_cluster/allocation/explain?pretty", ""));
+        List<JsonNode> waiting = cluster.json(
+                        "GET", "_cat/shards?format=json&s=prirep&h=index,shard,prirep,state,unassigned.details", "")
+                .valueStream()
+                .filter(copy -> copy.path("state").asString().matches("UNASSIGNED|INITIALIZING"))
+                .toList();
+        if (waiting.isEmpty()) {
+            System.out.println("All shards have started.");
+        }
+        waiting.forEach(copy -> System.out.println(
+                copy.valueStream().map(cell -> cell.asString("")).collect(Collectors.joining(" "))));
+        if (waiting.stream().anyMatch(copy -> copy.path("state").asString().equals("UNASSIGNED"))) {
+            System.out.print(cluster.text("GET", "_cluster/allocation/explain?pretty", ""));
+        }
     }
 
     @Command(name = "retry", description = "Assigns the shards again that have failed too often.")

@@ -7,7 +7,6 @@ import java.net.ServerSocket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -83,9 +82,7 @@ final class Start implements Callable<Integer> {
         }
         NodeDirectory.Launch launch = launch();
         requireFreePorts(launch);
-        Files.createDirectories(
-                directory.path().resolve("logs"),
-                PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
+        Files.createDirectories(directory.path().resolve("logs"));
         if (wantsSecurity && !directory.isSecure()) {
             secure(launch);
         }
@@ -126,6 +123,13 @@ final class Start implements Callable<Integer> {
         if (role != null && role != last.role()) {
             throw new CommandFailure(
                     "each node needs its own --dir, and this one belongs to the role [" + last.role() + "]");
+        }
+        if (host != null
+                && !host.equals(last.host())
+                && directory.isSecure()
+                && directory.lastLaunch().isPresent()) {
+            System.err.println("The certificate may lack the new host. To renew it, run "
+                    + Installation.current().certificates() + " " + directory.security() + " " + host);
         }
         return new NodeDirectory.Launch(
                 last.role(),

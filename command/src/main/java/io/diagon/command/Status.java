@@ -38,10 +38,11 @@ final class Status implements Callable<Integer> {
         JsonNode health = cluster.json("GET", "_cluster/health", "");
         String status = health.path("status").asString();
         System.out.printf(
-                "The cluster %s is %s. Active shards: %s, unassigned: %s%n%n",
+                "The cluster %s is %s. Active shards: %s, initializing: %s, unassigned: %s%n%n",
                 health.path("cluster_name").asString(),
                 status,
                 health.path("active_shards"),
+                health.path("initializing_shards"),
                 health.path("unassigned_shards"));
         System.out.print(cluster.text(
                 "GET", "_cat/nodes?v&s=name&h=name,ip,node.role,cluster_manager,heap.percent,disk.used_percent", ""));

@@ -16,7 +16,7 @@ class RedactionTest {
     void aLogKeepsFixedTextsKnownNamesAndFrames() {
         assertThat(Stream.of(
                                 HEAD + "shard failed [books][3]",
-                                HEAD + "[books][0] level[warn], source[{\"a\": \"] hidden\"}]",
+                                HEAD + "[books][0] level[warn], took_millis[7], source[{\"a\": \"] hidden\"}]",
                                 HEAD + "cannot parse: hidden",
                                 "Caused by: io.diagon.error.SearchException: hidden",
                                 "second line of a hidden value",
@@ -26,7 +26,7 @@ class RedactionTest {
                         .flatMap(redaction::logLine))
                 .containsExactly(
                         HEAD + "shard failed [books][3]",
-                        HEAD + "[books][0] level<removed>",
+                        HEAD + "[books][0] level[warn], took_millis[7], source<removed>",
                         HEAD + "cannot parse<removed>",
                         "Caused by: io.diagon.error.SearchException",
                         "\tat io.diagon.A.b(A.java:1)",

@@ -3,6 +3,7 @@ package io.diagon.standalone;
 import io.diagon.coordinator.CoordinatorApplication;
 import io.diagon.datanode.DataNodeApplication;
 import io.diagon.master.MasterApplication;
+import io.diagon.membership.FeatureLevelFile;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -96,19 +97,21 @@ public final class StandaloneApplication implements AutoCloseable {
                             "management.metrics.use-global-registry=false",
                             // The port of the coordinator's metrics has to use Netty, but Tomcat is here too.
                             "spring.autoconfigure.exclude=org.springframework.boot.tomcat.autoconfigure.actuate.web.server.TomcatReactiveManagementContextAutoConfiguration",
+                            "logging.level.org.opensearch=off", // as in a data node, whose levels the next role resets
                             "diagon.shutdown.grace=0s",
                             "diagon.path.data="
                                     + defaultDirectory(System.getenv("XDG_DATA_HOME"), System.getProperty("user.home")),
                             "diagon.path.repo=${diagon.path.data}/repositories",
                             "diagon.raft.directory=${diagon.path.data}/master")
-                    .initializers(this::logDirectory, channels)
+                    .initializers(this::checkDirectory, channels)
                     .registerShutdownHook(false) // the services' own hooks could stop the master first
                     .run(Stream.of(arguments).flatMap(this::argumentsFor).toArray(String[]::new));
         }
 
-        private void logDirectory(ConfigurableApplicationContext context) {
+        private void checkDirectory(ConfigurableApplicationContext context) {
             if (this == MASTER) {
                 String directory = context.getEnvironment().getRequiredProperty("diagon.path.data");
+                var _ = new FeatureLevelFile(Path.of(directory)); // that of the data node, before the master writes
                 LOG.info(
                         "data directory [{}]; set --diagon.path.data=DIRECTORY to change it",
                         Path.of(directory).toAbsolutePath());

@@ -89,6 +89,7 @@ class LdapTest extends SecureClusterTest {
                     "objectClass: extensibleObject",
                     "sn: x",
                     "ou: sales",
+                    "title: dear " + name,
                     "sAMAccountName: " + name,
                     "userPassword: " + PASSWORD);
         }
@@ -115,7 +116,8 @@ class LdapTest extends SecureClusterTest {
         ADMIN.ok("PUT", API + "securityconfig/config", """
     {"dynamic": {"authc": {"internal": {"http_authenticator": {"type": "basic"}},
       "company": {"http_authenticator": {"type": "basic"}, "authentication_backend": {"type": "ldap", "config": {%1$s,
-        "bind_dn": "%3$s", "password": "secret", "userbase": "o=shop", "username_attribute": "cn", "custom_attr_allowlist": ["ou", "user*"]}}}},
+        "bind_dn": "%3$s", "password": "secret", "userbase": "o=shop", "usersearch": "(|(sAMAccountName={0})(title={0}))",
+                "username_attribute": "cn", "custom_attr_allowlist": ["ou", "user*"]}}}},
       "authz": {"groups": {"authorization_backend": {"type": "ldap", "config": {%1$s, "rolebase": "o=shop", "rolename": "cn" %2$s}}}}}}""".formatted(connection, groups, ROOT));
     }
 
@@ -132,9 +134,10 @@ class LdapTest extends SecureClusterTest {
     """)
     void groupsBecomeBackendRoles(String roles, String settings) {
         configure(PLAIN, "," + settings);
-        for (String name : List.of("ANN", "jörg (it)*")) {
+        for (String name : List.of("ANN", "dear ann", "jörg (it)*")) {
             JsonNode user = Client.basic(name, PASSWORD).ok("GET", WHO, "");
-            assertThat(user.path("user_name").asString()).isEqualTo(name.toLowerCase(Locale.ROOT));
+            assertThat(user.path("user_name").asString())
+                    .isEqualTo(name.toLowerCase(Locale.ROOT).replace("dear ", ""));
             assertThat(user.path("backend_roles")).hasToString(roles);
             assertThat(user.toString()).contains("attr.ldap.ou").doesNotContain("Password");
         }

@@ -116,6 +116,17 @@ class ConsoleTest {
     }
 
     @Test
+    void aPageThatBeginsWithTheLastHitOfThePageBeforeIsWhole() {
+        try (Browser browser = new Browser(rest.base())) {
+            browser.open("/_console/#/explore?index=films&sort=minutes:asc");
+            browser.await(".hits h2", "300 hits");
+            browser.run("location.hash += '&q=19*'");
+            browser.await(".hits h2", "11 hits");
+            assertThat(browser.texts(".hits tr")).hasSize(12);
+        }
+    }
+
+    @Test
     void aNodeShowsItsRequestsToABucket() {
         rest.put("/_snapshot/bucket", "{\"type\": \"fs\", \"settings\": {\"location\": \"bucket\"}}");
         try (Browser browser = new Browser(rest.base())) {

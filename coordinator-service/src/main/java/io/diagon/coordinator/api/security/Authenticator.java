@@ -263,8 +263,9 @@ public final class Authenticator implements AutoCloseable {
                         ? CompletableFuture.completedFuture(withRoles.apply(subject.backendRoles()))
                         : atDirectory(
                                 address,
-                                () -> withRoles.apply(
-                                        current.ldap.get().withGroups(subject.backendRoles(), subject.name(), "")));
+                                () -> withRoles.apply(current.ldap
+                                        .get()
+                                        .withGroups(subject.backendRoles(), subject.name(), subject.name(), "")));
             }
         }
         throw unauthorized();

@@ -40,17 +40,18 @@ final class LdapGroups {
     /**
      * Blocks. A user who is not in the directory has no roles.
      *
+     * @param account the value of the placeholder 1
      * @param dn empty: the user has not logged in at a directory, and is looked up by name
      */
-    Set<String> rolesOf(String name, String dn) throws LDAPException {
-        if (isSkipped.test(name) || (!dn.isEmpty() && isSkipped.test(dn))) {
+    Set<String> rolesOf(String name, String account, String dn) throws LDAPException {
+        if (isSkipped.test(name) || isSkipped.test(account) || (!dn.isEmpty() && isSkipped.test(dn))) {
             return Set.of();
         }
         try (LDAPConnection connection = directory.connect()) {
             Entry user = dn.isEmpty()
                     ? directory.findUser(connection, name).orElse(null)
                     : read(connection, dn, directory.userAttributes());
-            return user == null ? Set.of() : walk(connection, user, name);
+            return user == null ? Set.of() : walk(connection, user, account);
         }
     }
 

@@ -54,7 +54,7 @@ final class LdapLogins {
             try (LDAPConnection connection = domain.directory.connect()) {
                 Entry user = domain.directory.findUser(connection, name).orElse(null);
                 if (user != null && binds(connection, user, password)) {
-                    return identity(domain, user, name, resources);
+                    return identity(domain, user, resources);
                 }
             } catch (LDAPException failure) {
                 refusal = unavailable(failure);
@@ -75,7 +75,7 @@ final class LdapLogins {
         }
     }
 
-    private Identity identity(Domain domain, Entry user, String typedName, SecuritySnapshot resources) {
+    private Identity identity(Domain domain, Entry user, SecuritySnapshot resources) {
         String name = Objects.requireNonNullElse(
                 user.getAttributeValue(domain.directory.settings.usernameAttribute()), user.getDN());
         // Directories ignore case, so "ADMIN" could otherwise get the role mappings of the internal user.
@@ -91,36 +91,35 @@ final class LdapLogins {
         return Identity.of(
                 "ldap:" + domain.name,
                 name,
-                withGroups(List.of(), spelling(user, typedName), user.getDN()),
+                withGroups(List.of(), name, accountName(user, name), user.getDN()),
                 List.of(),
                 attributes,
                 Set.of(),
                 resources);
     }
 
-    /** The name as the entry spells it. Otherwise a user could leave {@code skip_users}, or a group with {@code memberUid}, by typing capitals. */
-    private static String spelling(Entry user, String typedName) {
-        Stream<String> values = Stream.concat(
-                        Stream.ofNullable(user.getAttribute("uid")), user.getAttributes().stream())
-                .flatMap(attribute -> Stream.of(attribute.getValues()));
-        return values.filter(value -> fold(value).equals(fold(typedName)))
+    /** From the entry. Otherwise a user could leave {@code skip_users}, or a group with {@code memberUid}, by another spelling or by a mail address. */
+    private static String accountName(Entry user, String name) {
+        return Stream.of("sAMAccountName", "uid")
+                .filter(user::hasAttribute)
+                .map(user::getAttributeValue)
                 .findFirst()
-                .orElse(typedName);
+                .orElse(name);
     }
 
     /** Equal for the spellings that a directory takes for one name (RFC 4518). */
     static String fold(String name) {
-        return Normalizer.normalize(name, Normalizer.Form.NFKC)
-                .replaceAll("[\\p{Z}\\p{C}]", "")
+        return Normalizer.normalize(name, Normalizer.Form.NFKD)
+                .replaceAll("[\\p{Z}\\p{C}\\p{M}]", "")
                 .toLowerCase(Locale.ROOT);
     }
 
     /** @throws SearchException LOGIN_UNAVAILABLE. A user never gets only some roles, because the missing one may restrict documents. */
-    List<String> withGroups(List<String> own, String name, String dn) {
+    List<String> withGroups(List<String> own, String name, String account, String dn) {
         Set<String> roles = new LinkedHashSet<>(own);
         try {
             for (LdapGroups directory : groups) {
-                roles.addAll(directory.rolesOf(name, dn));
+                roles.addAll(directory.rolesOf(name, account, dn));
             }
         } catch (LDAPException failure) {
             throw unavailable(failure);
