@@ -248,8 +248,8 @@ public final class ClusterStateMachine {
                 }
                 return CompletableFuture.completedFuture(Message.EMPTY);
             } catch (IOException failure) {
-                throw new UncheckedIOException(
-                        failure); // Ratis stops the server, and would go on after a failed future
+                // Ratis stops the server now. After a failed future, it would go on with the next entry.
+                throw new UncheckedIOException(failure);
             }
         }
     }

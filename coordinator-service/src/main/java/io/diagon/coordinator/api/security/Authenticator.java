@@ -50,7 +50,7 @@ public final class Authenticator implements AutoCloseable {
     /** The users of one version of the resources. */
     private record Logins(
             SecuritySnapshot resources,
-            AuthenticationConfig.Domains domains,
+            Supplier<AuthenticationConfig.Domains> domains,
             Supplier<LdapLogins> ldap,
             Cache<String, Login> cache) {
         Identity get(String key, Supplier<Identity> create) {
@@ -111,12 +111,13 @@ public final class Authenticator implements AutoCloseable {
         }
         Logins known = logins;
         if (known == null || known.resources != now) {
-            AuthenticationConfig.Domains domains =
-                    now.require(ResourceKind.CONFIG, SecuritySnapshot.CONFIG).domains();
+            // Internal users do not need the configuration, so they can log in to mend one that a snapshot has brought.
+            Supplier<AuthenticationConfig.Domains> domains = SingletonSupplier.of(() ->
+                    now.require(ResourceKind.CONFIG, SecuritySnapshot.CONFIG).domains())::obtain;
             known = new Logins(
                     now,
                     domains,
-                    SingletonSupplier.of(() -> new LdapLogins(domains))::obtain,
+                    SingletonSupplier.of(() -> new LdapLogins(domains.get()))::obtain,
                     Caffeine.newBuilder()
                             .maximumSize(CACHED)
                             .executor(Runnable::run)
@@ -133,19 +134,11 @@ public final class Authenticator implements AutoCloseable {
         }
         String name = basic[0];
         Resource.User user = current.resources.all(ResourceKind.USERS).get(name);
-        if (user == null && !current.domains.directories().isEmpty()) {
+        if (user == null && !current.domains.get().directories().isEmpty()) {
+            Supplier<Login> check =
+                    () -> new Login(current.ldap.get().login(name, basic[1], current.resources), recheckMillis());
             return passwords.checkElsewhere(
-                    address,
-                    name,
-                    basic[1],
-                    key -> cached(
-                            current,
-                            "ldap " + key,
-                            () -> atDirectory(
-                                    address,
-                                    () -> new Login(
-                                            current.ldap.get().login(name, basic[1], current.resources),
-                                            recheckMillis()))));
+                    address, name, basic[1], key -> cached(current, "ldap " + key, () -> atDirectory(address, check)));
         }
         return passwords
                 .check(address, name, basic[1], user == null ? null : user.hash())
@@ -241,7 +234,7 @@ public final class Authenticator implements AutoCloseable {
     }
 
     private CompletableFuture<Login> verify(String token, Logins current, String address) {
-        Map<String, AuthenticationConfig.Issuer> issuers = current.domains.issuers();
+        Map<String, AuthenticationConfig.Issuer> issuers = current.domains.get().issuers();
         verifiers.keySet().retainAll(issuers.values());
         for (Map.Entry<String, AuthenticationConfig.Issuer> domain : issuers.entrySet()) {
             JwtVerifier.Subject subject = verifiers
@@ -259,7 +252,7 @@ public final class Authenticator implements AutoCloseable {
                                 subject.lists(),
                                 current.resources),
                         Math.min(subject.expiresMillis(), recheckMillis()));
-                return current.domains.groups().isEmpty()
+                return current.domains.get().groups().isEmpty()
                         ? CompletableFuture.completedFuture(withRoles.apply(subject.backendRoles()))
                         : atDirectory(
                                 address,
