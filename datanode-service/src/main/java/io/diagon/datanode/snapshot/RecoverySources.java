@@ -222,6 +222,7 @@ public final class RecoverySources implements ShardSource {
             download(
                     shard,
                     files,
+                    manifest.content().getSerializedSize(),
                     ViewFiles.all(sharesBlobs ? view.toBuilder().clearSegments().build() : view),
                     incoming);
             openView(shard, config, sharesBlobs ? view : ViewFiles.withoutLocations(view), incoming)
@@ -248,15 +249,18 @@ public final class RecoverySources implements ShardSource {
         }
     }
 
-    private void download(IndexShard shard, ShardFiles repository, List<ViewFile> files, Path directory) {
+    /** The manifest counts as the first file, because it stands for the commit. */
+    private void download(
+            IndexShard shard, ShardFiles repository, long manifestBytes, List<ViewFile> files, Path directory) {
         shard.recovery()
                 .filling(
                         ShardRecovery.Type.SNAPSHOT,
-                        files.size(),
-                        files.stream().mapToLong(ViewFile::getBytes).sum());
-        AtomicLong received = new AtomicLong();
+                        1 + files.size(),
+                        manifestBytes
+                                + files.stream().mapToLong(ViewFile::getBytes).sum());
+        AtomicLong received = new AtomicLong(manifestBytes);
         for (int i = 0; i < files.size(); i++) {
-            int complete = i;
+            int complete = 1 + i;
             repository.download(files.get(i), directory, bytes -> {
                 shard.recovery().received(received.addAndGet(bytes), complete, 0);
                 if (state.get().indexByUuid(shard.id().getIndexUuid()).isEmpty()) {
@@ -264,7 +268,7 @@ public final class RecoverySources implements ShardSource {
                 }
             });
         }
-        shard.recovery().received(received.get(), files.size(), 0);
+        shard.recovery().received(received.get(), 1 + files.size(), 0);
     }
 
     /** Returns the uploaded segments of the source shards. */
