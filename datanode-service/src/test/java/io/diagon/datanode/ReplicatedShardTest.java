@@ -14,6 +14,8 @@ import io.diagon.protocol.write.WriteResult;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.slf4j.LoggerFactory;
 
 class ReplicatedShardTest extends ReplicatedShardFixture {
@@ -79,6 +81,20 @@ class ReplicatedShardTest extends ReplicatedShardFixture {
                 .hasSize(1)
                 .isEqualTo(engineStats(primary).getSearchableSegmentsList());
         assertThat(engineStats(replica).getMergedDocs()).isZero();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aNodeThatHasLeftAnswersNoRealtimeGet(boolean hadPrimary) throws Exception {
+        startMaster(Map.of());
+        Copy primary = startPrimary("a", "p");
+        Copy replica = startReplica("b", "r");
+        tryBulk(primary, RefreshPolicy.IMMEDIATE, 0, 30_000, index("doc", "one"));
+        Copy leaving = hadPrimary ? primary : replica;
+        assertThat(tryGet(leaving, "doc").hasFailure()).isFalse();
+        leaving.node().leaveCluster();
+        assertThat(ErrorCode.of(tryGet(leaving, "doc").getFailure().getCode()))
+                .isIn(ErrorCode.REPLICA_BEHIND, ErrorCode.SHARD_NOT_FOUND);
     }
 
     @Test

@@ -160,8 +160,14 @@ public final class PrimaryHandoff {
         if (!group.isInSync(target)) {
             return false;
         }
-        boolean done = master.handOffPrimary(
-                shard.id(), shard.assignment().allocationId(), nodeId, group.term(), target, requiredFreeBytes);
+        boolean done = false;
+        shard.replicaView().setHandingOff(true);
+        try {
+            done = master.handOffPrimary(
+                    shard.id(), shard.assignment().allocationId(), nodeId, group.term(), target, requiredFreeBytes);
+        } finally {
+            shard.replicaView().setHandingOff(done);
+        }
         if (done) {
             group.stop("another copy is the primary");
             LOG.info(

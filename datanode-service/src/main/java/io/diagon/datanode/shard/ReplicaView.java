@@ -16,6 +16,9 @@ public final class ReplicaView {
     private volatile ShardView installed = ShardView.getDefaultInstance();
     private volatile long term;
     private volatile boolean isStale;
+    /** The term in which this copy has handed off its role; -1: none. */
+    private volatile long handoffTerm = -1;
+
     private volatile Runnable refreshRequest = () -> {};
 
     ReplicaView(IndexShard shard) {
@@ -57,9 +60,21 @@ public final class ReplicaView {
         }
     }
 
-    /** Fails with {@code REPLICA_BEHIND} if the log has operations that the view lacks. */
-    public void requireCoversLog() {
-        if (shard.assignment().searchOnly() || !covers(Long.MAX_VALUE)) {
+    /** From the request for a handoff on, another copy may acknowledge writes. So this primary answers no real-time get, unless the handoff fails. */
+    public void setHandingOff(boolean handingOff) {
+        handoffTerm = handingOff ? shard.assignment().primaryTerm() : -1;
+    }
+
+    /**
+     * Fails with {@code REPLICA_BEHIND} if the view may lack acknowledged operations.
+     *
+     * @param hasNodeLeft primaries acknowledge writes without the replicas of such a node
+     */
+    public void requireCoversLog(boolean hasNodeLeft) {
+        if (shard.assignment().searchOnly()
+                || handoffTerm == shard.assignment().primaryTerm()
+                || (hasNodeLeft && !shard.assignment().primary())
+                || !covers(Long.MAX_VALUE)) {
             throw behind("has writes that only its primary can read");
         }
     }

@@ -13,6 +13,7 @@ import org.jspecify.annotations.Nullable;
 /** The shards that are assigned to this node. Only the reconciler adds and removes them. */
 public final class ShardRegistry {
     private final ConcurrentMap<ShardKey, IndexShard> shards = new ConcurrentHashMap<>();
+    private volatile boolean hasNodeLeft;
 
     public void put(IndexShard shard) {
         shards.put(shard.key(), shard);
@@ -54,5 +55,14 @@ public final class ShardRegistry {
     public boolean mayWait(ShardId id) {
         IndexShard shard = shards.get(ShardKey.of(id));
         return shard != null && shard.remote().mayWait();
+    }
+
+    /** Called before the node tells the master that it is gone. */
+    public void markNodeLeft() {
+        hasNodeLeft = true;
+    }
+
+    public boolean hasNodeLeft() {
+        return hasNodeLeft;
     }
 }

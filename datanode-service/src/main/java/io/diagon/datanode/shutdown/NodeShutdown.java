@@ -166,6 +166,7 @@ public final class NodeShutdown {
 
     private Outcome leaveCluster(Reply permission) {
         membership.allowRejoin(false);
+        shards.markNodeLeft();
         if (permission != Reply.NO_ANSWER && master.reportGone() == Reply.GRANTED) {
             pause(grace);
         }

@@ -177,9 +177,9 @@ public final class ShardReader {
                 .build();
     }
 
-    private static GetResponse read(IndexShard shard, GetRequest request, ResponseMemory memory) {
+    private GetResponse read(IndexShard shard, GetRequest request, ResponseMemory memory) {
         if (!request.hasRealtime() || request.getRealtime() || request.getRefresh()) {
-            shard.replicaView().requireCoversLog();
+            shard.replicaView().requireCoversLog(shards.hasNodeLeft());
         }
         long start = System.nanoTime();
         GetResponse.Builder response = GetResponse.newBuilder();

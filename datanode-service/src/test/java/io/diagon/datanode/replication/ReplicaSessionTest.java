@@ -72,10 +72,10 @@ class ReplicaSessionTest {
         opened(1, 0).append(records(0, 5));
         assertThat(copy.replicationState().maxSeqNo()).isEqualTo(4);
         assertThat(copy.engine().stats().getMaxSeqNo()).isEqualTo(-1);
-        assertThatThrownBy(copy.replicaView()::requireCoversLog).hasMessageContaining("only its primary");
+        assertThatThrownBy(() -> copy.replicaView().requireCoversLog(false)).hasMessageContaining("only its primary");
 
         install(offered(1), 5);
-        copy.replicaView().requireCoversLog();
+        copy.replicaView().requireCoversLog(false);
     }
 
     @Test
