@@ -4,8 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.diagon.cluster.ClusterState;
 import io.diagon.coordinator.core.cluster.ClusterStateWatcher;
+import io.diagon.coordinator.core.cluster.Registration;
 import io.diagon.protocol.cluster.ClusterStateMessage;
 import io.diagon.protocol.cluster.IndexMetadata;
+import io.diagon.protocol.cluster.Node;
+import io.diagon.protocol.cluster.NodeRole;
 import io.diagon.protocol.mapping.FieldMapping;
 import io.diagon.protocol.mapping.FieldType;
 import io.diagon.protocol.mapping.IndexMapping;
@@ -64,6 +67,7 @@ class CoordinatorApplicationTest {
                         "--server.port=0",
                         "--diagon.masters=127.0.0.1:1",
                         "--diagon.discovery.long-poll=false",
+                        "--diagon.discovery.join-time=1h",
                         "--diagon.discovery.interval=20ms",
                         "--diagon.http.max-content-length=100KB");
     }
@@ -133,6 +137,17 @@ class CoordinatorApplicationTest {
         MASTER.state = state();
         ClusterStateWatcher watcher = application.getBean(ClusterStateWatcher.class);
         assertThat(watcher.await(ClusterState::known, LONG)).isTrue();
+        assertThat(probe("readiness"))
+                .as("the state may be from before its start")
+                .isEqualTo(503);
+        MASTER.state = ClusterState.of(state().toMessage().toBuilder()
+                .setVersion(2)
+                .addNodes(Node.newBuilder()
+                        .setId(application.getBean(Registration.class).id())
+                        .setName("coordinator")
+                        .addRoles(NodeRole.COORDINATOR))
+                .build());
+        assertThat(watcher.await(known -> known.version() == 2, LONG)).isTrue();
         assertThat(probe("readiness")).isEqualTo(200);
 
         CountDownLatch refused = new CountDownLatch(1);

@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
+import org.springframework.beans.factory.annotation.Value;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBooleanProperty;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.boot.context.properties.ConfigurationProperties;
@@ -139,10 +140,19 @@ class ClusterConfiguration {
         };
     }
 
-    /** The coordinator is ready when it knows a cluster state and the users. It stays ready while no master responds, because it can still serve searches. */
+    /**
+     * The coordinator is ready when it knows the users, and a cluster state that lists it. An older state may come from a master that has just restarted, and
+     * name nodes that are gone. Without a leader, it becomes ready after a while and stays so, because it can still serve searches.
+     */
     @Bean
-    HealthIndicator clusterStateHealthIndicator(ClusterStateWatcher watcher, @Nullable SecuritySource security) {
+    HealthIndicator clusterStateHealthIndicator(
+            ClusterStateWatcher watcher,
+            Registration registration,
+            @Value("${diagon.discovery.join-time:30s}") Duration joinTime,
+            @Nullable SecuritySource security) {
+        long joinEnd = System.nanoTime() + joinTime.toNanos();
         return () -> watcher.current().known()
+                        && (watcher.current().node(registration.id()) != null || System.nanoTime() - joinEnd > 0)
                         && (security == null || security.current().version() > 0)
                 ? Health.up()
                         .withDetail("version", watcher.current().version())

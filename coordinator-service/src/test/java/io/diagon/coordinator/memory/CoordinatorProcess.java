@@ -73,7 +73,7 @@ final class CoordinatorProcess implements AutoCloseable {
 
     private boolean ready() {
         try {
-            return send("GET", "/actuator/health/readiness", new byte[0]).statusCode() == 200;
+            return send("GET", "/", new byte[0]).statusCode() == 200;
         } catch (IOException notYet) {
             return false;
         }
