@@ -16,6 +16,10 @@ dataNode:
   resources:
     limits: {memory: 768Mi}
   persistence: {size: 2Gi}
+searchNodes:
+  resources:
+    requests: {cpu: 100m}
+    limits: {memory: 768Mi}
 dataNodeGroups:
   default: {enabled: false}
   a: {zone: zone-a, pinToZone: false, replicas: 2}

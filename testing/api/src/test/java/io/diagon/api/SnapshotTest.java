@@ -124,24 +124,45 @@ class SnapshotTest extends SharedClusterTest {
         byte[] content = Files.readAllBytes(blob);
         InputStream message = new ByteArrayInputStream(content, 1, content.length - 1 - Integer.BYTES);
         SnapshotMetadata.Builder metadata =
-                SnapshotMetadata.parseFrom(content[0] == 1 ? new GZIPInputStream(message) : message).toBuilder();
+                SnapshotMetadata.parseFrom((content[0] & 1) == 1 ? new GZIPInputStream(message) : message).toBuilder();
         metadata.getIndicesBuilder(0).getMappingBuilder().addPropertiesBuilder().setName("_id");
 
-        writeBlob(blob, metadata.build().toByteArray(), 1);
+        writeBlob(blob, 1, metadata.build().toByteArray(), 1);
         assertThatThrownBy(() -> restore("crafted", "s", "copy", ""))
                 .hasMessageContaining("[_id] is defined more than once");
-        writeBlob(blob, new byte[1 << 20], (int) (Runtime.getRuntime().maxMemory() >> 23));
+        writeBlob(blob, 1, new byte[1 << 20], (int) (Runtime.getRuntime().maxMemory() >> 23));
         assertThatThrownBy(() -> restore("crafted", "s", "copy", "")).hasMessageContaining("a sixteenth of the heap");
     }
 
+    @Test
+    void aSnapshotOfAnUnknownFormatSaysSoAndKeepsItsBlobs() throws Exception {
+        create("newer", 1, 1);
+        snapshot("newer", "s");
+        List<Path> before = blobs("newer");
+        Path blob = before.stream()
+                .filter(file -> file.getParent().endsWith("snapshots"))
+                .findFirst()
+                .orElseThrow();
+        Path renamed =
+                Files.move(blob, blob.resolveSibling("unread")); // nodes remember the snapshots that they have read
+        writeBlob(renamed, 9, new byte[0], 1);
+
+        assertThat(send("GET", "/_snapshot/newer/_all", "")).contains("does not read the format [9]");
+        send("POST", "/_snapshot/newer/_cleanup", "");
+        assertThat(before)
+                .filteredOn(file -> file.toString().contains("/shards/"))
+                .isNotEmpty()
+                .allMatch(Files::exists);
+    }
+
     /** Writes the repeated message as a compressed blob with a valid checksum. */
-    private static void writeBlob(Path blob, byte[] message, int times) throws IOException {
+    private static void writeBlob(Path blob, int version, byte[] message, int times) throws IOException {
         ByteArrayOutputStream member = new ByteArrayOutputStream();
         try (OutputStream out = new GZIPOutputStream(member)) {
             out.write(message);
         }
         ByteBuffer content =
-                ByteBuffer.allocate(1 + times * member.size() + Integer.BYTES).put((byte) 1);
+                ByteBuffer.allocate(1 + times * member.size() + Integer.BYTES).put((byte) (version << 1 | 1));
         IntStream.range(0, times).forEach(_ -> content.put(member.toByteArray()));
         CRC32C checksum = new CRC32C();
         checksum.update(content.array(), 0, content.position());
