@@ -136,9 +136,9 @@ class SnapshotTest extends SharedClusterTest {
 
     @Test
     void aSnapshotOfAnUnknownFormatSaysSoAndKeepsItsBlobs() throws Exception {
-        create("newer", 1, 1);
-        snapshot("newer", "s");
-        List<Path> before = blobs("newer");
+        create("unknown-format", 1, 1);
+        snapshot("unknown-format", "s");
+        List<Path> before = blobs("unknown-format");
         Path blob = before.stream()
                 .filter(file -> file.getParent().endsWith("snapshots"))
                 .findFirst()
@@ -147,8 +147,8 @@ class SnapshotTest extends SharedClusterTest {
                 Files.move(blob, blob.resolveSibling("unread")); // nodes remember the snapshots that they have read
         writeBlob(renamed, 9, new byte[0], 1);
 
-        assertThat(send("GET", "/_snapshot/newer/_all", "")).contains("does not read the format [9]");
-        send("POST", "/_snapshot/newer/_cleanup", "");
+        assertThat(send("GET", "/_snapshot/unknown-format/_all", "")).contains("does not read the format [9]");
+        send("POST", "/_snapshot/unknown-format/_cleanup", "");
         assertThat(before)
                 .filteredOn(file -> file.toString().contains("/shards/"))
                 .isNotEmpty()
