@@ -26,6 +26,7 @@
     <module>libraries/dsl</module>
     <module>libraries/ingest</module>
     <module>libraries/storage</module>
+    <module>libraries/client</module>
     <module>libraries/embeddings</module>
     <module>libraries/attachments</module>
     <module>libraries/console</module>
@@ -34,6 +35,7 @@
     <module>coordinator-service</module>
     <module>datanode-service</module>
     <module>standalone</module>
+    <module>migration</module>
     <module>command</module>
     <module>testing/api</module>
     <module>testing/chart</module>
@@ -168,6 +170,16 @@
       <dependency>
         <groupId>io.diagon</groupId>
         <artifactId>diagon-storage</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.diagon</groupId>
+        <artifactId>diagon-client</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.diagon</groupId>
+        <artifactId>diagon-migration</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

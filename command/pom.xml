@@ -16,6 +16,10 @@
       <artifactId>diagon-protocol</artifactId>
     </dependency>
     <dependency>
+      <groupId>io.diagon</groupId>
+      <artifactId>diagon-migration</artifactId>
+    </dependency>
+    <dependency>
       <groupId>info.picocli</groupId>
       <artifactId>picocli</artifactId>
       <version>${picocli.version}</version>

@@ -37,6 +37,10 @@
     </dependency>
     <dependency>
       <groupId>io.diagon</groupId>
+      <artifactId>diagon-client</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.diagon</groupId>
       <artifactId>diagon-console</artifactId>
     </dependency>
     <!-- Security: password hashes, JSON Web Tokens, JSON Patch and caches of logins -->

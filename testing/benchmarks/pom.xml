@@ -18,6 +18,10 @@
   <dependencies>
     <dependency>
       <groupId>io.diagon</groupId>
+      <artifactId>diagon-migration</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.diagon</groupId>
       <artifactId>diagon-jna</artifactId>
       <version>${project.version}</version>
     </dependency>

@@ -90,5 +90,43 @@
         </plugins>
       </build>
     </profile>
+    <!-- -Polder also unpacks the older servers from which the tests migrate -->
+    <profile>
+      <id>older</id>
+      <build>
+        <plugins>
+          <plugin>
+            <artifactId>maven-dependency-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>older</id>
+                <phase>package</phase>
+                <goals>
+                  <goal>unpack</goal>
+                </goals>
+                <configuration>
+                  <artifactItems>
+                    <artifactItem>
+                      <groupId>org.elasticsearch.distribution.integ-test-zip</groupId>
+                      <artifactId>elasticsearch</artifactId>
+                      <version>7.10.2</version>
+                      <type>zip</type>
+                      <outputDirectory>${project.build.directory}</outputDirectory>
+                    </artifactItem>
+                    <artifactItem>
+                      <groupId>org.opensearch.distribution.integ-test-zip</groupId>
+                      <artifactId>opensearch</artifactId>
+                      <version>2.19.6</version>
+                      <type>zip</type>
+                      <outputDirectory>${project.build.directory}</outputDirectory>
+                    </artifactItem>
+                  </artifactItems>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
   </profiles>
 </project>

@@ -122,7 +122,8 @@ class Shard {
              v1::IndexMapping& missing);
   const StoredDocument* find_buffered_locked(std::string_view id) const;
   std::optional<SegmentDoc> find_in_segments_locked(const IdKey& id) const;
-  DocVersion find_version_locked(std::string_view id) const;
+  // Ignores a tombstone whose `millis` are not after `expired_millis`.
+  DocVersion find_version_locked(std::string_view id, int64_t expired_millis) const;
   void remove_locked(std::string_view id);
   void answer(const v1::GetRequest::Document& wanted, bool realtime, v1::GetResponse::Document& answer) const;
 

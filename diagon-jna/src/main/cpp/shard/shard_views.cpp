@@ -12,8 +12,6 @@
 namespace diagon {
 namespace {
 
-constexpr int64_t kTombstoneMillis = 60'000;
-
 int64_t wall_millis() {
   using namespace std::chrono;
   return duration_cast<milliseconds>(system_clock::now().time_since_epoch()).count();

@@ -150,7 +150,8 @@ bool Shard::apply(v1::WriteOperation& operation, const v1::WriteBatch& batch, Pa
   const std::lock_guard writing(write_mutex_);
   std::unique_lock state(state_mutex_);
   check_open_locked();
-  const DocVersion current = find_version_locked(id);
+  const int64_t gc_millis = batch.has_gc_deletes_millis() ? batch.gc_deletes_millis() : kTombstoneMillis;
+  const DocVersion current = find_version_locked(id, batch.now_millis() - std::min(gc_millis, kTombstoneMillis));
   DocNumbers numbers{operation.seq_no(), operation.version(), operation.primary_term()};
   if (primary) {
     check_version(operation, current.exists, current.known, current.numbers);
@@ -173,7 +174,7 @@ bool Shard::apply(v1::WriteOperation& operation, const v1::WriteBatch& batch, Pa
   }
   if (current.exists) remove_locked(id);
   if (is_delete) {
-    tombstones_.add({id, numbers, batch.now_millis()});
+    tombstones_.add({id, numbers, batch.now_millis() + std::max<int64_t>(0, gc_millis - kTombstoneMillis)});
   } else {
     document.seq_no = numbers.seq_no;
     document.version = numbers.version;
@@ -209,13 +210,14 @@ std::optional<Shard::SegmentDoc> Shard::find_in_segments_locked(const IdKey& id)
   return std::nullopt;
 }
 
-Shard::DocVersion Shard::find_version_locked(std::string_view id) const {
+Shard::DocVersion Shard::find_version_locked(std::string_view id, int64_t expired_millis) const {
   if (const StoredDocument* document = find_buffered_locked(id))
     return {true, true, {document->seq_no, document->version, document->primary_term}};
   if (const auto found = find_in_segments_locked(IdKey(id)))
     return {true, true, segments_[found->segment].core()->stored().numbers(found->doc)};
   const Tombstone* deleted = tombstones_.find(id);
-  return deleted == nullptr ? DocVersion() : DocVersion{false, true, deleted->numbers};
+  if (deleted == nullptr || deleted->millis <= expired_millis) return {};
+  return {false, true, deleted->numbers};
 }
 
 void Shard::remove_locked(std::string_view id) {

@@ -16,8 +16,11 @@ namespace diagon {
 struct Tombstone {
   std::string id;
   DocNumbers numbers;
-  int64_t millis = 0;  // time of the deletion
+  int64_t millis = 0;  // time of the deletion, plus the part of index.gc_deletes above kTombstoneMillis
 };
+
+// A shard keeps a tombstone for at least this long after its `millis`. This is also the default of index.gc_deletes.
+constexpr int64_t kTombstoneMillis = 60'000;
 
 // The recent deletions of a shard. A tombstone stays when its id is written again, because older views need it. So
 // callers look for a live document first. Not thread-safe.

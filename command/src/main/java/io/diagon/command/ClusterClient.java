@@ -1,24 +1,17 @@
 package io.diagon.command;
 
+import io.diagon.client.RemoteCluster;
+import io.diagon.client.Tls;
 import java.io.IOException;
-import java.io.InputStream;
 import java.net.URI;
-import java.net.URLEncoder;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.GeneralSecurityException;
-import java.security.KeyStore;
-import java.security.cert.CertificateFactory;
 import java.time.Duration;
-import java.util.Base64;
 import java.util.Objects;
-import java.util.regex.Pattern;
-import javax.net.ssl.SSLContext;
-import javax.net.ssl.TrustManagerFactory;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -61,24 +54,22 @@ final class ClusterClient {
             throws IOException, InterruptedException {
         String base = base();
         boolean usesDirectory = url == null && directory.isSecure();
-        HttpRequest.Builder request = HttpRequest.newBuilder(
-                        URI.create(base + "/" + escape(path.replaceFirst("^/", ""))))
+        HttpRequest.Builder request = HttpRequest.newBuilder(URI.create(base + RemoteCluster.escapePath(path)))
                 .header("Content-Type", "application/json")
                 .method(method, body);
         String user = login == null && usesDirectory
                 ? "admin:" + Files.readString(directory.adminPassword()).strip()
                 : login;
         if (user != null) {
-            request.header(
-                    "Authorization",
-                    "Basic " + Base64.getEncoder().encodeToString(user.getBytes(StandardCharsets.UTF_8)));
+            request.header("Authorization", RemoteCluster.basicLogin(user));
         }
         if (timeout != null) {
             request.timeout(timeout);
         }
         if (http == null) {
-            http = connect(
-                    authority == null && usesDirectory ? directory.security().resolve("ca/ca.crt") : authority);
+            Path trusted =
+                    authority == null && usesDirectory ? directory.security().resolve("ca/ca.crt") : authority;
+            http = RemoteCluster.connect(Tls.trusting(Stream.ofNullable(trusted).toList()), Duration.ofSeconds(10));
         }
         try {
             return http.send(request.build(), HttpResponse.BodyHandlers.ofString());
@@ -121,35 +112,5 @@ final class ClusterClient {
 
     JsonNode json(String method, String path, String body) throws IOException, InterruptedException {
         return JsonMapper.shared().readTree(text(method, path, body));
-    }
-
-    /** People type spaces, quotes and brackets in query strings. */
-    private static String escape(String path) {
-        return Pattern.compile("[^\\w/?&=,:*@%+.~-]|%(?!\\p{XDigit}{2})")
-                .matcher(path)
-                .replaceAll(found ->
-                        URLEncoder.encode(found.group(), StandardCharsets.UTF_8).replace("+", "%20"));
-    }
-
-    private static HttpClient connect(@Nullable Path authorities) throws IOException {
-        HttpClient.Builder builder =
-                HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).connectTimeout(Duration.ofSeconds(10));
-        if (authorities == null) {
-            return builder.build();
-        }
-        try (InputStream pem = Files.newInputStream(authorities)) {
-            KeyStore trusted = KeyStore.getInstance(KeyStore.getDefaultType());
-            trusted.load(null, null);
-            for (var certificate : CertificateFactory.getInstance("X.509").generateCertificates(pem)) {
-                trusted.setCertificateEntry("authority " + trusted.size(), certificate);
-            }
-            TrustManagerFactory trust = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
-            trust.init(trusted);
-            SSLContext tls = SSLContext.getInstance("TLS");
-            tls.init(null, trust.getTrustManagers(), null);
-            return builder.sslContext(tls).build();
-        } catch (GeneralSecurityException malformed) {
-            throw new CommandFailure("the file has no certificate [" + authorities + "]", malformed);
-        }
     }
 }

@@ -1,10 +1,16 @@
 package io.diagon.command;
 
+import io.diagon.client.RemoteFailure;
 import io.diagon.cluster.BuildVersion;
 import io.diagon.cluster.FeatureLevels;
+import io.diagon.migration.Migrate;
+import io.diagon.migration.metadata.MigrationFailure;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.FileSystemException;
 import java.nio.file.NoSuchFileException;
+import java.util.Objects;
 import java.util.stream.Stream;
 import picocli.AutoComplete;
 import picocli.CommandLine;
@@ -21,6 +27,7 @@ import picocli.CommandLine.Option;
             Status.class,
             Stop.class,
             SendRequest.class,
+            Migrate.class,
             Upgrade.class,
             Diagnose.class,
             Repair.class
@@ -54,10 +61,12 @@ public final class Diagon {
 
     private static String describe(Exception failure) {
         return switch (failure) {
-            case CommandFailure _ -> String.valueOf(failure.getMessage());
+            case CommandFailure _, MigrationFailure _, RemoteFailure _ -> String.valueOf(failure.getMessage());
             case NoSuchFileException missing -> "no such file or directory [" + missing.getFile() + "]";
             case AccessDeniedException denied -> "this user may not use [" + denied.getFile() + "]";
             case FileSystemException _ -> "cannot use " + failure.getMessage();
+            case UncheckedIOException wrapped -> describe(Objects.requireNonNull(wrapped.getCause()));
+            case IOException _ when failure.getMessage() != null -> failure.getMessage();
             default -> failure.toString();
         };
     }

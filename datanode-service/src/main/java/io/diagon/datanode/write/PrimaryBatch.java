@@ -300,6 +300,7 @@ final class PrimaryBatch implements PrimaryGroup.Batch, AutoCloseable {
                 .setMaxFields(shard.settings().maxFields())
                 .setMaxDepth(shard.settings().maxDepth())
                 .setMaxNestedObjects(shard.settings().maxNestedObjects())
+                .setGcDeletesMillis(Math.clamp(shard.settings().gcDeletes().toMillis(), 0, Long.MAX_VALUE / 2))
                 .build();
     }
 

@@ -26,8 +26,14 @@ final class DocumentList {
     record Snapshot(List<MemoryDocument> documents, BitSet live, MemorySchema schema, long generation) {}
 
     /** The newest version of an id: a document in the list, or a deletion. */
-    private record Latest(long version, long seqNo, long primaryTerm, int index) {
+    private record Latest(long version, long seqNo, long primaryTerm, int index, long millis) {
         static final int DELETED = -1;
+
+        boolean isExpiredFor(WriteBatch batch) {
+            return index == DELETED
+                    && batch.hasGcDeletesMillis()
+                    && batch.getNowMillis() - millis >= batch.getGcDeletesMillis();
+        }
     }
 
     private MemorySchema schema;
@@ -89,7 +95,7 @@ final class DocumentList {
         live.set(0, kept.size());
         for (int i = 0; i < kept.size(); i++) {
             MemoryDocument document = kept.get(i);
-            latest.put(document.id(), new Latest(document.version(), document.seqNo(), document.primaryTerm(), i));
+            latest.put(document.id(), new Latest(document.version(), document.seqNo(), document.primaryTerm(), i, 0));
         }
         changed = true;
     }
@@ -125,6 +131,7 @@ final class DocumentList {
         long term = primary ? batch.getPrimaryTerm() : operation.getPrimaryTerm();
         long version = operation.getVersion();
         if (primary) {
+            old = old != null && old.isExpiredFor(batch) ? null : old;
             checkVersion(operation, old, exists);
             if (operation.getVersionType() == VersionType.INTERNAL) {
                 version = old == null ? 1 : old.version + 1;
@@ -149,7 +156,7 @@ final class DocumentList {
             live.clear(old.index);
         }
         int index = delete ? Latest.DELETED : documents.size() - 1;
-        latest.put(operation.getId(), new Latest(version, seqNo, term, index));
+        latest.put(operation.getId(), new Latest(version, seqNo, term, index, batch.getNowMillis()));
         maxSeqNo = Math.max(maxSeqNo, seqNo);
         changed = true;
         WriteResult.Outcome outcome = delete

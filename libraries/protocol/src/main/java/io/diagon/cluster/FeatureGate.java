@@ -15,7 +15,16 @@ import java.util.Map;
  */
 public record FeatureGate(Map<String, Integer> levels) {
     /** {@code ProtocolCompatibilityTest} fails until every addition to the {@code .proto} files is here. */
-    public static final FeatureGate PROTOCOL = new FeatureGate(Map.ofEntries());
+    public static final FeatureGate PROTOCOL = new FeatureGate(Map.ofEntries(
+            // It never leaves the process of a data node.
+            Map.entry("diagon.v1.WriteBatch.gc_deletes_millis", 1),
+            // An older master creates the index without its history. `diagon migrate` notices that, and stops.
+            Map.entry("diagon.v1.CreateIndexCommand.history", 1),
+            Map.entry("diagon.v1.IndexHistory.creation_millis", 1),
+            Map.entry("diagon.v1.IndexHistory.rollover_millis", 1),
+            Map.entry("diagon.v1.IndexHistory.RolloverMillisEntry.key", 1),
+            Map.entry("diagon.v1.IndexHistory.RolloverMillisEntry.value", 1),
+            Map.entry("diagon.v1.IndexHistory.backing", 1)));
 
     /**
      * Reads the message only while an upgrade is unfinished.

@@ -57,6 +57,9 @@ public final class IndexSettings {
     public static final Setting<Duration> REFRESH_INTERVAL =
             Setting.dynamic("index.refresh_interval", "1s", ValueType.duration("-1"));
 
+    public static final Setting<Duration> GC_DELETES =
+            Setting.dynamic("index.gc_deletes", "60s", ValueType.duration("-1"));
+
     public static final Setting<Integer> MAX_REFRESH_LISTENERS =
             Setting.dynamic("index.max_refresh_listeners", "1000", ValueType.integer(0));
     public static final Setting<Boolean> REQUESTS_CACHE =
@@ -239,6 +242,7 @@ public final class IndexSettings {
                     HIDDEN,
                     PRIORITY,
                     REFRESH_INTERVAL,
+                    GC_DELETES,
                     MAX_REFRESH_LISTENERS,
                     REQUESTS_CACHE,
                     TRANSLOG_DURABILITY,

@@ -45,7 +45,7 @@ public interface BlobStore extends AutoCloseable {
      */
     ReadableByteChannel read(String name, long from, long to) throws IOException;
 
-    /** @param directory without a slash at its end; blobs in its subdirectories are included */
+    /** @param directory without a slash at its end, and empty for the root; blobs in its subdirectories are included */
     default List<Blob> list(String directory) throws IOException {
         return list(directory, _ -> true);
     }

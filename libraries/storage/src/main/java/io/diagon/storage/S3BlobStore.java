@@ -215,14 +215,14 @@ public final class S3BlobStore implements BlobStore {
 
     @Override
     public List<Blob> list(String directory, Predicate<Blob> isWanted) throws IOException {
-        return call(() ->
-                client
-                        .listObjectsV2Paginator(list -> list.bucket(bucket).prefix(prefix + directory + "/"))
-                        .contents()
-                        .stream()
-                        .map(object -> new Blob(object.key().substring(prefix.length()), object.size(), ""))
-                        .filter(isWanted)
-                        .toList());
+        return call(() -> client
+                .listObjectsV2Paginator(
+                        list -> list.bucket(bucket).prefix(directory.isEmpty() ? prefix : prefix + directory + "/"))
+                .contents()
+                .stream()
+                .map(object -> new Blob(object.key().substring(prefix.length()), object.size(), ""))
+                .filter(isWanted)
+                .toList());
     }
 
     /** Lists the whole bucket, because MinIO takes a prefix for the name of one object. */

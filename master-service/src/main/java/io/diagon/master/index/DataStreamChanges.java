@@ -21,10 +21,6 @@ final class DataStreamChanges {
 
     /** Creates the next write index of a data stream from its template. The first one creates the data stream. */
     static Decision addIndex(ClusterState state, String name, String uuid, long nowMillis) {
-        if (name.startsWith(".ds-")) {
-            throw new SearchException(
-                    ErrorCode.ILLEGAL_ARGUMENT, "data_stream [" + name + "] must not start with '.ds-'");
-        }
         IndexTemplate template = DataStreams.template(state, name)
                 .orElseThrow(() -> new SearchException(
                         ErrorCode.ILLEGAL_ARGUMENT, "no matching index template found for data stream [" + name + "]"));
@@ -44,24 +40,41 @@ final class DataStreamChanges {
                     ErrorCode.ILLEGAL_ARGUMENT,
                     "template [" + template.getName() + "] has alias and data stream definitions");
         }
-        FieldMapping timestamp =
-                IndexCreation.findField(definition.getMapping().getPropertiesList(), template.getTimestampField());
+        IndexMetadata.Builder metadata = IndexCreation.metadata(index, definition, uuid, nowMillis);
+        setBacking(metadata, name, generation, template.getTimestampField());
+        return IndexCreation.add(state, metadata, "INDEX_CREATED", nowMillis);
+    }
+
+    /** Makes a new index with its own definition a backing index. The first one creates the data stream. */
+    static void join(ClusterState state, IndexMetadata.Builder index, BackingIndex backing) {
+        String name = backing.getDataStream();
+        List<IndexMetadata> others = DataStreams.backingIndices(state, name);
+        if (others.isEmpty()) {
+            IndexCreation.checkFreeName(state, name);
+        }
+        if (name.equals(index.getName())
+                || index.getAliasesCount() > 0
+                || others.stream().anyMatch(other -> other.getBacking().getGeneration() == backing.getGeneration())) {
+            throw new SearchException(
+                    ErrorCode.ILLEGAL_ARGUMENT,
+                    "a backing index needs its own name and generation, and has no aliases [" + index.getName() + "]");
+        }
+        setBacking(index, name, backing.getGeneration(), index.getMapping().getTimestampField());
+    }
+
+    private static void setBacking(IndexMetadata.Builder index, String name, long generation, String timestampField) {
+        if (name.startsWith(".ds-")) {
+            throw new SearchException(
+                    ErrorCode.ILLEGAL_ARGUMENT, "data_stream [" + name + "] must not start with '.ds-'");
+        }
+        FieldMapping timestamp = IndexCreation.findField(index.getMapping().getPropertiesList(), timestampField);
         if (timestamp == null
                 || (timestamp.getType() != FieldType.DATE && timestamp.getType() != FieldType.DATE_NANOS)) {
             throw new SearchException(
                     ErrorCode.ILLEGAL_ARGUMENT,
-                    "the timestamp field must be of type [date] or [date_nanos] [" + template.getTimestampField()
-                            + "]");
+                    "the timestamp field must be of type [date] or [date_nanos] [" + timestampField + "]");
         }
-        BackingIndex.Builder backing = BackingIndex.newBuilder()
-                .setDataStream(name)
-                .setGeneration(generation)
-                .setTimestampField(template.getTimestampField());
-        return IndexCreation.add(
-                state,
-                IndexCreation.metadata(index, definition, uuid, nowMillis).setBacking(backing),
-                "INDEX_CREATED",
-                nowMillis);
+        index.getBackingBuilder().setDataStream(name).setGeneration(generation).setTimestampField(timestampField);
     }
 
     private static FieldMapping dateField(String path) {

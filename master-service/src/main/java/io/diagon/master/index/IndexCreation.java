@@ -12,6 +12,7 @@ import io.diagon.protocol.cluster.CreateIndexCommand;
 import io.diagon.protocol.cluster.DeleteIndexCommand;
 import io.diagon.protocol.cluster.InSyncCopies;
 import io.diagon.protocol.cluster.IndexDefinition;
+import io.diagon.protocol.cluster.IndexHistory;
 import io.diagon.protocol.cluster.IndexMetadata;
 import io.diagon.protocol.cluster.IndexRouting;
 import io.diagon.protocol.cluster.IndexTemplate;
@@ -89,12 +90,15 @@ public final class IndexCreation {
                             + forStreams.get().getName()
                             + "] that creates data streams only, use create data stream api instead");
         }
-        return add(
-                state,
-                metadata(name, withTemplates(state, command), uuid, nowMillis)
-                        .setProvidedName(command.getProvidedName()),
-                "INDEX_CREATED",
-                nowMillis);
+        IndexHistory history = command.getHistory();
+        long creationMillis = history.getCreationMillis() == 0 ? nowMillis : history.getCreationMillis();
+        IndexMetadata.Builder index = metadata(name, withTemplates(state, command), uuid, creationMillis)
+                .setProvidedName(command.getProvidedName())
+                .putAllRolloverMillis(history.getRolloverMillisMap());
+        if (history.hasBacking()) {
+            DataStreamChanges.join(state, index, history.getBacking());
+        }
+        return add(state, index, "INDEX_CREATED", nowMillis);
     }
 
     public static void checkFreeName(ClusterState state, String name) {

@@ -54,6 +54,8 @@ abstract class SecureClusterTest {
                     "--diagon.security.admin.password-file="
                             + Files.writeString(directory.resolve("password"), PASSWORD),
                     "--diagon.security.audit.file=" + directory.resolve("audit.json"),
+                    "--reindex.remote.whitelist=127.0.0.1:*",
+                    "--reindex.ssl.certificate_authorities=" + directory.resolve("ca/ca.crt"),
                     "--diagon.security.trusted-proxies=127.0.0.1/32",
                     "--coordinator.diagon.security.metrics-port="
                             + addresses.ports().get(6)));

@@ -31,7 +31,9 @@ final class SharedCluster {
     static final RestClient REST = new RestClient(ADDRESSES.coordinator());
 
     static {
-        StandaloneApplication.start(ADDRESSES.arguments(DATA_NODE));
+        StandaloneApplication.start(ADDRESSES.arguments(
+                Stream.concat(Stream.of(DATA_NODE), Stream.of("--reindex.remote.allowlist=127.0.0.1:*"))
+                        .toArray(String[]::new)));
     }
 
     private SharedCluster() {}

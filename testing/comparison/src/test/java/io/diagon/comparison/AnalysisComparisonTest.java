@@ -2,12 +2,12 @@ package io.diagon.comparison;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.diagon.benchmarks.rest.AnswerComparison;
 import io.diagon.comparison.differences.KnownDifferences;
 import io.diagon.comparison.generators.RandomAnalysis;
 import io.diagon.comparison.generators.RandomDates;
 import io.diagon.comparison.generators.RandomGraphSearches;
 import io.diagon.comparison.generators.RandomSource;
+import io.diagon.migration.compare.AnswerComparison;
 import io.diagon.testing.LocalCluster;
 import io.diagon.testing.Suite;
 import io.diagon.testing.UsesCluster;

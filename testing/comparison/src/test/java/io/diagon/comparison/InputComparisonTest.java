@@ -2,7 +2,6 @@ package io.diagon.comparison;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.diagon.benchmarks.rest.AnswerComparison;
 import io.diagon.comparison.differences.KnownDifferences;
 import io.diagon.comparison.generators.RandomDocuments;
 import io.diagon.comparison.generators.RandomMetadataSearches;
@@ -10,6 +9,7 @@ import io.diagon.comparison.generators.RandomScoring;
 import io.diagon.comparison.generators.RandomSource;
 import io.diagon.comparison.generators.RandomTypedQueries;
 import io.diagon.comparison.generators.RandomValues;
+import io.diagon.migration.compare.AnswerComparison;
 import io.diagon.testing.LocalCluster;
 import io.diagon.testing.Suite;
 import io.diagon.testing.UsesCluster;

@@ -2,7 +2,6 @@ package io.diagon.comparison;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.diagon.benchmarks.rest.AnswerComparison;
 import io.diagon.comparison.differences.KnownDifferences;
 import io.diagon.comparison.generators.RandomCompletions;
 import io.diagon.comparison.generators.RandomDocuments;
@@ -19,6 +18,7 @@ import io.diagon.comparison.generators.RandomSource;
 import io.diagon.comparison.generators.RandomStatistics;
 import io.diagon.comparison.generators.RandomTermsSearches;
 import io.diagon.comparison.generators.RandomTexts;
+import io.diagon.migration.compare.AnswerComparison;
 import io.diagon.testing.LocalCluster;
 import io.diagon.testing.RestClient;
 import io.diagon.testing.RestClient.Response;

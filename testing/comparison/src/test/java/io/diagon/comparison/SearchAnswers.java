@@ -2,8 +2,8 @@ package io.diagon.comparison;
 
 import static io.diagon.comparison.differences.KnownDifferences.isAvoided;
 
-import io.diagon.benchmarks.rest.AnswerComparison;
 import io.diagon.comparison.differences.KnownDifferences;
+import io.diagon.migration.compare.AnswerComparison;
 import io.diagon.testing.RestClient.Response;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;

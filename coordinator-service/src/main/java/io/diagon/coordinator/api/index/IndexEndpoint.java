@@ -115,12 +115,18 @@ final class IndexEndpoint implements RestEndpoint {
         String name = request.variable("index");
         IndexNames.check(name);
         CreateIndexCommand command = request.hasBody()
-                ? CreateIndexParser.parse(name, request.json()).build()
+                ? CreateIndexParser.parseWithHistory(name, request.json()).build()
                 : CreateIndexCommand.newBuilder().setName(name).build();
         String provided = URLDecoder.decode(request.path().replace("+", "%2B"), StandardCharsets.UTF_8)
                 .substring(1);
         if (provided.startsWith("<")) {
             command = command.toBuilder().setProvidedName(provided).build();
+        }
+        if (command.getHistory().hasBacking()) {
+            request.access()
+                    .to(Action.CREATE_DATA_STREAM)
+                    .checkName(
+                            commands.state(), command.getHistory().getBacking().getDataStream());
         }
         command.getAliasesMap()
                 .keySet()

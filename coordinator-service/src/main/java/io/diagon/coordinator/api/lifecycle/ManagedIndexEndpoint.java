@@ -73,15 +73,19 @@ final class ManagedIndexEndpoint implements RestEndpoint {
     }
 
     private RestResponse add(RestRequest request) {
-        request.json().allowOnly("add", "policy_id");
+        request.json().allowOnly("add", "policy_id", "state", "start_time");
         Policy policy = policy(request.json());
         IndexPolicy parsed = IndexPolicy.of(policy);
+        String state = request.json().find("state").map(Json::asText).orElse(parsed.defaultState());
+        parsed.state(state);
+        long now = System.currentTimeMillis();
+        long start = request.json().find("start_time").map(Json::asLong).orElse(now);
         resolve(request).forEach(index -> parsed.authorize(index, request.access()));
         return update(request, _ -> true, managed -> {
             require(
                     !managed.hasPolicy(),
                     "This index already has a policy, use the update policy API to update index policies");
-            return ManagedIndices.begin(policy, "", System.currentTimeMillis());
+            return ManagedIndices.begin(policy, state, now).setStateMillis(Math.clamp(start, 0, now));
         });
     }
 

@@ -5,7 +5,6 @@ import io.diagon.coordinator.core.access.Action;
 import io.diagon.coordinator.core.admin.ShardBroadcast;
 import io.diagon.coordinator.core.cluster.ClusterStateWatcher;
 import io.diagon.coordinator.core.search.Caller;
-import io.diagon.coordinator.core.search.SearchHits.SearchHit;
 import io.diagon.coordinator.core.search.SearchPhaseException;
 import io.diagon.coordinator.core.search.SearchRequest;
 import io.diagon.coordinator.core.search.Searches;
@@ -28,8 +27,8 @@ import io.diagon.dsl.json.Json;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.memory.RequestBreaker;
-import io.diagon.memory.RequestMemory;
 import io.diagon.protocol.cluster.IndexMetadata;
+import io.diagon.protocol.common.SourceFilter;
 import io.diagon.protocol.node.RefreshPolicy;
 import io.diagon.protocol.script.Script;
 import io.diagon.protocol.search.FetchedDocument;
@@ -44,8 +43,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
+import org.springframework.core.env.Environment;
 import org.springframework.stereotype.Component;
 
 /** {@code _delete_by_query}, {@code _update_by_query} and {@code _reindex}. They run until all documents are written, or as tasks in the background. */
@@ -76,6 +75,7 @@ final class ByQueryEndpoint implements RestEndpoint {
             ByQuerySearch.PARAMETERS,
             Parameter.withoutEffect(
                     "search_timeout", "A run needs all hits of a page, so its searches have no timeout of their own."));
+    private static final String REINDEX = "indices:data/write/reindex";
     private static final int MAX_AUTOMATIC_SLICES = 20;
     private static final int MAX_SLICES = 100;
     private static final Duration KEEP_ALIVE = Duration.ofMinutes(5);
@@ -85,6 +85,8 @@ final class ByQueryEndpoint implements RestEndpoint {
     private final ByQueryRun.Services services;
     private final TaskRunner tasks;
     private final ScriptThreads scripts;
+    private final Searches searches;
+    private final RemoteSettings remoteSettings;
 
     ByQueryEndpoint(
             ClusterStateWatcher watcher,
@@ -94,12 +96,15 @@ final class ByQueryEndpoint implements RestEndpoint {
             RequestBreaker breaker,
             TaskRunner tasks,
             TaskRegistry registry,
-            ScriptThreads scripts) {
+            ScriptThreads scripts,
+            Environment environment) {
         this.scripts = scripts;
         this.tasks = tasks;
         this.watcher = watcher;
         this.broadcast = broadcast;
-        this.services = new ByQueryRun.Services(searches, writes, breaker, registry);
+        this.services = new ByQueryRun.Services(writes, breaker, registry);
+        this.searches = searches;
+        this.remoteSettings = RemoteSettings.of(environment);
     }
 
     @Override
@@ -139,6 +144,7 @@ final class ByQueryEndpoint implements RestEndpoint {
     private RestResponse writeMatches(
             RestRequest request, Map<String, Json> body, WriteOperation.Type type, @Nullable Script script) {
         RunLimits limits = RunLimits.take(request, body, request.find(SIZE));
+        checkSlicing(request, body);
         SearchRequest search = search(request, request.variable("index"), body, type == WriteOperation.Type.INDEX);
         return run(
                 type == WriteOperation.Type.DELETE
@@ -146,7 +152,7 @@ final class ByQueryEndpoint implements RestEndpoint {
                         : "indices:data/write/update/byquery",
                 type == WriteOperation.Type.DELETE ? Set.of(Outcome.CREATED, Outcome.UPDATED) : Set.of(Outcome.CREATED),
                 request,
-                search,
+                new LocalSource(searches, search),
                 limits,
                 new ByQueryOperations(
                         hit -> item(hit, type, request.find(PIPELINE).orElse(null)),
@@ -160,15 +166,18 @@ final class ByQueryEndpoint implements RestEndpoint {
         return new HashMap<>(request.hasBody() ? request.json().members() : Map.of());
     }
 
-    /** @param members of the body: the query and its order */
-    private SearchRequest search(RestRequest request, String index, Map<String, Json> members, boolean withSource) {
+    private static void checkSlicing(RestRequest request, Map<String, Json> members) {
         if (members.containsKey("slice") && request.get(SLICES, 1L) != 1) {
             throw SearchException.validation(
                     List.of("can't specify both manual and automatic slicing at the same time"));
         }
+    }
+
+    /** @param members of the body: the query and its order */
+    private SearchRequest search(RestRequest request, String index, Map<String, Json> members, boolean withSource) {
         ByQuerySearch source = new ByQuerySearch(request, members, withSource);
-        SearchRequest search = services.searches()
-                .prepare(Caller.ofTask(request.access(), request.memory()), index, source, source.options());
+        SearchRequest search =
+                searches.prepare(Caller.ofTask(request.access(), request.memory()), index, source, source.options());
         search.targets()
                 .forEach(target -> request.access()
                         .to(Action.SEARCH)
@@ -177,7 +186,7 @@ final class ByQueryEndpoint implements RestEndpoint {
     }
 
     /** An operation that fails if the document has changed since the search. */
-    private static BulkItem item(SearchHit hit, WriteOperation.Type type, @Nullable String pipeline) {
+    private static BulkItem item(FoundDocument hit, WriteOperation.Type type, @Nullable String pipeline) {
         FetchedDocument document = hit.document();
         WriteOperation.Builder operation = WriteOperation.newBuilder()
                 .setType(type)
@@ -185,23 +194,10 @@ final class ByQueryEndpoint implements RestEndpoint {
                 .setRouting(document.getRouting())
                 .setIfSeqNo(document.getSeqNo())
                 .setIfPrimaryTerm(document.getPrimaryTerm());
-        String index = index(hit);
         if (type == WriteOperation.Type.INDEX) {
-            operation.setSource(requireSource(index, document).getSource());
+            operation.setSource(hit.withSource().getSource());
         }
-        return new BulkItem(index, operation.build(), false, null, pipeline);
-    }
-
-    static String index(SearchHit hit) {
-        return hit.shardResult().shard().id().getIndexName();
-    }
-
-    static FetchedDocument requireSource(String index, FetchedDocument document) {
-        if (document.getSource().isEmpty()) {
-            throw new SearchException(
-                    ErrorCode.ILLEGAL_ARGUMENT, "[" + index + "][" + document.getId() + "] didn't store _source");
-        }
-        return document;
+        return new BulkItem(hit.index(), operation.build(), false, null, pipeline);
     }
 
     private RestResponse reindex(RestRequest request) {
@@ -223,8 +219,17 @@ final class ByQueryEndpoint implements RestEndpoint {
         RunLimits limits = RunLimits.take(
                 request, body, Optional.ofNullable(body.get("size")).map(Json::asLong));
         ReindexDestination destination = ReindexDestination.parse(body.get("dest"));
-        SearchRequest search = search(
-                request, indices.asList().stream().map(Json::asText).collect(Collectors.joining(",")), source, true);
+        Script script = script(body.get("script"));
+        checkSlicing(request, source);
+        Json remote = source.remove("remote");
+        if (remote != null) {
+            RemoteSource documents = RemoteSource.parse(remote, indices.asTexts(), source, remoteSettings);
+            // The other cluster filters the fields.
+            ByQueryOperations operations =
+                    new ByQueryOperations(destination::item, SourceFilter.getDefaultInstance(), script, true, scripts);
+            return run(REINDEX, Set.of(), request, documents, limits, operations);
+        }
+        SearchRequest search = search(request, String.join(",", indices.asTexts()), source, true);
         if (search.targets().stream()
                 .anyMatch(target -> target.index().getName().equals(destination.index())
                         || target.index().containsAliases(destination.index()))) {
@@ -232,13 +237,12 @@ final class ByQueryEndpoint implements RestEndpoint {
                     List.of("reindex cannot write into an index its reading from [" + destination.index() + "]"));
         }
         return run(
-                "indices:data/write/reindex",
+                REINDEX,
                 Set.of(),
                 request,
-                search,
+                new LocalSource(searches, search),
                 limits,
-                new ByQueryOperations(
-                        destination::item, search.body().getSource(), script(body.get("script")), true, scripts));
+                new ByQueryOperations(destination::item, search.body().getSource(), script, true, scripts));
     }
 
     /** @param action the name of the task, as in OpenSearch */
@@ -246,7 +250,7 @@ final class ByQueryEndpoint implements RestEndpoint {
             String action,
             Set<Outcome> impossible,
             RestRequest request,
-            SearchRequest search,
+            DocumentSource source,
             RunLimits limits,
             ByQueryOperations operations) {
         boolean refresh = request.get(REFRESH, false);
@@ -260,28 +264,20 @@ final class ByQueryEndpoint implements RestEndpoint {
                 new ByQueryRun.Options(
                         limits,
                         documentsPerSecond(request),
-                        slices(request, search),
-                        request.get(SCROLL, KEEP_ALIVE).toMillis(),
+                        slices(request, source),
+                        request.get(SCROLL, KEEP_ALIVE),
                         writes),
                 operations);
-        String description = action.substring(action.lastIndexOf('/') + 1) + " from ["
-                + search.targets().stream()
-                        .map(target -> target.index().getName())
-                        .collect(Collectors.joining(",")) + "]";
+        String description = action.substring(action.lastIndexOf('/') + 1) + " from " + source.describe();
         Task.Status status = json -> ByQueryWriter.writeStatus(run, Set.of(), json);
-        return tasks.run(request, action, description, status, task -> {
-            // The memory of a request in the background is released with its first response.
-            try (RequestMemory memory = task.track(services.breaker().open())) {
-                return run(run, search.withMemory(memory), task, refresh, impossible);
-            }
-        });
+        return tasks.run(request, action, description, status, task -> run(run, source, task, refresh, impossible));
     }
 
     private RestResponse.JsonResponse run(
-            ByQueryRun run, SearchRequest search, Task task, boolean refresh, Set<Outcome> impossible) {
+            ByQueryRun run, DocumentSource source, Task task, boolean refresh, Set<Outcome> impossible) {
         long start = System.nanoTime();
         try {
-            run.run(search, task);
+            run.run(source, task);
         } catch (SearchPhaseException failure) {
             throw failure.ofFirstShard();
         }
@@ -298,14 +294,10 @@ final class ByQueryEndpoint implements RestEndpoint {
         });
     }
 
-    /** {@code auto} takes as many slices as the smallest index has shards. */
-    private static int slices(RestRequest request, SearchRequest search) {
+    private static int slices(RestRequest request, DocumentSource source) {
         long slices = request.get(SLICES, 1L);
         if (slices == AUTOMATIC_SLICES) {
-            return search.targets().stream().mapToInt(target -> target.index().getNumberOfShards()).min().stream()
-                    .map(shards -> Math.min(shards, MAX_AUTOMATIC_SLICES))
-                    .findFirst()
-                    .orElse(1);
+            return Math.clamp(source.shards(), 1, MAX_AUTOMATIC_SLICES);
         }
         if (slices < 1 || slices > MAX_SLICES) {
             throw new SearchException(

@@ -1,6 +1,5 @@
 package io.diagon.coordinator.api.reindex;
 
-import io.diagon.coordinator.core.search.SearchHits.SearchHit;
 import io.diagon.coordinator.core.search.SourceFiltering;
 import io.diagon.coordinator.core.write.BulkExecutor.BulkItem;
 import io.diagon.coordinator.core.write.WriteValidation;
@@ -33,13 +32,13 @@ import org.jspecify.annotations.Nullable;
  * @param isReindex whether the script may change the index, id, routing and version
  */
 record ByQueryOperations(
-        Function<SearchHit, BulkItem> operation,
+        Function<FoundDocument, BulkItem> operation,
         SourceFilter fields,
         @Nullable Script script,
         boolean isReindex,
         ScriptThreads threads) {
     /** Returns one for each hit; empty if the script skips the document. */
-    List<Optional<BulkItem>> of(List<SearchHit> hits) {
+    List<Optional<BulkItem>> of(List<FoundDocument> hits) {
         SourceFiltering filtering = new SourceFiltering(fields);
         Script present = script;
         if (present == null) {
@@ -53,7 +52,7 @@ record ByQueryOperations(
         });
     }
 
-    private BulkItem item(SearchHit hit, SourceFiltering filtering) {
+    private BulkItem item(FoundDocument hit, SourceFiltering filtering) {
         BulkItem item = operation.apply(hit);
         WriteOperation whole = item.operation();
         if (whole.getSource().isEmpty() || fields.equals(SourceFilter.getDefaultInstance())) {
@@ -64,10 +63,10 @@ record ByQueryOperations(
         return new BulkItem(item.index(), part, false, null, item.pipeline());
     }
 
-    private Optional<BulkItem> scripted(SearchHit hit, BulkItem item, Script present, UpdateScript page) {
+    private Optional<BulkItem> scripted(FoundDocument hit, BulkItem item, Script present, UpdateScript page) {
         FetchedDocument document = hit.document();
-        Map<String, @Nullable Object> before = UpdateScript.ctx(
-                "index", ByQueryEndpoint.index(hit), document.getId(), document.getRouting(), document.getVersion());
+        Map<String, @Nullable Object> before =
+                UpdateScript.ctx("index", hit.index(), document.getId(), document.getRouting(), document.getVersion());
         UpdateScript.Result result =
                 page.run(present, new HashMap<>(before), item.operation().getSource());
         WriteOperation.Builder write = item.operation().toBuilder().setSource(result.source());

@@ -1,13 +1,6 @@
 package io.diagon.coordinator.api.reindex;
 
-import io.diagon.coordinator.core.search.Caller;
-import io.diagon.coordinator.core.search.ScrollPage;
-import io.diagon.coordinator.core.search.SearchHits.SearchHit;
-import io.diagon.coordinator.core.search.SearchOptions;
 import io.diagon.coordinator.core.search.SearchPhaseException;
-import io.diagon.coordinator.core.search.SearchRequest;
-import io.diagon.coordinator.core.search.SearchResponse;
-import io.diagon.coordinator.core.search.Searches;
 import io.diagon.coordinator.core.search.ShardFailure;
 import io.diagon.coordinator.core.tasks.Task;
 import io.diagon.coordinator.core.tasks.TaskRegistry;
@@ -15,21 +8,16 @@ import io.diagon.coordinator.core.write.BulkExecutor;
 import io.diagon.coordinator.core.write.BulkExecutor.BulkItem;
 import io.diagon.coordinator.core.write.BulkExecutor.BulkItemResponse;
 import io.diagon.coordinator.core.write.BulkExecutor.BulkOptions;
-import io.diagon.dsl.Queries;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.memory.CurrentUser;
 import io.diagon.memory.RequestBreaker;
 import io.diagon.memory.RequestMemory;
-import io.diagon.protocol.common.ShardId;
-import io.diagon.protocol.search.SearchBody;
 import io.diagon.protocol.write.WriteResult.Outcome;
+import java.time.Duration;
 import java.util.ArrayList;
-import java.util.BitSet;
-import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -69,14 +57,14 @@ final class ByQueryRun {
     private final Set<String> writtenIndices = ConcurrentHashMap.newKeySet();
     private volatile boolean cancelled;
 
-    record Services(Searches searches, BulkExecutor writes, RequestBreaker breaker, TaskRegistry tasks) {}
+    record Services(BulkExecutor writes, RequestBreaker breaker, TaskRegistry tasks) {}
 
     /**
      * @param documentsPerSecond infinite: not limited
      * @param slices how many parts of the documents are written in parallel
-     * @param keepAliveMillis how long the scroll stays open between two pages
+     * @param keepAlive how long the scroll stays open between two pages
      */
-    record Options(RunLimits limits, double documentsPerSecond, int slices, long keepAliveMillis, BulkOptions writes) {}
+    record Options(RunLimits limits, double documentsPerSecond, int slices, Duration keepAlive, BulkOptions writes) {}
 
     ByQueryRun(Services services, Options options, ByQueryOperations operations) {
         this.services = services;
@@ -86,10 +74,10 @@ final class ByQueryRun {
                 Stream.generate(SliceProgress::new).limit(options.slices()).toList();
     }
 
-    void run(SearchRequest search, Task task) {
+    void run(DocumentSource source, Task task) {
         int slices = options.slices();
         if (slices == 1) {
-            new Slice(options.limits().maxDocs(), progress.getFirst()).run(search, task);
+            new Slice(options.limits().maxDocs(), progress.getFirst()).run(source, task);
             return;
         }
         task.setThreads(slices);
@@ -98,9 +86,6 @@ final class ByQueryRun {
             for (int id = 0; id < slices; id++) {
                 long limit = options.limits().maxDocs() / slices
                         + (id < options.limits().maxDocs() % slices ? 1 : 0);
-                SearchBody.Builder body = search.body().toBuilder();
-                body.getShardBuilder()
-                        .setQuery(Queries.filtered(body.getShard().getQuery(), Queries.slice(id, slices, "")));
                 int number = id;
                 running.add(threads.submit(() -> services.tasks()
                         .runPart(
@@ -108,7 +93,7 @@ final class ByQueryRun {
                                 "slice [" + number + "]",
                                 json -> ByQueryWriter.writeSlice(this, number, Set.of(), json),
                                 part -> new Slice(limit, progress.get(number))
-                                        .run(search.withBody(body.build()), part))));
+                                        .run(source.slice(number, slices), part))));
             }
         }
         for (Future<?> slice : running) {
@@ -135,18 +120,19 @@ final class ByQueryRun {
             this.limit = limit;
         }
 
-        void run(SearchRequest search, Task task) {
+        void run(DocumentSource source, Task task) {
             long lastProgress = System.nanoTime();
             while (true) {
                 long before = written;
                 try (RequestMemory memory = task.track(services.breaker().open())) {
-                    scroll(search.withMemory(memory), task);
+                    scroll(source, task, memory);
                     return;
                 } catch (SearchException | SearchPhaseException failure) {
                     lastProgress = written > before ? System.nanoTime() : lastProgress;
                     if (written == 0 || !isLostNode(failure) || System.nanoTime() - lastProgress > PATIENCE_NANOS) {
                         throw failure;
                     }
+                    counts.searchRetries.incrementAndGet();
                     LOG.info(
                             "[{}] starts a new scroll after [{}] documents: {}",
                             task.id(),
@@ -157,45 +143,32 @@ final class ByQueryRun {
             }
         }
 
-        private void scroll(SearchRequest search, Task task) {
+        private void scroll(DocumentSource source, Task task, RequestMemory firstMemory) {
             // The scroll has to outlive the pause after a page.
-            long keepAliveMillis = options.keepAliveMillis()
-                    + TimeUnit.NANOSECONDS.toMillis(
-                            nanosFor(search.body().getShard().getSize()));
-            ScrollPage first = services.searches().scroll(search, keepAliveMillis);
-            SearchResponse page = first.response();
-            try {
-                long left = page.hits().total();
+            Duration keepAlive = options.keepAlive().plusNanos(nanosFor(source.pageSize()));
+            try (DocumentSource.Pages pages = source.open(keepAlive, task, counts, firstMemory)) {
+                long left = pages.total();
                 if (written == 0) {
                     counts.total.addAndGet(Math.min(limit, left));
                 }
-                while (left > 0 && !page.hits().hits().isEmpty()) {
-                    left -= page.hits().hits().size();
-                    if (!write(page.hits().hits(), task) || left <= 0) {
-                        return;
-                    }
-                    if (task.isCancelled()) {
-                        cancelled = true;
-                        return;
-                    }
+                boolean goesOn = true;
+                while (goesOn && left > 0 && !task.isCancelled()) {
                     // Each page has its own memory, so that a long run does not exceed the limit of one request.
                     try (RequestMemory memory = task.track(services.breaker().open())) {
-                        page = services.searches()
-                                .nextPage(
-                                        Caller.ofTask(search.access(), memory),
-                                        first.scrollId(),
-                                        keepAliveMillis,
-                                        SearchOptions.ALL_SHARDS);
+                        List<FoundDocument> page = pages.next(memory);
+                        left -= page.size();
+                        goesOn = !page.isEmpty() && write(page, task);
                     }
                 }
-            } finally {
-                services.searches().closeScroll(first);
+                if (left > 0 && task.isCancelled()) {
+                    cancelled = true;
+                }
             }
         }
 
         /** Writes the operations of one page. Returns whether the slice may go on. */
-        private boolean write(List<SearchHit> page, Task task) {
-            List<SearchHit> hits = page.stream()
+        private boolean write(List<FoundDocument> page, Task task) {
+            List<FoundDocument> hits = page.stream()
                     .filter(hit -> !done.contains(hit))
                     .limit(limit - written)
                     .toList();
@@ -229,44 +202,6 @@ final class ByQueryRun {
                 many.failures().stream().map(ShardFailure::code).allMatch(LOST_NODE::contains);
             default -> false;
         };
-    }
-
-    /** The sequence numbers of the documents that were written, by shard. They are the same in all copies. */
-    private static final class WrittenDocuments {
-        private static final int CHUNK_BITS = 20;
-
-        private record Chunk(ShardId shard, long number) {}
-
-        private final Map<Chunk, BitSet> chunks = new HashMap<>();
-
-        boolean contains(SearchHit hit) {
-            long seqNo = hit.document().getSeqNo();
-            BitSet chunk = chunks.get(new Chunk(shard(hit), seqNo >> CHUNK_BITS));
-            return chunk != null && chunk.get(place(seqNo));
-        }
-
-        /** If the document was written to its own index, a new scroll finds it with its new sequence number. */
-        void add(SearchHit hit, @Nullable BulkItemResponse response) {
-            add(shard(hit), hit.document().getSeqNo());
-            if (response != null
-                    && !response.hasFailed()
-                    && response.index().equals(shard(hit).getIndexName())) {
-                add(shard(hit), response.result().getSeqNo());
-            }
-        }
-
-        private void add(ShardId shard, long seqNo) {
-            chunks.computeIfAbsent(new Chunk(shard, seqNo >> CHUNK_BITS), key -> new BitSet())
-                    .set(place(seqNo));
-        }
-
-        private static ShardId shard(SearchHit hit) {
-            return hit.shardResult().shard().id();
-        }
-
-        private static int place(long seqNo) {
-            return (int) (seqNo & ((1 << CHUNK_BITS) - 1));
-        }
     }
 
     /** @param response null: a script has skipped the document */

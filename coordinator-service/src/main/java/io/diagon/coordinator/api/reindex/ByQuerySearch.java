@@ -35,13 +35,17 @@ record ByQuerySearch(RestRequest request, Map<String, Json> members, boolean wit
     static final ParameterSet PARAMETERS =
             ParameterSet.of(IndexParameters.OPTIONS, QueryStringParameters.ALL, ROUTING, PREFERENCE, SCROLL_SIZE);
 
-    private static final long PAGE = 1000;
+    static final long PAGE = 1000;
 
     /** A run always needs versions and the total, so the last three change nothing. */
     private static final Set<String> MEMBERS =
             Set.of("query", "sort", "size", "slice", "_source", "version", "seq_no_primary_term", "track_total_hits");
 
     ByQuerySearch {
+        checkMembers(members);
+    }
+
+    static void checkMembers(Map<String, Json> members) {
         members.forEach((name, value) -> {
             if (!MEMBERS.contains(name)) {
                 throw value.error(ErrorCode.PARSING, "[" + name + "] is not supported here");
@@ -89,8 +93,11 @@ record ByQuerySearch(RestRequest request, Map<String, Json> members, boolean wit
 
     private int pageSize() {
         Json own = members.get("size");
-        long size =
-                request.has(SCROLL_SIZE) || own == null || own.isNull() ? request.get(SCROLL_SIZE, PAGE) : own.asInt();
+        return checkedPageSize(
+                request.has(SCROLL_SIZE) || own == null || own.isNull() ? request.get(SCROLL_SIZE, PAGE) : own.asInt());
+    }
+
+    static int checkedPageSize(long size) {
         if (size < 0) {
             throw new SearchException(
                     ErrorCode.ILLEGAL_ARGUMENT, "[size] parameter cannot be negative, found [" + size + "]");

@@ -65,10 +65,10 @@ final class ByQueryWriter {
         json.writeNumberProperty("batches", sum(slices, slice -> slice.batches.get()));
         json.writeNumberProperty("version_conflicts", sum(slices, slice -> slice.conflicts.get()));
         json.writeNumberProperty("noops", sum(slices, slice -> slice.count(Outcome.NOOP)));
-        // A run does not repeat a rejected page, and typed clients require these fields.
+        // A run does not repeat a rejected write, and typed clients require both fields.
         json.writeObjectPropertyStart("retries");
         json.writeNumberProperty("bulk", 0);
-        json.writeNumberProperty("search", 0);
+        json.writeNumberProperty("search", sum(slices, slice -> slice.searchRetries.get()));
         json.writeEndObject();
         json.writeNumberProperty(
                 "throttled_millis", TimeUnit.NANOSECONDS.toMillis(sum(slices, slice -> slice.throttledNanos.get())));

@@ -1,6 +1,5 @@
 package io.diagon.coordinator.api.reindex;
 
-import io.diagon.coordinator.core.search.SearchHits.SearchHit;
 import io.diagon.coordinator.core.write.BulkExecutor.BulkItem;
 import io.diagon.coordinator.core.write.WriteValidation;
 import io.diagon.dsl.json.Json;
@@ -64,8 +63,8 @@ record ReindexDestination(
         return new ReindexDestination(index, type, versionType, routing, pipeline);
     }
 
-    BulkItem item(SearchHit hit) {
-        FetchedDocument document = ByQueryEndpoint.requireSource(ByQueryEndpoint.index(hit), hit.document());
+    BulkItem item(FoundDocument hit) {
+        FetchedDocument document = hit.withSource();
         WriteOperation.Builder operation = WriteOperation.newBuilder()
                 .setType(type)
                 .setId(document.getId())

@@ -11,6 +11,7 @@ final class SliceProgress {
     final AtomicLong total = new AtomicLong();
     final AtomicLong conflicts = new AtomicLong();
     final AtomicLong batches = new AtomicLong();
+    final AtomicLong searchRetries = new AtomicLong();
     final AtomicLong throttledNanos = new AtomicLong();
 
     /** The {@link System#nanoTime} at which the current or the last pause ends. */

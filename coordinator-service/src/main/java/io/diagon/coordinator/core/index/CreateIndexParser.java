@@ -4,6 +4,7 @@ import io.diagon.dsl.json.Json;
 import io.diagon.error.ErrorCode;
 import io.diagon.protocol.cluster.CreateIndexCommand;
 import io.diagon.protocol.cluster.IndexDefinition;
+import io.diagon.protocol.cluster.IndexHistory;
 
 /** Parses the body of a create index request: settings, mappings and aliases. */
 public final class CreateIndexParser {
@@ -27,5 +28,37 @@ public final class CreateIndexParser {
                 .setAnalysis(definition.getAnalysis())
                 .setMapping(definition.getMapping())
                 .putAllAliases(definition.getAliasesMap());
+    }
+
+    /** Also reads the member {@code history}, which gives an index of another cluster its age and its data stream. */
+    public static CreateIndexCommand.Builder parseWithHistory(String name, Json body) {
+        Json history = body.find("history").orElse(null);
+        if (history == null) {
+            return parse(name, body);
+        }
+        history.allowOnly("history", "creation_date", "provided_name", "rollover_info", "data_stream");
+        CreateIndexCommand.Builder command = parse(name, body.with("history", null));
+        IndexHistory.Builder past = command.getHistoryBuilder();
+        history.find("creation_date").ifPresent(date -> past.setCreationMillis(positive(date)));
+        history.find("provided_name").ifPresent(provided -> command.setProvidedName(provided.asText()));
+        history.find("rollover_info")
+                .orElse(Json.EMPTY_OBJECT)
+                .members()
+                .forEach((target, rollover) -> past.putRolloverMillis(target, positive(rollover.required("time"))));
+        history.find("data_stream").ifPresent(stream -> {
+            stream.allowOnly("data_stream", "name", "generation");
+            IndexNames.check(stream.required("name").asText());
+            past.getBackingBuilder()
+                    .setDataStream(stream.required("name").asText())
+                    .setGeneration(positive(stream.required("generation")));
+        });
+        return command;
+    }
+
+    private static long positive(Json number) {
+        if (number.asLong() <= 0) {
+            throw number.error(ErrorCode.ILLEGAL_ARGUMENT, "a number of [history] must be positive");
+        }
+        return number.asLong();
     }
 }

@@ -5,7 +5,10 @@ import io.diagon.error.SearchException;
 import io.diagon.protocol.cluster.IndexMetadata;
 import io.diagon.protocol.write.WriteOperation;
 
-/** Checks writes to data streams and their backing indices. A data stream only gets new documents. The shards check their timestamps. */
+/**
+ * Checks writes to data streams and their backing indices. A data stream only gets new documents. The shards check their timestamps. Unlike in
+ * OpenSearch, a backing index takes documents with an external version, because a migration puts each document into its old index.
+ */
 final class DataStreamWrites {
     private DataStreamWrites() {}
 
@@ -22,7 +25,7 @@ final class DataStreamWrites {
                                 + "] specifies a custom routing. target the backing indices directly or remove the custom routing.");
             }
         } else if (type == WriteOperation.Type.CREATE
-                || (type == WriteOperation.Type.INDEX && !operation.hasIfSeqNo())) {
+                || (type == WriteOperation.Type.INDEX && !operation.hasIfSeqNo() && !operation.hasVersion())) {
             throw invalid(
                     "index request with op_type=create, or without if_primary_term and if_seq_no, targeting backing indices is not allowed, target corresponding data stream ["
                             + index.getBacking().getDataStream() + "] instead");

@@ -2,6 +2,7 @@ package io.diagon.benchmarks.rest;
 
 import io.diagon.benchmarks.rest.RequestClass.Group;
 import io.diagon.benchmarks.rest.RequestClass.Request;
+import io.diagon.migration.compare.AnswerComparison;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;

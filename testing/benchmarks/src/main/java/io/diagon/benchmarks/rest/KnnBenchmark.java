@@ -4,6 +4,7 @@ import io.diagon.benchmarks.Arguments;
 import io.diagon.benchmarks.Machine;
 import io.diagon.benchmarks.corpus.Recall;
 import io.diagon.benchmarks.corpus.VectorCorpus;
+import io.diagon.migration.compare.AnswerComparison;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

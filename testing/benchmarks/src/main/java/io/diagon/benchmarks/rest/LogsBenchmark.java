@@ -3,6 +3,7 @@ package io.diagon.benchmarks.rest;
 import io.diagon.benchmarks.Arguments;
 import io.diagon.benchmarks.Machine;
 import io.diagon.benchmarks.cluster.Endpoint;
+import io.diagon.migration.compare.AnswerComparison;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -39,7 +39,17 @@ public final class OpenSearchServer extends ProcessServer {
                 "-Xms512m -Xmx512m -XX:TieredStopAtLevel=1 -XX:-UseG1GC -XX:+UseSerialGC -XX:-AlwaysPreTouch -XX:+UseTransparentHugePages -XX:CompileThresholdScaling=2 -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote -Dtests.seed=1");
     }
 
+    /** Starts one node of Elasticsearch 7 or of an older OpenSearch, on the JDK that it needs. */
+    public static OpenSearchServer startOlder(Path distribution, Path jdk) throws IOException, InterruptedException {
+        return launch(distribution, jdk, 1, "-Xms512m -Xmx512m -XX:TieredStopAtLevel=1");
+    }
+
     private static OpenSearchServer launch(Path distribution, int nodes, String options)
+            throws IOException, InterruptedException {
+        return launch(distribution, Path.of(System.getProperty("java.home")), nodes, options);
+    }
+
+    private static OpenSearchServer launch(Path distribution, Path jdk, int nodes, String options)
             throws IOException, InterruptedException {
         int[] ports = freePorts(1 + nodes);
         OpenSearchServer server = new OpenSearchServer(Files.createTempDirectory("opensearch-benchmark"), ports[0]);
@@ -49,14 +59,20 @@ public final class OpenSearchServer extends ProcessServer {
                 .toList();
         for (int i = 0; i < nodes; i++) {
             // Clients use only the first node, as with Diagon's coordinator.
-            server.startNode(distribution, i, options, i == 0 ? ports[0] : 0, ports[1 + i], addresses);
+            server.startNode(distribution, jdk, i, options, i == 0 ? ports[0] : 0, ports[1 + i], addresses);
         }
         server.awaitStart("/_cluster/health?wait_for_status=yellow&wait_for_nodes=" + nodes);
         return server;
     }
 
     private void startNode(
-            Path distribution, int number, String options, int httpPort, int transportPort, List<String> addresses)
+            Path distribution,
+            Path jdk,
+            int number,
+            String options,
+            int httpPort,
+            int transportPort,
+            List<String> addresses)
             throws IOException, InterruptedException {
         Path home = directory().resolve("node-" + number);
         run("cp", "-r", distribution.toString(), home.toString());
@@ -66,20 +82,28 @@ public final class OpenSearchServer extends ProcessServer {
             run("chown", "-R", NOBODY, directory().toString());
             command.addAll(List.of("setpriv", "--reuid", NOBODY, "--clear-groups"));
         }
+        boolean isOpenSearch = Files.exists(home.resolve("bin/opensearch"));
+        command.addAll(
+                isOpenSearch
+                        ? List.of(
+                                home.resolve("bin/opensearch").toString(),
+                                "-Ecluster.initial_cluster_manager_nodes=node-0",
+                                "-Escript.disable_max_compilations_rate=true")
+                        : List.of(
+                                home.resolve("bin/elasticsearch").toString(), "-Ecluster.initial_master_nodes=node-0"));
         command.addAll(List.of(
-                home.resolve("bin/opensearch").toString(),
                 "-Enode.name=node-" + number,
                 "-Ehttp.port=" + httpPort,
                 "-Etransport.port=" + transportPort,
                 "-Ediscovery.seed_hosts=" + String.join(",", addresses),
-                "-Ecluster.initial_cluster_manager_nodes=node-0",
                 "-Epath.repo=" + directory().resolve("repositories"),
-                "-Escript.disable_max_compilations_rate=true",
                 "-Ecluster.routing.allocation.disk.threshold_enabled=false"));
         ProcessBuilder builder = new ProcessBuilder(command).directory(home.toFile());
         builder.environment()
-                .putAll(Map.of(
-                        "OPENSEARCH_JAVA_HOME", System.getProperty("java.home"), "OPENSEARCH_JAVA_OPTS", options));
+                .putAll(
+                        isOpenSearch
+                                ? Map.of("OPENSEARCH_JAVA_HOME", jdk.toString(), "OPENSEARCH_JAVA_OPTS", options)
+                                : Map.of("JAVA_HOME", jdk.toString(), "ES_JAVA_OPTS", options));
         start(builder);
     }
 

@@ -1,5 +1,6 @@
 package io.diagon.benchmarks.rest;
 
+import io.diagon.migration.compare.AnswerComparison;
 import java.util.List;
 
 /** Requests of one shape. No two of them are equal. */

@@ -2,6 +2,7 @@ package io.diagon.benchmarks.rest;
 
 import com.dylibso.chicory.wabt.Wat2Wasm;
 import io.diagon.benchmarks.Machine;
+import io.diagon.migration.compare.AnswerComparison;
 import java.io.IOException;
 import java.util.Base64;
 import java.util.List;

@@ -1,4 +1,4 @@
-package io.diagon.benchmarks.rest;
+package io.diagon.migration.compare;
 
 import java.util.HashMap;
 import java.util.HashSet;
@@ -27,7 +27,7 @@ public final class AnswerComparison {
     private final Set<String> notComparedInHits = new HashSet<>(Set.of("_score", "sort", "_node"));
 
     /** Tolerates all known differences. */
-    AnswerComparison(double tolerance) {
+    public AnswerComparison(double tolerance) {
         this(tolerance, _ -> true);
     }
 
@@ -163,7 +163,9 @@ public final class AnswerComparison {
         return close(one.path(member).asDouble(-1), other.path(member).asDouble(-1), scoreTolerance);
     }
 
-    private @Nullable String values(String path, JsonNode theirs, JsonNode ours) {
+    /** Compares any two values, and returns their first difference, or null. */
+    @Nullable
+    String values(String path, JsonNode theirs, JsonNode ours) {
         if (theirs.isNumber() && ours.isNumber()) {
             double allowed = path.endsWith("score") ? scoreTolerance : tolerance;
             return close(theirs.asDouble(), ours.asDouble(), allowed) ? null : path + " " + theirs + " and " + ours;

@@ -1,0 +1,33 @@
+package io.diagon.coordinator.api.reindex;
+
+import io.diagon.coordinator.core.tasks.Task;
+import io.diagon.memory.RequestMemory;
+import java.time.Duration;
+import java.util.List;
+
+/** The documents that a {@link ByQueryRun} reads. Immutable. */
+sealed interface DocumentSource permits LocalSource, RemoteSource {
+    /** An open scroll. One thread uses it. */
+    interface Pages extends AutoCloseable {
+        long total();
+
+        /** @param memory counts the page */
+        List<FoundDocument> next(RequestMemory memory);
+
+        @Override
+        void close();
+    }
+
+    /** For the description of the task. It has no credentials. */
+    String describe();
+
+    int pageSize();
+
+    /** The number for {@code slices=auto}. */
+    int shards();
+
+    DocumentSource slice(int id, int slices);
+
+    /** @param memory counts the search and its first page */
+    Pages open(Duration keepAlive, Task task, SliceProgress counts, RequestMemory memory);
+}

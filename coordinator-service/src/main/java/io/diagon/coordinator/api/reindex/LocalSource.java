@@ -1,0 +1,83 @@
+package io.diagon.coordinator.api.reindex;
+
+import io.diagon.coordinator.core.search.Caller;
+import io.diagon.coordinator.core.search.ScrollPage;
+import io.diagon.coordinator.core.search.SearchOptions;
+import io.diagon.coordinator.core.search.SearchRequest;
+import io.diagon.coordinator.core.search.SearchResponse;
+import io.diagon.coordinator.core.search.Searches;
+import io.diagon.coordinator.core.tasks.Task;
+import io.diagon.dsl.Queries;
+import io.diagon.memory.RequestMemory;
+import io.diagon.protocol.common.ShardId;
+import io.diagon.protocol.search.SearchBody;
+import java.time.Duration;
+import java.util.List;
+import java.util.stream.Collectors;
+
+/** The hits of a search in this cluster. */
+record LocalSource(Searches searches, SearchRequest search) implements DocumentSource {
+    @Override
+    public String describe() {
+        return search.targets().stream()
+                .map(target -> target.index().getName())
+                .collect(Collectors.joining(",", "[", "]"));
+    }
+
+    @Override
+    public int pageSize() {
+        return search.body().getShard().getSize();
+    }
+
+    /** Those of the smallest index. */
+    @Override
+    public int shards() {
+        return search.targets().stream()
+                .mapToInt(target -> target.index().getNumberOfShards())
+                .min()
+                .orElse(1);
+    }
+
+    @Override
+    public DocumentSource slice(int id, int slices) {
+        SearchBody.Builder body = search.body().toBuilder();
+        body.getShardBuilder().setQuery(Queries.filtered(body.getShard().getQuery(), Queries.slice(id, slices, "")));
+        return new LocalSource(searches, search.withBody(body.build()));
+    }
+
+    @Override
+    public Pages open(Duration keepAlive, Task task, SliceProgress counts, RequestMemory firstMemory) {
+        ScrollPage first = searches.scroll(search.withMemory(firstMemory), keepAlive.toMillis());
+        return new Pages() {
+            private boolean isFirst = true;
+
+            @Override
+            public long total() {
+                return first.response().hits().total();
+            }
+
+            @Override
+            public List<FoundDocument> next(RequestMemory memory) {
+                SearchResponse page = isFirst
+                        ? first.response()
+                        : searches.nextPage(
+                                Caller.ofTask(search.access(), memory),
+                                first.scrollId(),
+                                keepAlive.toMillis(),
+                                SearchOptions.ALL_SHARDS);
+                isFirst = false;
+                return page.hits().hits().stream()
+                        .map(hit -> {
+                            ShardId shard = hit.shardResult().shard().id();
+                            return new FoundDocument(shard.getIndexName(), shard, hit.document());
+                        })
+                        .toList();
+            }
+
+            @Override
+            public void close() {
+                searches.closeScroll(first);
+            }
+        };
+    }
+}

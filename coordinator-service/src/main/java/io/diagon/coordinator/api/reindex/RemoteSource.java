@@ -1,0 +1,171 @@
+package io.diagon.coordinator.api.reindex;
+
+import com.google.protobuf.UnsafeByteOperations;
+import io.diagon.client.Document;
+import io.diagon.client.RemoteCluster;
+import io.diagon.client.RemoteFailure;
+import io.diagon.client.Scroll;
+import io.diagon.coordinator.core.tasks.Task;
+import io.diagon.dsl.json.Json;
+import io.diagon.error.ErrorCode;
+import io.diagon.error.SearchException;
+import io.diagon.memory.RequestMemory;
+import io.diagon.protocol.search.FetchedDocument;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+
+/**
+ * The hits of a search in another cluster. That cluster parses the query, so it may use features that Diagon lacks.
+ *
+ * @param body of the search
+ */
+record RemoteSource(RemoteHost host, List<String> indices, Json body) implements DocumentSource {
+    /** A response is in memory as its parts, as one array and as documents. */
+    private static final int COPIES_OF_A_RESPONSE = 3;
+
+    /** @param members of {@code source}, without {@code remote} and {@code index} */
+    static RemoteSource parse(Json remote, List<String> indices, Map<String, Json> members, RemoteSettings settings) {
+        ByQuerySearch.checkMembers(members);
+        if (indices.isEmpty() || indices.contains("")) {
+            throw SearchException.validation(List.of("use _all if you really want to copy from all existing indexes"));
+        }
+        Json body = Json.EMPTY_OBJECT
+                .with("size", number(ByQuerySearch.PAGE))
+                .with("sort", Json.scalar(Json.Kind.STRING, "_doc"));
+        for (Map.Entry<String, Json> member : members.entrySet()) {
+            body = member.getValue().isNull() ? body : body.with(member.getKey(), member.getValue());
+        }
+        body = body.with("version", Json.scalar(Json.Kind.BOOLEAN, "true")).with("track_total_hits", null);
+        ByQuerySearch.checkedPageSize(body.required("size").asInt());
+        return new RemoteSource(new RemoteHost(remote, settings), indices, body);
+    }
+
+    private static Json number(long value) {
+        return Json.scalar(Json.Kind.INTEGER, Long.toString(value));
+    }
+
+    @Override
+    public String describe() {
+        return "[" + host.url() + "][" + String.join(",", indices) + "]";
+    }
+
+    @Override
+    public int pageSize() {
+        return body.required("size").asInt();
+    }
+
+    /** Those of all indices together. */
+    @Override
+    public int shards() {
+        try (RemoteCluster cluster = host.connect(RemoteCluster.Listener.NONE)) {
+            return translated(
+                    () -> cluster.get(path("_count")).at("/_shards/total").asInt(1));
+        }
+    }
+
+    @Override
+    public DocumentSource slice(int id, int slices) {
+        Json slice = Json.EMPTY_OBJECT.with("id", number(id)).with("max", number(slices));
+        return new RemoteSource(host, indices, body.with("slice", slice));
+    }
+
+    private String path(String endpoint) {
+        return indices.stream().map(RemoteCluster::escape).collect(Collectors.joining(",", "/", "/" + endpoint));
+    }
+
+    @Override
+    public Pages open(Duration keepAlive, Task task, SliceProgress counts, RequestMemory memory) {
+        return new RemotePages(keepAlive, task, counts, memory);
+    }
+
+    private final class RemotePages implements Pages, RemoteCluster.Listener {
+        private final Task task;
+        private final SliceProgress counts;
+        private final RemoteCluster cluster;
+        private final Scroll scroll;
+        private volatile RequestMemory memory;
+
+        RemotePages(Duration keepAlive, Task task, SliceProgress counts, RequestMemory memory) {
+            this.task = task;
+            this.counts = counts;
+            this.memory = memory;
+            this.cluster = host.connect(this);
+            try {
+                this.scroll = translated(() ->
+                        new Scroll(cluster, path("_search"), body.toBytes().toByteArray(), keepAlive));
+            } catch (RuntimeException failure) {
+                cluster.close();
+                throw failure;
+            }
+        }
+
+        @Override
+        public long total() {
+            return scroll.total();
+        }
+
+        @Override
+        public List<FoundDocument> next(RequestMemory pageMemory) {
+            memory = pageMemory;
+            try {
+                return translated(scroll::next).stream()
+                        .map(RemoteSource::found)
+                        .toList();
+            } catch (SearchException failure) {
+                if (task.isCancelled()) {
+                    return List.of();
+                }
+                throw failure;
+            }
+        }
+
+        @Override
+        public void onBytes(long bytes) {
+            memory.add(COPIES_OF_A_RESPONSE * bytes, "response of a remote cluster");
+        }
+
+        @Override
+        public void onRetry(String reason) {
+            counts.searchRetries.incrementAndGet();
+        }
+
+        @Override
+        public boolean isCancelled() {
+            return task.isCancelled();
+        }
+
+        @Override
+        public void close() {
+            scroll.close();
+            cluster.close();
+        }
+    }
+
+    private static FoundDocument found(Document hit) {
+        FetchedDocument.Builder document = FetchedDocument.newBuilder()
+                .setId(hit.id())
+                .setRouting(hit.routing())
+                .setVersion(hit.version())
+                .setSource(UnsafeByteOperations.unsafeWrap(hit.source()));
+        return new FoundDocument(hit.index(), null, document.build());
+    }
+
+    /** A refused login of the other cluster is a 400, because a 401 would be about the caller's own login. */
+    private static <T> T translated(Supplier<T> request) {
+        try {
+            return request.get();
+        } catch (RemoteFailure failure) {
+            int status = failure.status();
+            ErrorCode code = status == 404
+                    ? ErrorCode.RESOURCE_NOT_FOUND
+                    : status == 429
+                            ? ErrorCode.REJECTED_EXECUTION
+                            : status >= 300 && status < 500 ? ErrorCode.ILLEGAL_ARGUMENT : ErrorCode.IO;
+            String advice = status == RemoteFailure.TOO_LARGE ? ". Use a smaller [source.size]" : "";
+            throw new SearchException(code, "reindex from remote failed: " + failure.getMessage() + advice);
+        }
+    }
+}

@@ -1,0 +1,55 @@
+package io.diagon.migration.compare;
+
+import io.diagon.client.RemoteCluster;
+import io.diagon.client.Response;
+import io.diagon.migration.metadata.MigrationFailure;
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Locale;
+import java.util.Optional;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.JsonNode;
+
+/** Reads requests from a file. Each line is an object with {@code path}, and optionally {@code method} and {@code body}. */
+public final class RequestFile {
+    private RequestFile() {}
+
+    public static void compareAll(Path file, Comparison comparison) throws IOException, InterruptedException {
+        try (BufferedReader lines = Files.newBufferedReader(file)) {
+            int number = 0;
+            for (String line = lines.readLine(); line != null; line = lines.readLine()) {
+                number++;
+                if (line.isBlank()) {
+                    continue;
+                }
+                Optional<Request> request = parse(line, file + ":" + number);
+                if (request.isPresent()) {
+                    comparison.compare(request.get());
+                } else {
+                    comparison.ignore();
+                }
+            }
+        }
+    }
+
+    private static Optional<Request> parse(String line, String place) {
+        try {
+            JsonNode json = Response.JSON.readTree(line);
+            JsonNode body = json.path("body");
+            return Request.parse(
+                    json.path("method")
+                            .asString(body.isMissingNode() ? "GET" : "POST")
+                            .toUpperCase(Locale.ROOT),
+                    RemoteCluster.escapePath(json.required("path").asString()),
+                    body.isContainer() ? body.toString() : body.asString(""),
+                    "");
+        } catch (JacksonException malformed) {
+            throw new MigrationFailure(
+                    "a line must look like {\"method\": \"POST\", \"path\": \"/logs/_search\", \"body\": {…}} [" + place
+                            + "]",
+                    malformed);
+        }
+    }
+}

@@ -1,0 +1,55 @@
+package io.diagon.migration.compare;
+
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+import org.HdrHistogram.Histogram;
+
+/** The outcomes and latencies of the requests of one shape. Not thread-safe. */
+final class ShapeResult {
+    private static final int DIGITS = 2;
+
+    final String shape;
+
+    /** In microseconds, of the requests that both clusters have answered. */
+    final Histogram oldLatency = new Histogram(DIGITS);
+
+    final Histogram diagonLatency = new Histogram(DIGITS);
+    private final long[] counts = new long[Outcome.Verdict.values().length];
+
+    /** The first request with the worst outcome. */
+    String example;
+
+    Outcome worst;
+
+    ShapeResult(String shape, Request first, Outcome outcome) {
+        this.shape = shape;
+        example = first.curl();
+        worst = outcome;
+    }
+
+    void add(Request request, Outcome outcome, long oldNanos, long diagonNanos) {
+        counts[outcome.verdict().ordinal()]++;
+        if (outcome.verdict().compareTo(worst.verdict()) > 0) {
+            worst = outcome;
+            example = request.curl();
+        }
+        if (outcome.verdict() != Outcome.Verdict.REFUSED && outcome.verdict() != Outcome.Verdict.FAILED_IN_BOTH) {
+            oldLatency.recordValue(TimeUnit.NANOSECONDS.toMicros(oldNanos));
+            diagonLatency.recordValue(TimeUnit.NANOSECONDS.toMicros(diagonNanos));
+        }
+    }
+
+    long count(Outcome.Verdict... verdicts) {
+        return Stream.of(verdicts)
+                .mapToLong(verdict -> counts[verdict.ordinal()])
+                .sum();
+    }
+
+    long total() {
+        return count(Outcome.Verdict.values());
+    }
+
+    long equal() {
+        return count(Outcome.Verdict.EQUAL, Outcome.Verdict.EQUAL_BUT_SCORES);
+    }
+}

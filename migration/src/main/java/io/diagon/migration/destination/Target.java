@@ -1,0 +1,149 @@
+package io.diagon.migration.destination;
+
+import io.diagon.client.RemoteCluster;
+import io.diagon.client.Response;
+import io.diagon.migration.metadata.Catalog;
+import io.diagon.migration.metadata.Definition;
+import io.diagon.migration.metadata.Finding;
+import io.diagon.migration.metadata.Kind;
+import io.diagon.migration.metadata.OldIndex;
+import io.diagon.migration.metadata.Report;
+import io.diagon.migration.metadata.Selection;
+import java.net.URLDecoder;
+import java.nio.charset.StandardCharsets;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.Function;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ArrayNode;
+
+/** Diagon as the target of a migration. It changes only things that the journal names as parts of this migration. */
+public record Target(RemoteCluster diagon, Journal journal) {
+    private static final String SELECTION = "selection";
+    private static final String POLICIES = "plugins.index_state_management.enabled";
+    private static final String PAUSED = "paused-policies";
+
+    public TargetIndex index(String name) {
+        return new TargetIndex(diagon, journal, name);
+    }
+
+    /** The indices whose copy has begun. */
+    public List<TargetIndex> indices() {
+        return journal.keys(TargetIndex.STARTS).stream()
+                .map(key -> index(key.replace("/", "")))
+                .toList();
+    }
+
+    public void remember(Selection selection) {
+        journal.put(SELECTION, selection);
+    }
+
+    /** That of the last copy. */
+    public Optional<Selection> selection() {
+        return journal.get(SELECTION).asOptional().map(json -> Response.JSON.treeToValue(json, Selection.class));
+    }
+
+    /**
+     * Creates or updates all definitions and indices, without documents.
+     *
+     * @param begin creates an index, or goes on with it
+     */
+    public void install(Catalog catalog, Function<OldIndex, Finding> begin, Report report) {
+        Installer.inOrder(catalog, definition -> install(catalog.cluster(), definition), begin, report);
+    }
+
+    private Finding install(String cluster, Definition definition) {
+        Installer installer = new Installer(diagon);
+        String key = definitionKey(cluster, definition.kind()) + RemoteCluster.escape(definition.name()) + "/";
+        String fingerprint = Definition.fingerprint(definition.body());
+        JsonNode installed = journal.get(key);
+        if (installed.path(0).asString("").equals(fingerprint)) {
+            return Response.JSON.treeToValue(installed.path(1), Finding.class);
+        }
+        if (installed.isMissingNode() && installer.exists(definition.kind(), definition.name())) {
+            return Finding.accepted(definition.kind(), definition.name(), List.of(Installer.KEPT));
+        }
+        Finding finding = installer.put(definition);
+        if (!finding.isBlocking()) {
+            journal.put(key, List.of(fingerprint, finding));
+        }
+        return finding;
+    }
+
+    private static String definitionKey(String cluster, Kind kind) {
+        return "definition/" + cluster + "/" + kind + "/";
+    }
+
+    /** Deletes the installed definitions that the old cluster no longer has. A kind that could not be listed stays. */
+    public void deleteOthers(Catalog all) {
+        for (Kind kind : List.of(Kind.values()).reversed()) {
+            if (all.findings().stream().anyMatch(finding -> finding.kind() == kind)) {
+                continue;
+            }
+            for (String key : journal.keys(definitionKey(all.cluster(), kind))) {
+                String name = URLDecoder.decode(key.replace("/", ""), StandardCharsets.UTF_8);
+                if (all.definitions().stream()
+                                .noneMatch(each ->
+                                        each.kind() == kind && each.name().equals(name))
+                        && new Installer(diagon).delete(kind, name).isOk()) {
+                    journal.removeAll(definitionKey(all.cluster(), kind) + key);
+                }
+            }
+        }
+    }
+
+    /**
+     * Changes all aliases in one request, so that an alias never has two write indices.
+     *
+     * @param wanted the aliases of each index
+     */
+    public void setAliases(Map<String, JsonNode> wanted, Report report) {
+        Map<String, JsonNode> changed = new TreeMap<>(wanted);
+        changed.entrySet().removeIf(entry -> index(entry.getKey()).hasAliases(entry.getValue()));
+        if (changed.isEmpty()) {
+            return;
+        }
+        JsonNode present = diagon.get("/_alias?expand_wildcards=all");
+        ArrayNode actions = Response.JSON.createArrayNode();
+        changed.forEach((name, aliases) -> {
+            index(name).suspend(TargetIndex.FOR_WRITES);
+            index(name).aliases().propertyNames().stream()
+                    .filter(alias -> !aliases.has(alias)
+                            && present.path(name).path("aliases").has(alias))
+                    .forEach(alias -> actions.addObject()
+                            .putObject("remove")
+                            .put("index", name)
+                            .put("alias", alias));
+            aliases.forEachEntry((alias, options) -> actions.addObject()
+                    .putObject("add")
+                    .setAll(options.asObject())
+                    .put("index", name)
+                    .put("alias", alias));
+        });
+        Response response = diagon.send("POST", "/_aliases", Map.of("actions", actions));
+        if (response.isOk() || actions.isEmpty()) {
+            changed.forEach((name, aliases) -> index(name).recordAliases(aliases));
+        } else {
+            report.add(Finding.blocks(Kind.INDEX, "aliases", response.reason()));
+        }
+    }
+
+    /** Policies would roll over and delete indices that the old cluster still writes to. */
+    public void pausePolicies() {
+        if (journal.get(PAUSED).isMissingNode()) {
+            JsonNode before = diagon.get("/_cluster/settings?flat_settings").path("persistent");
+            journal.put(PAUSED, Collections.singletonMap(POLICIES, before.get(POLICIES)));
+        }
+        diagon.call("PUT", "/_cluster/settings", Map.of("persistent", Map.of(POLICIES, false)));
+    }
+
+    public void resumePolicies() {
+        if (!journal.get(PAUSED).isMissingNode()) {
+            diagon.call("PUT", "/_cluster/settings", Map.of("persistent", journal.get(PAUSED)));
+            journal.removeAll(PAUSED);
+        }
+    }
+}

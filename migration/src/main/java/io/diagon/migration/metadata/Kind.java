@@ -1,0 +1,42 @@
+package io.diagon.migration.metadata;
+
+import io.diagon.client.RemoteCluster;
+import java.util.Locale;
+
+/** The kinds of things in a cluster, in the order of their creation. Indices come before templates, because a template would change them. */
+public enum Kind {
+    SCRIPT("/_scripts/"),
+    PIPELINE("/_ingest/pipeline/"),
+    SEARCH_PIPELINE("/_search/pipeline/"),
+    INDEX("/"),
+    COMPONENT_TEMPLATE("/_component_template/"),
+    INDEX_TEMPLATE("/_index_template/"),
+    TEMPLATE("/_template/"),
+    POLICY("/_plugins/_ism/policies/"),
+    ACTION_GROUP("/_plugins/_security/api/actiongroups/"),
+    TENANT("/_plugins/_security/api/tenants/"),
+    ROLE("/_plugins/_security/api/roles/"),
+    USER("/_plugins/_security/api/internalusers/"),
+    ROLE_MAPPING("/_plugins/_security/api/rolesmapping/"),
+    /** It has findings, but no definition. */
+    FEATURE("");
+
+    private final String path;
+
+    Kind(String path) {
+        this.path = path;
+    }
+
+    public String path(String name) {
+        return path + RemoteCluster.escape(name);
+    }
+
+    public boolean needsSecurity() {
+        return path.contains("/_security/");
+    }
+
+    @Override
+    public String toString() {
+        return name().toLowerCase(Locale.ROOT);
+    }
+}

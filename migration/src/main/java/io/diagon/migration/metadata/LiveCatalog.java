@@ -1,0 +1,66 @@
+package io.diagon.migration.metadata;
+
+import io.diagon.client.RemoteCluster;
+import io.diagon.client.Response;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.MissingNode;
+import tools.jackson.databind.node.ObjectNode;
+
+/** Reads the catalog of a running cluster. */
+public final class LiveCatalog {
+    private static final int PAGE = 1000;
+
+    private LiveCatalog() {}
+
+    public static Catalog read(RemoteCluster cluster, Selection selection) {
+        JsonNode metadata =
+                cluster.get("/_cluster/state/metadata?expand_wildcards=all").path("metadata");
+        JsonNode aliases = cluster.get("/_alias?expand_wildcards=all");
+        PluginApi plugins = new PluginApi(cluster, new ArrayList<>());
+        ClusterMetadata global = new ClusterMetadata(metadata);
+        List<Definition> definitions = global.definitions();
+        for (JsonNode page : pages(plugins, "/_plugins/_ism/policies", "total_policies")) {
+            page.path("policies")
+                    .forEach(policy -> definitions.add(new Definition(
+                            Kind.POLICY,
+                            policy.path("_id").asString(),
+                            policy.asObject().retain("policy"))));
+        }
+        Map<String, JsonNode> managed = new HashMap<>();
+        pages(plugins, "/_plugins/_ism/explain", "total_managed_indices")
+                .forEach(page -> page.forEachEntry(managed::put));
+        definitions.addAll(SecurityDefinitions.read(plugins, selection.usersFile()));
+        List<OldIndex> indices = new ArrayList<>();
+        metadata.path("indices")
+                .forEachEntry((name, index) -> indices.add(global.index(
+                        name,
+                        index,
+                        aliases.path(name).path("aliases"),
+                        policy(managed.getOrDefault(name, MissingNode.getInstance())))));
+        indices.sort(Comparator.comparing(OldIndex::name));
+        return new Catalog(global.uuid(), definitions, indices, plugins.findings());
+    }
+
+    private static List<JsonNode> pages(PluginApi plugins, String path, String total) {
+        List<JsonNode> pages = new ArrayList<>();
+        do {
+            pages.add(plugins.get(Kind.POLICY, path + "?size=" + PAGE + "&from=" + pages.size() * PAGE, null));
+        } while (pages.getLast().path(total).asInt(0) > pages.size() * PAGE);
+        return pages;
+    }
+
+    private static JsonNode policy(JsonNode explanation) {
+        if (!explanation.path("policy_id").isString()) {
+            return MissingNode.getInstance();
+        }
+        ObjectNode policy = Response.JSON.createObjectNode().set("policy_id", explanation.path("policy_id"));
+        explanation.at("/state/name").asOptional().ifPresent(state -> policy.set("state", state));
+        explanation.at("/state/start_time").asOptional().ifPresent(time -> policy.set("start_time", time));
+        return policy;
+    }
+}

@@ -1,0 +1,52 @@
+package io.diagon.migration.metadata;
+
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+
+/** The findings of a command. A thing has one line, with its worst verdict and all reasons. Not thread-safe. */
+public final class Report {
+    private final Map<List<Object>, Finding> findings = new LinkedHashMap<>();
+
+    public void add(Finding finding) {
+        findings.merge(List.of(finding.kind(), finding.name()), finding, (first, second) -> {
+            Finding worst = second.verdict().compareTo(first.verdict()) > 0 ? second : first;
+            Finding other = worst.equals(first) ? second : first;
+            return new Finding(
+                    worst.verdict(),
+                    worst.kind(),
+                    worst.name(),
+                    worst.reason() + (other.reason().isEmpty() ? "" : "; " + other.reason()));
+        });
+    }
+
+    public Stream<Finding> stream() {
+        return findings.values().stream()
+                .sorted(Comparator.comparing(Finding::verdict)
+                        .thenComparing(Finding::kind)
+                        .thenComparing(Finding::name));
+    }
+
+    public boolean blocks(Kind kind, String name) {
+        Finding finding = findings.get(List.of(kind, name));
+        return finding != null && finding.isBlocking();
+    }
+
+    public boolean isBlocking() {
+        return stream().anyMatch(Finding::isBlocking);
+    }
+
+    /** The worst findings come last, so they stay on the screen. */
+    public void print() {
+        stream().forEach(System.out::println);
+        System.out.printf(
+                "%nWorks: %d. Works after a change: %d. Skipped: %d. Blocks: %d.%n",
+                Stream.of(Finding.Verdict.values())
+                        .map(verdict -> stream()
+                                .filter(each -> each.verdict() == verdict)
+                                .count())
+                        .toArray());
+    }
+}

@@ -1,0 +1,77 @@
+package io.diagon.migration.snapshot;
+
+import io.diagon.client.Backoff;
+import io.diagon.storage.BlobStore;
+import io.diagon.storage.FileBlobStore;
+import java.io.EOFException;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.ReadableByteChannel;
+import java.nio.file.NoSuchFileException;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+
+/** Reads one file of a snapshot by ranges, and keeps the last few. A large file consists of the blobs {@code NAME.part0} and so on. Not thread-safe. */
+final class BlobChunks {
+    /** A larger chunk needs fewer requests to a bucket, but wastes more on the small parts of a compound file. */
+    static final int CHUNK_BYTES = 2 << 20;
+
+    /** A reader goes through the stored fields, their index and the versions at the same time. */
+    private static final int KEPT_CHUNKS = 4;
+
+    private static final Duration RETRY_TIME = Duration.ofMinutes(1);
+
+    private final BlobStore store;
+    private final String blob;
+    private final long length;
+    private final long partBytes;
+    private final LinkedHashMap<Long, byte[]> chunks = new LinkedHashMap<>();
+
+    BlobChunks(BlobStore store, String blob, long length, long partBytes) {
+        this.store = store;
+        this.blob = blob;
+        this.length = length;
+        this.partBytes = partBytes;
+    }
+
+    /** @param start a multiple of {@link #CHUNK_BYTES} */
+    byte[] chunk(long start) throws IOException {
+        byte[] chunk = chunks.get(start);
+        if (chunk == null) {
+            chunk = new byte[(int) Math.min(CHUNK_BYTES, length - start)];
+            for (int filled = 0; filled < chunk.length; ) {
+                long part = (start + filled) / partBytes;
+                long offset = (start + filled) % partBytes;
+                int bytes = (int) Math.min(chunk.length - filled, partBytes - offset);
+                read(length > partBytes ? blob + ".part" + part : blob, offset, ByteBuffer.wrap(chunk, filled, bytes));
+                filled += bytes;
+            }
+        }
+        chunks.putLast(start, chunk);
+        if (chunks.size() > KEPT_CHUNKS) {
+            chunks.pollFirstEntry();
+        }
+        return chunk;
+    }
+
+    /** The client of a bucket repeats a request, but not a response that breaks off. */
+    private void read(String name, long offset, ByteBuffer into) throws IOException {
+        for (Backoff backoff = new Backoff(RETRY_TIME, () -> false); ; ) {
+            ByteBuffer rest = into.duplicate();
+            try (ReadableByteChannel channel = store.read(name, offset, offset + rest.remaining())) {
+                while (rest.hasRemaining()) {
+                    if (channel.read(rest) < 0) {
+                        throw new EOFException("a blob is too short [" + name + "]");
+                    }
+                }
+                return;
+            } catch (NoSuchFileException missing) {
+                throw new IOException("a blob is missing [" + name + "]", missing);
+            } catch (IOException failure) {
+                if (store instanceof FileBlobStore || !backoff.pause()) {
+                    throw failure;
+                }
+            }
+        }
+    }
+}
