@@ -111,7 +111,7 @@ final class Clusters {
             cluster.withoutRetries().send("GET", "/", null).requireOk();
         } catch (RemoteFailure failure) {
             String advice = failure.status() == 401
-                    ? ". Give a login with " + option + "-user"
+                    ? ". Give a valid login with " + option + "-user"
                     : failure.getCause() instanceof SSLException
                             ? ". Give its authority with " + option + "-cacert"
                             : "";

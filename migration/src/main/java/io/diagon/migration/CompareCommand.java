@@ -5,8 +5,10 @@ import io.diagon.migration.compare.Comparison;
 import io.diagon.migration.compare.Page;
 import io.diagon.migration.compare.Proxy;
 import io.diagon.migration.compare.RequestFile;
+import io.diagon.migration.compare.RequestSource;
 import io.diagon.migration.metadata.MigrationFailure;
 import java.io.IOException;
+import java.net.BindException;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -29,7 +31,6 @@ import picocli.CommandLine.Option;
                 "Sends reads to both clusters, and writes a page about answers, latencies and sizes. Exits with 1 if an answer differs.")
 final class CompareCommand implements Callable<Integer> {
     private static final Duration PAGE_INTERVAL = Duration.ofSeconds(10);
-    private static final Duration STOP_TIME = Duration.ofSeconds(10);
 
     /** A refresh of each cluster, and a round of {@code follow}. */
     private static final Duration USUAL_LAG = Duration.ofSeconds(3);
@@ -64,13 +65,24 @@ final class CompareCommand implements Callable<Integer> {
         Comparison comparison =
                 new Comparison(old, clusters.diagon(), requests.file == null ? USUAL_LAG : Duration.ZERO);
         comparison.page().write(report); // a wrong path fails before the work
-        if (requests.file != null) {
-            RequestFile.compareAll(requests.file, comparison);
-            return end(comparison);
+        return compareAll(
+                requests.file == null ? listen(old, comparison) : new RequestFile(requests.file, comparison),
+                comparison);
+    }
+
+    private Proxy listen(RemoteCluster old, Comparison comparison) throws IOException {
+        try {
+            Proxy proxy = new Proxy(address(), old, comparison);
+            System.out.println("Listening on port " + proxy.port()
+                    + ". Send the requests of your application here, and end with Ctrl-C.");
+            return proxy;
+        } catch (BindException taken) {
+            throw new MigrationFailure("--listen cannot use [" + requests.address + "]: " + taken.getMessage(), taken);
         }
-        Proxy proxy = new Proxy(address(), old, comparison);
-        System.out.println("Listening on port " + proxy.port()
-                + ". Send the requests of your application here, and end with Ctrl-C.");
+    }
+
+    /** After Ctrl-C, the process ends only when the page is written. */
+    private int compareAll(RequestSource source, Comparison comparison) throws IOException, InterruptedException {
         AtomicBoolean isStopped = new AtomicBoolean();
         CompletableFuture<Integer> status = new CompletableFuture<>();
         Runtime.getRuntime().addShutdownHook(new Thread(() -> {
@@ -79,13 +91,14 @@ final class CompareCommand implements Callable<Integer> {
         }));
         try {
             String last = "";
-            for (long next = System.nanoTime(); !isStopped.get(); proxy.compareFor(Duration.ofMillis(200), true)) {
+            long next = System.nanoTime() + PAGE_INTERVAL.toNanos();
+            while (!isStopped.get() && source.compareSome()) {
                 if (System.nanoTime() - next > 0) {
                     last = update(comparison.page(), last);
                     next = System.nanoTime() + PAGE_INTERVAL.toNanos();
                 }
             }
-            proxy.stop(STOP_TIME);
+            source.stop();
             status.complete(end(comparison));
         } finally {
             status.complete(1);

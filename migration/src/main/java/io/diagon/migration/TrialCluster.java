@@ -25,8 +25,9 @@ final class TrialCluster {
             throws IOException, InterruptedException {
         Path directory = Files.createTempDirectory("diagon-check");
         Runtime.getRuntime().addShutdownHook(new Thread(() -> remove(directory)));
+        System.err.println("starting a temporary Diagon");
         String output = "";
-        for (int attempt = 0; attempt < ATTEMPTS; attempt++) {
+        for (int attempt = 0; attempt < ATTEMPTS && !output.contains("not ready yet"); attempt++) {
             int port = FIRST_PORT + new Random().nextInt(PORTS);
             List<String> words = new ArrayList<>(List.of("start", "--port", Integer.toString(port)));
             if (isSecure) {

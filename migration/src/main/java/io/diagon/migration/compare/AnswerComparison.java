@@ -216,6 +216,6 @@ public final class AnswerComparison {
     }
 
     private static boolean close(double one, double other, double tolerance) {
-        return Math.abs(one - other) <= tolerance * Math.max(Math.abs(one), Math.abs(other));
+        return one == other || Math.abs(one - other) <= tolerance * Math.max(Math.abs(one), Math.abs(other));
     }
 }

@@ -106,8 +106,9 @@ record Outcome(Verdict verdict, String detail) {
             return new Outcome(Verdict.REFUSED, ours.path("$error").asString());
         }
         String body = request.body();
-        AnswerComparison comparison = new AnswerComparison(
-                APPROXIMATE.matcher(body).find() ? AnswerComparison.APPROXIMATE : AnswerComparison.EXACT);
+        boolean hasEstimates = APPROXIMATE.matcher(body).find();
+        AnswerComparison comparison =
+                new AnswerComparison(hasEstimates ? AnswerComparison.APPROXIMATE : AnswerComparison.EXACT);
         // The order of the index is that of the segments.
         boolean ignoresRanks =
                 body.matches("(?s).*\"sort\":[^]]*\"_doc\".*") || request.path().contains("sort=_doc");
@@ -118,7 +119,7 @@ record Outcome(Verdict verdict, String detail) {
         boolean isScored = theirs.findValues("_score").stream().anyMatch(JsonNode::isNumber);
         return isScored && difference(comparison, theirs, ours, true) == null && hasDeletions.getAsBoolean()
                 ? new Outcome(Verdict.EQUAL_BUT_SCORES, difference)
-                : new Outcome(Verdict.DIFFERENT, difference);
+                : new Outcome(Verdict.DIFFERENT, (hasEstimates ? "the request has estimates: " : "") + difference);
     }
 
     private static @Nullable String difference(

@@ -32,7 +32,7 @@ import java.util.zip.GZIPInputStream;
  * Passes every request to the old cluster, and its response to the client. Reads then wait in a queue for the {@link Comparison}, so Diagon never delays
  * a client. The proxy adds no login: a client has only its own rights.
  */
-public final class Proxy {
+public final class Proxy implements RequestSource {
     private static final int MAX_COMPARED_BYTES = 1 << 20;
 
     /** The bodies in the queue. A tree of JSON takes about ten times as much. */
@@ -40,6 +40,7 @@ public final class Proxy {
 
     private static final int BYTES_OF_AN_ENTRY = 200;
     private static final int MAX_REQUESTS = 128;
+    private static final Duration STOP_TIME = Duration.ofSeconds(10);
 
     /** They describe one connection, or the client of the JDK sets them. */
     private static final Set<String> OWN_HEADERS = Set.of(
@@ -76,8 +77,14 @@ public final class Proxy {
         return server.getAddress().getPort();
     }
 
+    @Override
+    public boolean compareSome() throws InterruptedException {
+        compareFor(Duration.ofMillis(200), true);
+        return true;
+    }
+
     /** Compares reads for this long. Returns early if the queue is empty and {@code waits} is false. */
-    public void compareFor(Duration time, boolean waits) throws InterruptedException {
+    private void compareFor(Duration time, boolean waits) throws InterruptedException {
         long end = System.nanoTime() + time.toNanos();
         for (long left = time.toNanos(); left > 0; left = end - System.nanoTime()) {
             Waiting next = queue.poll(waits ? left : 0, TimeUnit.NANOSECONDS);
@@ -89,11 +96,12 @@ public final class Proxy {
         }
     }
 
-    /** Stops listening, and compares the waiting reads for this long. */
-    public void stop(Duration time) throws InterruptedException {
+    /** Stops listening, and compares the waiting reads for a few seconds. */
+    @Override
+    public void stop() throws InterruptedException {
         server.stop(1);
         threads.shutdownNow();
-        compareFor(time, false);
+        compareFor(STOP_TIME, false);
         queue.forEach(_ -> comparison.drop());
     }
 

@@ -31,6 +31,9 @@ public record Request(String method, String path, List<JsonNode> lines, String l
     private static final Set<String> BOUNDS = Set.of("gt", "gte", "lt", "lte", "from", "to");
     private static final Set<String> NAMING_KEYS = Set.of("field", "path", "type", "calendar_interval");
 
+    /** The keys of these queries are fields of the user, which may look like naming keys. */
+    private static final Pattern FIELD_QUERY = Pattern.compile("term|match.*|prefix|wildcard|regexp|fuzzy");
+
     /** Returns empty for a write, and for any other request that cannot be compared. */
     public static Optional<Request> parse(String method, String path, String body, String login) {
         String route = path.split("\\?", 2)[0];
@@ -121,12 +124,13 @@ public record Request(String method, String path, List<JsonNode> lines, String l
         if (value.isObject()) {
             return value.propertyStream()
                     .sorted(Map.Entry.comparingByKey())
-                    .map(member -> member.getKey() + ": " + shape(member.getKey(), member.getValue()))
+                    .map(member -> member.getKey() + ": "
+                            + shape(FIELD_QUERY.matcher(key).matches() ? "" : member.getKey(), member.getValue()))
                     .collect(Collectors.joining(", ", "{", "}"));
         }
         if (value.isArray()) {
             return value.valueStream()
-                    .map(each -> shape(key, each))
+                    .map(each -> shape("", each))
                     .distinct()
                     .collect(Collectors.joining(", ", "[", "]"));
         }

@@ -13,25 +13,36 @@ import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
 
 /** Reads requests from a file. Each line is an object with {@code path}, and optionally {@code method} and {@code body}. */
-public final class RequestFile {
-    private RequestFile() {}
+public final class RequestFile implements RequestSource {
+    private final Path file;
+    private final Comparison comparison;
+    private final BufferedReader lines;
+    private int lineNumber;
 
-    public static void compareAll(Path file, Comparison comparison) throws IOException, InterruptedException {
-        try (BufferedReader lines = Files.newBufferedReader(file)) {
-            int number = 0;
-            for (String line = lines.readLine(); line != null; line = lines.readLine()) {
-                number++;
-                if (line.isBlank()) {
-                    continue;
-                }
-                Optional<Request> request = parse(line, file + ":" + number);
-                if (request.isPresent()) {
-                    comparison.compare(request.get());
-                } else {
-                    comparison.ignore();
-                }
+    public RequestFile(Path file, Comparison comparison) throws IOException {
+        this.file = file;
+        this.comparison = comparison;
+        lines = Files.newBufferedReader(file);
+    }
+
+    @Override
+    public boolean compareSome() throws IOException, InterruptedException {
+        String line = lines.readLine();
+        lineNumber++;
+        if (line != null && !line.isBlank()) {
+            Optional<Request> request = parse(line, file + ":" + lineNumber);
+            if (request.isPresent()) {
+                comparison.compare(request.get());
+            } else {
+                comparison.ignore();
             }
         }
+        return line != null;
+    }
+
+    @Override
+    public void stop() throws IOException {
+        lines.close();
     }
 
     private static Optional<Request> parse(String line, String place) {

@@ -1,14 +1,9 @@
 package io.diagon.migration.snapshot;
 
-import io.diagon.client.Backoff;
 import io.diagon.storage.BlobStore;
-import io.diagon.storage.FileBlobStore;
-import java.io.EOFException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.nio.channels.ReadableByteChannel;
 import java.nio.file.NoSuchFileException;
-import java.time.Duration;
 import java.util.LinkedHashMap;
 
 /** Reads one file of a snapshot by ranges, and keeps the last few. A large file consists of the blobs {@code NAME.part0} and so on. Not thread-safe. */
@@ -18,8 +13,6 @@ final class BlobChunks {
 
     /** A reader goes through the stored fields, their index and the versions at the same time. */
     private static final int KEPT_CHUNKS = 4;
-
-    private static final Duration RETRY_TIME = Duration.ofMinutes(1);
 
     private final BlobStore store;
     private final String blob;
@@ -54,24 +47,11 @@ final class BlobChunks {
         return chunk;
     }
 
-    /** The client of a bucket repeats a request, but not a response that breaks off. */
     private void read(String name, long offset, ByteBuffer into) throws IOException {
-        for (Backoff backoff = new Backoff(RETRY_TIME, () -> false); ; ) {
-            ByteBuffer rest = into.duplicate();
-            try (ReadableByteChannel channel = store.read(name, offset, offset + rest.remaining())) {
-                while (rest.hasRemaining()) {
-                    if (channel.read(rest) < 0) {
-                        throw new EOFException("a blob is too short [" + name + "]");
-                    }
-                }
-                return;
-            } catch (NoSuchFileException missing) {
-                throw new IOException("a blob is missing [" + name + "]", missing);
-            } catch (IOException failure) {
-                if (store instanceof FileBlobStore || !backoff.pause()) {
-                    throw failure;
-                }
-            }
+        try {
+            into.put(Repository.read(store, name, offset, offset + into.remaining()));
+        } catch (NoSuchFileException missing) {
+            throw new IOException("a blob is missing [" + name + "]", missing);
         }
     }
 }

@@ -1,11 +1,13 @@
 package io.diagon.migration.snapshot;
 
+import io.diagon.client.Backoff;
 import io.diagon.client.Response;
 import io.diagon.migration.metadata.MigrationFailure;
 import io.diagon.storage.BlobStore;
 import io.diagon.storage.FileBlobStore;
 import io.diagon.storage.S3BlobStore;
 import java.io.ByteArrayInputStream;
+import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
@@ -13,6 +15,7 @@ import java.nio.channels.Channels;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
@@ -35,6 +38,7 @@ import tools.jackson.dataformat.smile.SmileMapper;
  */
 public record Repository(BlobStore store, String basePath) implements AutoCloseable {
     private static final byte[] DEFLATE = {'D', 'F', 'L', 0};
+    private static final Duration RETRY_TIME = Duration.ofSeconds(10);
 
     /**
      * @param location a directory, or {@code s3://bucket/base/path}
@@ -74,8 +78,28 @@ public record Repository(BlobStore store, String basePath) implements AutoClosea
     }
 
     byte[] read(String blob) throws IOException {
-        try (InputStream bytes = Channels.newInputStream(store.read(blob, 0, Long.MAX_VALUE))) {
-            return bytes.readAllBytes();
+        return read(store, blob, 0, Long.MAX_VALUE);
+    }
+
+    /**
+     * The client of a bucket repeats a request, but not a response that breaks off. This method does.
+     *
+     * @param to exclusive, or {@link Long#MAX_VALUE} for the end of the blob
+     * @throws NoSuchFileException if the blob does not exist
+     */
+    static byte[] read(BlobStore store, String blob, long from, long to) throws IOException {
+        for (Backoff backoff = new Backoff(RETRY_TIME, () -> false); ; ) {
+            try (InputStream content = Channels.newInputStream(store.read(blob, from, to))) {
+                byte[] bytes = content.readNBytes((int) Math.min(to - from, Integer.MAX_VALUE));
+                if (to != Long.MAX_VALUE && bytes.length != to - from) {
+                    throw new EOFException("a blob is too short [" + blob + "]");
+                }
+                return bytes;
+            } catch (IOException failure) {
+                if (failure instanceof NoSuchFileException || store instanceof FileBlobStore || !backoff.pause()) {
+                    throw failure;
+                }
+            }
         }
     }
 

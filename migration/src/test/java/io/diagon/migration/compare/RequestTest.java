@@ -36,6 +36,9 @@ class RequestTest {
                                 "{\"query\": {\"terms\": {\"a\": [1, 2]}}, \"aggs\": {\"x\": {\"max\": {\"field\": \"n\"}}}}")
                         .shape())
                 .isEqualTo("POST /logs-#/_search?size {aggs: {x: {max: {field: n}}}, query: {terms: {a: [?]}}}");
+        assertThat(search("/_search", "{\"query\": {\"term\": {\"path\": \"/chair\"}}}")
+                        .shape())
+                .isEqualTo("POST /_search {query: {term: {path: ?}}}");
     }
 
     @Test

@@ -1,6 +1,7 @@
 package io.diagon.testing;
 
 import java.lang.annotation.ElementType;
+import java.lang.annotation.Inherited;
 import java.lang.annotation.Retention;
 import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
@@ -14,6 +15,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
  * data nodes asks for none and starts them. One that configures other nodes, or gets requests blocked, starts its own {@link LocalCluster}.
  */
 @Target(ElementType.TYPE)
+@Inherited
 @Retention(RetentionPolicy.RUNTIME)
 @ExtendWith(ClusterPool.class)
 public @interface UsesCluster {
