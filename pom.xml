@@ -25,6 +25,7 @@
     <module>libraries/analysis</module>
     <module>libraries/dsl</module>
     <module>libraries/ingest</module>
+    <module>libraries/sql</module>
     <module>libraries/storage</module>
     <module>libraries/client</module>
     <module>libraries/embeddings</module>
@@ -78,6 +79,7 @@
     <aws-sdk.version>2.59.7</aws-sdk.version>
     <cron-utils.version>9.2.1</cron-utils.version>
     <uap-java.version>1.6.1</uap-java.version>
+    <calcite.version>1.42.0</calcite.version>
     <picocli.version>4.7.7</picocli.version>
     <palantir-java-format.version>2.90.0</palantir-java-format.version>
 
@@ -184,8 +186,19 @@
       </dependency>
       <dependency>
         <groupId>io.diagon</groupId>
+        <artifactId>diagon-sql</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.diagon</groupId>
         <artifactId>diagon-console</artifactId>
         <version>${project.version}</version>
+      </dependency>
+      <!-- Calcite fails on the variant for Android, which gRPC asks for -->
+      <dependency>
+        <groupId>com.google.guava</groupId>
+        <artifactId>guava</artifactId>
+        <version>33.5.0-jre</version>
       </dependency>
       <dependency>
         <groupId>io.diagon</groupId>

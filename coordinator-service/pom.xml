@@ -41,6 +41,10 @@
     </dependency>
     <dependency>
       <groupId>io.diagon</groupId>
+      <artifactId>diagon-sql</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.diagon</groupId>
       <artifactId>diagon-console</artifactId>
     </dependency>
     <!-- Security: password hashes, JSON Web Tokens, JSON Patch and caches of logins -->

@@ -60,6 +60,12 @@ public final class ClusterSettings {
     public static final Setting<AutoCreateIndex> AUTO_CREATE_INDEX =
             Setting.dynamic("action.auto_create_index", "true", AutoCreateIndex::parse);
     /** If it is not set, the coordinator's configuration applies. */
+    public static final Setting<Integer> SQL_SIZE_LIMIT =
+            Setting.dynamic("plugins.query.size_limit", "10000", ValueType.integer(0));
+
+    public static final Setting<Boolean> SQL_PUSHDOWN =
+            Setting.dynamic("plugins.calcite.pushdown.enabled", "true", ValueType.bool());
+
     public static final Setting<Integer> MAX_BUCKETS =
             Setting.dynamic("search.max_buckets", "65535", ValueType.integer(0));
 
@@ -181,6 +187,8 @@ public final class ClusterSettings {
                                     BALANCE_THRESHOLD,
                                     AUTO_CREATE_INDEX,
                                     MAX_BUCKETS,
+                                    SQL_SIZE_LIMIT,
+                                    SQL_PUSHDOWN,
                                     DEFAULT_KEEP_ALIVE,
                                     MAX_KEEP_ALIVE,
                                     POINT_IN_TIME_MAX_KEEP_ALIVE,

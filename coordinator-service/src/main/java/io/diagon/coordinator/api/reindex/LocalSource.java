@@ -76,7 +76,7 @@ record LocalSource(Searches searches, SearchRequest search) implements DocumentS
 
             @Override
             public void close() {
-                searches.closeScroll(first);
+                searches.closeScroll(search.access(), first.scrollId());
             }
         };
     }

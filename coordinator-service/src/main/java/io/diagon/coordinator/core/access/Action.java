@@ -25,6 +25,7 @@ public enum Action {
     REINDEX(Scope.CLUSTER, "indices:data/write/reindex"),
     MULTI_GET(Scope.CLUSTER, "indices:data/read/mget"),
     MULTI_SEARCH(Scope.CLUSTER, "indices:data/read/msearch"),
+    SQL(Scope.CLUSTER, "cluster:admin/opensearch/sql"),
     MULTI_TERM_VECTORS(Scope.CLUSTER, "indices:data/read/mtv"),
     SCROLL(Scope.CLUSTER, "indices:data/read/scroll"),
     CLEAR_SCROLL(Scope.CLUSTER, "indices:data/read/scroll/clear"),

@@ -130,9 +130,11 @@ public final class Searches {
                 keepAliveMillis == null ? pointsInTime.defaultKeepAliveMillis() : keepAliveMillis);
     }
 
-    /** Closes a scroll that the caller has opened. */
-    public void closeScroll(ScrollPage first) {
-        pointsInTime.close(List.of(contexts.decode(first.scrollId(), Kind.SCROLL)));
+    /** Fails unless this user has opened the scroll. */
+    public void closeScroll(Access access, String scrollId) {
+        SearchContext context = contexts.decode(scrollId, Kind.SCROLL);
+        access.checkOwner(context);
+        pointsInTime.close(List.of(context));
     }
 
     /** Opens readers on the shards of the indices. */

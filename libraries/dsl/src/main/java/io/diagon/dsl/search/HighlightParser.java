@@ -12,15 +12,15 @@ import java.util.Map;
 import java.util.stream.IntStream;
 
 /** Parses {@code highlight}. The options of a field override those of the whole request. */
-final class HighlightParser {
+public final class HighlightParser {
     private static final int FRAGMENT_SIZE = 100;
     private static final int NUMBER_OF_FRAGMENTS = 5;
 
     private HighlightParser() {}
 
-    static Highlight parse(Json body, QueryContext context) {
-        Highlight.Builder highlight = Highlight.newBuilder();
-        Highlight.Field.Builder defaults = Highlight.Field.newBuilder()
+    /** The options of a field that a request does not change. */
+    public static Highlight.Field.Builder defaults() {
+        return Highlight.Field.newBuilder()
                 .setFragmentSize(FRAGMENT_SIZE)
                 .setNumberOfFragments(NUMBER_OF_FRAGMENTS)
                 .setRequireFieldMatch(true)
@@ -30,6 +30,11 @@ final class HighlightParser {
                 .setBoundaryMaxScan(20)
                 .setPhraseLimit(256)
                 .setFragmentOffset(6);
+    }
+
+    static Highlight parse(Json body, QueryContext context) {
+        Highlight.Builder highlight = Highlight.newBuilder();
+        Highlight.Field.Builder defaults = defaults();
         body.members().forEach((key, value) -> {
             switch (key) {
                 case "fields" -> {}

@@ -1,0 +1,122 @@
+package io.diagon.coordinator.api.sql;
+
+import io.diagon.cluster.ClusterState;
+import io.diagon.coordinator.core.access.Access;
+import io.diagon.coordinator.core.access.Action;
+import io.diagon.coordinator.core.search.Caller;
+import io.diagon.coordinator.core.search.PipelineChoice;
+import io.diagon.coordinator.core.search.ScrollPage;
+import io.diagon.coordinator.core.search.SearchOptions;
+import io.diagon.coordinator.core.search.SearchRequest;
+import io.diagon.coordinator.core.search.SearchResponse;
+import io.diagon.coordinator.core.search.SearchSource;
+import io.diagon.coordinator.core.search.Searches;
+import io.diagon.coordinator.core.tasks.Task;
+import io.diagon.coordinator.http.RestRequest;
+import io.diagon.dsl.json.Json;
+import io.diagon.dsl.query.QueryParser;
+import io.diagon.memory.MemoryAccount;
+import io.diagon.memory.RequestMemory;
+import io.diagon.protocol.cluster.IndexMetadata;
+import io.diagon.protocol.query.Query;
+import io.diagon.protocol.search.SearchBody;
+import io.diagon.sql.run.Cluster;
+import java.time.Duration;
+import java.util.List;
+
+/** Gives one query its searches, with the rights of its user. Each search is a part of the query's task. One thread uses it. */
+final class UserCluster implements Cluster, AutoCloseable {
+    private static final long KEEP_ALIVE_MILLIS = Duration.ofMinutes(1).toMillis();
+    private static final SearchOptions OPTIONS =
+            SearchOptions.ALL_SHARDS.withPipeline(PipelineChoice.DEFAULT_FOR_REQUEST);
+
+    private final Searches searches;
+    private final ClusterState state;
+    private final RestRequest request;
+    private final Access access;
+    private final Task task;
+
+    /** Of the last search. So a long scan holds only one page. */
+    private RequestMemory pageMemory;
+
+    UserCluster(Searches searches, ClusterState state, RestRequest request, Task task) {
+        this.searches = searches;
+        this.state = state;
+        this.request = request;
+        this.access = request.access().to(Action.SEARCH);
+        this.task = task;
+        this.pageMemory = request.memory().part();
+    }
+
+    private Caller nextCaller() {
+        pageMemory.close();
+        pageMemory = request.memory().part();
+        return Caller.of(access, pageMemory, request.body()).withParent(task);
+    }
+
+    @Override
+    public ClusterState state() {
+        return access.view(state);
+    }
+
+    @Override
+    public List<IndexMetadata> resolve(String indices) {
+        return searches.prepare(nextCaller(), indices, SearchSource.DEFAULTS, OPTIONS).targets().stream()
+                .map(SearchRequest.Target::index)
+                .toList();
+    }
+
+    @Override
+    public Query parseQuery(String indices, Json query) {
+        SearchSource source = (body, context) -> body.getShardBuilder().setQuery(QueryParser.parse(query, context));
+        return searches.prepare(nextCaller(), indices, source, OPTIONS.withPipeline(PipelineChoice.NONE))
+                .body()
+                .getShard()
+                .getQuery();
+    }
+
+    @Override
+    public Page search(String indices, SearchBody body, boolean isScroll) {
+        // The default timeout of the cluster would give a partial result.
+        SearchSource source =
+                (own, context) -> own.clear().mergeFrom(body).getShardBuilder().setNowMillis(context.nowMillis());
+        SearchRequest search = searches.prepare(nextCaller(), indices, source, OPTIONS);
+        if (!isScroll) {
+            return page(searches.start(search).finish(), "");
+        }
+        ScrollPage first = searches.scroll(search, KEEP_ALIVE_MILLIS);
+        return page(first.response(), first.scrollId());
+    }
+
+    @Override
+    public Page nextPage(String scrollId) {
+        return page(searches.nextPage(nextCaller(), scrollId, KEEP_ALIVE_MILLIS, OPTIONS), scrollId);
+    }
+
+    private static Page page(SearchResponse response, String scrollId) {
+        List<Hit> hits = response.hits().hits().stream()
+                .map(hit -> new Hit(hit.shardResult().shard().id().getIndexName(), hit.score(), hit.document()))
+                .toList();
+        return new Page(hits, response.hits().total(), response.aggregations(), scrollId);
+    }
+
+    @Override
+    public void closeScroll(String scrollId) {
+        searches.closeScroll(access, scrollId);
+    }
+
+    @Override
+    public boolean isCancelled() {
+        return task.isCancelled();
+    }
+
+    @Override
+    public MemoryAccount memory() {
+        return request.memory();
+    }
+
+    @Override
+    public void close() {
+        pageMemory.close();
+    }
+}

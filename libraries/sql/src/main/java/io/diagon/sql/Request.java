@@ -1,0 +1,93 @@
+package io.diagon.sql;
+
+import com.google.protobuf.ByteString;
+import io.diagon.dsl.json.Json;
+import io.diagon.error.ErrorCode;
+import io.diagon.error.SearchException;
+import io.diagon.memory.MemoryAccount;
+import io.diagon.sql.value.Type;
+import io.diagon.sql.value.Values;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.List;
+import java.util.Locale;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The body of a request to {@code _plugins/_sql}.
+ *
+ * @param fetchSize the rows of a page; 0: the query has no cursor
+ * @param scrollId empty: this is the first page
+ * @param returned the rows of the earlier pages
+ * @param nowMillis the same for all pages
+ */
+public record Request(Json body, int fetchSize, String scrollId, long returned, long nowMillis) {
+    private static final int MAX_CURSOR_LENGTH = 8 << 20;
+
+    /** A cursor has the whole request, so any coordinator can go on with it. Its scroll belongs to the user who has opened it. */
+    public static Request parse(Json json, MemoryAccount memory) {
+        String cursor = json.find("cursor").map(Json::asText).orElse("");
+        if (cursor.isEmpty()) {
+            return of(json, "", 0, System.currentTimeMillis());
+        }
+        try {
+            Json saved = Json.parse(
+                    ByteString.copyFrom(
+                            Base64.getUrlDecoder().decode(cursor.length() > MAX_CURSOR_LENGTH ? "" : cursor)),
+                    memory);
+            return of(
+                    saved.required("body"),
+                    saved.required("scroll").asText(),
+                    saved.required("returned").asLong(),
+                    saved.required("now").asLong());
+        } catch (IllegalArgumentException | SearchException malformed) {
+            throw new SearchException(ErrorCode.ILLEGAL_ARGUMENT, "the cursor is not valid", malformed);
+        }
+    }
+
+    private static Request of(Json body, String scrollId, long returned, long nowMillis) {
+        body.allowOnly("sql", "query", "parameters", "filter", "fetch_size", "cursor");
+        body.required("query").asText();
+        int fetchSize = body.find("fetch_size").map(Json::asInt).orElse(0);
+        if (fetchSize < 0) {
+            throw Values.invalid("[fetch_size] must not be negative");
+        }
+        return new Request(body, fetchSize, scrollId, returned, nowMillis);
+    }
+
+    public String query() {
+        return body.required("query").asText();
+    }
+
+    String cursor(String scroll, long rows) {
+        Json saved = Json.EMPTY_OBJECT
+                .with("body", body)
+                .with("scroll", Json.scalar(Json.Kind.STRING, scroll))
+                .with("returned", Json.scalar(Json.Kind.INTEGER, Long.toString(rows)))
+                .with("now", Json.scalar(Json.Kind.INTEGER, Long.toString(nowMillis)));
+        return Base64.getUrlEncoder()
+                .withoutPadding()
+                .encodeToString(saved.toBytes().toByteArray());
+    }
+
+    /** Each has the form {@code {"type": "integer", "value": 30}}. */
+    List<@Nullable Object> parameters() {
+        List<@Nullable Object> values = new ArrayList<>();
+        for (Json parameter : body.find("parameters").map(Json::asList).orElse(List.of())) {
+            String text = parameter.find("value").map(Json::asText).orElse(null);
+            String type = parameter.required("type").asText().toLowerCase(Locale.ROOT);
+            values.add(Values.convert(
+                    type.equals("null") ? null : text,
+                    switch (type) {
+                        case "boolean" -> Type.BOOLEAN;
+                        case "byte", "short", "integer", "long" -> Type.LONG;
+                        case "float", "half_float", "scaled_float", "double" -> Type.DOUBLE;
+                        case "string", "keyword", "text", "date", "time", "timestamp", "ip", "null" -> Type.KEYWORD;
+                        default ->
+                            throw parameter.error(
+                                    ErrorCode.ILLEGAL_ARGUMENT, "unknown type of a parameter [" + type + "]");
+                    }));
+        }
+        return values;
+    }
+}

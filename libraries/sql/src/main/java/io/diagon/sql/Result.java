@@ -1,0 +1,108 @@
+package io.diagon.sql;
+
+import io.diagon.dsl.json.RawJson;
+import io.diagon.memory.MemoryAccount;
+import io.diagon.sql.value.Type;
+import io.diagon.sql.value.Values;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JsonGenerator;
+
+/**
+ * The rows of a query, or one page of them.
+ *
+ * @param total the rows of all pages
+ * @param cursor returns the next page; empty: there is none
+ * @param isTruncated whether the query has more rows than {@code plugins.query.size_limit}
+ */
+public record Result(List<Column> columns, List<Object[]> rows, long total, String cursor, boolean isTruncated) {
+    /** @param alias empty: none */
+    public record Column(String name, String alias, String type) {}
+
+    /** Writes the members of the format {@code jdbc}. */
+    public void write(JsonGenerator json) {
+        json.writeArrayPropertyStart("schema");
+        for (Column column : columns) {
+            json.writeStartObject().writeStringProperty("name", column.name);
+            if (!column.alias.isEmpty()) {
+                json.writeStringProperty("alias", column.alias);
+            }
+            json.writeStringProperty("type", column.type).writeEndObject();
+        }
+        json.writeEndArray().writeArrayPropertyStart("datarows");
+        for (Object[] row : rows) {
+            json.writeStartArray();
+            for (int i = 0; i < row.length; i++) {
+                write(row[i], columns.get(i), json);
+            }
+            json.writeEndArray();
+        }
+        json.writeEndArray()
+                .writeNumberProperty("total", total)
+                .writeNumberProperty("size", rows.size())
+                .writeNumberProperty("status", 200);
+        if (!cursor.isEmpty()) {
+            json.writeStringProperty("cursor", cursor);
+        }
+        if (isTruncated) {
+            json.writeBooleanProperty("truncated", true);
+        }
+    }
+
+    private static void write(@Nullable Object value, Column column, JsonGenerator json) {
+        switch (value) {
+            case null -> json.writeNull();
+            case Boolean flag -> json.writeBoolean(flag);
+            case Long number -> json.writeNumber(number);
+            case Double number
+            when column.type.equals("float") || column.type.equals("half_float") ->
+                json.writeNumber(number.floatValue());
+            case Number number -> json.writeNumber(number.doubleValue());
+            case List<?> several -> {
+                json.writeStartArray();
+                several.forEach(each -> write(each, column, json));
+                json.writeEndArray();
+            }
+            case Map<?, ?> object -> {
+                json.writeStartObject();
+                object.forEach((name, member) -> write(member, column, json.writeName(name.toString())));
+                json.writeEndObject();
+            }
+            default -> json.writeString(Values.toText(value));
+        }
+    }
+
+    /**
+     * The formats {@code csv} and {@code raw}.
+     *
+     * @param escapesFormulas whether a cell that a spreadsheet would run gets a quote before it
+     */
+    public String toText(char separator, boolean escapesFormulas, MemoryAccount memory) {
+        StringBuilder text = new StringBuilder();
+        Object[] header = columns.stream()
+                .map(column -> column.alias.isEmpty() ? column.name : column.alias)
+                .toArray();
+        Stream.concat(Stream.<Object[]>of(header), rows.stream()).forEach(row -> {
+            for (int i = 0; i < row.length; i++) {
+                String cell = cell(row[i], columns.get(i));
+                cell = escapesFormulas && !cell.isEmpty() && "+-=@".indexOf(cell.charAt(0)) >= 0 ? "'" + cell : cell;
+                boolean needsQuotes =
+                        cell.chars().anyMatch(each -> each == separator || each == '"' || each == '\n' || each == '\r');
+                memory.add(8L * (cell.length() + 1), "response");
+                text.append(needsQuotes ? '"' + cell.replace("\"", "\"\"") + '"' : cell)
+                        .append(i + 1 < row.length ? separator : '\n');
+            }
+        });
+        return text.substring(0, text.length() - 1);
+    }
+
+    private static String cell(@Nullable Object value, Column column) {
+        if (value == null || value instanceof String || Type.of(value).isTemporal()) {
+            return value == null ? "" : Values.toText(value);
+        }
+        return new String(RawJson.bytes(json -> write(value, column, json)), StandardCharsets.UTF_8);
+    }
+}

@@ -1,0 +1,132 @@
+package io.diagon.sql;
+
+import io.diagon.settings.ClusterSettings;
+import io.diagon.sql.plan.OperatorPlanner;
+import io.diagon.sql.plan.Planning;
+import io.diagon.sql.plan.QueryPlanner;
+import io.diagon.sql.plan.Relation;
+import io.diagon.sql.run.Cluster;
+import io.diagon.sql.run.Execution;
+import io.diagon.sql.run.Operator;
+import io.diagon.sql.search.GroupSearch;
+import io.diagon.sql.syntax.QueryText;
+import io.diagon.sql.syntax.Select;
+import io.diagon.sql.syntax.SqlParser;
+import io.diagon.sql.syntax.Statement;
+import io.diagon.sql.value.Times;
+import io.diagon.sql.value.Values;
+import java.time.LocalDateTime;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.Supplier;
+
+/**
+ * Runs one request of SQL. The first use loads Calcite. All methods block.
+ *
+ * <p>A mistake in the query is a {@link SearchException} with the place in the text: PARSING for its syntax, and ILLEGAL_ARGUMENT for its meaning.
+ */
+public record Sql(Request request, Cluster cluster) {
+    public Result run() {
+        return switch (parse()) {
+            case Statement.ShowTables(String tables) -> Metadata.show(new Execution(cluster, null), tables);
+            case Statement.DescribeTables(String tables, String columns) ->
+                Metadata.describe(new Execution(cluster, null), tables, columns);
+            case Statement.Query(Select select) ->
+                bounded(() -> {
+                    try {
+                        return run(select, true);
+                    } catch (GroupSearch.Inexact rounded) {
+                        return run(select, false);
+                    }
+                });
+        };
+    }
+
+    /** Returns the tree of the operators. Those named {@code Scan} and {@code GroupSearch} have the requests of the engine. */
+    public Map<String, Object> explain() {
+        if (!(parse() instanceof Statement.Query(Select select))) {
+            throw Values.invalid("only a SELECT has a plan");
+        }
+        Planning planning = planning();
+        return bounded(() ->
+                Map.of("root", describe(planner(true).plan(planning, QueryPlanner.plan(planning, select), maxRows()))));
+    }
+
+    /** Java's regular expressions call themselves for each repetition of a group. */
+    private static <T> T bounded(Supplier<T> work) {
+        try {
+            return work.get();
+        } catch (StackOverflowError tooDeep) {
+            throw Values.invalid("the query or one of its patterns is too complex");
+        }
+    }
+
+    private static Map<String, Object> describe(Operator operator) {
+        Map<String, Object> node = new LinkedHashMap<>();
+        node.put("name", operator.getClass().getSimpleName());
+        node.put("description", new TreeMap<>(operator.describe()));
+        node.put("children", operator.inputs().stream().map(Sql::describe).toList());
+        return node;
+    }
+
+    private Statement parse() {
+        return SqlParser.parse(
+                new QueryText(request.query()),
+                request.parameters(),
+                cluster.memory().inSteps());
+    }
+
+    private Planning planning() {
+        LocalDateTime now = Times.ofMillis(request.nowMillis()).truncatedTo(ChronoUnit.SECONDS);
+        return new Planning(
+                new QueryText(request.query()),
+                cluster,
+                request.body().find("filter").orElse(null),
+                now);
+    }
+
+    private OperatorPlanner planner(boolean pushesAggregates) {
+        return new OperatorPlanner(
+                ClusterSettings.SQL_PUSHDOWN.in(cluster.state().settings()), pushesAggregates);
+    }
+
+    /** One more than a response has, to learn whether it is complete. A request with a cursor gets all rows. */
+    private int maxRows() {
+        long limit = ClusterSettings.SQL_SIZE_LIMIT.in(cluster.state().settings());
+        return request.fetchSize() > 0 ? Integer.MAX_VALUE : (int) Math.min(Integer.MAX_VALUE, limit + 1);
+    }
+
+    private Result run(Select select, boolean pushesAggregates) {
+        Planning planning = planning();
+        Relation query = QueryPlanner.plan(planning, select);
+        int maxRows = maxRows();
+        Operator plan = planner(pushesAggregates).plan(planning, query, maxRows);
+        Execution.Paging paging = request.fetchSize() > 0 && plan.isPageable()
+                ? new Execution.Paging(request.fetchSize(), request.scrollId())
+                : null;
+        if (paging == null && !request.scrollId().isEmpty()) {
+            throw Values.invalid("the cursor has ended, because the mappings or the data need another plan");
+        }
+        Execution execution = new Execution(cluster, paging);
+        List<Object[]> rows = new ArrayList<>();
+        plan.run(execution, row -> rows.add(execution.keep(row, "response")) && rows.size() < maxRows);
+        List<Result.Column> columns = query.columns().stream()
+                .map(column -> new Result.Column(
+                        column.title(), column.name().equals(column.title()) ? "" : column.name(), column.label()))
+                .toList();
+        if (paging == null) {
+            List<Object[]> shown = rows.subList(0, Math.min(rows.size(), maxRows - 1));
+            return new Result(columns, shown, shown.size(), "", shown.size() < rows.size());
+        }
+        long returned = request.returned() + rows.size();
+        boolean isLast = rows.size() < paging.size || returned >= paging.total;
+        if (isLast) {
+            cluster.closeScroll(paging.scrollId);
+        }
+        return new Result(columns, rows, paging.total, isLast ? "" : request.cursor(paging.scrollId, returned), false);
+    }
+}

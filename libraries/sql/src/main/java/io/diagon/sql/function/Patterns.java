@@ -1,0 +1,122 @@
+package io.diagon.sql.function;
+
+import io.diagon.sql.value.Values;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.UnaryOperator;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.regex.PatternSyntaxException;
+import java.util.stream.Collectors;
+
+/** Regular expressions and the patterns of {@code LIKE}, with a bound on their work. Thread-safe. */
+public final class Patterns {
+    private static final int MAX_LENGTH = 2000;
+
+    /** A match may read this many characters: a few tenths of a second. */
+    private static final long MAX_READS = 20_000_000;
+
+    private static final int CACHED = 200;
+    private static final Map<String, Pattern> REGULAR = new ConcurrentHashMap<>();
+    private static final Map<String, Pattern> LIKE = new ConcurrentHashMap<>();
+
+    private Patterns() {}
+
+    /** Letters match in both cases, as in the {@code wildcard} query that OpenSearch makes of it. */
+    public static boolean like(String text, String pattern) {
+        return compiled(LIKE, pattern, Patterns::likeToRegex)
+                .matcher(new CountedText(text))
+                .matches();
+    }
+
+    static Matcher matcher(String regex, String text) {
+        return compiled(REGULAR, regex, same -> same).matcher(new CountedText(text));
+    }
+
+    private static Pattern compiled(Map<String, Pattern> cache, String pattern, UnaryOperator<String> toRegex) {
+        if (pattern.length() > MAX_LENGTH) {
+            throw Values.invalid("a pattern has at most [" + MAX_LENGTH + "] characters");
+        }
+        if (cache.size() > CACHED) {
+            cache.clear();
+        }
+        try {
+            return cache.computeIfAbsent(pattern, toRegex.andThen(Pattern::compile));
+        } catch (PatternSyntaxException malformed) {
+            throw Values.invalid(
+                    "the regular expression is not valid: " + malformed.getDescription() + " [" + pattern + "]");
+        }
+    }
+
+    /** Each part between two {@code %} takes its first match for good, so the time stays linear in their number. */
+    private static String likeToRegex(String pattern) {
+        List<String> parts = split(pattern, ".", Pattern::quote);
+        return "(?isu)" + parts.getFirst()
+                + parts.stream()
+                        .skip(1)
+                        .limit(Math.max(0, parts.size() - 2))
+                        .map(part -> "(?>.*?" + part + ")")
+                        .collect(Collectors.joining())
+                + (parts.size() > 1 ? ".*" + parts.getLast() : "");
+    }
+
+    /** The pattern of a {@code wildcard} query. */
+    public static String likeToWildcard(String pattern) {
+        return String.join(
+                "*", split(pattern, "?", character -> "*?\\".contains(character) ? "\\" + character : character));
+    }
+
+    /** Returns the parts between the {@code %}. A backslash escapes the next character. */
+    private static List<String> split(String pattern, String anyCharacter, UnaryOperator<String> quote) {
+        List<String> parts = new ArrayList<>();
+        StringBuilder part = new StringBuilder();
+        int[] characters = pattern.codePoints().toArray();
+        for (int i = 0; i < characters.length; i++) {
+            if (characters[i] == '%') {
+                parts.add(part.toString());
+                part.setLength(0);
+            } else if (characters[i] == '_') {
+                part.append(anyCharacter);
+            } else {
+                i += characters[i] == '\\' && i + 1 < characters.length ? 1 : 0;
+                part.append(quote.apply(Character.toString(characters[i])));
+            }
+        }
+        parts.add(part.toString());
+        return parts;
+    }
+
+    private static final class CountedText implements CharSequence {
+        private final String text;
+        private long reads;
+
+        CountedText(String text) {
+            this.text = text;
+        }
+
+        @Override
+        public char charAt(int index) {
+            if (++reads > MAX_READS) {
+                throw Values.invalid("a pattern needs more than [" + MAX_READS + "] steps for one value");
+            }
+            return text.charAt(index);
+        }
+
+        @Override
+        public int length() {
+            return text.length();
+        }
+
+        @Override
+        public CharSequence subSequence(int start, int end) {
+            return text.substring(start, end);
+        }
+
+        @Override
+        public String toString() {
+            return text;
+        }
+    }
+}

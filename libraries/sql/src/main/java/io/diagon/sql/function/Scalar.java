@@ -1,0 +1,93 @@
+package io.diagon.sql.function;
+
+import io.diagon.sql.value.RelTypes;
+import io.diagon.sql.value.Type;
+import io.diagon.sql.value.Values;
+import java.time.DateTimeException;
+import java.util.List;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.apache.calcite.plan.Strong;
+import org.apache.calcite.rel.type.RelDataType;
+import org.apache.calcite.rex.RexCall;
+import org.apache.calcite.rex.RexNode;
+import org.apache.calcite.sql.SqlFunction;
+import org.apache.calcite.sql.SqlFunctionCategory;
+import org.apache.calcite.sql.SqlKind;
+import org.apache.calcite.sql.type.ReturnTypes;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A function of one row.
+ *
+ * @param result gets the types of the arguments
+ * @param takesNulls false: the result is null if an argument is
+ */
+public record Scalar(
+        String name,
+        int minArguments,
+        int maxArguments,
+        Function<List<Type>, Type> result,
+        boolean takesNulls,
+        Body body) {
+    public interface Body {
+        @Nullable
+        Object apply(Arguments arguments);
+    }
+
+    /** A number that is not finite, and a date that does not exist, are null, as in OpenSearch. */
+    public @Nullable Object call(@Nullable Object[] arguments, Type type) {
+        for (Object argument : arguments) {
+            if (argument == null && !takesNulls) {
+                return null;
+            }
+        }
+        try {
+            Object value = body.apply(new Arguments(arguments));
+            return value instanceof Double number && !Double.isFinite(number) ? null : Values.convert(value, type);
+        } catch (ArithmeticException overflow) {
+            throw Values.invalid("the result of [" + name + "] is out of range");
+        } catch (DateTimeException | NumberFormatException noSuchValue) {
+            return null;
+        }
+    }
+
+    /** Calcite treats the call as opaque. So it never rewrites a comparison in a way that is wrong for a field with several values. */
+    public RexNode of(List<RexNode> arguments) {
+        RelDataType type = RelTypes.of(
+                result.apply(arguments.stream().map(RelTypes::typeOf).toList()));
+        return RelTypes.REX.makeCall(type, new Operator(this, type), arguments);
+    }
+
+    /** Returns null unless the expression is a call of such a function. */
+    public static @Nullable Scalar of(RexNode expression) {
+        return expression instanceof RexCall call && call.getOperator() instanceof Operator operator
+                ? operator.function
+                : null;
+    }
+
+    private static final class Operator extends SqlFunction {
+        private final Scalar function;
+
+        Operator(Scalar function, RelDataType type) {
+            super(
+                    function.name,
+                    SqlKind.OTHER_FUNCTION,
+                    ReturnTypes.explicit(type),
+                    null,
+                    null,
+                    SqlFunctionCategory.USER_DEFINED_FUNCTION);
+            this.function = function;
+        }
+
+        @Override
+        public boolean isDeterministic() {
+            return !function.name.equals("rand");
+        }
+
+        @Override
+        public Supplier<Strong.Policy> getStrongPolicyInference() {
+            return () -> Strong.Policy.AS_IS;
+        }
+    }
+}

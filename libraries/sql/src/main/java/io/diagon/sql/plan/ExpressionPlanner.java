@@ -1,0 +1,246 @@
+package io.diagon.sql.plan;
+
+import com.google.common.collect.ImmutableList;
+import io.diagon.error.SearchException;
+import io.diagon.sql.function.Aggregate;
+import io.diagon.sql.function.Functions;
+import io.diagon.sql.function.Scalar;
+import io.diagon.sql.run.Window;
+import io.diagon.sql.syntax.Expr;
+import io.diagon.sql.syntax.Select;
+import io.diagon.sql.value.RelTypes;
+import io.diagon.sql.value.Type;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.BiFunction;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.apache.calcite.rex.RexInputRef;
+import org.apache.calcite.rex.RexLiteral;
+import org.apache.calcite.rex.RexNode;
+import org.apache.calcite.rex.RexSubQuery;
+import org.apache.calcite.rex.RexUtil;
+import org.apache.calcite.sql.SqlOperator;
+import org.apache.calcite.sql.fun.SqlStdOperatorTable;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Translates the expressions of one clause.
+ *
+ * @param aliases of the select list. A field with the same name wins
+ * @param grouping collects the aggregates; null: the clause may have none
+ * @param allowsWindows whether the clause may have window functions
+ */
+record ExpressionPlanner(
+        Planning planning,
+        Scope scope,
+        BiFunction<Select, Scope, Relation> subqueries,
+        Map<String, Expr> aliases,
+        @Nullable Grouping grouping,
+        boolean allowsWindows) {
+    private static final Map<String, Type> CASTS = byNames(Map.of(
+            "boolean bool", Type.BOOLEAN,
+            "int integer short smallint byte tinyint", Type.INTEGER,
+            "long bigint signed", Type.LONG,
+            "float real", Type.FLOAT,
+            "double decimal numeric", Type.DOUBLE,
+            "string keyword text char varchar", Type.KEYWORD,
+            "date", Type.DATE,
+            "time", Type.TIME,
+            "timestamp datetime", Type.TIMESTAMP));
+
+    private static final Map<String, Type> CLOCKS = byNames(Map.of(
+            "now sysdate current_timestamp localtime localtimestamp utc_timestamp", Type.TIMESTAMP,
+            "curdate current_date utc_date", Type.DATE,
+            "curtime current_time utc_time", Type.TIME));
+
+    private static Map<String, Type> byNames(Map<String, Type> types) {
+        Map<String, Type> byName = new HashMap<>();
+        types.forEach((names, type) -> Stream.of(names.split(" ", -1)).forEach(name -> byName.put(name, type)));
+        return byName;
+    }
+
+    ExpressionPlanner with(Map<String, Expr> otherAliases, @Nullable Grouping otherGrouping, boolean hasWindows) {
+        return new ExpressionPlanner(planning, scope, subqueries, otherAliases, otherGrouping, hasWindows);
+    }
+
+    RexNode condition(Expr expression) {
+        return Expressions.condition(plan(expression));
+    }
+
+    List<RexNode> plan(List<Expr> expressions) {
+        return expressions.stream().map(this::plan).toList();
+    }
+
+    RexNode plan(Expr expression) {
+        planning.countExpression(expression.offset());
+        return switch (expression) {
+            case Expr.Literal literal -> located(literal, () -> Expressions.literal(literal.value()));
+            case Expr.Column column -> scope.reference(column.index());
+            case Expr.Star star -> throw invalid(star, "a star is not allowed here");
+            case Expr.Name name ->
+                scope.resolve(name)
+                        .or(() -> Optional.ofNullable(aliases.get(name.toString()))
+                                .map(with(Map.of(), grouping, allowsWindows)::plan))
+                        .orElseThrow(() -> scope.unknown(name));
+            case Expr.Subquery subquery -> subquery(subquery);
+            case Expr.Call call when call.window() != null -> new Windows(this).plan(call, call.window());
+            case Expr.Call call ->
+                Aggregate.find(call.name())
+                        .filter(function -> function != Aggregate.SINGLE_VALUE)
+                        .map(function -> aggregate(function, call))
+                        .or(() -> new RelevanceCalls(this).plan(call))
+                        .orElseGet(() -> scalar(call));
+        };
+    }
+
+    SearchException invalid(Expr place, String reason) {
+        return planning.text().invalid(place.offset(), reason);
+    }
+
+    /** Adds the place to the error of a constant. */
+    private RexNode located(Expr place, Supplier<RexNode> expression) {
+        try {
+            return expression.get();
+        } catch (SearchException failure) {
+            throw invalid(place, String.valueOf(failure.getMessage()));
+        }
+    }
+
+    void checkArguments(Expr.Call call, int min, int max) {
+        int count = call.arguments().size();
+        if (count < min || count > max) {
+            String wanted = min == max ? "" + min : count < min ? "at least " + min : "at most " + max;
+            throw invalid(call, "[" + call.name() + "] takes " + wanted + " arguments, but has " + count);
+        }
+    }
+
+    /** The arguments of an aggregate. {@code COUNT} of a constant has none. */
+    List<RexNode> aggregateArguments(Aggregate function, Expr.Call call) {
+        int count = function == Aggregate.PERCENTILE ? 2 : 1;
+        checkArguments(call, function == Aggregate.COUNT ? 0 : count, count);
+        List<RexNode> arguments = plan(call.arguments());
+        boolean countsRows = function == Aggregate.COUNT
+                && !call.isDistinct()
+                && arguments.stream().allMatch(each -> each instanceof RexLiteral literal && !literal.isNull());
+        return countsRows ? List.of() : arguments;
+    }
+
+    private RexNode aggregate(Aggregate function, Expr.Call call) {
+        if (grouping == null) {
+            throw invalid(call, "an aggregate is not allowed here");
+        }
+        ExpressionPlanner inner = with(Map.of(), null, false);
+        return grouping.add(
+                function,
+                inner.aggregateArguments(function, call),
+                call.isDistinct(),
+                call.filter() == null ? null : inner.condition(call.filter()));
+    }
+
+    private RexNode subquery(Expr.Subquery subquery) {
+        planning.countSubquery();
+        Relation inner = subqueries.apply(subquery.query(), scope);
+        if (subquery.isExists()) {
+            return RexSubQuery.exists(inner.node());
+        }
+        if (inner.columns().size() != 1) {
+            throw invalid(subquery, "this subquery must have one column");
+        }
+        if (subquery.operand() == null) {
+            return RexSubQuery.scalar(inner.node());
+        }
+        RexNode operand = plan(subquery.operand());
+        Type type = Expressions.comparable(RelTypes.typeOf(operand), RelTypes.typeOf(inner.reference(0)));
+        return RexSubQuery.in(
+                Relation.project(inner.node(), List.of(Expressions.widen(inner.reference(0), type)), Set.of()),
+                ImmutableList.of(Expressions.widen(operand, type)));
+    }
+
+    private RexNode scalar(Expr.Call call) {
+        String name = call.name();
+        if (call.isDistinct() || call.filter() != null) {
+            throw invalid(call, "only an aggregate has DISTINCT or FILTER");
+        }
+        Type clock = CLOCKS.get(name);
+        if (clock != null) {
+            checkArguments(call, 0, 1);
+            return Expressions.convert(Expressions.literal(planning.now()), clock);
+        }
+        List<RexNode> arguments =
+                name.equals("unix_timestamp") && call.arguments().isEmpty()
+                        ? List.of(Expressions.literal(planning.now()))
+                        : plan(call.arguments());
+        if (Set.of("not", "isnull", "isnotnull", "typeof", "if", "cast").contains(name)) {
+            int count = name.equals("if") ? 3 : name.equals("cast") ? 2 : 1;
+            checkArguments(call, count, count);
+        }
+        return switch (name) {
+            case "and", "or" -> {
+                checkArguments(call, 2, Integer.MAX_VALUE);
+                SqlOperator operator = name.equals("and") ? SqlStdOperatorTable.AND : SqlStdOperatorTable.OR;
+                List<RexNode> conditions =
+                        arguments.stream().map(Expressions::condition).toList();
+                yield RelTypes.REX.makeCall(operator, RexUtil.flatten(conditions, operator));
+            }
+            case "not" -> RelTypes.REX.makeCall(SqlStdOperatorTable.NOT, Expressions.condition(arguments.getFirst()));
+            case "isnull" -> RelTypes.REX.makeCall(SqlStdOperatorTable.IS_NULL, arguments);
+            case "isnotnull" -> RelTypes.REX.makeCall(SqlStdOperatorTable.IS_NOT_NULL, arguments);
+            case "case", "if" -> Expressions.choose(arguments);
+            case "typeof" ->
+                Expressions.literal(
+                        label(call.arguments().getFirst(), arguments.getFirst()).toUpperCase(Locale.ROOT));
+            case "cast" -> {
+                String type = String.valueOf(RelTypes.valueOf((RexLiteral) arguments.getLast()));
+                yield Expressions.convert(
+                        arguments.getFirst(),
+                        Optional.ofNullable(CASTS.get(type))
+                                .orElseThrow(() -> planning.unknown("type", type, CASTS.keySet(), call.offset())));
+            }
+            case "=", "<", "<=", ">", ">=", "between", "in" -> {
+                checkArguments(
+                        call,
+                        Functions.get(name).minArguments(),
+                        Functions.get(name).maxArguments());
+                yield located(call, () -> Expressions.compare(name, arguments));
+            }
+            default -> {
+                Scalar function = Functions.find(name).orElseThrow(() -> unknownFunction(call));
+                if (!call.arguments().isEmpty() || arguments.isEmpty()) {
+                    checkArguments(call, function.minArguments(), function.maxArguments());
+                }
+                yield Expressions.call(function, arguments);
+            }
+        };
+    }
+
+    SearchException unknownFunction(Expr.Call call) {
+        if (Window.RANKS.contains(call.name()) || Window.NEIGHBOURS.contains(call.name())) {
+            return invalid(call, "[" + call.name() + "] needs OVER");
+        }
+        List<String> names = Stream.of(
+                        Functions.names(),
+                        CLOCKS.keySet(),
+                        Window.RANKS,
+                        Window.NEIGHBOURS,
+                        List.of(Aggregate.values()))
+                .flatMap(Collection::stream)
+                .map(each -> each.toString().toLowerCase(Locale.ROOT))
+                .toList();
+        return planning.unknown("function", call.name(), names, call.offset());
+    }
+
+    /** The name of the type. A field keeps that of its mapping. */
+    String label(Expr expression, RexNode value) {
+        return (expression instanceof Expr.Name || expression instanceof Expr.Column)
+                        && value instanceof RexInputRef column
+                        && column.getIndex() < scope.columns().size()
+                ? scope.columns().get(column.getIndex()).label()
+                : RelTypes.typeOf(value).toString();
+    }
+}

@@ -1,0 +1,160 @@
+package io.diagon.sql.plan;
+
+import io.diagon.error.SearchException;
+import io.diagon.sql.function.Functions;
+import io.diagon.sql.function.Scalar;
+import io.diagon.sql.value.RelTypes;
+import io.diagon.sql.value.Type;
+import io.diagon.sql.value.Values;
+import java.math.BigDecimal;
+import java.util.List;
+import java.util.Map;
+import java.util.function.BinaryOperator;
+import java.util.function.IntPredicate;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.apache.calcite.rex.RexInputRef;
+import org.apache.calcite.rex.RexLiteral;
+import org.apache.calcite.rex.RexNode;
+import org.apache.calcite.rex.RexUtil;
+import org.apache.calcite.sql.fun.SqlStdOperatorTable;
+import org.jspecify.annotations.Nullable;
+
+/** Builds typed expressions of Calcite. A call with constant arguments becomes a constant. */
+final class Expressions {
+    /** A longer text stays a call, so that a plan stays small. */
+    private static final int MAX_FOLDED_TEXT = 1000;
+
+    private static final Map<String, String> MIRRORED = Map.of("=", "=", "<", ">", "<=", ">=", ">", "<", ">=", "<=");
+
+    /** Constants are decimal numbers, so 0.06 + 0.01 is 0.07. */
+    private static final Map<String, BinaryOperator<BigDecimal>> DECIMAL_ARITHMETIC =
+            Map.of("add", BigDecimal::add, "subtract", BigDecimal::subtract, "multiply", BigDecimal::multiply);
+
+    private Expressions() {}
+
+    private static BigDecimal decimal(Object number) {
+        return new BigDecimal(Values.toNumber(number).toString());
+    }
+
+    static RexNode literal(@Nullable Object value) {
+        return RelTypes.literal(value, Type.of(value)).orElseThrow(() -> Values.invalid("the constant is not valid"));
+    }
+
+    static RexNode call(Scalar function, List<RexNode> arguments) {
+        RexNode call = function.of(arguments);
+        if (arguments.stream().allMatch(RexLiteral.class::isInstance)
+                && (!arguments.isEmpty() || RexUtil.isDeterministic(call))) {
+            try {
+                Type type = RelTypes.typeOf(call);
+                Object[] values = arguments.stream()
+                        .map(each -> RelTypes.valueOf((RexLiteral) each))
+                        .toArray();
+                Object value = function.call(values, type);
+                BinaryOperator<BigDecimal> exact = DECIMAL_ARITHMETIC.get(function.name());
+                if (exact != null && value != null && type == Type.DOUBLE) {
+                    value = exact.apply(decimal(values[0]), decimal(values[1])).doubleValue();
+                }
+                boolean isArithmetic = value instanceof Long
+                        && arguments.stream().allMatch(each -> RelTypes.typeOf(each) == Type.INTEGER);
+                return value instanceof String text && text.length() > MAX_FOLDED_TEXT
+                        ? call
+                        : RelTypes.literal(
+                                        value,
+                                        isArithmetic && !function.name().startsWith("to ") ? Type.of(value) : type)
+                                .orElse(call);
+            } catch (SearchException invalid) {
+                // The query fails only if a row needs the value.
+            }
+        }
+        return call;
+    }
+
+    static RexNode convert(RexNode value, Type type) {
+        return RelTypes.typeOf(value) == type ? value : call(Functions.get("to " + type), List.of(value));
+    }
+
+    /** A boolean field is compared with true, because it may have several values. */
+    static RexNode condition(RexNode value) {
+        RexNode flag = convert(value, Type.BOOLEAN);
+        return flag instanceof RexInputRef ? compare("=", List.of(flag, literal(true))) : flag;
+    }
+
+    /** @param operands a value, and what it is compared with */
+    static RexNode compare(String operator, List<RexNode> operands) {
+        RexNode first = operands.getFirst();
+        RexNode last = operands.getLast();
+        String mirrored = MIRRORED.get(operator);
+        if (mirrored != null && first instanceof RexLiteral && !(last instanceof RexLiteral)) {
+            return compare(mirrored, List.of(last, first));
+        }
+        if (operator.equals("=") && !(last instanceof RexLiteral)) {
+            Type type = comparable(
+                    RelTypes.typeOf(first), RelTypes.typeOf(last)); // Calcite finds the keys of joins in this operator
+            return RelTypes.REX.makeCall(SqlStdOperatorTable.EQUALS, widen(first, type), widen(last, type));
+        }
+        boolean isEquality = operator.equals("=") || operator.equals("in");
+        Stream<RexNode> others = operands.stream()
+                .skip(1)
+                .map(other -> other instanceof RexLiteral constant
+                        ? adapt(constant, RelTypes.typeOf(first), isEquality)
+                        : other);
+        return call(
+                Functions.get(operator), Stream.concat(Stream.of(first), others).toList());
+    }
+
+    /** Beside another type, a text is read as that type. */
+    static Type comparable(Type one, Type other) {
+        Type type = one == Type.KEYWORD ? other : other == Type.KEYWORD ? one : one.widest(other);
+        return type.isNumeric()
+                        && (one == Type.KEYWORD || other == Type.KEYWORD || (type == Type.FLOAT && one != other))
+                ? Type.DOUBLE
+                : type;
+    }
+
+    /** All whole numbers are longs at run time, so an integer stays a column that a search can filter by. */
+    static RexNode widen(RexNode value, Type type) {
+        return type.isWhole() && RelTypes.typeOf(value).isWhole() ? value : convert(value, type);
+    }
+
+    /** Gives a constant the type of the value that it is compared with, unless that would change the result. A float is compared with a float. */
+    private static RexNode adapt(RexLiteral constant, Type type, boolean isEquality) {
+        Object value = RelTypes.valueOf(constant);
+        if (value == null || type == Type.STRUCT || type == Type.UNDEFINED) {
+            return constant;
+        }
+        if (type == Type.KEYWORD) {
+            return isEquality && value instanceof Long ? literal(value.toString()) : constant;
+        }
+        if (type.isWhole()) {
+            Number number = Values.toNumber(value);
+            return literal(
+                    number instanceof Double real && real == (double) real.intValue()
+                            ? (Object) real.longValue()
+                            : number);
+        }
+        if (type == Type.BOOLEAN
+                && value instanceof Number number
+                && number.doubleValue() != 0
+                && number.doubleValue() != 1) {
+            return constant;
+        }
+        Type wanted = type.isTemporal() ? Type.TIMESTAMP : type;
+        return RelTypes.literal(Values.convert(value, wanted), wanted).orElse(constant);
+    }
+
+    /** @param arguments conditions and results in turn, and then the default */
+    static RexNode choose(List<RexNode> arguments) {
+        IntPredicate isResult = i -> i % 2 == 1 || i == arguments.size() - 1;
+        Type type = Type.widest(IntStream.range(0, arguments.size())
+                .filter(isResult)
+                .mapToObj(i -> RelTypes.typeOf(arguments.get(i)))
+                .toList());
+        return RelTypes.REX.makeCall(
+                RelTypes.of(type),
+                SqlStdOperatorTable.CASE,
+                IntStream.range(0, arguments.size())
+                        .mapToObj(i -> isResult.test(i) ? convert(arguments.get(i), type) : condition(arguments.get(i)))
+                        .toList());
+    }
+}

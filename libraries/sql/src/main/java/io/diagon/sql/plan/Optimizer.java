@@ -1,0 +1,65 @@
+package io.diagon.sql.plan;
+
+import java.util.List;
+import org.apache.calcite.plan.RelOptRule;
+import org.apache.calcite.plan.hep.HepMatchOrder;
+import org.apache.calcite.plan.hep.HepPlanner;
+import org.apache.calcite.plan.hep.HepProgram;
+import org.apache.calcite.rel.RelNode;
+import org.apache.calcite.rel.core.JoinRelType;
+import org.apache.calcite.rel.core.RelFactories;
+import org.apache.calcite.rel.logical.LogicalJoin;
+import org.apache.calcite.rel.rules.CoreRules;
+import org.apache.calcite.rel.rules.JoinToMultiJoinRule;
+import org.apache.calcite.sql2rel.RelDecorrelator;
+import org.apache.calcite.sql2rel.RelFieldTrimmer;
+import org.apache.calcite.tools.RelBuilder;
+
+/** Applies fixed rules of Calcite: subqueries become joins, filters move down, and joins get their order. A plan over one table needs none of them. */
+final class Optimizer {
+    /** Only inner joins change their order. */
+    private static final RelOptRule TO_MULTI_JOIN = JoinToMultiJoinRule.Config.DEFAULT
+            .withOperandSupplier(join -> join.operand(LogicalJoin.class)
+                    .predicate(each -> each.getJoinType() == JoinRelType.INNER)
+                    .inputs(
+                            left -> left.operand(RelNode.class).anyInputs(),
+                            right -> right.operand(RelNode.class).anyInputs()))
+            .toRule();
+
+    /** A filter stays above an aggregate, because a row with several values is in several groups. */
+    private static final List<RelOptRule> FILTERS_DOWN = List.of(
+            CoreRules.FILTER_PROJECT_TRANSPOSE,
+            CoreRules.FILTER_MERGE,
+            CoreRules.FILTER_INTO_JOIN,
+            CoreRules.JOIN_CONDITION_PUSH,
+            CoreRules.FILTER_SET_OP_TRANSPOSE,
+            CoreRules.PROJECT_MERGE);
+
+    private static final int MAX_MATCHES = 5000;
+
+    private Optimizer() {}
+
+    static RelNode optimize(RelNode plan, boolean hasSubqueries) {
+        RelBuilder builder = RelFactories.LOGICAL_BUILDER.create(plan.getCluster(), null);
+        RelNode node = plan;
+        if (hasSubqueries) {
+            node = apply(
+                    node, List.of(CoreRules.FILTER_SUB_QUERY_TO_CORRELATE, CoreRules.PROJECT_SUB_QUERY_TO_CORRELATE));
+            node = RelDecorrelator.decorrelateQuery(node, builder);
+        }
+        // A table has hundreds of columns, and each rule copies them.
+        node = new RelFieldTrimmer(null, builder).trim(apply(node, FILTERS_DOWN));
+        node = apply(apply(apply(node, List.of(TO_MULTI_JOIN)), List.of(CoreRules.MULTI_JOIN_OPTIMIZE)), FILTERS_DOWN);
+        return new RelFieldTrimmer(null, builder).trim(node);
+    }
+
+    private static RelNode apply(RelNode node, List<RelOptRule> rules) {
+        HepPlanner planner = new HepPlanner(HepProgram.builder()
+                .addMatchOrder(HepMatchOrder.BOTTOM_UP)
+                .addMatchLimit(MAX_MATCHES)
+                .addRuleCollection(rules)
+                .build());
+        planner.setRoot(node);
+        return planner.findBestExp();
+    }
+}

@@ -1,0 +1,79 @@
+package io.diagon.sql.plan;
+
+import io.diagon.sql.run.Filter;
+import io.diagon.sql.run.Operator;
+import io.diagon.sql.run.Project;
+import io.diagon.sql.search.Relevance;
+import io.diagon.sql.search.Scan;
+import io.diagon.sql.search.Search;
+import io.diagon.sql.value.RelTypes;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import org.apache.calcite.plan.RelOptUtil;
+import org.apache.calcite.rex.RexInputRef;
+import org.apache.calcite.rex.RexNode;
+import org.apache.calcite.rex.RexShuttle;
+import org.apache.calcite.rex.RexUtil;
+
+/**
+ * A search that can still take more of the plan, and the work that the coordinator does on its hits. All expressions are over the columns of the table.
+ *
+ * @param conditions that the engine cannot test
+ */
+record Pending(Search search, List<RexNode> conditions, List<RexNode> columns) {
+    /** Substitution can double the size of an expression at each level. */
+    private static final int MAX_NODES = 20_000;
+
+    /** Returns expressions over these columns as ones over the table; empty if that would repeat too much work. */
+    Optional<List<RexNode>> substitute(List<RexNode> expressions) {
+        int largest = columns.stream().mapToInt(RexNode::nodeCount).max().orElse(1);
+        if ((largest > 1 && (long) largest * RexUtil.nodeCount(expressions) > MAX_NODES)
+                || !columns.stream().allMatch(RexUtil::isDeterministic)) {
+            return Optional.empty();
+        }
+        return Optional.of(
+                new RexShuttle() {
+                    @Override
+                    public RexNode visitInputRef(RexInputRef column) {
+                        return columns.get(column.getIndex());
+                    }
+                }.apply(expressions));
+    }
+
+    /** @param isPushed false: the engine tests only relevance functions */
+    Pending where(RexNode condition, boolean isPushed) {
+        Search narrowed = search;
+        List<RexNode> rest = new ArrayList<>(conditions);
+        for (RexNode part : RelOptUtil.conjunctions(condition)) {
+            Optional<Search> with = isPushed || Relevance.isIn(part) ? narrowed.where(part) : Optional.empty();
+            narrowed = with.orElse(narrowed);
+            if (with.isEmpty()) {
+                rest.add(part);
+            }
+        }
+        return new Pending(narrowed, rest, columns);
+    }
+
+    Pending with(Search other) {
+        return new Pending(other, conditions, columns);
+    }
+
+    /** The scan reads only the fields that are still needed. */
+    Operator toOperator() {
+        List<Integer> used = RelOptUtil.InputFinder.bits(columns, RexUtil.composeConjunction(RelTypes.REX, conditions))
+                .asList();
+        RexShuttle overScan = new RexShuttle() {
+            @Override
+            public RexNode visitInputRef(RexInputRef column) {
+                return new RexInputRef(used.indexOf(column.getIndex()), column.getType());
+            }
+        };
+        Operator rows =
+                new Scan(search, used.stream().map(search.table().fields()::get).toList());
+        if (!conditions.isEmpty()) {
+            rows = new Filter(rows, RexUtil.composeConjunction(RelTypes.REX, overScan.apply(conditions)));
+        }
+        return new Project(rows, overScan.apply(columns));
+    }
+}

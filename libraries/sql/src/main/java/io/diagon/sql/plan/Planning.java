@@ -1,0 +1,111 @@
+package io.diagon.sql.plan;
+
+import io.diagon.dsl.json.ClosestName;
+import io.diagon.dsl.json.Json;
+import io.diagon.error.SearchException;
+import io.diagon.memory.MemoryAccount;
+import io.diagon.sql.run.Cluster;
+import io.diagon.sql.search.IndexTable;
+import io.diagon.sql.syntax.QueryText;
+import io.diagon.sql.value.RelTypes;
+import java.time.LocalDateTime;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.apache.calcite.plan.RelOptCluster;
+import org.apache.calcite.plan.hep.HepPlanner;
+import org.apache.calcite.plan.hep.HepProgram;
+import org.apache.calcite.rel.logical.LogicalTableScan;
+import org.jspecify.annotations.Nullable;
+
+/** What all parts of one query share while it is planned. One thread uses it. */
+public final class Planning {
+    /** An alias, a {@code WITH} and a {@code CASE} repeat parts of the text, so the plan can be much larger than the text. */
+    private static final int MAX_EXPRESSIONS = 100_000;
+
+    private static final int MAX_TABLES = 32;
+    private static final int BYTES_OF_AN_EXPRESSION = 300;
+    private static final int MAX_HINTED_LENGTH = 100;
+
+    private final QueryText text;
+    private final Cluster cluster;
+    private final @Nullable Json filter;
+    private final LocalDateTime now;
+    private final MemoryAccount memory;
+    private final RelOptCluster calcite =
+            RelOptCluster.create(new HepPlanner(HepProgram.builder().build()), RelTypes.REX);
+    private final Map<String, IndexTable> tables = new HashMap<>();
+    private int expressions;
+    private int scans;
+    private boolean hasSubqueries;
+
+    /** @param filter a query of the DSL for all tables; null: none */
+    public Planning(QueryText text, Cluster cluster, @Nullable Json filter, LocalDateTime now) {
+        this.text = text;
+        this.cluster = cluster;
+        this.filter = filter;
+        this.now = now;
+        this.memory = cluster.memory().inSteps();
+    }
+
+    QueryText text() {
+        return text;
+    }
+
+    RelOptCluster calcite() {
+        return calcite;
+    }
+
+    LocalDateTime now() {
+        return now;
+    }
+
+    void countExpression(int offset) {
+        memory.add(BYTES_OF_AN_EXPRESSION, "plan");
+        if (++expressions > MAX_EXPRESSIONS) {
+            throw text.invalid(offset, "a plan has at most [" + MAX_EXPRESSIONS + "] expressions");
+        }
+    }
+
+    /** A row of constants counts as a table. */
+    void countTable(int offset) {
+        if (++scans > MAX_TABLES) {
+            throw text.invalid(offset, "a plan reads at most [" + MAX_TABLES + "] tables");
+        }
+    }
+
+    void countSubquery() {
+        hasSubqueries = true;
+    }
+
+    boolean hasSubqueries() {
+        return hasSubqueries;
+    }
+
+    boolean hasSeveralTables() {
+        return scans > 1;
+    }
+
+    Relation scan(String indices, int offset) {
+        countTable(offset);
+        IndexTable table = tables.computeIfAbsent(indices, _ -> IndexTable.of(cluster, indices, filter));
+        return new Relation(
+                LogicalTableScan.create(calcite, table, List.of()),
+                table.fields().stream()
+                        .map(field -> new Relation.Column(
+                                indices, field.name(), field.name(), field.label(), field.isInStar()))
+                        .toList());
+    }
+
+    SearchException unknown(String kind, String name, Collection<String> known, int offset) {
+        String hint = name.length() > MAX_HINTED_LENGTH
+                ? ""
+                : known.stream()
+                        .filter(name::equalsIgnoreCase)
+                        .findFirst()
+                        .map(meant -> ClosestName.hint(meant, List.of(meant)))
+                        .orElseGet(() -> ClosestName.hint(name, known));
+        return text.invalid(offset, "unknown " + kind + " [" + name + "]" + hint);
+    }
+}

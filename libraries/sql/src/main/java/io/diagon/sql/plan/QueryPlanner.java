@@ -1,0 +1,145 @@
+package io.diagon.sql.plan;
+
+import io.diagon.sql.syntax.Expr;
+import io.diagon.sql.syntax.Select;
+import io.diagon.sql.value.RelTypes;
+import io.diagon.sql.value.Type;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Supplier;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.apache.calcite.rel.RelNode;
+import org.apache.calcite.rel.core.JoinRelType;
+import org.apache.calcite.rel.logical.LogicalIntersect;
+import org.apache.calcite.rel.logical.LogicalJoin;
+import org.apache.calcite.rel.logical.LogicalMinus;
+import org.apache.calcite.rel.logical.LogicalUnion;
+import org.apache.calcite.rel.logical.LogicalValues;
+import org.apache.calcite.rel.type.RelDataType;
+import org.apache.calcite.rex.RexNode;
+import org.apache.calcite.rex.RexUtil;
+import org.apache.calcite.sql.validate.SqlValidatorUtil;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Turns a query of SQL into a plan of Calcite.
+ *
+ * @param named the queries of {@code WITH}. Each use plans one again
+ */
+public record QueryPlanner(Planning planning, Map<String, Supplier<Relation>> named) {
+    public static Relation plan(Planning planning, Select query) {
+        return new QueryPlanner(planning, Map.of()).plan(query, null);
+    }
+
+    /** @param outer the scope of the query around a subquery */
+    Relation plan(Select query, @Nullable Scope outer) {
+        return switch (query) {
+            case Select.Core core -> new SelectPlanner(this, core, from(core.from(), outer), outer).plan();
+            case Select.Combination combination -> combine(combination, outer);
+            case Select.With with -> {
+                QueryPlanner planner = this;
+                for (Map.Entry<String, Select> table : with.tables().entrySet()) {
+                    QueryPlanner before = planner;
+                    Map<String, Supplier<Relation>> more = new HashMap<>(planner.named);
+                    more.put(table.getKey(), () -> before.plan(table.getValue(), outer));
+                    planner = new QueryPlanner(planning, more);
+                }
+                yield planner.plan(with.body(), outer);
+            }
+        };
+    }
+
+    ExpressionPlanner expressions(List<Relation.Column> columns, RelDataType rowType, @Nullable Scope outer) {
+        return new ExpressionPlanner(
+                planning, new Scope(planning, columns, rowType, outer), this::plan, Map.of(), null, false);
+    }
+
+    private Relation from(Select.@Nullable From from, @Nullable Scope outer) {
+        return switch (from) {
+            case null -> {
+                planning.countTable(0);
+                yield new Relation(
+                        LogicalValues.createOneRow(planning.calcite()),
+                        List.of(new Relation.Column("", "", "", "", false)));
+            }
+            case Select.Table table ->
+                named.getOrDefault(table.pattern(), () -> planning.scan(table.pattern(), table.offset()))
+                        .get()
+                        .named(table.alias().isEmpty() ? table.pattern() : table.alias());
+            case Select.Derived derived -> plan(derived.query(), outer).named(derived.alias());
+            case Select.Join join -> join(join, from(join.left(), outer), from(join.right(), outer), outer);
+        };
+    }
+
+    private Relation join(Select.Join join, Relation left, Relation right, @Nullable Scope outer) {
+        List<Relation.Column> columns =
+                Stream.concat(left.columns().stream(), right.columns().stream()).toList();
+        ExpressionPlanner expressions = expressions(
+                columns,
+                SqlValidatorUtil.createJoinType(
+                        RelTypes.FACTORY, left.node().getRowType(), right.node().getRowType(), null, List.of()),
+                outer);
+        Expr on = join.condition();
+        RexNode condition = on == null ? Expressions.literal(true) : expressions.condition(on);
+        JoinRelType type = JoinRelType.valueOf(join.type().toUpperCase(Locale.ROOT));
+        if (type == JoinRelType.INNER) {
+            RelNode pairs =
+                    LogicalJoin.create(left.node(), right.node(), List.of(), Expressions.literal(true), Set.of(), type);
+            return new Relation(
+                    Relation.filter(pairs, condition, expressions.scope().takeCorrelations()), columns);
+        }
+        if (on != null && RexUtil.SubQueryFinder.find(condition) != null) {
+            throw expressions.invalid(on, "a subquery in the condition of an outer join is not supported");
+        }
+        return new Relation(
+                LogicalJoin.create(
+                        left.node(), right.node(), List.of(), RexUtil.flatten(RelTypes.REX, condition), Set.of(), type),
+                columns);
+    }
+
+    private Relation combine(Select.Combination combination, @Nullable Scope outer) {
+        List<Relation> sides = List.of(plan(combination.left(), outer), plan(combination.right(), outer));
+        int width = sides.getFirst().columns().size();
+        if (sides.getLast().columns().size() != width) {
+            throw planning.text().invalid(combination.offset(), "both queries must have the same number of columns");
+        }
+        List<Type> types = IntStream.range(0, width)
+                .mapToObj(i -> Type.widest(sides.stream()
+                        .map(side -> RelTypes.typeOf(side.reference(i)))
+                        .toList()))
+                .toList();
+        List<RelNode> inputs = sides.stream()
+                .map(side -> Relation.project(
+                        side.node(),
+                        IntStream.range(0, width)
+                                .mapToObj(i -> Expressions.convert(side.reference(i), types.get(i)))
+                                .toList(),
+                        Set.of()))
+                .toList();
+        RelNode node =
+                switch (combination.operator()) {
+                    case "union" -> LogicalUnion.create(inputs, combination.keepsDuplicates());
+                    case "intersect" -> LogicalIntersect.create(inputs, false);
+                    default -> LogicalMinus.create(inputs, false);
+                };
+        return new Relation(
+                node,
+                IntStream.range(0, width)
+                        .mapToObj(i -> {
+                            Relation.Column first = sides.getFirst().columns().get(i);
+                            String label = first.label()
+                                            .equals(sides.getLast()
+                                                    .columns()
+                                                    .get(i)
+                                                    .label())
+                                    ? first.label()
+                                    : types.get(i).toString();
+                            return new Relation.Column("", first.name(), first.title(), label, true);
+                        })
+                        .toList());
+    }
+}

@@ -1,0 +1,79 @@
+package io.diagon.sql.plan;
+
+import com.google.common.collect.ImmutableSet;
+import io.diagon.sql.value.RelTypes;
+import java.math.BigDecimal;
+import java.util.List;
+import java.util.Set;
+import java.util.function.IntFunction;
+import java.util.stream.IntStream;
+import org.apache.calcite.plan.RelOptUtil;
+import org.apache.calcite.rel.RelCollations;
+import org.apache.calcite.rel.RelFieldCollation;
+import org.apache.calcite.rel.RelNode;
+import org.apache.calcite.rel.core.CorrelationId;
+import org.apache.calcite.rel.logical.LogicalFilter;
+import org.apache.calcite.rel.logical.LogicalProject;
+import org.apache.calcite.rel.logical.LogicalSort;
+import org.apache.calcite.rex.RexInputRef;
+import org.apache.calcite.rex.RexNode;
+import org.apache.calcite.rex.RexUtil;
+
+/** A plan of Calcite, with the names that a query may use for its columns. */
+public record Relation(RelNode node, List<Column> columns) {
+    /**
+     * @param table its alias; empty: none
+     * @param title what a response calls the column if it has an alias; else its name
+     * @param label the name of its type in a response
+     */
+    public record Column(String table, String name, String title, String label, boolean isInStar) {}
+
+    Relation named(String table) {
+        return new Relation(
+                node,
+                columns.stream()
+                        .map(column -> new Column(table, column.name, column.name, column.label, column.isInStar))
+                        .toList());
+    }
+
+    RexInputRef reference(int column) {
+        return RexInputRef.of(column, node.getRowType());
+    }
+
+    List<RexNode> references(int count) {
+        return IntStream.range(0, count).<RexNode>mapToObj(this::reference).toList();
+    }
+
+    static RelNode project(RelNode input, List<RexNode> expressions, Set<CorrelationId> correlations) {
+        return LogicalProject.create(input, List.of(), expressions, (List<String>) null, correlations);
+    }
+
+    /** Conditions with subqueries come last, so that the others can move into joins and searches. */
+    static RelNode filter(RelNode input, RexNode condition, Set<CorrelationId> correlations) {
+        // A join needs its keys outside of an OR.
+        List<RexNode> parts = RelOptUtil.conjunctions(RexUtil.pullFactors(RelTypes.REX, condition));
+        RelNode filtered = input;
+        for (boolean hasSubquery : List.of(false, true)) {
+            List<RexNode> some = parts.stream()
+                    .filter(part -> RexUtil.SubQueryFinder.find(part) != null == hasSubquery)
+                    .toList();
+            if (!some.isEmpty()) {
+                filtered = LogicalFilter.create(
+                        filtered,
+                        RexUtil.flatten(RelTypes.REX, RexUtil.composeConjunction(RelTypes.REX, some)),
+                        hasSubquery ? ImmutableSet.copyOf(correlations) : ImmutableSet.of());
+            }
+        }
+        return filtered;
+    }
+
+    /** @param limit -1: none */
+    static RelNode sort(RelNode input, List<RelFieldCollation> keys, int offset, int limit) {
+        IntFunction<RexNode> number = value -> RelTypes.REX.makeExactLiteral(BigDecimal.valueOf(value));
+        return LogicalSort.create(
+                input,
+                RelCollations.of(keys),
+                offset == 0 ? null : number.apply(offset),
+                limit < 0 ? null : number.apply(limit));
+    }
+}

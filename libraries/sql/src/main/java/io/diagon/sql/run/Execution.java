@@ -1,0 +1,84 @@
+package io.diagon.sql.run;
+
+import io.diagon.error.ErrorCode;
+import io.diagon.error.SearchException;
+import io.diagon.memory.MemoryAccount;
+import io.diagon.sql.value.Values;
+import org.jspecify.annotations.Nullable;
+
+/** The limits of one running query. One thread uses it. */
+public final class Execution {
+    private static final int STEPS_BETWEEN_PAUSES = 4096;
+
+    /** The texts that functions make for one row are counted by no operator. */
+    private static final long MAX_TEXT_OF_A_ROW = 8 << 20;
+
+    private final Cluster cluster;
+    private final MemoryAccount memory;
+    private final @Nullable Paging paging;
+    private int steps;
+    private long textOfRow;
+
+    /** @param paging null: the query returns all its rows */
+    public Execution(Cluster cluster, @Nullable Paging paging) {
+        this.cluster = cluster;
+        this.memory = cluster.memory().inSteps();
+        this.paging = paging;
+    }
+
+    /** The scroll of a query that returns one page. */
+    public static final class Paging {
+        public final int size;
+
+        /** Empty before the first page. */
+        public String scrollId;
+
+        public long total;
+
+        public Paging(int size, String scrollId) {
+            this.size = size;
+            this.scrollId = scrollId;
+        }
+    }
+
+    public Cluster cluster() {
+        return cluster;
+    }
+
+    public MemoryAccount memory() {
+        return memory;
+    }
+
+    public @Nullable Paging paging() {
+        return paging;
+    }
+
+    /** Called for each row that an operator makes. */
+    public void nextRow() {
+        textOfRow = 0;
+        step();
+    }
+
+    /** Called in every loop. A query runs on a virtual thread, which must give other requests their turn. */
+    public void step() {
+        if (cluster.isCancelled()) {
+            throw new SearchException(ErrorCode.TASK_CANCELLED, "the query was cancelled");
+        }
+        if (++steps % STEPS_BETWEEN_PAUSES == 0) {
+            Thread.yield();
+        }
+    }
+
+    void countText(int length) {
+        textOfRow += length;
+        if (textOfRow > MAX_TEXT_OF_A_ROW) {
+            throw Values.invalid("the functions of one row make at most [" + MAX_TEXT_OF_A_ROW + "] characters");
+        }
+    }
+
+    /** Counts a row that an operator keeps. */
+    public Object[] keep(Object[] row, String label) {
+        memory.add(Values.bytes(row), label);
+        return row;
+    }
+}

@@ -1,0 +1,44 @@
+package io.diagon.sql.run;
+
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Predicate;
+
+/** A step of a plan. It pushes its rows to a sink, and does not change a row afterwards. Immutable. */
+public interface Operator {
+    /** @param sink returns false when it needs no more rows */
+    void run(Execution execution, Predicate<Object[]> sink);
+
+    /** For {@code _explain}. {@code $0} is the first column of the input. */
+    Map<String, Object> describe();
+
+    List<Operator> inputs();
+
+    /** Returns an operator that may leave out the rows whose column has none of these values. */
+    default Operator narrowedTo(int column, Collection<Object> values) {
+        return this;
+    }
+
+    /** Whether a scroll can return the rows page by page. */
+    default boolean isPageable() {
+        return false;
+    }
+
+    default List<Object[]> collect(Execution execution, String label) {
+        List<Object[]> rows = new ArrayList<>();
+        run(execution, row -> rows.add(execution.keep(row, label)));
+        return rows;
+    }
+
+    /** Gives rows to a sink while it wants them. */
+    static void emit(Execution execution, Iterable<Object[]> rows, Predicate<Object[]> sink) {
+        for (Object[] row : rows) {
+            execution.nextRow();
+            if (!sink.test(row)) {
+                return;
+            }
+        }
+    }
+}

@@ -1,0 +1,84 @@
+package io.diagon.sql.run;
+
+import io.diagon.sql.value.Values;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Predicate;
+import org.apache.calcite.rel.RelFieldCollation;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Sorts in memory. Equal rows keep their order. A field with several values counts with its least, or descending with its greatest, as in a search.
+ *
+ * @param end only this many first rows are needed, and it keeps at most about twice as many
+ */
+public record Sort(Operator input, List<RelFieldCollation> keys, int end) implements Operator {
+    private static final int SPARE_ROWS = 1000;
+
+    @Override
+    public void run(Execution execution, Predicate<Object[]> sink) {
+        Comparator<Object[]> order = order(keys, execution);
+        List<Object[]> rows = new ArrayList<>();
+        long[] freed = {0};
+        input.run(execution, row -> {
+            freed[0] -= Values.bytes(row);
+            execution.memory().add(Math.max(0, -freed[0]), "sort");
+            freed[0] = Math.max(0, freed[0]);
+            rows.add(row);
+            if (rows.size() > 2L * end + SPARE_ROWS) {
+                rows.sort(order);
+                List<Object[]> rest = rows.subList(end, rows.size());
+                freed[0] += rest.stream().mapToLong(Values::bytes).sum();
+                rest.clear();
+            }
+            return true;
+        });
+        rows.sort(order);
+        Operator.emit(execution, rows, sink);
+    }
+
+    static Comparator<Object[]> order(List<RelFieldCollation> keys, Execution execution) {
+        return (one, other) -> {
+            execution.step();
+            for (RelFieldCollation key : keys) {
+                Object a = decisive(one[key.getFieldIndex()], key);
+                Object b = decisive(other[key.getFieldIndex()], key);
+                int sign = a == null || b == null
+                        ? Boolean.compare(a == null, b == null)
+                                * (key.nullDirection == RelFieldCollation.NullDirection.FIRST ? -1 : 1)
+                        : key.direction.isDescending() ? Values.compare(b, a) : Values.compare(a, b);
+                if (sign != 0) {
+                    return sign;
+                }
+            }
+            return 0;
+        };
+    }
+
+    static RelFieldCollation ascending(int column) {
+        return new RelFieldCollation(
+                column, RelFieldCollation.Direction.ASCENDING, RelFieldCollation.NullDirection.FIRST);
+    }
+
+    private static @Nullable Object decisive(@Nullable Object value, RelFieldCollation key) {
+        if (value instanceof List<?> several) {
+            return key.direction.isDescending()
+                    ? Collections.max(several, Values::compare)
+                    : Collections.min(several, Values::compare);
+        }
+        return value;
+    }
+
+    @Override
+    public Map<String, Object> describe() {
+        return Map.of("keys", keys.toString());
+    }
+
+    @Override
+    public List<Operator> inputs() {
+        return List.of(input);
+    }
+}

@@ -1,0 +1,174 @@
+package io.diagon.sql.run;
+
+import io.diagon.sql.function.Accumulator;
+import io.diagon.sql.function.Aggregate;
+import io.diagon.sql.value.RelTypes;
+import io.diagon.sql.value.Values;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.IntStream;
+import org.apache.calcite.rel.RelFieldCollation;
+import org.apache.calcite.rex.RexFieldCollation;
+import org.apache.calcite.rex.RexLiteral;
+import org.apache.calcite.rex.RexNode;
+import org.apache.calcite.rex.RexOver;
+import org.apache.calcite.rex.RexWindow;
+import org.apache.calcite.rex.RexWindowBound;
+import org.jspecify.annotations.Nullable;
+
+/** Appends the value of a window function to each row. It keeps all rows in memory, and returns them in the order of the window. */
+public record Window(Operator input, RexOver call) implements Operator {
+    /** The functions that are no aggregates. */
+    public static final Set<String> RANKS = Set.of("row_number", "rank", "dense_rank", "ntile");
+
+    public static final Set<String> NEIGHBOURS = Set.of("lag", "lead", "first_value", "last_value");
+
+    @Override
+    public void run(Execution execution, Predicate<Object[]> sink) {
+        // An entry has the keys of the partition, those of the order, the arguments, and then the row.
+        RexWindow window = call.getWindow();
+        List<RexNode> parts = new ArrayList<>(window.partitionKeys);
+        List<RelFieldCollation> keys = new ArrayList<>(
+                IntStream.range(0, parts.size()).mapToObj(Sort::ascending).toList());
+        Comparator<Object[]> byPartition = Sort.order(List.copyOf(keys), execution);
+        for (RexFieldCollation key : window.orderKeys) {
+            keys.add(new RelFieldCollation(parts.size(), key.getDirection(), key.getNullDirection()));
+            parts.add(key.left);
+        }
+        parts.addAll(call.getOperands());
+        Formula[] formulas = Formula.all(parts, execution);
+        List<Object[]> entries = new ArrayList<>();
+        input.run(execution, row -> {
+            Object[] entry = Arrays.copyOf(Formula.evaluateAll(formulas, row), formulas.length + 1);
+            entry[formulas.length] = Arrays.copyOf(row, row.length + 1);
+            return entries.add(execution.keep(entry, "window"));
+        });
+        Comparator<Object[]> order = Sort.order(keys, execution);
+        entries.sort(order);
+        for (int start = 0; start < entries.size(); ) {
+            int end = endOfEqual(entries, start, byPartition);
+            fill(entries.subList(start, end), keys.size(), order, execution);
+            start = end;
+        }
+        Operator.emit(execution, entries, entry -> sink.test((Object[]) entry[formulas.length]));
+    }
+
+    private static int endOfEqual(List<Object[]> entries, int start, Comparator<Object[]> order) {
+        int end = start + 1;
+        while (end < entries.size() && order.compare(entries.get(start), entries.get(end)) == 0) {
+            end++;
+        }
+        return end;
+    }
+
+    /** @param argument the position of the first argument in an entry */
+    private void fill(List<Object[]> partition, int argument, Comparator<Object[]> order, Execution execution) {
+        RexWindow window = call.getWindow();
+        String name = call.getOperator().getName().toLowerCase(Locale.ROOT);
+        Frames frames = new Frames(partition, argument, execution);
+        long denseRank = 0;
+        int firstPeer = 0;
+        int endOfPeers = 0;
+        for (int i = 0; i < partition.size(); i++) {
+            if (i == endOfPeers) {
+                firstPeer = i;
+                endOfPeers = endOfEqual(partition, i, order);
+                denseRank++;
+            }
+            int from = window.isRows() ? Math.clamp(i + distance(window.getLowerBound()), 0, partition.size()) : 0;
+            int to = window.isRows()
+                    ? Math.clamp(i + distance(window.getUpperBound()) + 1, from, partition.size())
+                    : endOfPeers;
+            Object[] entry = partition.get(i);
+            Object[] row = (Object[]) entry[entry.length - 1];
+            row[row.length - 1] = switch (name) {
+                case "row_number" -> i + 1L;
+                case "rank" -> firstPeer + 1L;
+                case "dense_rank" -> denseRank;
+                case "ntile" -> tile(i, partition.size(), entry[argument]);
+                case "first_value" -> from < to ? partition.get(from)[argument] : null;
+                case "last_value" -> from < to ? partition.get(to - 1)[argument] : null;
+                case "lag", "lead" -> {
+                    long other =
+                            i + (name.equals("lag") ? -1 : 1) * (entry[argument + 1] instanceof Long rows ? rows : 0);
+                    yield other >= 0 && other < partition.size()
+                            ? partition.get((int) other)[argument]
+                            : entry[argument + 2];
+                }
+                default -> frames.aggregate(from, to);
+            };
+        }
+    }
+
+    /** The first tiles have one row more. */
+    private static long tile(int position, int rows, @Nullable Object count) {
+        if (!(count instanceof Long tiles) || tiles < 1) {
+            throw Values.invalid("[ntile] needs a whole number above 0");
+        }
+        long size = rows / tiles;
+        long inLarger = rows % tiles * (size + 1);
+        return 1 + (position < inLarger ? position / (size + 1) : rows % tiles + (position - inLarger) / size);
+    }
+
+    private static long distance(RexWindowBound bound) {
+        long rows = bound.isCurrentRow()
+                ? 0
+                : bound.isUnbounded()
+                        ? Integer.MAX_VALUE
+                        : RexLiteral.intValue(Objects.requireNonNull(bound.getOffset()));
+        return bound.isPreceding() ? -rows : rows;
+    }
+
+    /** A frame that only grows adds its new rows. A frame that moves is computed again. */
+    private final class Frames {
+        private final List<Object[]> partition;
+        private final int argument;
+        private final Execution execution;
+        private @Nullable Accumulator state;
+        private int first;
+        private int end;
+
+        Frames(List<Object[]> partition, int argument, Execution execution) {
+            this.partition = partition;
+            this.argument = argument;
+            this.execution = execution;
+        }
+
+        @Nullable
+        Object aggregate(int from, int to) {
+            Aggregate function = Aggregate.valueOf(call.getOperator().getName());
+            if (state == null || from != first) {
+                state = new Accumulator(function, call.isDistinct());
+                first = from;
+                end = from;
+            }
+            int arguments = call.getOperands().size();
+            for (; end < to; end++) {
+                execution.step();
+                Object[] entry = partition.get(end);
+                state.add(
+                        arguments == 0 ? true : entry[argument],
+                        arguments > 1 ? entry[argument + 1] : null,
+                        execution.memory());
+            }
+            return state.result(RelTypes.typeOf(call));
+        }
+    }
+
+    @Override
+    public Map<String, Object> describe() {
+        return Map.of("function", call.toString());
+    }
+
+    @Override
+    public List<Operator> inputs() {
+        return List.of(input);
+    }
+}

@@ -1,0 +1,136 @@
+package io.diagon.sql.search;
+
+import io.diagon.protocol.mapping.FieldMapping;
+import io.diagon.protocol.mapping.FieldType;
+import io.diagon.sql.value.Type;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * A column of an {@link IndexTable}.
+ *
+ * @param label the name of its type in responses
+ * @param path in the source, or the name of the field for the other origins
+ * @param twin the field whose terms and doc values are the values of this column; empty: none
+ * @param maxLength the twin lacks longer values
+ * @param isInStar whether {@code *} selects it
+ */
+public record Field(
+        String name,
+        Type type,
+        String label,
+        Origin origin,
+        String path,
+        String twin,
+        int maxLength,
+        boolean isInStar) {
+    public enum Origin {
+        DOC_VALUES,
+        /** The engine converts the values of the source, as for {@code fields} of a search. */
+        FIELDS,
+        SOURCE,
+        /** The hit itself, such as its id. */
+        HIT
+    }
+
+    static final List<Field> OF_HITS = List.of(
+            ofHit("_id", Type.KEYWORD),
+            ofHit("_index", Type.KEYWORD),
+            ofHit("_routing", Type.KEYWORD),
+            ofHit("_score", Type.FLOAT),
+            ofHit("_sort", Type.LONG),
+            ofHit("_highlight", Type.STRUCT));
+
+    private static Field ofHit(String name, Type type) {
+        return new Field(name, type, type.toString(), Origin.HIT, name, "", Integer.MAX_VALUE, false);
+    }
+
+    /**
+     * @param path of the values in the source. A multi-field has that of its parent
+     * @param isPlain whether its place in the source alone gives the field its values: it is in no nested object, and no other field is copied to it
+     */
+    static Field of(String name, String path, FieldMapping mapping, boolean isNested, boolean isPlain) {
+        Type type = typeOf(mapping.getType());
+        String label =
+                switch (mapping.getType()) {
+                    case DATE, DATE_NANOS -> "timestamp";
+                    case MATCH_ONLY_TEXT -> "text";
+                    default -> mapping.getType().name().toLowerCase(Locale.ROOT);
+                };
+        boolean isInStar = name.indexOf('.') < 0;
+        boolean isMultiField = !name.equals(path);
+        boolean hasValuesAsSent = mapping.getNormalizer().isEmpty() && mapping.getIgnoreAbove() == 0;
+        if (!isNested && isColumn(mapping) && (hasValuesAsSent || isMultiField)) {
+            String twin = mapping.getNormalizer().isEmpty() && mapping.getType() != FieldType.DATE_NANOS ? name : "";
+            return new Field(name, type, label, Origin.DOC_VALUES, name, twin, Integer.MAX_VALUE, isInStar);
+        }
+        if (type == Type.TIMESTAMP && !isNested) {
+            return new Field(name, type, label, Origin.FIELDS, name, "", Integer.MAX_VALUE, isInStar);
+        }
+        Optional<FieldMapping> twin = Stream.concat(Stream.of(mapping), mapping.getFieldsList().stream())
+                .filter(each ->
+                        isPlain && type == Type.KEYWORD && each.getType() == FieldType.KEYWORD && isColumn(each))
+                .filter(each -> each.getNormalizer().isEmpty() && !each.hasNullValue())
+                .findFirst();
+        return new Field(
+                name,
+                type,
+                label,
+                Origin.SOURCE,
+                path,
+                twin.map(each -> each.equals(mapping) ? name : name + "." + each.getName())
+                        .orElse(""),
+                twin.map(FieldMapping::getIgnoreAbove)
+                        .filter(limit -> limit > 0)
+                        .orElse(Integer.MAX_VALUE),
+                isInStar);
+    }
+
+    /** Whether the field has doc values that lose no digits. */
+    private static boolean isColumn(FieldMapping mapping) {
+        return (!mapping.hasDocValues() || mapping.getDocValues())
+                && switch (mapping.getType()) {
+                    case KEYWORD, LONG, INTEGER, SHORT, BYTE, DOUBLE, FLOAT, BOOLEAN, DATE, DATE_NANOS -> true;
+                    default -> false;
+                };
+    }
+
+    private static Type typeOf(FieldType type) {
+        return switch (type) {
+            case TEXT, MATCH_ONLY_TEXT, SEARCH_AS_YOU_TYPE, KEYWORD, WILDCARD, IP, BINARY -> Type.KEYWORD;
+            case LONG -> Type.LONG;
+            case INTEGER, SHORT, BYTE -> Type.INTEGER;
+            case FLOAT, HALF_FLOAT -> Type.FLOAT;
+            case DOUBLE, SCALED_FLOAT, UNSIGNED_LONG -> Type.DOUBLE;
+            case BOOLEAN -> Type.BOOLEAN;
+            case DATE, DATE_NANOS -> Type.TIMESTAMP;
+            default -> Type.STRUCT;
+        };
+    }
+
+    Field asAlias(String alias) {
+        return new Field(alias, type, label, origin, path, twin, maxLength, alias.indexOf('.') < 0);
+    }
+
+    /** Combines the fields with one name in two indices. If they differ, the source gives the values, and no search can compare them. */
+    Field merge(Field other) {
+        if (equals(other)) {
+            return this;
+        }
+        Type wider = type.widest(other.type);
+        Origin common = origin == other.origin && type == other.type
+                ? origin
+                : wider == Type.TIMESTAMP ? Origin.FIELDS : Origin.SOURCE;
+        return new Field(
+                name,
+                wider,
+                type == other.type ? label : wider.toString(),
+                common,
+                path,
+                "",
+                Integer.MAX_VALUE,
+                isInStar);
+    }
+}

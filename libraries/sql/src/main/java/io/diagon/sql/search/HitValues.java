@@ -1,0 +1,98 @@
+package io.diagon.sql.search;
+
+import io.diagon.protocol.common.ValueFormat;
+import io.diagon.protocol.search.FetchedDocument;
+import io.diagon.protocol.search.FieldValues;
+import io.diagon.protocol.search.HighlightedField;
+import io.diagon.protocol.search.SortValue;
+import io.diagon.sql.run.Cluster;
+import io.diagon.sql.value.JsonValues;
+import io.diagon.sql.value.Times;
+import io.diagon.sql.value.Type;
+import io.diagon.sql.value.Values;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/** Reads the columns of one hit. */
+final class HitValues {
+    /** OpenSearch shows this in {@code _sort}. */
+    private static final long SORT_VALUE = -2;
+
+    private final Cluster.Hit hit;
+    private @Nullable Object source;
+
+    HitValues(Cluster.Hit hit) {
+        this.hit = hit;
+    }
+
+    Object[] row(List<Field> columns) {
+        Object[] row = new Object[columns.size()];
+        for (int i = 0; i < row.length; i++) {
+            Field field = columns.get(i);
+            row[i] = switch (field.origin()) {
+                case DOC_VALUES, FIELDS -> fetched(field);
+                case SOURCE -> fromSource(field);
+                case HIT -> ofHit(field.name());
+            };
+        }
+        return row;
+    }
+
+    private @Nullable Object fetched(Field field) {
+        for (FieldValues found : hit.document().getFieldsList()) {
+            if (found.getField().equals(field.path()) && found.getValuesCount() > 0) {
+                return found.getValuesCount() == 1
+                        ? value(found.getValues(0), found.getFormat(), field.type())
+                        : found.getValuesList().stream()
+                                .map(each -> value(each, found.getFormat(), field.type()))
+                                .toList();
+            }
+        }
+        return null;
+    }
+
+    private static Object value(SortValue value, ValueFormat format, Type type) {
+        return switch (value.getKindCase()) {
+            case STRING_VALUE -> value.getStringValue().toStringUtf8();
+            case DOUBLE_VALUE -> type == Type.FLOAT ? (double) (float) value.getDoubleValue() : value.getDoubleValue();
+            default ->
+                format.getKind() == ValueFormat.Kind.DATE_NANOS
+                        ? Times.ofMillis(0).plusNanos(value.getLongValue())
+                        : ofLong(value.getLongValue(), type);
+        };
+    }
+
+    /** The engine keeps booleans and dates as longs. */
+    static Object ofLong(long value, Type type) {
+        return type == Type.BOOLEAN
+                ? (Object) (value != 0)
+                : type == Type.TIMESTAMP ? Times.ofMillis(value) : (Object) value;
+    }
+
+    private @Nullable Object fromSource(Field field) {
+        if (source == null) {
+            source = JsonValues.parse(hit.document().getSource());
+        }
+        Object value = JsonValues.at(source, field.path());
+        return field.label().equals("nested") && value instanceof Map
+                ? List.of(value)
+                : Values.convert(value, field.type());
+    }
+
+    private @Nullable Object ofHit(String name) {
+        FetchedDocument document = hit.document();
+        return switch (name) {
+            case "_id" -> document.getId();
+            case "_index" -> hit.index();
+            case "_routing" -> document.getRouting().isEmpty() ? null : document.getRouting();
+            case "_score" -> (double) hit.score();
+            case "_sort" -> SORT_VALUE;
+            default ->
+                document.getHighlightsList().stream()
+                        .collect(Collectors.toMap(
+                                HighlightedField::getField, field -> List.copyOf(field.getFragmentsList())));
+        };
+    }
+}

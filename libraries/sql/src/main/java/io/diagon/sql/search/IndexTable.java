@@ -1,0 +1,157 @@
+package io.diagon.sql.search;
+
+import io.diagon.dsl.FieldCatalog;
+import io.diagon.dsl.Queries;
+import io.diagon.dsl.json.Json;
+import io.diagon.error.SearchException;
+import io.diagon.protocol.cluster.IndexMetadata;
+import io.diagon.protocol.mapping.FieldMapping;
+import io.diagon.protocol.mapping.FieldType;
+import io.diagon.protocol.query.Query;
+import io.diagon.protocol.search.SearchBody;
+import io.diagon.settings.Setting;
+import io.diagon.sql.run.Cluster;
+import io.diagon.sql.value.RelTypes;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+import org.apache.calcite.plan.RelOptAbstractTable;
+import org.jspecify.annotations.Nullable;
+
+/** The indices of one expression as a table. It belongs to one query. */
+public final class IndexTable extends RelOptAbstractTable {
+    private final Cluster cluster;
+    private final List<IndexMetadata> indices;
+    private final List<Field> fields;
+    private final List<Query> filters;
+    private final Map<Field, Boolean> completeTwins = new HashMap<>();
+    private long documents = -1;
+
+    private IndexTable(
+            Cluster cluster, String expression, List<IndexMetadata> indices, List<Field> fields, List<Query> filters) {
+        super(
+                null,
+                expression,
+                RelTypes.FACTORY.createStructType(
+                        fields.stream().map(field -> RelTypes.of(field.type())).toList(),
+                        fields.stream().map(Field::name).toList()));
+        this.cluster = cluster;
+        this.indices = indices;
+        this.fields = fields;
+        this.filters = filters;
+    }
+
+    /** @param filter a query of the DSL that all rows match; null: none */
+    public static IndexTable of(Cluster cluster, String expression, @Nullable Json filter) {
+        List<IndexMetadata> indices = cluster.resolve(expression);
+        if (indices.isEmpty()) {
+            throw SearchException.noSuchIndex(expression);
+        }
+        List<Field> fields = Stream.concat(fieldsOf(indices).stream(), Field.OF_HITS.stream())
+                .toList();
+        cluster.memory().add(300L * fields.size(), "columns");
+        return new IndexTable(
+                cluster,
+                expression,
+                indices,
+                fields,
+                filter == null ? List.of() : List.of(cluster.parseQuery(expression, filter)));
+    }
+
+    /** The columns of {@code *} have the order of a {@link HashMap}, as in OpenSearch. The others follow by name. */
+    public static List<Field> fieldsOf(List<IndexMetadata> indices) {
+        Map<String, Field> all = new TreeMap<>();
+        indices.stream().map(IndexMetadata::getMapping).distinct().forEach(mapping -> {
+            Set<String> copyTargets = new HashSet<>();
+            Map<String, String> aliases = new HashMap<>();
+            FieldCatalog.forEachField(mapping, (name, field) -> {
+                copyTargets.addAll(field.getCopyToList());
+                if (field.getType() == FieldType.ALIAS) {
+                    aliases.put(name, field.getAliasPath());
+                }
+            });
+            Map<String, Field> own = new HashMap<>();
+            addFields("", mapping.getPropertiesList(), false, copyTargets, own);
+            aliases.forEach((alias, target) -> own.compute(
+                    alias, (_, _) -> own.containsKey(target) ? own.get(target).asAlias(alias) : null));
+            own.forEach((name, field) -> all.merge(name, field, Field::merge));
+        });
+        Map<String, Field> inStar = new HashMap<>();
+        all.values().stream().filter(Field::isInStar).forEach(field -> inStar.put(field.name(), field));
+        return Stream.concat(inStar.values().stream(), all.values().stream().filter(field -> !field.isInStar()))
+                .toList();
+    }
+
+    private static void addFields(
+            String prefix,
+            List<FieldMapping> mappings,
+            boolean isNested,
+            Set<String> copyTargets,
+            Map<String, Field> fields) {
+        for (FieldMapping mapping : mappings) {
+            String name = prefix + mapping.getName();
+            fields.put(name, Field.of(name, name, mapping, isNested, !isNested && !copyTargets.contains(name)));
+            for (FieldMapping multiField : mapping.getFieldsList()) {
+                fields.put(
+                        name + "." + multiField.getName(),
+                        Field.of(name + "." + multiField.getName(), name, multiField, isNested, false));
+            }
+            addFields(
+                    name + ".",
+                    mapping.getPropertiesList(),
+                    isNested || mapping.getType() == FieldType.NESTED,
+                    copyTargets,
+                    fields);
+        }
+    }
+
+    public List<Field> fields() {
+        return fields;
+    }
+
+    Cluster cluster() {
+        return cluster;
+    }
+
+    /** The search for all rows. */
+    public Search search() {
+        return new Search(this, filters, List.of(), List.of(), Integer.MAX_VALUE);
+    }
+
+    /** The least value of a limit among the indices. */
+    int limit(Setting<Integer> setting) {
+        return indices.stream()
+                .mapToInt(index -> setting.in(index.getSettingsMap()))
+                .min()
+                .orElseThrow();
+    }
+
+    /**
+     * Whether the engine has all values of the column. A twin lacks those above {@code ignore_above}, so a search looks for such a row. It misses a
+     * long value in an array that also has a short one.
+     */
+    boolean hasCompleteTwin(Field field) {
+        return !field.twin().isEmpty()
+                && (field.maxLength() == Integer.MAX_VALUE
+                        || completeTwins.computeIfAbsent(field, _ -> count(Conditions.mayLackTwin(field)) == 0));
+    }
+
+    /** Calcite asks for it to order joins. */
+    @Override
+    public double getRowCount() {
+        if (documents < 0) {
+            documents = count(Queries.matchAll());
+        }
+        return (double) Math.max(1, documents);
+    }
+
+    private long count(Query query) {
+        SearchBody.Builder body = search().filtered(query).body(false);
+        body.getShardBuilder().setTrackTotalHitsUpTo(-1);
+        return cluster.search(getName(), body.build(), false).total();
+    }
+}

@@ -1,0 +1,129 @@
+package io.diagon.sql.search;
+
+import io.diagon.dsl.search.HighlightParser;
+import io.diagon.protocol.search.FetchSpec;
+import io.diagon.protocol.search.FieldAndFormat;
+import io.diagon.protocol.search.SearchBody;
+import io.diagon.protocol.search.SortField;
+import io.diagon.settings.IndexSettings;
+import io.diagon.sql.run.Cluster;
+import io.diagon.sql.run.Execution;
+import io.diagon.sql.run.Operator;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Predicate;
+
+/** Reads the hits of a search as rows: with one request if they are few, and else by a scroll. */
+public record Scan(Search search, List<Field> columns) implements Operator {
+    private static final int PAGE = 10_000;
+
+    /** A source may be large. */
+    private static final int PAGE_WITH_SOURCES = 1000;
+
+    @Override
+    public void run(Execution execution, Predicate<Object[]> sink) {
+        Cluster cluster = execution.cluster();
+        String indices = search.table().getName();
+        SearchBody.Builder body = body();
+        Execution.Paging paging = execution.paging();
+        if (paging != null) {
+            body.getShardBuilder().setSize(paging.size);
+            Cluster.Page page = paging.scrollId.isEmpty()
+                    ? cluster.search(indices, body.build(), true)
+                    : cluster.nextPage(paging.scrollId);
+            paging.scrollId = page.scrollId();
+            paging.total = page.total();
+            emit(page, execution, sink);
+            return;
+        }
+        int size = body.getShard().getSize();
+        Cluster.Page page = cluster.search(indices, body.build(), size < search.limit());
+        String scrollId = page.scrollId();
+        try {
+            while (emit(page, execution, sink)
+                    && !scrollId.isEmpty()
+                    && page.hits().size() == size) {
+                page = cluster.nextPage(scrollId);
+            }
+        } finally {
+            if (!scrollId.isEmpty()) {
+                cluster.closeScroll(scrollId);
+            }
+        }
+    }
+
+    private boolean emit(Cluster.Page page, Execution execution, Predicate<Object[]> sink) {
+        for (Cluster.Hit hit : page.hits()) {
+            execution.nextRow();
+            if (!sink.test(new HitValues(hit).row(columns))) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    private boolean reads(String name) {
+        return columns.stream().anyMatch(field -> field.name().equals(name));
+    }
+
+    private SearchBody.Builder body() {
+        boolean hasScores = reads("_score") || search.sort().stream().anyMatch(SortField::getScore);
+        SearchBody.Builder body = search.body(hasScores);
+        FetchSpec.Builder fetch = body.getFetchBuilder();
+        int maxDocValues = search.table().limit(IndexSettings.MAX_DOCVALUE_FIELDS);
+        for (Field field : columns) {
+            FieldAndFormat named =
+                    FieldAndFormat.newBuilder().setField(field.path()).build();
+            if (field.origin() == Field.Origin.SOURCE) {
+                fetch.setSource(true);
+            } else if (field.origin() == Field.Origin.DOC_VALUES && fetch.getDocvalueFieldsCount() < maxDocValues) {
+                fetch.addDocvalueFields(named);
+            } else if (field.origin() != Field.Origin.HIT) {
+                fetch.addFields(named);
+            }
+        }
+        if (reads("_highlight")) {
+            fetch.getHighlightBuilder()
+                    .addFields(HighlightParser.defaults()
+                            .setField("*")
+                            .addPreTags(Relevance.START)
+                            .addPostTags(Relevance.END));
+        }
+        int page = Math.min(
+                fetch.getSource() ? PAGE_WITH_SOURCES : PAGE, search.table().limit(IndexSettings.MAX_RESULT_WINDOW));
+        body.getShardBuilder()
+                .setSize(Math.min(page, search.limit()))
+                .setTrackScores(hasScores)
+                .addAllSort(search.sort());
+        if (search.sort().isEmpty() && !hasScores) {
+            body.getShardBuilder().addSort(SortField.newBuilder().setDoc(true));
+        }
+        return body;
+    }
+
+    @Override
+    public Operator narrowedTo(int column, Collection<Object> values) {
+        return search.limit() < Integer.MAX_VALUE
+                ? this
+                : new Conditions(search.table())
+                        .isOneOf(columns.get(column), values)
+                        .map(query -> new Scan(search.filtered(query), columns))
+                        .orElse(this);
+    }
+
+    @Override
+    public boolean isPageable() {
+        return true;
+    }
+
+    @Override
+    public Map<String, Object> describe() {
+        return search.describe(body().build());
+    }
+
+    @Override
+    public List<Operator> inputs() {
+        return List.of();
+    }
+}

@@ -1,0 +1,197 @@
+package io.diagon.sql.syntax;
+
+import io.diagon.error.ErrorCode;
+import io.diagon.sql.value.Values;
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** Parses expressions by precedence climbing. It reads each token once. */
+final class ExpressionParser {
+    private static final Set<String> COMPARISONS = Set.of("=", "==", "<>", "!=", "<", "<=", ">", ">=");
+    private static final List<Map<String, String>> ARITHMETIC = List.of(
+            Map.of("+", "add", "-", "subtract", "||", "concat"),
+            Map.of("*", "multiply", "/", "divide", "div", "div", "%", "mod", "mod", "mod"));
+
+    private final Tokens tokens;
+    private final Iterator<@Nullable Object> parameters;
+    private final Supplier<Select> query;
+    private final CallParser calls;
+
+    /** @param query parses a subquery */
+    ExpressionParser(Tokens tokens, Iterator<@Nullable Object> parameters, Supplier<Select> query) {
+        this.tokens = tokens;
+        this.parameters = parameters;
+        this.query = query;
+        this.calls = new CallParser(tokens, this);
+    }
+
+    Expr parse() {
+        return tokens.nested(() -> chain("or", () -> chain("xor", () -> chain("and", this::negation))));
+    }
+
+    private Expr chain(String operator, Supplier<Expr> operand) {
+        List<Expr> operands = new ArrayList<>();
+        do {
+            operands.add(operand.get());
+        } while (tokens.accept(operator));
+        return operands.size() == 1
+                ? operands.getFirst()
+                : new Expr.Call(operator, operands, operands.getFirst().offset());
+    }
+
+    private Expr negation() {
+        int offset = tokens.peek().start();
+        return tokens.accept("not") ? new Expr.Call("not", offset, tokens.nested(this::negation)) : predicate();
+    }
+
+    private Expr predicate() {
+        Expr left = sum();
+        for (int count = 0; ; count++) {
+            int offset = tokens.peek().start();
+            boolean isNegated = tokens.accept("not");
+            if (tokens.accept("is")) {
+                isNegated = tokens.accept("not");
+                left = tokens.accept("null") || tokens.accept("missing")
+                        ? new Expr.Call("isnull", offset, left)
+                        : new Expr.Call(
+                                "ifnull",
+                                offset,
+                                new Expr.Call("=", offset, left, primary()),
+                                new Expr.Literal(false, offset));
+            } else if (tokens.accept("between")) {
+                Expr low = sum();
+                tokens.expect("and");
+                left = new Expr.Call("between", offset, left, low, sum());
+            } else if (tokens.accept("in")) {
+                left = in(left, offset);
+            } else if (tokens.peek().is("like") || tokens.peek().is("regexp")) {
+                left = new Expr.Call(tokens.next().lowerCase(), offset, left, sum());
+            } else if (isNegated) {
+                throw tokens.expected("BETWEEN, IN, LIKE or REGEXP");
+            } else if (tokens.peek().kind() == Token.Kind.SYMBOL
+                    && COMPARISONS.contains(tokens.peek().text())) {
+                String operator = tokens.next().text();
+                isNegated = operator.equals("<>") || operator.equals("!=");
+                left = new Expr.Call(isNegated || operator.equals("==") ? "=" : operator, offset, left, sum());
+            } else {
+                return left;
+            }
+            left = isNegated ? new Expr.Call("not", offset, left) : left;
+            if (count > 0) {
+                tokens.descend();
+            }
+        }
+    }
+
+    private Expr in(Expr operand, int offset) {
+        tokens.expect("(");
+        Expr in = startsQuery()
+                ? new Expr.Subquery(query.get(), false, operand, offset)
+                : new Expr.Call(
+                        "in",
+                        Stream.concat(Stream.of(operand), tokens.list(this::parse).stream())
+                                .toList(),
+                        offset);
+        tokens.expect(")");
+        return in;
+    }
+
+    private boolean startsQuery() {
+        return tokens.peek().is("select") || tokens.peek().is("with");
+    }
+
+    Expr sum() {
+        return tokens.nested(() -> arithmetic(0));
+    }
+
+    private Expr arithmetic(int level) {
+        if (level == ARITHMETIC.size()) {
+            return signed();
+        }
+        Expr left = arithmetic(level + 1);
+        while (ARITHMETIC.get(level).keySet().stream().anyMatch(tokens.peek()::is)) {
+            tokens.descend();
+            Token operator = tokens.next();
+            String name = Objects.requireNonNull(ARITHMETIC.get(level).get(operator.lowerCase()));
+            left = level == 0 && calls.startsInterval()
+                    ? calls.interval(name.equals("add") ? "date_add" : "date_sub", left)
+                    : new Expr.Call(name, operator.start(), left, arithmetic(level + 1));
+        }
+        return left;
+    }
+
+    private Expr signed() {
+        int offset = tokens.peek().start();
+        if (tokens.accept("-")) {
+            return tokens.peek().kind() == Token.Kind.NUMBER
+                    ? new Expr.Literal(Values.toNumber("-" + tokens.next().text()), offset)
+                    : new Expr.Call("negate", offset, tokens.nested(this::signed));
+        }
+        return tokens.accept("+") ? tokens.nested(this::signed) : primary();
+    }
+
+    private Expr primary() {
+        Token token = tokens.peek();
+        int offset = token.start();
+        if (token.kind() == Token.Kind.NUMBER) {
+            return new Expr.Literal(Values.toNumber(tokens.next().text()), offset);
+        } else if (token.kind() == Token.Kind.STRING) {
+            return new Expr.Literal(tokens.next().text(), offset);
+        } else if (tokens.accept("true") || tokens.accept("false") || tokens.accept("null")) {
+            return new Expr.Literal(token.is("null") ? null : token.is("true"), offset);
+        } else if (token.is("?")) {
+            if (!parameters.hasNext()) {
+                throw tokens.expected("one of [parameters] for each question mark");
+            }
+            return new Expr.Literal(parameters.next(), tokens.next().start());
+        } else if (tokens.accept("(") || tokens.accept("exists", "(")) {
+            Expr inner = token.is("exists") || startsQuery()
+                    ? new Expr.Subquery(query.get(), token.is("exists"), null, offset)
+                    : parse();
+            tokens.expect(")");
+            return inner;
+        }
+        return calls.special().orElseGet(this::name);
+    }
+
+    private Expr name() {
+        int offset = tokens.peek().start();
+        if (!tokens.peek().isName() || SqlParser.isReserved(tokens.peek())) {
+            throw tokens.expected("an expression");
+        }
+        List<String> parts = new ArrayList<>();
+        do {
+            if (tokens.accept("*")) {
+                return new Expr.Star(String.join(".", parts), offset);
+            }
+            parts.add(tokens.name());
+        } while (tokens.accept("."));
+        return new Expr.Name(parts, offset);
+    }
+
+    /** Nulls are the smallest values, unless the query says otherwise. */
+    Expr.Order order() {
+        Expr key = parse();
+        boolean isDescending = !tokens.accept("asc") && tokens.accept("desc");
+        return new Expr.Order(
+                key,
+                isDescending,
+                tokens.accept("nulls", "first") || (!tokens.accept("nulls", "last") && !isDescending));
+    }
+
+    /** A whole number from zero up, or a parameter. */
+    int count() {
+        int offset = tokens.peek().start();
+        if (!(primary() instanceof Expr.Literal(Long number, int _)) || number < 0 || number >= Integer.MAX_VALUE / 2) {
+            throw tokens.text.error(ErrorCode.PARSING, offset, "expected a whole number from 0 to a billion");
+        }
+        return number.intValue();
+    }
+}

@@ -1,0 +1,207 @@
+package io.diagon.sql.syntax;
+
+import io.diagon.memory.MemoryAccount;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** Parses OpenSearch's dialect of SQL, in which double quotes make a string and backticks a name. */
+public final class SqlParser {
+    /** These words end an expression or a table, so a name like them needs backticks. */
+    private static final Set<String> RESERVED = Set.of(
+            "select",
+            "from",
+            "where",
+            "group",
+            "having",
+            "order",
+            "limit",
+            "offset",
+            "union",
+            "intersect",
+            "except",
+            "minus",
+            "on",
+            "join",
+            "inner",
+            "left",
+            "right",
+            "full",
+            "cross",
+            "as",
+            "and",
+            "or",
+            "when",
+            "then",
+            "else",
+            "using",
+            "natural");
+
+    private final Tokens tokens;
+    private final ExpressionParser expressions;
+
+    private SqlParser(Tokens tokens, Iterator<@Nullable Object> parameters) {
+        this.tokens = tokens;
+        this.expressions = new ExpressionParser(tokens, parameters, this::query);
+    }
+
+    /**
+     * @param parameters the values of the question marks
+     * @throws SearchException PARSING, with the place in the text
+     */
+    public static Statement parse(QueryText text, List<@Nullable Object> parameters, MemoryAccount memory) {
+        Tokens tokens = new Tokens(text, memory);
+        Iterator<@Nullable Object> values = parameters.iterator();
+        Statement statement = new SqlParser(tokens, values).statement();
+        tokens.accept(";");
+        if (tokens.peek().kind() != Token.Kind.END) {
+            throw tokens.expected("the end of the query");
+        }
+        if (values.hasNext()) {
+            throw tokens.expected("a question mark for each of [parameters]");
+        }
+        return statement;
+    }
+
+    static boolean isReserved(Token token) {
+        return token.kind() == Token.Kind.WORD && RESERVED.contains(token.lowerCase());
+    }
+
+    private Statement statement() {
+        if (tokens.accept("show", "tables")) {
+            return new Statement.ShowTables(tokens.accept("like") ? tokens.pattern() : "%");
+        }
+        if (tokens.accept("describe")) {
+            tokens.accept("tables", "like");
+            return new Statement.DescribeTables(
+                    tokens.pattern(), tokens.accept("columns", "like") ? tokens.pattern() : "%");
+        }
+        return new Statement.Query(query());
+    }
+
+    private Select query() {
+        return tokens.nested(() -> {
+            Map<String, Select> tables = new LinkedHashMap<>();
+            if (tokens.accept("with")) {
+                do {
+                    String name = tokens.name();
+                    tokens.expect("as");
+                    tokens.descend();
+                    tables.put(name, parenthesized());
+                } while (tokens.accept(","));
+            }
+            Select body = withTail(combination(false));
+            return tables.isEmpty() ? body : new Select.With(tables, body);
+        });
+    }
+
+    private Select parenthesized() {
+        tokens.expect("(");
+        Select query = query();
+        tokens.expect(")");
+        return query;
+    }
+
+    /** {@code INTERSECT} binds more tightly than the other operators. */
+    private Select combination(boolean isIntersection) {
+        Supplier<Select> operand =
+                () -> !isIntersection ? combination(true) : tokens.peek().is("(") ? parenthesized() : core();
+        Select left = operand.get();
+        while ((isIntersection ? Stream.of("intersect") : Stream.of("union", "except", "minus"))
+                .anyMatch(tokens.peek()::is)) {
+            tokens.descend();
+            Token operator = tokens.next();
+            boolean keepsDuplicates = operator.is("union") && !tokens.accept("distinct") && tokens.accept("all");
+            left = new Select.Combination(
+                    operator.is("minus") ? "except" : operator.lowerCase(),
+                    keepsDuplicates,
+                    left,
+                    operand.get(),
+                    operator.start());
+        }
+        return left;
+    }
+
+    private Select withTail(Select query) {
+        int start = tokens.peek().start();
+        List<Expr.Order> order = tokens.accept("order", "by") ? tokens.list(expressions::order) : List.of();
+        int limit = tokens.accept("limit") ? expressions.count() : -1;
+        int offset = 0;
+        if (limit >= 0 && tokens.accept(",")) {
+            offset = limit;
+            limit = expressions.count();
+        } else if (tokens.accept("offset")) {
+            offset = expressions.count();
+        }
+        Select.Tail tail = new Select.Tail(order, offset, limit);
+        if (query instanceof Select.Core core && core.tail().equals(Select.Tail.NONE)) {
+            return new Select.Core(
+                    core.isDistinct(), core.items(), core.from(), core.where(), core.groups(), core.having(), tail);
+        }
+        List<Select.Item> all = List.of(new Select.Item(new Expr.Star("", start), "*", ""));
+        return tail.equals(Select.Tail.NONE)
+                ? query
+                : new Select.Core(false, all, new Select.Derived(query, ""), null, List.of(), null, tail);
+    }
+
+    private Select core() {
+        tokens.expect("select");
+        boolean isDistinct = !tokens.accept("all") && tokens.accept("distinct");
+        return new Select.Core(
+                isDistinct,
+                tokens.list(this::item),
+                tokens.accept("from") ? from() : null,
+                tokens.accept("where") ? expressions.parse() : null,
+                tokens.accept("group", "by") ? tokens.list(expressions::parse) : List.of(),
+                tokens.accept("having") ? expressions.parse() : null,
+                Select.Tail.NONE);
+    }
+
+    private Select.Item item() {
+        int start = tokens.peek().start();
+        Expr value = tokens.accept("*") ? new Expr.Star("", start) : expressions.parse();
+        return new Select.Item(value, tokens.since(start), alias());
+    }
+
+    private String alias() {
+        if (tokens.accept("as")) {
+            return tokens.peek().kind() == Token.Kind.STRING ? tokens.next().text() : tokens.name();
+        }
+        return tokens.peek().isName() && !isReserved(tokens.peek()) ? tokens.name() : "";
+    }
+
+    private Select.From from() {
+        Select.From left = joins();
+        while (tokens.accept(",")) {
+            tokens.descend();
+            left = new Select.Join("inner", left, joins(), null);
+        }
+        return left;
+    }
+
+    private Select.From joins() {
+        Select.From left = table();
+        while (Stream.of("join", "inner", "cross", "left", "right", "full").anyMatch(tokens.peek()::is)) {
+            tokens.descend();
+            String type = tokens.peek().is("join")
+                    ? "inner"
+                    : tokens.next().lowerCase().replace("cross", "inner");
+            tokens.accept("outer");
+            tokens.expect("join");
+            left = new Select.Join(type, left, table(), tokens.accept("on") ? expressions.parse() : null);
+        }
+        return left;
+    }
+
+    private Select.From table() {
+        int offset = tokens.peek().start();
+        return tokens.peek().is("(")
+                ? new Select.Derived(parenthesized(), alias())
+                : new Select.Table(tokens.pattern(), alias(), offset);
+    }
+}

@@ -1,0 +1,31 @@
+package io.diagon.sql.syntax;
+
+import java.util.Locale;
+
+/**
+ * @param text of a string or a quoted name: without its quotes and escapes
+ * @param start offset in the query, in chars
+ */
+record Token(Kind kind, String text, int start, int end) {
+    enum Kind {
+        WORD,
+        QUOTED_NAME,
+        STRING,
+        NUMBER,
+        SYMBOL,
+        END
+    }
+
+    /** No word is reserved by the lexer, so a field may have the name of a keyword. */
+    boolean is(String keywordOrSymbol) {
+        return (kind == Kind.WORD || kind == Kind.SYMBOL) && text.equalsIgnoreCase(keywordOrSymbol);
+    }
+
+    boolean isName() {
+        return kind == Kind.WORD || kind == Kind.QUOTED_NAME;
+    }
+
+    String lowerCase() {
+        return text.toLowerCase(Locale.ROOT);
+    }
+}

@@ -1,0 +1,130 @@
+package io.diagon.sql.value;
+
+import java.math.BigDecimal;
+import java.nio.charset.Charset;
+import java.nio.charset.StandardCharsets;
+import java.time.LocalDate;
+import java.time.LocalDateTime;
+import java.time.LocalTime;
+import java.util.EnumMap;
+import java.util.Map;
+import java.util.Optional;
+import org.apache.calcite.rel.type.RelDataType;
+import org.apache.calcite.rel.type.RelDataTypeFactory;
+import org.apache.calcite.rel.type.RelDataTypeSystemImpl;
+import org.apache.calcite.rex.RexBuilder;
+import org.apache.calcite.rex.RexLiteral;
+import org.apache.calcite.rex.RexNode;
+import org.apache.calcite.sql.type.SqlTypeFactoryImpl;
+import org.apache.calcite.sql.type.SqlTypeName;
+import org.apache.calcite.util.DateString;
+import org.apache.calcite.util.NlsString;
+import org.apache.calcite.util.TimeString;
+import org.apache.calcite.util.TimestampString;
+import org.jspecify.annotations.Nullable;
+
+/** Types and constants in the form of Calcite. */
+public final class RelTypes {
+    private static final int NANO_DIGITS = 9;
+    private static final Map<Type, SqlTypeName> NAMES = new EnumMap<>(Map.of(
+            Type.BOOLEAN, SqlTypeName.BOOLEAN,
+            Type.INTEGER, SqlTypeName.INTEGER,
+            Type.LONG, SqlTypeName.BIGINT,
+            Type.FLOAT, SqlTypeName.REAL,
+            Type.DOUBLE, SqlTypeName.DOUBLE,
+            Type.KEYWORD, SqlTypeName.VARCHAR,
+            Type.DATE, SqlTypeName.DATE,
+            Type.TIME, SqlTypeName.TIME,
+            Type.TIMESTAMP, SqlTypeName.TIMESTAMP,
+            Type.UNDEFINED, SqlTypeName.NULL));
+
+    /** Thread-safe, like {@link #REX}. */
+    public static final RelDataTypeFactory FACTORY =
+            new SqlTypeFactoryImpl(new RelDataTypeSystemImpl() {
+                @Override
+                public int getMaxPrecision(SqlTypeName name) {
+                    return hasFraction(name) ? NANO_DIGITS : super.getMaxPrecision(name);
+                }
+
+                @Override
+                public int getDefaultPrecision(SqlTypeName name) {
+                    return hasFraction(name) ? NANO_DIGITS : super.getDefaultPrecision(name);
+                }
+            }) {
+                @Override
+                public Charset getDefaultCharset() {
+                    return StandardCharsets.UTF_8;
+                }
+            };
+
+    public static final RexBuilder REX = new RexBuilder(FACTORY);
+
+    private RelTypes() {}
+
+    private static boolean hasFraction(SqlTypeName name) {
+        return name == SqlTypeName.TIME || name == SqlTypeName.TIMESTAMP;
+    }
+
+    /** Nullable. */
+    public static RelDataType of(Type type) {
+        return FACTORY.createTypeWithNullability(
+                FACTORY.createSqlType(NAMES.getOrDefault(type, SqlTypeName.ANY)), true);
+    }
+
+    public static Type typeOf(RexNode expression) {
+        return typeOf(expression.getType());
+    }
+
+    public static Type typeOf(RelDataType type) {
+        SqlTypeName name = type.getSqlTypeName() == SqlTypeName.CHAR ? SqlTypeName.VARCHAR : type.getSqlTypeName();
+        return NAMES.entrySet().stream()
+                .filter(entry -> entry.getValue() == name)
+                .map(Map.Entry::getKey)
+                .findFirst()
+                .orElse(Type.STRUCT);
+    }
+
+    /** Returns empty for a value that Calcite has no literal for. */
+    public static Optional<RexNode> literal(@Nullable Object value, Type type) {
+        RelDataType relType = FACTORY.createTypeWithNullability(of(type), false);
+        return Optional.ofNullable(
+                switch (value) {
+                    case null -> REX.makeNullLiteral(of(type));
+                    case Object _ when type == Type.STRUCT -> null;
+                    case Boolean flag -> REX.makeLiteral(flag);
+                    case Long number -> REX.makeExactLiteral(BigDecimal.valueOf(number), relType);
+                    case Double number -> REX.makeApproxLiteral(number, relType);
+                    case String text ->
+                        StandardCharsets.UTF_8.newEncoder().canEncode(text)
+                                ? REX.makeLiteral(text, relType, true)
+                                : null;
+                    case LocalTime time -> REX.makeTimeLiteral(new TimeString(Values.toText(time)), NANO_DIGITS);
+                    case LocalDate date
+                    when hasFourDigits(date.getYear()) -> REX.makeDateLiteral(new DateString(date.toString()));
+                    case LocalDateTime time
+                    when hasFourDigits(time.getYear()) ->
+                        REX.makeTimestampLiteral(new TimestampString(Values.toText(time)), NANO_DIGITS);
+                    default -> null;
+                });
+    }
+
+    private static boolean hasFourDigits(int year) {
+        return year >= 1 && year <= 9999;
+    }
+
+    public static @Nullable Object valueOf(RexLiteral literal) {
+        return switch (literal.getValue4()) {
+            case null -> null;
+            case NlsString text -> text.getValue();
+            case Boolean flag -> flag;
+            default ->
+                switch (typeOf(literal)) {
+                    case INTEGER, LONG -> literal.getValueAs(Long.class);
+                    case DATE -> Values.convert(String.valueOf(literal.getValueAs(DateString.class)), Type.DATE);
+                    case TIME -> Values.convert(String.valueOf(literal.getValueAs(TimeString.class)), Type.TIME);
+                    case TIMESTAMP -> Times.toTimestamp(String.valueOf(literal.getValueAs(TimestampString.class)));
+                    default -> literal.getValueAs(Double.class);
+                };
+        };
+    }
+}

@@ -1,0 +1,156 @@
+package io.diagon.sql.value;
+
+import io.diagon.error.ErrorCode;
+import io.diagon.error.SearchException;
+import java.time.LocalDateTime;
+import java.time.LocalTime;
+import java.time.format.DateTimeFormatter;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.json.JsonMapper;
+
+/** Converts and compares values. A value that does not fit is a {@link SearchException} with the status 400. */
+public final class Values {
+    private static final int MAX_QUOTED = 100;
+    private static final Pattern NUMBER = Pattern.compile("[-+]?(\\d++\\.?+\\d*+|\\.\\d++)([eE][-+]?\\d++)?");
+
+    private Values() {}
+
+    public static SearchException invalid(String reason) {
+        return new SearchException(ErrorCode.ILLEGAL_ARGUMENT, reason);
+    }
+
+    static SearchException notA(Object value, Type type) {
+        String text = String.valueOf(value);
+        return invalid((value instanceof List
+                        ? "a field has several values, but one is needed ["
+                        : "the value is no " + type + " [")
+                + (text.length() > MAX_QUOTED ? text.substring(0, MAX_QUOTED) + "…" : text) + "]");
+    }
+
+    /** Converts each of several values. */
+    public static @Nullable Object convert(@Nullable Object value, Type type) {
+        if (value == null || type == Type.STRUCT || type == Type.UNDEFINED) {
+            return value;
+        }
+        if (value instanceof List<?> several) {
+            return several.stream().map(each -> convert(each, type)).toList();
+        }
+        return switch (type) {
+            case BOOLEAN -> toBoolean(value);
+            case INTEGER, LONG -> toLong(value);
+            case FLOAT -> (double) (float) toDouble(value);
+            case DOUBLE -> toDouble(value);
+            case DATE -> Times.toTimestamp(value).toLocalDate();
+            case TIME -> Times.toTimestamp(value).toLocalTime();
+            case TIMESTAMP -> Times.toTimestamp(value);
+            default -> toText(value);
+        };
+    }
+
+    public static boolean toBoolean(Object value) {
+        return switch (value) {
+            case Boolean flag -> flag;
+            case Number number -> number.doubleValue() != 0;
+            case String text when text.equalsIgnoreCase("true") || text.equals("1") -> true;
+            case String text when text.equalsIgnoreCase("false") || text.equals("0") -> false;
+            default -> throw notA(value, Type.BOOLEAN);
+        };
+    }
+
+    /** Returns a {@link Long} or a {@link Double}. */
+    public static Number toNumber(Object value) {
+        return switch (value) {
+            case Number number -> number;
+            case Boolean flag -> flag ? 1L : 0L;
+            case String text
+            when NUMBER.matcher(text.strip()).matches() -> {
+                try {
+                    yield Long.valueOf(text.strip());
+                } catch (NumberFormatException decimal) {
+                    if (Double.isInfinite(Double.parseDouble(text))) {
+                        throw notA(value, Type.DOUBLE);
+                    }
+                    yield Double.valueOf(text);
+                }
+            }
+            default -> throw notA(value, Type.DOUBLE);
+        };
+    }
+
+    /** Drops the decimals. */
+    public static long toLong(Object value) {
+        return toNumber(value).longValue();
+    }
+
+    public static double toDouble(Object value) {
+        return toNumber(value).doubleValue();
+    }
+
+    public static String toText(Object value) {
+        return switch (value) {
+            case List<?> _ -> throw notA(value, Type.KEYWORD);
+            case LocalDateTime time -> time.toLocalDate() + " " + toText(time.toLocalTime());
+            case LocalTime time -> DateTimeFormatter.ISO_LOCAL_TIME.format(time);
+            case Map<?, ?> object -> JsonMapper.shared().writeValueAsString(object);
+            default -> value.toString();
+        };
+    }
+
+    /** Texts have the order of their bytes in UTF-8, as in the engine. Values of different types convert to the type that is no text. */
+    public static int compare(Object one, Object other) {
+        if (one instanceof Long a && other instanceof Long b) {
+            return Long.compare(a, b);
+        }
+        if (one instanceof String a && other instanceof String b) {
+            return compareCodePoints(a, b);
+        }
+        if (Type.of(one).isTemporal() || Type.of(other).isTemporal()) {
+            return Times.toTimestamp(one).compareTo(Times.toTimestamp(other));
+        }
+        if ((one instanceof Boolean && other instanceof String)
+                || (one instanceof String && other instanceof Boolean)) {
+            return Boolean.compare(toBoolean(one), toBoolean(other));
+        }
+        return Double.compare(toDouble(one) + 0.0, toDouble(other) + 0.0); // the sum makes -0.0 equal to 0.0
+    }
+
+    private static int compareCodePoints(String one, String other) {
+        for (int i = 0; i < Math.min(one.length(), other.length()); i++) {
+            if (one.charAt(i) != other.charAt(i)) {
+                return Integer.compare(one.codePointAt(i), other.codePointAt(i));
+            }
+        }
+        return one.length() - other.length();
+    }
+
+    /** Returns a value that is equal to another one if they compare as equal. Fails for several values. */
+    public static @Nullable Object asKey(@Nullable Object value) {
+        if (value instanceof List) {
+            throw notA(value, Type.KEYWORD);
+        }
+        return value instanceof Double number ? (Object) (number + 0.0) : value;
+    }
+
+    /** An estimate of the heap of a value or of a row. */
+    public static long bytes(@Nullable Object value) {
+        return switch (value) {
+            case null -> 4;
+            case String text -> 48 + 2L * text.length();
+            case Object[] row -> {
+                long sum = 24;
+                for (Object each : row) {
+                    sum += bytes(each);
+                }
+                yield sum;
+            }
+            case Collection<?> several -> 40 + bytes(several.toArray());
+            case Map<?, ?> object -> 40L * object.size() + bytes(object.keySet()) + bytes(object.values());
+            case LocalDateTime _ -> 76;
+            default -> 28;
+        };
+    }
+}

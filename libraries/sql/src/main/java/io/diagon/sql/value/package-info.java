@@ -1,0 +1,5 @@
+/** The types of values, their conversions and their order. */
+@NullMarked
+package io.diagon.sql.value;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,73 @@
+package io.diagon.api;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.diagon.testing.Suite;
+import java.util.List;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
+
+class SecureSqlTest extends SecureClusterTest {
+    private static final String ROLE = """
+        {"cluster_permissions": ["cluster:admin/opensearch/sql"], "index_permissions": [{"index_patterns": ["whole"], "allowed_actions": ["read"],
+         "dls": "{\\"range\\": {\\"id\\": {\\"lt\\": 25}}}", "fls": ["~secret"]}]}""";
+
+    private static final RandomSql random = new RandomSql();
+    private static Client reader;
+
+    private static JsonNode query(Client user, JsonNode body) {
+        return JSON.readTree(
+                user.send("POST", "/_plugins/_sql", body.toString()).body());
+    }
+
+    @BeforeAll
+    static void fillIndices() {
+        StringBuilder bulk = new StringBuilder();
+        for (int id = 0; id < 50; id++) {
+            ObjectNode document = random.document(id);
+            bulk.append(id < 25 ? "{\"index\": {\"_index\": \"visible\"}}\n" + document + "\n" : "");
+            bulk.append("{\"index\": {\"_index\": \"whole\"}}\n")
+                    .append(document.put("secret", id))
+                    .append('\n');
+        }
+        List.of("/whole", "/visible")
+                .forEach(index -> ADMIN.ok("PUT", index, "{\"mappings\": " + RandomSql.MAPPINGS + "}"));
+        ADMIN.ok("POST", "/_bulk?refresh", bulk.toString());
+        reader = user("reader", ROLE);
+    }
+
+    @Test
+    void aRestrictedUserGetsTheRowsOfAnIndexWithOnlyTheVisibleData() {
+        for (int i = 0; i < Suite.volume(40, 2000); i++) {
+            String text = i == 0 ? "SELECT * FROM whole" : random.query("whole");
+            assertThat(RandomSql.rows(text, query(reader, SqlTest.body(text))))
+                    .as(text)
+                    .isEqualTo(RandomSql.rows(text, query(ADMIN, SqlTest.body(text.replace("whole", "visible")))));
+        }
+    }
+
+    @Test
+    void hiddenFieldsAndIndicesAreInNoAnswerAndNoHint() {
+        for (String text : List.of("SHOW TABLES LIKE %", "DESCRIBE TABLES LIKE %", "SELECT secrets FROM whole")) {
+            assertThat(query(reader, SqlTest.body(text)).toString().replace("secrets", ""))
+                    .doesNotContain("secret", "visible");
+        }
+        assertThat(query(reader, SqlTest.body("SELECT 1 FROM whole WHERE id IN (SELECT id FROM visible)"))
+                        .path("status")
+                        .asInt())
+                .isEqualTo(403);
+    }
+
+    @Test
+    void aCursorBelongsToItsUser() {
+        JsonNode cursor = query(ADMIN, SqlTest.body("SELECT id FROM whole").put("fetch_size", 2))
+                .asObject()
+                .retain("cursor");
+        assertThat(query(reader, cursor).has("datarows")).isFalse();
+        assertThat(reader.status("POST", "/_plugins/_sql/close", cursor.toString()))
+                .isNotEqualTo(200);
+        assertThat(query(ADMIN, cursor).path("size").asInt()).isEqualTo(2);
+    }
+}

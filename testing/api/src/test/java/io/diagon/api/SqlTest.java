@@ -1,0 +1,207 @@
+package io.diagon.api;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.diagon.testing.Poll;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.node.ObjectNode;
+
+class SqlTest extends SharedClusterTest {
+    static ObjectNode body(String query) {
+        return JsonMapper.shared().createObjectNode().put("query", query);
+    }
+
+    private static JsonNode post(JsonNode body) {
+        return rest.send("POST", "/_plugins/_sql", body.toString()).json();
+    }
+
+    @BeforeAll
+    static void fillIndices() throws Exception {
+        send("PUT", "/staff", """
+            {"settings": {"number_of_shards": 2, "number_of_replicas": 0}, "mappings": {"properties": {"team": {"type": "keyword"},
+             "age": {"type": "integer"}, "tags": {"type": "keyword"}, "big": {"type": "long"}, "extra": {"type": "flat_object"}}}}""");
+        index(
+                "staff",
+                List.of(
+                        """
+                {"name": "Ann Lee", "team": "a", "age": 30, "tags": ["x", "y"], "since": "2020-01-31T10:00:00Z", "big": 9007199254740993,
+                 "home": {"city": "Oslo"}, "extra": {"k": "v"}}""",
+                        "{\"name\": \"Bob Lee\", \"team\": \"a\", \"age\": 40, \"tags\": \"y\", \"since\": \"2021-06-01\", \"big\": 2, \"pay\": 1.1}",
+                        "{\"name\": \"=Cy, \\\"Jr\\\"\", \"team\": \"b\", \"note\": \"short\"}",
+                        "{\"age\": 25, \"note\": \"" + "long ".repeat(60) + "\"}"));
+        index("teams", List.of("{\"id\": \"a\", \"floor\": 1}", "{\"id\": \"c\", \"floor\": 3}"));
+        fill("many", 0, 2500);
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiterString = " => ", quoteCharacter = '~', textBlock = """
+        SELECT 7 / 2, 7 / 0, 0.06 + 0.01, -7 % 3, "it's", 'a' = 'A', 'ab' LIKE 'A_' => [[3,null,0.07,-1,"it's",false,true]]
+        SELECT DATE '2020-01-31' + INTERVAL 1 MONTH, WEEK('2008-02-20', 1), DATE_FORMAT('1998-01-02', '%D %M') => [["2020-02-29 00:00:00",8,"2nd January"]]
+        SELECT name, pay FROM staff WHERE pay = 1.1 => [["Bob Lee",1.1]]
+        SELECT age FROM staff WHERE NOT age = 30 ORDER BY age DESC => [[40],[25]]
+        SELECT age FROM staff ORDER BY age LIMIT 1, 2 => [[25],[30]]
+        SELECT count(*) FROM staff WHERE age NOT IN (30, NULL) => [[0]]
+        SELECT tags, home.city, extra.k, since FROM staff WHERE tags = 'x' => [[["x","y"],"Oslo","v","2020-01-31 10:00:00"]]
+        SELECT tags, count(*), avg(age) FROM staff GROUP BY tags => [[null,2,25.0],["x",1,30.0],["y",2,35.0]]
+        SELECT sum(age), count(age) FROM staff WHERE age > 99 => [[null,0]]
+        SELECT sum(big), max(big) FROM staff => [[9007199254740995,9007199254740993]]
+        SELECT length(n), c FROM (SELECT note AS n, count(*) AS c FROM staff GROUP BY note) t ORDER BY 1 => [[null,2],[5,1],[300,1]]
+        SELECT team, count(*) FILTER (WHERE age > 35) AS old FROM staff GROUP BY 1 HAVING old > 0 => [["a",1]]
+        SELECT count(DISTINCT tags), max(since), min(name) FROM staff WHERE team = 'a' => [[2,"2021-06-01 00:00:00","Ann Lee"]]
+        SELECT count(DISTINCT text), count(*) FROM many => [[2500,2500]]
+        SELECT count(DISTINCT n) FROM many WHERE n >= 100 => [[2400]]
+        SELECT name, highlight(name) FROM staff WHERE match(name, 'ann lee', operator='AND') => [["Ann Lee",["<em>Ann</em> <em>Lee</em>"]]]
+        SELECT floor, sum(age) FROM staff s JOIN teams t ON s.team = t.id WHERE match(s.name, 'lee') GROUP BY floor => [[1,70]]
+        SELECT team, id FROM staff FULL JOIN teams ON team = id AND age < 35 ORDER BY 1, 2 => [[null,null],[null,"c"],["a",null],["a","a"],["b",null]]
+        SELECT count(*) FROM staff, teams, many WHERE team = id AND n = age + floor => [[2]]
+        SELECT age FROM staff s WHERE age = (SELECT max(age) FROM staff WHERE team = s.team) => [[40]]
+        SELECT id, (SELECT count(*) FROM staff WHERE team = id) FROM teams ORDER BY id => [["a",2],["c",0]]
+        SELECT id FROM teams WHERE NOT EXISTS (SELECT 1 FROM staff WHERE team = id) => [["c"]]
+        SELECT id FROM teams WHERE id NOT IN (SELECT team FROM staff) => []
+        WITH t AS (SELECT team FROM staff) SELECT * FROM t EXCEPT SELECT id FROM teams UNION ALL SELECT 'z' ORDER BY 1 => [[null],["b"],["z"]]
+        SELECT rank() OVER (ORDER BY team), sum(age) OVER (ORDER BY team) FROM staff => [[1,25],[2,95],[2,95],[4,95]]
+        SELECT lag(age) OVER (ORDER BY age), max(age) OVER (ORDER BY age ROWS BETWEEN 1 PRECEDING AND 1 FOLLOWING) FROM staff => [[null,25],[null,30],[25,40],[30,40]]
+        """)
+    void aQueryHasTheseRows(String query, String rows) {
+        JsonNode response = post(body(query));
+        assertThat(response.path("datarows").toString()).as(response.toString()).isEqualTo(rows);
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiterString = " => ", quoteCharacter = '~', textBlock = """
+        SELECT agee FROM staff => unknown field [agee] did you mean [age]? (line 1, column 8
+        SELECT uper(name) FROM staff => unknown function [uper] did you mean [upper]?
+        SELECT age FROM staff WHERE => expected an expression (line 1, column 28, at the end)
+        SELECT age, count(*) FROM staff => [age] must be in GROUP BY
+        SELECT age FROM staff WHERE since > 'soon' => the value is no timestamp [soon] (line 1, column 35
+        SELECT upper(tags) FROM staff => several values
+        SELECT (SELECT age FROM staff) => more than one row
+        SELECT 9223372036854775807 + 1 => out of range
+        SELECT repeat('ab', 9999999) => at most [1048576] characters
+        SELECT age FROM staff WHERE match(name, 'lee') OR age + 1 = 2 => a relevance function must be in WHERE
+        SELECT repeat('a', 60) REGEXP '(.*a){30}b' => steps for one value
+        DELETE FROM staff => expected SELECT
+        """)
+    void aMistakeIsNamed(String query, String details) {
+        JsonNode response = post(body(query));
+        assertThat(response.at("/error/details").asString(""))
+                .as(response.toString())
+                .contains(details);
+        assertThat(response.path("status").asInt()).isEqualTo(400);
+    }
+
+    @Test
+    void deepAndLargeQueriesAreRefused() {
+        for (String query : List.of(
+                "SELECT " + "(".repeat(5000) + "1",
+                "SELECT 1" + " + 1".repeat(5000),
+                "SELECT " + "NOT ".repeat(5000) + "true",
+                "SELECT " + "CASE ".repeat(30) + "1" + " WHEN 1 THEN 1 WHEN 2 THEN 2 END".repeat(30),
+                "SELECT 1" + " UNION SELECT 1".repeat(50))) {
+            assertThat(post(body(query)).at("/error/details").asString()).contains("at most");
+        }
+    }
+
+    @Test
+    void theSchemaHasNamesAliasesAndTheTypesOfTheMapping() {
+        ObjectNode request = body("SELECT s.name, since AS t, age + ?, home FROM staff s WHERE team = ?");
+        request.set(
+                "parameters",
+                JsonMapper.shared()
+                        .readTree("[{\"type\": \"double\", \"value\": 1}, {\"type\": \"string\", \"value\": \"a\"}]"));
+        request.set("filter", JsonMapper.shared().readTree("{\"range\": {\"age\": {\"lt\": 35}}}"));
+        assertThat(post(request).toString()).isEqualTo("""
+            {"schema":[{"name":"name","type":"text"},{"name":"since","alias":"t","type":"timestamp"},{"name":"age + ?","type":"double"},\
+            {"name":"home","type":"object"}],"datarows":[["Ann Lee","2020-01-31 10:00:00",31.0,{"city":"Oslo"}]],"total":1,"size":1,"status":200}""");
+        assertThat(post(body("SHOW TABLES LIKE 't%'")).at("/datarows/0/2").asString())
+                .isEqualTo("teams");
+        assertThat(post(body("DESCRIBE TABLES LIKE 'staff' COLUMNS LIKE 'si%'"))
+                        .at("/datarows/0/5")
+                        .asString())
+                .isEqualTo("timestamp");
+    }
+
+    @Test
+    void csvEscapesFormulasAndRawDoesNot() throws Exception {
+        String query = body("SELECT name AS n, age FROM staff WHERE team = 'b'").toString();
+        assertThat(send("POST", "/_plugins/_sql?format=csv", query)).isEqualTo("n,age\n\"'=Cy, \"\"Jr\"\"\",");
+        assertThat(send("POST", "/_plugins/_sql?format=raw", query)).isEqualTo("n|age\n\"=Cy, \"\"Jr\"\"\"|");
+    }
+
+    @Test
+    void aCursorReturnsEachRowOnce() throws Exception {
+        List<Integer> numbers = new ArrayList<>();
+        JsonNode page =
+                post(body("SELECT n * 2 FROM many WHERE n < 250 ORDER BY n").put("fetch_size", 100));
+        assertThat(page.path("total").asInt()).isEqualTo(250);
+        while (true) {
+            page.path("datarows").forEach(row -> numbers.add(row.get(0).asInt() / 2));
+            if (!page.has("cursor")) {
+                break;
+            }
+            page = post(page.asObject().retain("cursor"));
+        }
+        assertThat(numbers).isEqualTo(IntStream.range(0, 250).boxed().toList());
+        JsonNode cursor =
+                post(body("SELECT n FROM many").put("fetch_size", 1)).asObject().retain("cursor");
+        send("POST", "/_plugins/_sql/close", cursor.toString());
+        assertThat(post(cursor).path("status").asInt()).isEqualTo(404);
+    }
+
+    @Test
+    void theEngineFiltersSortsAndGroups() throws Exception {
+        String groups = send(
+                "POST",
+                "/_plugins/_sql/_explain",
+                body("SELECT team, sum(age) FROM staff WHERE name LIKE 'a%' GROUP BY team")
+                        .toString());
+        assertThat(groups)
+                .contains("GroupSearch", "composite", "wildcard")
+                .doesNotContain("HashAggregate", "\"Filter\"");
+        String rows = send(
+                "POST",
+                "/_plugins/_sql/_explain",
+                body("SELECT age FROM staff WHERE age > 1 ORDER BY since LIMIT 3")
+                        .toString());
+        assertThat(rows).contains("size: 3", "docvalue_fields").doesNotContain("\"Sort\"", "source: true");
+    }
+
+    @Test
+    void limitsOfRowsAndOfMemoryAreNeverSilent() throws Exception {
+        send(
+                "PUT",
+                "/_cluster/settings",
+                "{\"transient\": {\"plugins.query.size_limit\": 5, \"indices.breaker.request.limit\": \"20mb\"}}");
+        try {
+            JsonNode cut = post(body("SELECT n FROM many"));
+            assertThat(cut.path("datarows")).hasSize(5);
+            assertThat(cut.path("truncated").asBoolean()).isTrue();
+            assertThat(post(body("SELECT count(DISTINCT a.n * 10000 + b.n) FROM many a, many b"))
+                            .path("status")
+                            .asInt())
+                    .isEqualTo(429);
+        } finally {
+            send("PUT", "/_cluster/settings", "{\"transient\": {\"*\": null}}");
+        }
+    }
+
+    @Test
+    void aQueryIsATaskThatCanBeCancelled() throws Exception {
+        CompletableFuture<JsonNode> endless = CompletableFuture.supplyAsync(
+                () -> post(body("SELECT count(*) FROM many a, many b, many c WHERE a.n + b.n < c.n")));
+        Poll.until(
+                "the query is a task",
+                () -> rest.text("GET", "/_tasks?detailed&actions=*/sql", "").contains("many c"));
+        send("POST", "/_tasks/_cancel?actions=*/sql", "");
+        assertThat(endless.join().at("/error/type").asString()).isEqualTo("task_cancelled_exception");
+    }
+}
