@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 import tools.jackson.databind.JsonNode;
 
-/** The options that say what moves, and whether its documents come from a snapshot. */
+/** These options select the indices and definitions, and name a snapshot. */
 final class SourceOptions {
     @Option(
             names = "--snapshot",

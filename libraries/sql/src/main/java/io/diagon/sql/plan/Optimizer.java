@@ -15,7 +15,7 @@ import org.apache.calcite.sql2rel.RelDecorrelator;
 import org.apache.calcite.sql2rel.RelFieldTrimmer;
 import org.apache.calcite.tools.RelBuilder;
 
-/** Applies fixed rules of Calcite: subqueries become joins, filters move down, and joins get their order. A plan over one table needs none of them. */
+/** Applies fixed rules of Calcite: they turn subqueries into joins, push filters down and order joins. A plan over one table skips them. */
 final class Optimizer {
     /** Only inner joins change their order. */
     private static final RelOptRule TO_MULTI_JOIN = JoinToMultiJoinRule.Config.DEFAULT

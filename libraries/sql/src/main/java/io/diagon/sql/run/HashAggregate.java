@@ -24,7 +24,7 @@ import org.apache.calcite.sql.SqlKind;
 public record HashAggregate(Operator input, List<Integer> keys, List<AggregateCall> calls) implements Operator {
     private static final int BYTES_OF_A_GROUP = 100;
 
-    /** A result without an order is sorted by its keys, as in OpenSearch. Nobody reads that of more groups without a sort. */
+    /** Up to this many groups are sorted by their keys, as in OpenSearch. A larger result is not worth the sort. */
     private static final int MAX_SORTED_GROUPS = 10_000;
 
     @Override
