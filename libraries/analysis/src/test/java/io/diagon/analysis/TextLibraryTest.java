@@ -147,7 +147,8 @@ class TextLibraryTest {
                         ".+",
                         "replacement",
                         "$0".repeat(1000)),
-                attack("x".repeat(20_000), "bytes of tokens", "ngram", "max_gram", "100000"),
+                // A character of three bytes reaches this limit well before that of the time, also on a slow machine.
+                attack("€".repeat(20_000), "bytes of tokens", "ngram", "max_gram", "100000"),
                 attack("a", "heap", "min_hash", "hash_count", "2000000000"),
                 arguments(
                         "a",
