@@ -90,7 +90,9 @@ final class SqlEndpoint implements RestEndpoint {
     private RestResponse close(RestRequest request) {
         request.json().required("cursor");
         return run(request, sql -> {
-            sql.cluster().closeScroll(sql.request().scrollId());
+            if (!sql.request().scrollId().isEmpty()) {
+                sql.cluster().closeScroll(sql.request().scrollId());
+            }
             return RestResponse.object(json -> json.writeBooleanProperty("succeeded", true));
         });
     }
