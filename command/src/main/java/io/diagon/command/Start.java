@@ -31,7 +31,7 @@ import picocli.CommandLine.Option;
             "The directory remembers all options but -E. Lasting settings go into its file diagon.yaml, and options of the JVM into DIAGON_JAVA_OPTS."
         })
 final class Start implements Callable<Integer> {
-    private static final Duration TIMEOUT = Duration.ofMinutes(2);
+    private static final Duration TIMEOUT = Duration.ofMinutes(5);
     private static final Duration POLL = Duration.ofMillis(50);
 
     @Mixin
