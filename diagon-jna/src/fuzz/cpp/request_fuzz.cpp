@@ -4,6 +4,7 @@
 #include "request_generator.h"
 #include "request_seeds.h"
 #include "search/search.h"
+#include "table_generator.h"
 #include "wire_mutator.h"
 
 namespace {
@@ -22,6 +23,7 @@ std::string draw(unsigned seed) {
   fuzz::RequestGenerator generator(seed);
   bool fetches = seed % 8 == 0;
   auto shard = static_cast<char>(seed / 8 % shards().size() * kKinds);
+  if (seed % 8 == 1) return shard + fuzz::TableGenerator(seed).search().SerializeAsString();
   return static_cast<char>(shard + (fetches ? 1 : 0)) +
          (fetches ? generator.fetch().SerializeAsString() : generator.search().SerializeAsString());
 }

@@ -50,7 +50,7 @@ set(proto_sources)
 file(MAKE_DIRECTORY ${proto_out})
 # The engine does not need the messages between masters and coordinators.
 file(GLOB protos CONFIGURE_DEPENDS ${proto_root}/diagon/v1/*.proto)
-list(FILTER protos INCLUDE REGEX "/(aggregation|cache|common|mapping|partial_aggregation|profile|query|restriction|script|search|shard|spelling|text|view|write)\\.proto$")
+list(FILTER protos INCLUDE REGEX "/(aggregation|cache|common|mapping|partial_aggregation|profile|query|restriction|script|search|shard|spelling|table|text|view|write)\\.proto$")
 foreach(source ${protos})
   get_filename_component(name ${source} NAME_WE)
   set(generated ${proto_out}/diagon/v1/${name}.pb.cc ${proto_out}/diagon/v1/${name}.pb.h)
@@ -89,6 +89,7 @@ endfunction()
 # Highway includes these files once for each instruction set, so they compile alone. The ABI uses whole namespaces, and operator new must not be inlined.
 file(GLOB sources columns/code_kernels.cpp postings/kernels.cpp abi/diagon.cpp base/allocation_guard.cpp)
 # The long batches come first, so that no core waits for the last one.
+add_batch(sources tables query/computed/*.cpp aggregate/table/*.cpp search/computed_*.cpp)
 add_batch(sources query query/*.cpp)
 add_batch(sources search search/*.cpp)
 add_batch(sources aggregate aggregate/*.cpp)

@@ -98,6 +98,9 @@ static std::unique_ptr<Aggregator> make_any(const v1::Aggregation& a, const Aggr
     case v1::Aggregation::kJoin: return make_join(a, context);
     case v1::Aggregation::kGeoBounds: return make_geo_bounds(a.geo_bounds().source(), context);
     case v1::Aggregation::kGeoCentroid: return make_geo_centroid(a.geo_centroid(), context);
+    case v1::Aggregation::kTable:
+      if (!context.is_top_level(a)) reject_argument("a table cannot be a sub-aggregation");
+      return a.table().is_grouped() ? make_groups(a.table(), context) : make_rows(a.table(), context);
     default: break;
   }
   throw Error(ErrorCode::kIllegalArgument, "aggregation [" + a.name() + "] has an unknown type");

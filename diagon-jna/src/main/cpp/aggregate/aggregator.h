@@ -257,6 +257,8 @@ std::unique_ptr<Aggregator> make_matrix_stats(const v1::MatrixStatsAggregation& 
                                               const AggregationContext& context);
 std::unique_ptr<Aggregator> make_cardinality(const v1::CardinalityAggregation& aggregation,
                                              const AggregationContext& context);
+std::unique_ptr<Aggregator> make_groups(const v1::TableAggregation& aggregation, const AggregationContext& context);
+std::unique_ptr<Aggregator> make_rows(const v1::TableAggregation& aggregation, const AggregationContext& context);
 
 // Runs all aggregations of a request on one shard.
 class ShardAggregator {

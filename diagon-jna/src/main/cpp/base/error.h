@@ -25,6 +25,7 @@ enum class ErrorCode : int32_t {
   kCorruptIndex = 18,
   kIo = 19,
   kShardNotFound = 20,
+  kUnsupportedOperation = 35,
   kIllegalState = 36,
   kAggregationExecution = 37,
   kNumberFormat = 38,
@@ -71,6 +72,10 @@ struct RemoteFailure final : std::runtime_error {
 
 [[noreturn]] inline void reject_argument(const std::string& reason) {
   throw Error(ErrorCode::kIllegalArgument, reason);
+}
+
+[[noreturn]] inline void fail_unsupported(const std::string& reason) {
+  throw Error(ErrorCode::kUnsupportedOperation, reason);
 }
 
 // How the reason of an invalid argument of a query begins.

@@ -20,7 +20,7 @@ namespace diagon {
 // An index of the values of a column, which a query builds on first use.
 class ColumnIndex {
  public:
-  enum Kind { kShapes, kTermHashes, kKinds };
+  enum Kind { kShapes, kTermHashes, kTermLengths, kKinds };
 
   virtual ~ColumnIndex() = default;
 };

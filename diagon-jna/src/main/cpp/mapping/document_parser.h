@@ -31,6 +31,7 @@ class FieldSink {
   // An input of a completion field with contexts. Each is the number of its definition and its value, see Completion.
   virtual void completion(const FieldDef& field, const std::vector<std::string>& contexts, std::string_view term) = 0;
   virtual void exists(const FieldDef&) {}           // the field has a value, maybe without a term
+  virtual void too_long(const FieldDef&) {}         // the value is above ignore_above
   virtual void ignored(const FieldDef& field) = 0;  // the value is malformed
   // The values between these calls belong to a nested document. It may have nested documents itself.
   virtual void begin_nested(const NestedDef& nested) = 0;

@@ -405,7 +405,7 @@ void ValueParser::string(const FieldDef& field, std::string_view value) {
     return;
   }
   if (field.ignore_above > 0 && value.size() > field.ignore_above && count_code_points(value) > field.ignore_above)
-    return;
+    return sink_.too_long(field);
   if (field.type == v1::BINARY) {
     if (!field.doc_values && !field.stored) return;
     constexpr std::string_view kBase64 = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/=-_\r\n";

@@ -112,6 +112,7 @@ std::unique_ptr<FieldComparator> make_field_comparator(const v1::SortField& sort
     case v1::SortField::kDoc: return doc_comparator(context.snapshot, sort.descending(), std::nullopt);
     case v1::SortField::kShardDoc: return doc_comparator(context.snapshot, sort.descending(), shard_ordinal);
     case v1::SortField::kScript: return script_comparator(sort, context);
+    case v1::SortField::kComputed: return computed_comparator(sort, context);
     case v1::SortField::kField: break;
     case v1::SortField::KEY_NOT_SET: throw Error(ErrorCode::kParsing, "sort field without a key");
   }

@@ -8,6 +8,7 @@
 #include <set>
 
 #include "query/compiler.h"
+#include "query/complete_fields.h"
 #include "query/knn_search.h"
 #include "query/percolate/documents.h"
 #include "query/profiler.h"
@@ -124,6 +125,7 @@ bool may_have_helpers(const v1::ShardSearchRequest& request) {
 
 void run_query(const QueryContext& context, const v1::ShardSearchRequest& request, uint32_t ordinal,
                v1::ShardSearchResponse& response) {
+  for (const std::string& field : request.complete_fields()) require_all_values(context, field);
   Profiler* const profiler = context.profiler;
   if (request.hybrid_depth() > 0) {
     auto run = [&] { search_hybrid(context, request, ordinal, response); };

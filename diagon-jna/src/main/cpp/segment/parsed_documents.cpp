@@ -131,6 +131,9 @@ class ParsedDocuments::Builder final : public FieldSink {
   void exists(const FieldDef& field) override {
     for_each_document(field, [&](uint32_t document) { add_name(field, document); });
   }
+  void too_long(const FieldDef& field) override {
+    if (field.has_column()) exists(field);
+  }
   void doc_count(int64_t count) override {
     if (count > 1) add({&metadata_fields().doc_count, count, {}, 0, Value::Kind::kNumber});
   }

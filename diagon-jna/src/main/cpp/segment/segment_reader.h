@@ -38,7 +38,8 @@ struct StoredDocument {
 // Numbers, dates and booleans have no terms: queries on them read the column. They therefore have a column even if the
 // mapping has doc_values: false and index: true; the schema keeps aggregations and sorts from using it. The field
 // "_field_names" has the names of those fields of a document that have neither a length nor a column, "_ignored" those
-// with a value that was not indexed, and "_routing" the routing values.
+// with a value that was not indexed, and "_routing" the routing values. A field with a column is in "_field_names" if
+// a value was above its ignore_above.
 class SegmentReader {
  public:
   virtual ~SegmentReader() = default;

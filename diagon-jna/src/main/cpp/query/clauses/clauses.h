@@ -98,6 +98,8 @@ const std::string* field_of(const v1::Query& query);
 // For a query whose field_of has a DerivedField::definition.
 WeightPtr compile_derived(Compiler& compiler, const v1::Query& query, float boost);
 WeightPtr compile_expr(Compiler& compiler, const v1::ExprQuery& query);
+WeightPtr compile_computed(Compiler& compiler, const v1::Program& spec);
+WeightPtr compile_doc_range(Compiler& compiler, const v1::DocRangeQuery& range);
 WeightPtr compile_geo(Compiler& compiler, const v1::GeoQuery& query, float boost);
 WeightPtr compile_percolate(Compiler& compiler, const v1::PercolateQuery& query);
 WeightPtr compile_geo_shape(Compiler& compiler, const v1::GeoShapeQuery& query, float boost);

@@ -40,6 +40,41 @@ bool matches(std::u32string_view pattern, std::string_view text, bool fold) {
   return p == pattern.size();
 }
 
+// Rejects most terms without decoding them: a match contains the longest run of ASCII characters of the pattern.
+class LiteralFilter {
+ public:
+  explicit LiteralFilter(std::u32string_view pattern) {
+    std::string run;
+    for (char32_t c : pattern) {
+      if (c >= 0x80 || c == 'i' || c == 'k')  // these two are also the lower case of characters beyond ASCII
+        run.clear();
+      else if (run += static_cast<char>(c | kCaseBit); run.size() > literal_.size() && run.size() <= kBlock)
+        literal_ = run;
+    }
+  }
+
+  // Compares the first, the middle and the last byte of the literal at kBlock places at once.
+  bool may_match(std::string_view term) const noexcept {
+    if (literal_.empty() || term.size() < kBlock + literal_.size()) return true;
+    using Bytes = char __attribute__((vector_size(kBlock)));
+    const size_t last = literal_.size() - 1, last_place = term.size() - last - kBlock;
+    auto differences = [&](size_t place, size_t i) {
+      Bytes bytes;
+      std::memcpy(&bytes, term.data() + std::min(place, last_place) + i, kBlock);
+      return (bytes | kCaseBit) ^ literal_[i];
+    };
+    Bytes found{};
+    for (size_t place = 0; place < last_place + kBlock; place += kBlock)
+      found |= (differences(place, 0) | differences(place, last / 2) | differences(place, last)) == 0;
+    return std::bit_cast<__int128>(found) != 0;
+  }
+
+ private:
+  static constexpr char kCaseBit = 0x20;
+  static constexpr size_t kBlock = 16;
+  std::string literal_;
+};
+
 }  // namespace
 
 std::string fold_case(std::string_view text) { return map_code_points(text, u_tolower); }
@@ -72,8 +107,8 @@ TermMatcher wildcard_matcher(std::string_view pattern, bool case_insensitive) {
     units.push_back(c);
     if (literal) append_utf8(prefix, c);
   }
-  return {std::move(prefix), [units = std::move(units), case_insensitive](std::string_view term) {
-            return matches(units, term, case_insensitive);
+  return {std::move(prefix), [filter = LiteralFilter(units), units, case_insensitive](std::string_view term) {
+            return filter.may_match(term) && matches(units, term, case_insensitive);
           }};
 }
 

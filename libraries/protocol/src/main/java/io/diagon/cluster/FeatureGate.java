@@ -14,17 +14,19 @@ import java.util.Map;
  * @param levels the first feature level of each field, value of an enum and method that is newer than version 1.0, by its full name
  */
 public record FeatureGate(Map<String, Integer> levels) {
-    /** {@code ProtocolCompatibilityTest} fails until every addition to the {@code .proto} files is here. */
+    /** {@code ProtocolCompatibilityTest} fails until every new method, and every addition to a released type, is here. */
     public static final FeatureGate PROTOCOL = new FeatureGate(Map.ofEntries(
             // It never leaves the process of a data node.
             Map.entry("diagon.v1.WriteBatch.gc_deletes_millis", 1),
+            // Only SQL and PPL send these, and both are part of 1.0.0. An older data node refuses all but the last.
+            Map.entry("diagon.v1.Query.computed", 1),
+            Map.entry("diagon.v1.Query.doc_range", 1),
+            Map.entry("diagon.v1.SortField.computed", 1),
+            Map.entry("diagon.v1.Aggregation.table", 1),
+            Map.entry("diagon.v1.PartialAggregation.table", 1),
+            Map.entry("diagon.v1.ShardSearchRequest.complete_fields", 1),
             // An older master creates the index without its history. `diagon migrate` notices that, and stops.
-            Map.entry("diagon.v1.CreateIndexCommand.history", 1),
-            Map.entry("diagon.v1.IndexHistory.creation_millis", 1),
-            Map.entry("diagon.v1.IndexHistory.rollover_millis", 1),
-            Map.entry("diagon.v1.IndexHistory.RolloverMillisEntry.key", 1),
-            Map.entry("diagon.v1.IndexHistory.RolloverMillisEntry.value", 1),
-            Map.entry("diagon.v1.IndexHistory.backing", 1)));
+            Map.entry("diagon.v1.CreateIndexCommand.history", 1)));
 
     /**
      * Reads the message only while an upgrade is unfinished.

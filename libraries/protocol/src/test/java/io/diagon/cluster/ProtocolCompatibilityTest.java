@@ -20,6 +20,7 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -63,6 +64,16 @@ class ProtocolCompatibilityTest {
                 .containsExactlyInAnyOrder("M.a 1 INT32", "M.b 2 BOOL", "M.a 1 STRING", "M.d 4 BOOL");
     }
 
+    @Test
+    void onlyTheFieldsOfANewTypeNeedNoLevel() {
+        assertThat(problems(
+                        Set.of("M.a 1 Empty"),
+                        Set.of("M.a 1 Empty", "Empty.b 1 New", "New.c 1 BOOL", "NewService.Call M M"),
+                        new FeatureGate(Map.of())))
+                .extracting(problem -> problem.split(": ")[1])
+                .containsExactlyInAnyOrder("Empty.b 1 New", "NewService.Call M M");
+    }
+
     @ParameterizedTest
     @ValueSource(strings = {"diagon.v1.ClusterRecord.node_put", "diagon.v1.Node.roles", "diagon.v1.NodeRole.DATA"})
     void theGateRefusesANewerFieldAtAnyDepth(String name) {
@@ -78,15 +89,28 @@ class ProtocolCompatibilityTest {
     }
 
     private static List<String> problems(Set<String> released, Set<String> current, FeatureGate gate) {
+        Set<String> words = released.stream()
+                .flatMap(line -> Stream.concat(Stream.of(owner(line)), Stream.of(line.split(" "))))
+                .collect(Collectors.toSet());
         return Stream.concat(
                         released.stream()
                                 .filter(line -> !current.contains(line))
                                 .map(line -> "the last release needs this unchanged: " + line),
                         current.stream()
                                 .filter(line -> !released.contains(line)
+                                        && !isOfNewType(line, words)
                                         && !gate.levels().containsKey(line.split(" ")[0]))
                                 .map(line -> "give this a level in FeatureGate.PROTOCOL: " + line))
                 .toList();
+    }
+
+    /** Only a new field or method leads to a new type, and that has a level. */
+    private static boolean isOfNewType(String line, Set<String> releasedWords) {
+        return line.matches("\\S+ \\d.*") && !releasedWords.contains(owner(line));
+    }
+
+    private static String owner(String line) {
+        return line.split(" ")[0].replace("diagon.v1.", "").replaceFirst("\\.\\w+$", "");
     }
 
     private static void describe(Descriptor type, Set<String> lines) {

@@ -114,6 +114,9 @@ public final class AggregationReducer {
                         .addAllStates(partials.stream()
                                 .flatMap(partial -> partial.getScriptedMetric().getStatesList().stream())
                                 .toList());
+            case TABLE ->
+                partials.forEach(partial ->
+                        merged.getTableBuilder().addAllShards(partial.getTable().getShardsList()));
             case CARDINALITY -> merged.setCardinality(HyperLogLog.merge(partials));
             case COMPOSITE -> merged.setTerms(CompositeMerger.merge(aggregation, partials, this));
             case AUTO_HISTOGRAM ->

@@ -1,0 +1,118 @@
+#include "aggregate/table/group_table.h"
+
+#include "base/also_avx2.h"
+#include "base/hash.h"
+
+namespace diagon {
+namespace {
+
+// The mask keeps the tuples of a forged file within the array.
+DIAGON_ALSO_AVX2 void pack_codes(const int64_t* values, const uint8_t* nulls, uint64_t base, uint64_t mask,
+                                 uint32_t shift, size_t rows, uint64_t* __restrict words) noexcept {
+  for (size_t i = 0; i < rows; ++i) {
+    const uint64_t present = nulls == nullptr ? mask : mask & (uint64_t{nulls[i]} - 1);
+    words[i] |= ((static_cast<uint64_t>(values[i]) - base) & present) << shift;
+  }
+}
+
+}  // namespace
+
+GroupTable::GroupTable(const std::vector<StepBounds>& columns, const AggregationContext& context) : context_(context) {
+  uint32_t used = 0;  // bits of the last word
+  auto take = [&](uint32_t bits) -> Bits {
+    if (bits == 0) return {};
+    if (used + bits > 64) ++words_, used = 0;
+    return {words_ - 1, std::exchange(used, used + bits), UINT64_MAX >> (64 - bits)};
+  };
+  for (const StepBounds& each : columns)
+    columns_.push_back({static_cast<uint64_t>(each.min), take(std::bit_width(each.span())), take(each.may_be_null)});
+  // Clearing eight cells of the array costs less than hashing one match.
+  constexpr uint32_t kMaxArrayBits = 22, kCellsPerMatch = 8;
+  const bool has_array =
+      words_ == 1 && used <= kMaxArrayBits && (uint64_t{1} << used) / kCellsPerMatch <= context.max_matches;
+  reserve_memory(context, words_ * sizeof(batch_[0]) + (has_array ? sizeof(uint32_t) << used : 0));
+  batch_.resize(words_);
+  if (has_array) array_.resize(size_t{1} << used);
+}
+
+void GroupTable::set_column(size_t column, const int64_t* values, const uint8_t* nulls, size_t rows) noexcept {
+  for (size_t word = 0; column == 0 && word < words_; ++word) std::fill_n(batch_[word].begin(), rows, 0);
+  const auto [base, code, null] = columns_[column];
+  pack_codes(values, null.mask == 0 ? nullptr : nulls, base, code.mask, code.shift, rows, batch_[code.word].data());
+  uint64_t* __restrict words = batch_[null.word].data();
+  for (size_t i = 0; null.mask != 0 && i < rows; ++i) words[i] |= uint64_t{nulls[i]} << null.shift;
+}
+
+inline uint32_t GroupTable::add(size_t row) {
+  for (const auto& word : batch_) tuples_.push_back(word[row]);
+  return ++size_;
+}
+
+void GroupTable::find_or_add(size_t rows, uint32_t* numbers) {
+  make_room(rows);
+  if (array_.empty()) return words_ == 1 ? probe<true>(rows, numbers) : probe<false>(rows, numbers);
+  const uint64_t* tuples = batch_[0].data();
+  uint32_t* array = array_.data();
+  for (size_t i = 0; i < rows; ++i) {
+    uint32_t& cell = array[tuples[i]];
+    if (cell == 0) [[unlikely]]
+      cell = add(i);
+    numbers[i] = cell - 1;
+  }
+}
+
+template <bool kIsOneWord>
+void GroupTable::probe(size_t rows, uint32_t* numbers) {
+  constexpr size_t kAhead = 16;
+  const size_t words = kIsOneWord ? 1 : words_, mask = slots_.size() - 1;
+  const int shift = std::countl_zero(mask);
+  uint64_t* slots = slots_.data();
+  std::array<uint64_t, kProgramRows + kAhead> hashes;
+  std::fill_n(hashes.begin(), rows + kAhead, 0);
+  for (size_t word = 0; word < words; ++word) {
+    for (size_t i = 0; i < rows; ++i) hashes[i] = mix_bits(hashes[i] + batch_[word][i] + 1);
+  }
+  for (size_t i = 0; i < rows; ++i) {
+    __builtin_prefetch(slots + (hashes[i + kAhead] >> shift));
+    for (size_t at = hashes[i] >> shift;; at = (at + 1) & mask) {
+      if (slots[at] == 0) slots[at] = hashes[i] >> 32 << 32 | add(i);
+      if ((slots[at] ^ hashes[i]) >> 32 != 0) continue;
+      const uint32_t number = numbers[i] = static_cast<uint32_t>(slots[at]) - 1;
+      size_t word = 0;
+      while (word < words && tuples_[number * words + word] == batch_[word][i]) ++word;
+      if (word == words) break;
+    }
+  }
+}
+
+void GroupTable::make_room(size_t rows) {
+  const size_t most = size_ + rows;
+  if (most * words_ > tuples_.capacity()) {
+    reserve_memory(context_, (2 * most * words_ - tuples_.capacity()) * sizeof(uint64_t));
+    tuples_.reserve(2 * most * words_);
+  }
+  if (!array_.empty() || most * 3 / 2 + 2 <= slots_.size()) return;
+  const size_t mask = std::bit_ceil(2 * most + 2) - 1;
+  reserve_memory(context_, (mask + 1 - slots_.size()) * sizeof(uint64_t));
+  // The upper bits of a hash are its place, so both tables are read and written in ascending order.
+  for (uint64_t slot : std::exchange(slots_, std::vector<uint64_t>(mask + 1))) {
+    if (slot == 0) continue;
+    size_t at = slot >> std::countl_zero(mask);
+    while (slots_[at] != 0) at = (at + 1) & mask;
+    slots_[at] = slot;
+  }
+}
+
+std::vector<uint32_t> GroupTable::merge(const GroupTable& other) {
+  std::vector<uint32_t> numbers(other.size());
+  for (size_t from = 0; from < numbers.size(); from += kProgramRows) {
+    const size_t rows = std::min<size_t>(kProgramRows, numbers.size() - from);
+    for (size_t word = 0; word < words_; ++word) {
+      for (size_t i = 0; i < rows; ++i) batch_[word][i] = other.tuples_[(from + i) * words_ + word];
+    }
+    find_or_add(rows, &numbers[from]);
+  }
+  return numbers;
+}
+
+}  // namespace diagon

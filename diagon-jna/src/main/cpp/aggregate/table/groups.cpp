@@ -1,0 +1,190 @@
+#include "aggregate/table/groups.h"
+
+#include "aggregate/table/group_selection.h"
+
+namespace diagon {
+namespace {
+
+// Of the columns of a response that no partition divides.
+constexpr uint64_t kMaxUndividedBytes = 64 << 20;
+
+std::vector<ShardValues> open_keys(const v1::TableAggregation& spec, const Program& program,
+                                   const AggregationContext& context) {
+  reserve_memory(context, static_cast<uint64_t>(spec.keys_size()) * sizeof(StepValues));
+  std::vector<ShardValues> keys;
+  for (const auto& key : spec.keys()) keys.emplace_back(program, key.step(), context);
+  return keys;
+}
+
+std::vector<StepBounds> bounds_of_keys(const std::vector<ShardValues>& keys) {
+  std::vector<StepBounds> bounds;
+  for (const ShardValues& key : keys) bounds.push_back(key.bounds);
+  return bounds;
+}
+
+uint32_t max_group_of(const std::vector<ShardValues>& keys) {
+  constexpr uint64_t kMost = INT32_MAX;
+  uint64_t groups = 1;
+  for (const ShardValues& key : keys)
+    groups = std::min(kMost, groups * (std::min(key.bounds.span(), kMost) + 1 + key.bounds.may_be_null));
+  return static_cast<uint32_t>(groups - 1);
+}
+
+}  // namespace
+
+GroupsAggregator::GroupsAggregator(const v1::TableAggregation& spec, const AggregationContext& context)
+    : spec_(spec),
+      context_(context),
+      program_(spec.program(), context),
+      keys_(open_keys(spec, program_, context)),
+      max_group_(max_group_of(keys_)),
+      table_(bounds_of_keys(keys_), context),
+      measures_(spec, program_, max_group_, context),
+      rows_(keys_.size()) {
+  if (keys_.empty()) find_groups(1);
+  for (const ShardValues& key : keys_) program_.tabulate(key.step, context.max_matches);
+}
+
+void GroupsAggregator::begin_segment(size_t segment) {
+  segment_ = segment;
+  program_.begin_segment(segment);
+  for (ShardValues& key : keys_) key.begin_segment(segment);
+  measures_.begin_segment(segment);
+}
+
+bool GroupsAggregator::is_expanded(size_t key) const {
+  return spec_.keys(static_cast<int>(key)).each_value() && program_.is_multi_valued(keys_[key].step);
+}
+
+bool GroupsAggregator::is_full() const noexcept {
+  const uint64_t of_keys = measures_.has_distinct() ? 0 : table_.size() * table_.tuple_bytes();
+  return spec_.max_bytes() != 0 && (skipped_ > 0 || of_keys + measures_.bytes() > kMaxStateBytes);
+}
+
+void GroupsAggregator::collect(std::span<const uint32_t> docs, const uint32_t*) {
+  matches_ += docs.size();
+  if (is_full()) return void(skipped_ += docs.size());
+  for (size_t key = 0; key < keys_.size(); ++key) {
+    if (is_expanded(key)) return expand(docs);
+  }
+  for (size_t from = 0; from < docs.size(); from += kProgramRows)
+    add_batch(docs.subspan(from, std::min<size_t>(kProgramRows, docs.size() - from)));
+}
+
+void GroupsAggregator::expand(std::span<const uint32_t> docs) {
+  struct Digit {
+    size_t key;
+    const Column& column;
+    ColumnCursor cursor{column};
+    std::vector<int64_t> values{};  // the distinct ones of the document
+    size_t at = 0;
+  };
+  std::vector<Digit> digits;
+  for (size_t key = 0; key < keys_.size(); ++key) {
+    if (is_expanded(key)) digits.push_back({key, *program_.column(keys_[key].step)});
+  }
+  auto advance = [](Digit& digit) { return (digit.at = digit.at + 1 < digit.values.size() ? digit.at + 1 : 0) != 0; };
+  size_t rows = 0;
+  for (uint32_t doc : docs) {
+    for (Digit& digit : digits) {
+      digit.values.clear();
+      digit.cursor.each_value(doc,
+                              [&](int64_t each) { digit.values.push_back(Program::normalized(digit.column, each)); });
+      digit.values.erase(std::unique(digit.values.begin(), digit.values.end()), digit.values.end());
+    }
+    do {
+      for (const Digit& digit : digits) {
+        rows_[digit.key].nulls[rows] = digit.values.empty();
+        rows_[digit.key].values[rows] = digit.values.empty() ? 0 : digit.values[digit.at];
+      }
+      docs_[rows] = doc;
+      if (++rows < kProgramRows) continue;
+      add_batch({docs_.data(), std::exchange(rows, 0)});
+      if (context_.deadline->expired()) return;
+    } while (std::ranges::any_of(digits, advance));
+  }
+  add_batch({docs_.data(), rows});
+}
+
+const StepValues& GroupsAggregator::key_values(size_t key) {
+  return is_expanded(key) ? rows_[key] : program_.evaluate(keys_[key].step);
+}
+
+void GroupsAggregator::add_batch(std::span<const uint32_t> docs) {
+  program_.begin_batch(docs);
+  if (keys_.empty()) return measures_.add(docs, nullptr);
+  if (divides_groups()) program_.begin_batch(docs = select_partition(docs));
+  for (size_t key = 0; key < keys_.size(); ++key) {
+    const StepValues& own = divides_groups() ? rows_[key] : key_values(key);
+    table_.set_column(key, keys_[key].of(own.values.data(), docs.size(), rows_[key].values.data()), own.nulls.data(),
+                      docs.size());
+  }
+  find_groups(docs.size());
+  measures_.add(docs, groups_.data());
+}
+
+std::span<const uint32_t> GroupsAggregator::select_partition(std::span<const uint32_t> docs) {
+  std::array<uint64_t, kProgramRows> hashes{};
+  for (size_t key = 0; key < keys_.size(); ++key) {
+    const StepValues& own = rows_[key] = key_values(key);
+    for (size_t i = 0; i < docs.size(); ++i)
+      hashes[i] = hashes[i] * 31 + (own.nulls[i] != 0 ? 0 : keys_[key].hash(own.values[i]));
+  }
+  size_t kept = 0;
+  for (size_t i = 0; i < docs.size(); ++i) {
+    for (StepValues& own : rows_) own.values[kept] = own.values[i], own.nulls[kept] = own.nulls[i];
+    docs_[kept] = docs[i];
+    kept += is_in_partition(hashes[i], spec_);
+  }
+  return {docs_.data(), kept};
+}
+
+void GroupsAggregator::find_groups(size_t rows) {
+  table_.find_or_add(rows, groups_.data());
+  measures_.resize(table_.size());
+}
+
+void GroupsAggregator::merge(Aggregator& aggregator, std::span<const uint32_t>) {
+  auto& other = static_cast<GroupsAggregator&>(aggregator);
+  matches_ += other.matches_;
+  skipped_ += is_full() ? std::max<uint64_t>(other.matches_, 1) : other.skipped_;
+  if (skipped_ > 0) return;
+  const std::vector<uint32_t> groups = table_.merge(other.table_);
+  measures_.resize(table_.size());
+  measures_.merge(other.measures_, groups);
+}
+
+void GroupsAggregator::result(uint32_t, v1::PartialAggregation& out) {
+  v1::ShardTables& shard = *out.mutable_table()->add_shards();
+  if (skipped_ > 0) {
+    const uint64_t taken = std::max(matches_, skipped_ + 1) - skipped_;
+    return shard.set_bytes(spec_.max_bytes() * (2 + skipped_ / taken));
+  }
+  const std::vector<uint32_t> groups = select_groups(spec_, table_, measures_, shard);
+  TableWriter divided(groups.size() > 1 || measures_.has_distinct() ? spec_.max_bytes() : 0, context_),
+      whole(kMaxUndividedBytes, context_);
+  v1::Table& table = *shard.add_tables();
+  table.set_rows(static_cast<uint32_t>(groups.size()));
+  for (size_t key = 0; key < keys_.size(); ++key) {
+    TableColumn column;
+    column.values.reserve(groups.size());
+    for (uint32_t group : groups) {
+      const auto value = table_.value(group, key);
+      value ? column.add(*value) : column.add_null();
+    }
+    (measures_.has_distinct() ? whole : divided).write(std::move(column), keys_[key].terms(), table);
+  }
+  measures_.write(groups, divided, whole, table);
+  if (whole.is_full())
+    throw Error(ErrorCode::kCircuitBreaking, "[request] Data too large, the groups of distinct values exceed [" +
+                                                 std::to_string(kMaxUndividedBytes) + "] bytes");
+  if (!divided.is_full()) return;
+  shard.clear_tables();
+  shard.set_bytes(divided.bytes());
+}
+
+std::unique_ptr<Aggregator> make_groups(const v1::TableAggregation& aggregation, const AggregationContext& context) {
+  return std::make_unique<GroupsAggregator>(aggregation, context);
+}
+
+}  // namespace diagon

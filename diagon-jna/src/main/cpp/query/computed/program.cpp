@@ -1,0 +1,219 @@
+#include "query/computed/program.h"
+
+#include "base/depth_guard.h"
+#include "mapping/schema.h"
+#include "query/compiler.h"
+
+namespace diagon {
+namespace {
+
+// The bytes of each term of a column. They spare each search a scan of the dictionary.
+struct TermLengths final : ColumnIndex {
+  static std::unique_ptr<const ColumnIndex> create(const Column& column) {
+    auto lengths = std::make_unique<TermLengths>();
+    lengths->by_ordinal.resize(column.terms.size());
+    for (TermIterator each(column.terms); each.next();)
+      lengths->by_ordinal[each.ordinal()] = static_cast<uint16_t>(each.term().size());
+    lengths->held.set(column.terms.size() * sizeof(uint16_t));
+    return lengths;
+  }
+
+  std::vector<uint16_t> by_ordinal;
+  TrackedMemory held{MemoryCategory::kOrdinals};
+};
+
+}  // namespace
+
+Program::Program(const v1::Program& program, const QueryContext& context) : context_(context) {
+  const DepthGuard guard("the program");
+  context.memory->reserve(static_cast<uint64_t>(program.steps_size()) * sizeof(StepValues), "expressions");
+  for (const v1::Step& spec : program.steps()) add(spec);
+  narrowed_.resize(size());
+}
+
+uint32_t Program::checked(uint32_t step) const {
+  if (step >= size()) reject_argument("the program has no such step [" + std::to_string(step) + "]");
+  return step;
+}
+
+void Program::add(const v1::Step& spec) {
+  if (spec.operands_size() != operand_count(spec.op()) || !v1::Step::Type_IsValid(spec.type()) ||
+      (spec.type() == v1::Step::TEXT && spec.op() != v1::Step::FIELD))
+    reject_argument("a step of the program is malformed");
+  Step step;
+  step.spec = spec;
+  for (int i = 0; i < spec.operands_size(); ++i) {
+    std::fill(step.operands.begin() + i, step.operands.end(), checked(spec.operands(i)));
+    const Step& operand = steps_[spec.operands(i)];
+    if ((operand.spec.type() == v1::Step::TEXT) != (spec.op() == v1::Step::LENGTH))
+      reject_argument("an operand of the program has the wrong type");
+    if (operand.field != kNoField && operand.field != step.field)
+      step.field = step.field == kNoField ? operand.field : kSeveralFields;
+  }
+  const auto [a, b, c] = step.operands;
+  switch (spec.op()) {
+    case v1::Step::CONSTANT:
+      step.bounds = {spec.constant(), spec.constant(), !spec.has_constant()};
+      step.out->values.fill(spec.constant());
+      step.out->nulls.fill(!spec.has_constant());
+      break;
+    case v1::Step::FIELD:
+      step.bounds = open_field(step.spec);
+      step.field = size();
+      break;
+    case v1::Step::MATCHES:
+      for (size_t i = 0; i < context_.snapshot.segment_count(); ++i)
+        context_.memory->reserve(context_.snapshot.segment(i).max_doc() / 8, "expressions");
+      step.query = compile_aggregation_filter(spec.query(), context_);
+      step.bounds = {0, 1, false};
+      step.field = kSeveralFields;
+      break;
+    case v1::Step::LENGTH:
+      step.bounds = {0, UINT16_MAX, bounds(a).may_be_null};
+      step.field = kSeveralFields;
+      break;
+    default: step.bounds = bounds_of_operation(spec, bounds(a), bounds(b), bounds(c));
+  }
+  steps_.push_back(std::move(step));
+}
+
+// Resolves the name. An unmapped or hidden field gets the empty name, which no column has.
+StepBounds Program::open_field(v1::Step& spec) const {
+  const FieldDef* field = context_.schema().find(spec.field());
+  spec.set_field(field == nullptr ? "" : field->name);
+  const auto kind = std::array{Column::Kind::kLong, Column::Kind::kDouble, Column::Kind::kOrdinal}[spec.type()];
+  StepBounds all{INT64_MAX, INT64_MIN, false};
+  for (size_t i = 0; i < context_.snapshot.segment_count(); ++i) {
+    const Column* column = context_.snapshot.segment(i).column(spec.field());
+    all.may_be_null |= column == nullptr || column->docs_with_value < column->max_doc;
+    if (column == nullptr) continue;
+    if (column->kind != kind) fail_unsupported("the field has another type [" + spec.field() + "]");
+    all.min = std::min(all.min, normalized(*column, column->min));
+    all.max = std::max(all.max, normalized(*column, column->max));
+  }
+  return all.min > all.max ? StepBounds{0, 0, true} : all;
+}
+
+std::optional<uint32_t> Program::only_field(uint32_t step) const noexcept {
+  return steps_[step].field < size() ? std::optional(steps_[step].field) : std::nullopt;
+}
+
+std::span<const StepBounds> Program::bounds_where(uint32_t field, CodeBounds codes) {
+  const Column& of = *column(field);
+  for (uint32_t i = 0; i < size(); ++i) {
+    const auto [a, b, c] = steps_[i].operands;
+    if (i == field)
+      narrowed_[i] = {normalized(of, of.value_of(codes.least)), normalized(of, of.value_of(codes.greatest)), false};
+    else if (steps_[i].field == field)
+      narrowed_[i] = bounds_of_operation(spec(i), narrowed_[a], narrowed_[b], narrowed_[c]);
+    else
+      narrowed_[i] = bounds(i);
+  }
+  return narrowed_;
+}
+
+void Program::tabulate(uint32_t number, uint64_t rows) {
+  constexpr uint64_t kMaxValues = 32 * kProgramRows, kRowsPerValue = 16;
+  const uint32_t source = only_field(number).value_or(number);
+  const uint64_t span = bounds(source).span();
+  if (source == number || span >= std::min(kMaxValues, rows / kRowsPerValue)) return;
+  const uint64_t batches = (span + 1) / kProgramRows + 1;
+  context_.memory->reserve(batches * sizeof(StepValues), "expressions");
+  static constexpr std::array<uint32_t, kProgramRows> kAnyDocs{};
+  Step& field = steps_[source];
+  std::vector<StepValues> table;
+  try {
+    for (uint64_t from = 0; table.size() < batches; from += kProgramRows) {
+      begin_batch(kAnyDocs);
+      field.batch = batch_;
+      for (uint32_t i = 0; i < kProgramRows; ++i) {
+        field.out->values[i] = field.bounds.min + static_cast<int64_t>(std::min(from + i, span));
+        field.out->nulls[i] = from + i > span && field.bounds.may_be_null;
+      }
+      table.push_back(evaluate(number));
+    }
+    steps_[number].table = std::move(table);
+  } catch (const Error&) {  // a value overflows, which perhaps no match has
+  }
+}
+
+void Program::read_table(Step& step) {
+  const StepValues& field = evaluate(step.field);
+  const uint64_t min = static_cast<uint64_t>(bounds(step.field).min), last = bounds(step.field).span() + 1;
+  const StepValues* table = step.table.data();
+  StepValues& out = *step.out;
+  for (size_t i = 0, rows = docs_.size(); i < rows; ++i) {
+    const uint64_t at = std::min((static_cast<uint64_t>(field.values[i]) - min) | -uint64_t{field.nulls[i]}, last);
+    out.values[i] = table[at / kProgramRows].values[at % kProgramRows];
+    out.nulls[i] = table[at / kProgramRows].nulls[at % kProgramRows];
+  }
+}
+
+void Program::begin_segment(size_t segment) {
+  if (std::exchange(segment_, segment) == segment) return;
+  for (Step& step : steps_) {
+    if (step.spec.op() == v1::Step::FIELD) step.column = context_.snapshot.segment(segment).column(step.spec.field());
+    step.matches.reset();
+  }
+}
+
+const StepValues& Program::evaluate(uint32_t number) {
+  Step& step = steps_[number];
+  if (step.batch == batch_) return *step.out;
+  const DepthGuard guard("the program");
+  const auto [a, b, c] = step.operands;
+  switch (step.spec.op()) {
+    case v1::Step::CONSTANT: break;
+    case v1::Step::FIELD: read_field(step); break;
+    case v1::Step::MATCHES: read_matches(step); break;
+    case v1::Step::LENGTH: read_lengths(step); break;
+    default:
+      if (!step.table.empty())
+        read_table(step);
+      else if (!apply_operation(step.spec, step.bounds, evaluate(a), evaluate(b), evaluate(c), docs_.size(), *step.out))
+        fail_unsupported("the result of an expression is out of range");
+  }
+  step.batch = batch_;
+  return *step.out;
+}
+
+void Program::read_field(Step& step) const {
+  StepValues& out = *step.out;
+  const size_t rows = docs_.size();
+  if (step.bounds.may_be_null) std::fill_n(out.nulls.begin(), rows, step.column == nullptr);
+  if (step.column == nullptr) return;
+  const Column& column = *step.column;
+  auto* codes = reinterpret_cast<uint64_t*>(out.values.data());
+  if (!column.multi_valued()) column.codes.gather(docs_, codes);
+  if (!column.is_dense()) {
+    ColumnCursor cursor(column);
+    for (size_t i = 0; i < rows; ++i) {
+      const auto [begin, end] = cursor.indexes_of(docs_[i]);
+      if (end - begin > 1) fail_unsupported("a document has several values of the field [" + step.spec.field() + "]");
+      out.nulls[i] = begin == end && step.bounds.may_be_null;
+      if (column.multi_valued()) codes[i] = begin == end ? 0 : cursor.code_at(begin);
+    }
+  }
+  if (const auto base = static_cast<uint64_t>(column.base); base != 0) {
+    for (size_t i = 0; i < rows; ++i) codes[i] += base;
+  }
+  if (column.kind == Column::Kind::kDouble && column.min < 0) {
+    for (size_t i = 0; i < rows; ++i) out.values[i] = normalized(column, out.values[i]);
+  }
+}
+
+void Program::read_matches(Step& step) const {
+  if (!step.matches) step.matches = matching_docs(*step.query, context_.snapshot.segment(segment_), segment_);
+  for (size_t i = 0; i < docs_.size(); ++i) step.out->values[i] = step.matches->get(docs_[i]);
+}
+
+void Program::read_lengths(Step& step) {
+  const StepValues& texts = evaluate(step.operands[0]);
+  step.out->nulls = texts.nulls;
+  const Column* of = column(step.operands[0]);
+  if (of == nullptr) return;
+  const auto& lengths = static_cast<const TermLengths&>(of->index(ColumnIndex::kTermLengths, TermLengths::create));
+  for (size_t i = 0; i < docs_.size(); ++i) step.out->values[i] = lengths.by_ordinal[texts.values[i]];
+}
+
+}  // namespace diagon
