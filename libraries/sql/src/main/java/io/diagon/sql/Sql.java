@@ -8,7 +8,7 @@ import io.diagon.sql.plan.Relation;
 import io.diagon.sql.run.Cluster;
 import io.diagon.sql.run.Execution;
 import io.diagon.sql.run.Operator;
-import io.diagon.sql.search.GroupSearch;
+import io.diagon.sql.search.Pushdown;
 import io.diagon.sql.syntax.QueryText;
 import io.diagon.sql.syntax.Select;
 import io.diagon.sql.syntax.SqlParser;
@@ -36,13 +36,7 @@ public record Sql(Request request, Cluster cluster) {
             case Statement.DescribeTables(String tables, String columns) ->
                 Metadata.describe(new Execution(cluster, null), tables, columns);
             case Statement.Query(Select select) ->
-                bounded(() -> {
-                    try {
-                        return run(select, true);
-                    } catch (GroupSearch.Inexact rounded) {
-                        return run(select, false);
-                    }
-                });
+                bounded(() -> Pushdown.firstAccepted(cluster, pushdown -> run(select, new OperatorPlanner(pushdown))));
         };
     }
 
@@ -52,8 +46,10 @@ public record Sql(Request request, Cluster cluster) {
             throw Values.invalid("only a SELECT has a plan");
         }
         Planning planning = planning();
-        return bounded(() ->
-                Map.of("root", describe(planner(true).plan(planning, QueryPlanner.plan(planning, select), maxRows()))));
+        return bounded(() -> Map.of(
+                "root",
+                describe(new OperatorPlanner(Pushdown.explained(cluster))
+                        .plan(planning, QueryPlanner.plan(planning, select), maxRows()))));
     }
 
     /** Java's regular expressions call themselves for each repetition of a group. */
@@ -89,22 +85,17 @@ public record Sql(Request request, Cluster cluster) {
                 now);
     }
 
-    private OperatorPlanner planner(boolean pushesAggregates) {
-        return new OperatorPlanner(
-                ClusterSettings.SQL_PUSHDOWN.in(cluster.state().settings()), pushesAggregates);
-    }
-
     /** One more than a response has, to learn whether it is complete. A request with a cursor gets all rows. */
     private int maxRows() {
         long limit = ClusterSettings.SQL_SIZE_LIMIT.in(cluster.state().settings());
         return request.fetchSize() > 0 ? Integer.MAX_VALUE : (int) Math.min(Integer.MAX_VALUE, limit + 1);
     }
 
-    private Result run(Select select, boolean pushesAggregates) {
+    private Result run(Select select, OperatorPlanner planner) {
         Planning planning = planning();
         Relation query = QueryPlanner.plan(planning, select);
         int maxRows = maxRows();
-        Operator plan = planner(pushesAggregates).plan(planning, query, maxRows);
+        Operator plan = planner.plan(planning, query, maxRows);
         Execution.Paging paging = request.fetchSize() > 0 && plan.isPageable()
                 ? new Execution.Paging(request.fetchSize(), request.scrollId())
                 : null;

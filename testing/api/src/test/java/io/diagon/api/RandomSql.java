@@ -16,7 +16,9 @@ final class RandomSql {
     static final String MAPPINGS = """
         {"properties": {"id": {"type": "long"}, "k": {"type": "keyword"}, "i": {"type": "integer"}, "l": {"type": "long"}, "f": {"type": "float"},
          "d": {"type": "double"}, "b": {"type": "boolean"}, "t": {"type": "date"}, "cut": {"type": "keyword", "ignore_above": 2},
-         "text": {"type": "text", "fields": {"keyword": {"type": "keyword", "ignore_above": 256}}}}}""";
+         "text": {"type": "text", "fields": {"keyword": {"type": "keyword", "ignore_above": 256}}},
+          "ip": {"type": "ip"}, "nanos": {"type": "date_nanos"}, "k1": {"type": "keyword"}, "i1": {"type": "integer"}, "l1": {"type": "long"},
+          "f1": {"type": "float"}, "d1": {"type": "double"}, "t1": {"type": "date"}, "nanos1": {"type": "date_nanos"}}}""";
 
     private static final List<String> WORDS =
             List.of("", "a", "A", "ab", "b c", "a*", "é", "É", "😀", "\uFFFD", "%", "12");
@@ -30,6 +32,14 @@ final class RandomSql {
             "d", List.of(-0.25, 0.0, 0.1, 2.0, 1e10),
             "b", List.of(true, false),
             "t", List.of("1969-12-31T23:59:59.999", "2020-01-01", "2020-01-01T00:00:00.001", "2024-02-29T12:30:00")));
+
+    static {
+        VALUES.put("ip", List.of("9.0.0.1", "10.0.0.1", "::1", "2001:db8::1:0:0:1"));
+        VALUES.put("nanos", List.of("2020-01-01", "2020-01-01T00:00:00.000000001", "2024-02-29T12:30:59.9999"));
+        // These fields have at most one value, which expressions need.
+        List.of("k", "i", "l", "f", "d", "t", "nanos").forEach(field -> VALUES.put(field + "1", VALUES.get(field)));
+    }
+
     private static final List<String> FIELDS = List.copyOf(VALUES.keySet());
 
     private final Random random = new Random(Suite.seed());
@@ -41,7 +51,7 @@ final class RandomSql {
     ObjectNode document(int id) {
         ObjectNode document = JsonMapper.shared().createObjectNode().put("id", id);
         VALUES.forEach((field, values) -> {
-            int count = pick(List.of(0, 1, 1, 1, 2));
+            int count = pick(List.of(0, 1, 1, 1, field.endsWith("1") ? 1 : 2));
             document.putPOJO(
                     field,
                     count == 1
@@ -55,11 +65,21 @@ final class RandomSql {
     String query(String table) {
         String from = " FROM " + table + (random.nextInt(4) == 0 ? "" : " WHERE " + condition(3));
         String field = pick(FIELDS);
-        String keys = pick(List.of(field, field + ", " + pick(FIELDS)));
-        return switch (random.nextInt(6)) {
+        String keys = pick(List.of(key(), key() + ", " + key()));
+        return switch (random.nextInt(8)) {
+            case 5, 6 ->
+                "SELECT %s, %s, %s, %s%s GROUP BY 1, 2 ORDER BY %s LIMIT %d"
+                        .formatted(
+                                key(),
+                                key(),
+                                pick(List.of("count(*)", "count(DISTINCT " + field + ")")),
+                                aggregate(),
+                                from,
+                                pick(List.of("3 DESC, 1, 2", "2 DESC, 1 NULLS LAST", "3, 1 DESC NULLS FIRST, 2")),
+                                random.nextInt(9));
             case 0 -> "SELECT id, " + field + from;
             case 1 ->
-                "SELECT id" + from + " ORDER BY " + field
+                "SELECT id" + from + " ORDER BY " + key()
                         + pick(List.of("", " DESC", " NULLS LAST", " DESC NULLS FIRST")) + ", id LIMIT "
                         + random.nextInt(20) + " OFFSET " + random.nextInt(3);
             case 2 -> "SELECT " + aggregate() + ", " + aggregate() + from;
@@ -71,12 +91,74 @@ final class RandomSql {
         };
     }
 
+    private String key() {
+        String time = pick(List.of("t1", "nanos1"));
+        return switch (random.nextInt(9)) {
+            case 0, 1 -> number(2);
+            case 2 ->
+                pick(List.of(
+                                "date(%s)",
+                                "month(%s)",
+                                "date_format(%s, '%%Y %%H')",
+                                "date_trunc('week', %s)",
+                                "date_trunc('year', %s)",
+                                "date_trunc('minute', %s)",
+                                "date_sub(%s, INTERVAL 1 HOUR)",
+                                "concat(upper(k1), hour(%s))"))
+                        .formatted(time);
+            case 3 -> "CASE WHEN %s THEN 'x' WHEN %s THEN k1 END".formatted(condition(0), condition(1));
+            case 4 -> "(" + condition(1) + ")";
+            default -> pick(FIELDS);
+        };
+    }
+
+    /** It never overflows, because a limit or another condition may spare one side the row with the error. */
+    private String number(int depth) {
+        return switch (random.nextInt(depth == 0 ? 3 : 8)) {
+            case 0, 1 -> pick(List.of("id", "i1", "l1", "f1", "d1", "length(k1)", "(i1 * i1 % 9)", "(f1 * d1)"));
+            case 2 ->
+                pick(List.of(
+                                "hour(",
+                                "second(",
+                                "weekday(",
+                                "dayofweek(",
+                                "extract(minute FROM ",
+                                "datediff(DATE '2021-01-01', ",
+                                "timestampdiff(hour, t1, "))
+                        + pick(List.of("t1", "nanos1")) + ")";
+            case 3, 4 ->
+                "(" + number(depth - 1) + pick(List.of(" + ", " - ", " / ", " % "))
+                        + pick(List.of(number(depth - 1), "-3", "2", "0.5")) + ")";
+            case 5 ->
+                pick(List.of(
+                                "abs(%s)",
+                                "-(%s)",
+                                "floor(%s)",
+                                "ceil(%s)",
+                                "round(%s)",
+                                "sqrt(%s)",
+                                "coalesce(%s, 1.5)",
+                                "CAST(%s AS long)",
+                                "CAST(%s AS float)",
+                                "sign(%s)",
+                                "(%s * 3)"))
+                        .formatted(number(depth - 1));
+            default ->
+                "CASE WHEN %s THEN %s ELSE %s END"
+                        .formatted(condition(0), number(depth - 1), pick(List.of(number(0), "NULL", "1")));
+        };
+    }
+
     private String aggregate() {
         String call =
-                switch (random.nextInt(5)) {
-                    case 0 -> "count(" + pick(List.of("*", pick(FIELDS))) + ")";
-                    case 1 -> "count(DISTINCT " + pick(FIELDS) + ")";
-                    case 2 -> pick(List.of("min", "max")) + "(" + pick(FIELDS) + ")";
+                switch (random.nextInt(8)) {
+                    case 3 -> "sum(abs(" + number(2) + " % 1000))";
+                    case 4 ->
+                        "percentile(" + pick(List.of("i", "d", number(1))) + ", " + pick(List.of(0, 50, 95, 100)) + ")";
+                    case 5 -> pick(List.of("var_pop", "stddev_samp")) + pick(List.of("(f)", "(id)"));
+                    case 0 -> "count(" + pick(List.of("*", key())) + ")";
+                    case 1 -> "count(DISTINCT " + key() + ")";
+                    case 2 -> pick(List.of("min", "max")) + "(" + key() + ")";
                     default -> pick(List.of("sum", "avg")) + "(" + pick(List.of("i", "l", "f", "d")) + ")";
                 };
         return random.nextInt(5) == 0 ? call + " FILTER (WHERE " + condition(1) + ")" : call;
@@ -85,7 +167,10 @@ final class RandomSql {
     private String condition(int depth) {
         String field = pick(FIELDS);
         String not = pick(List.of(" ", " NOT "));
-        return switch (random.nextInt(depth == 0 ? 6 : 9)) {
+        return switch (random.nextInt(depth == 0 ? 6 : 11)) {
+            case 7 -> number(1) + pick(List.of(" = ", " <> ", " < ", " >= ", " BETWEEN 1 AND ")) + number(0);
+            case 8 ->
+                pick(List.of("lower(k1) = 'a'", "year(t1) = 2020", number(1) + " IS NULL", number(1) + " IN (0, 2)"));
             case 0, 1 -> field + pick(List.of(" = ", " <> ", " < ", " <= ", " > ", " >= ")) + constant(field);
             case 2 ->
                 field + not + "IN (" + constant(field) + ", " + (random.nextInt(9) == 0 ? "NULL" : constant(field))

@@ -8,6 +8,8 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class SqlPushdownTest extends SharedClusterTest {
     private static List<List<String>> answers(List<String> queries, boolean pushesDown) throws Exception {
@@ -31,15 +33,54 @@ class SqlPushdownTest extends SharedClusterTest {
                 "/rows",
                 "{\"settings\": {\"number_of_shards\": 3, \"number_of_replicas\": 0}, \"mappings\": "
                         + RandomSql.MAPPINGS + "}");
-        rest.bulk(
-                "/rows/_bulk?refresh",
-                IntStream.range(0, 60)
-                        .mapToObj(id -> "{\"index\": {}}\n" + random.document(id) + "\n")
-                        .collect(Collectors.joining()));
+        for (int first : List.of(0, 20, 38)) { // several segments, and the last one replaces two documents
+            rest.bulk(
+                    "/rows/_bulk?refresh",
+                    IntStream.range(first, first + 20)
+                            .mapToObj(id -> "{\"index\": {\"_id\": \"" + id + "\"}}\n" + random.document(id) + "\n")
+                            .collect(Collectors.joining()));
+        }
         List<String> queries = Stream.generate(() -> random.query("rows"))
                 .limit(Integer.getInteger("diagon.searches", Suite.volume(300, 20_000)))
                 .toList();
+        assertSameRows(queries);
+    }
+
+    /** A small limit of memory makes partitions and pages of these rows. The frequent values of {@code routed} are each in one shard. */
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2})
+    void largeResultsAndTopGroupsAreExact(int shards) throws Exception {
+        send(
+                "PUT",
+                "/large" + shards,
+                "{\"settings\": {\"number_of_shards\": " + shards + ", \"number_of_replicas\": 0}}");
+        int size = 8000;
+        rest.bulk(
+                "/large" + shards + "/_bulk?refresh",
+                IntStream.range(0, size)
+                        .mapToObj(n -> """
+            {"index": {"routing": "%d"}}
+            {"n": %d, "wide": "%s", "skewed": %d, "routed": %d}
+            """.formatted(
+                                n % 11, n, n + "x".repeat(200), n % 4 == 0 ? n % 7 : n, n % 4 == 0 ? n % 11 : n))
+                        .collect(Collectors.joining()));
+        send("PUT", "/_cluster/settings", "{\"transient\": {\"indices.breaker.request.limit\": \"4mb\"}}");
+        assertSameRows(Stream.of(
+                        "SELECT count(*), sum(s) FROM (SELECT wide, sum(n) AS s FROM large GROUP BY wide) t",
+                        "SELECT wide, max(n) FROM large GROUP BY wide ORDER BY 2 DESC LIMIT 3",
+                        "SELECT n % 3, count(DISTINCT wide), count(*), percentile(n, 90) FROM large GROUP BY 1",
+                        "SELECT left(wide, 1), avg(n), min(wide) FROM large GROUP BY 1",
+                        "SELECT sum(crc32(wide) + n) FROM large WHERE n > 100",
+                        "SELECT skewed, count(*), sum(n) FROM large GROUP BY 1 ORDER BY 2 DESC LIMIT 3",
+                        "SELECT routed, count(DISTINCT n) FROM large GROUP BY 1 ORDER BY 2 DESC LIMIT 3",
+                        "SELECT n / 1000, count(*) FROM large GROUP BY 1")
+                .map(query -> query.replace("large", "large" + shards))
+                .toList());
+    }
+
+    private static void assertSameRows(List<String> queries) throws Exception {
         List<List<String>> pushed = answers(queries, true);
+        send("PUT", "/_cluster/settings", "{\"transient\": {\"*\": null}}");
         List<List<String>> computed = answers(queries, false);
         assertThat(IntStream.range(0, queries.size())
                         .filter(i -> !pushed.get(i).equals(computed.get(i)))

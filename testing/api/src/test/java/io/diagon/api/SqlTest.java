@@ -37,7 +37,7 @@ class SqlTest extends SharedClusterTest {
                  "home": {"city": "Oslo"}, "extra": {"k": "v"}}""",
                         "{\"name\": \"Bob Lee\", \"team\": \"a\", \"age\": 40, \"tags\": \"y\", \"since\": \"2021-06-01\", \"big\": 2, \"pay\": 1.1}",
                         "{\"name\": \"=Cy, \\\"Jr\\\"\", \"team\": \"b\", \"note\": \"short\"}",
-                        "{\"age\": 25, \"note\": \"" + "long ".repeat(60) + "\"}"));
+                        "{\"age\": 25, \"note\": [\"short\", \"" + "long ".repeat(60) + "\"]}"));
         index("teams", List.of("{\"id\": \"a\", \"floor\": 1}", "{\"id\": \"c\", \"floor\": 3}"));
         fill("many", 0, 2500);
     }
@@ -54,9 +54,11 @@ class SqlTest extends SharedClusterTest {
         SELECT tags, count(*), avg(age) FROM staff GROUP BY tags => [[null,2,25.0],["x",1,30.0],["y",2,35.0]]
         SELECT sum(age), count(age) FROM staff WHERE age > 99 => [[null,0]]
         SELECT sum(big), max(big) FROM staff => [[9007199254740995,9007199254740993]]
-        SELECT length(n), c FROM (SELECT note AS n, count(*) AS c FROM staff GROUP BY note) t ORDER BY 1 => [[null,2],[5,1],[300,1]]
+        SELECT length(n), c FROM (SELECT note AS n, count(*) AS c FROM staff GROUP BY note) t ORDER BY 1 => [[null,2],[5,2],[300,1]]
         SELECT team, count(*) FILTER (WHERE age > 35) AS old FROM staff GROUP BY 1 HAVING old > 0 => [["a",1]]
         SELECT count(DISTINCT tags), max(since), min(name) FROM staff WHERE team = 'a' => [[2,"2021-06-01 00:00:00","Ann Lee"]]
+        SELECT age FROM staff WHERE match(name, 'ann') OR age + 1 = 26 ORDER BY -age => [[30],[25]]
+        SELECT sum(CASE WHEN big < 9 THEN big * big END) FROM staff => [[4]]
         SELECT count(DISTINCT text), count(*) FROM many => [[2500,2500]]
         SELECT count(DISTINCT n) FROM many WHERE n >= 100 => [[2400]]
         SELECT name, highlight(name) FROM staff WHERE match(name, 'ann lee', operator='AND') => [["Ann Lee",["<em>Ann</em> <em>Lee</em>"]]]
@@ -84,10 +86,12 @@ class SqlTest extends SharedClusterTest {
         SELECT age, count(*) FROM staff => [age] must be in GROUP BY
         SELECT age FROM staff WHERE since > 'soon' => the value is no timestamp [soon] (line 1, column 35
         SELECT upper(tags) FROM staff => several values
+        SELECT sum(length(tags)) FROM staff => several values
+        SELECT max(big * big) FROM staff => out of range
         SELECT (SELECT age FROM staff) => more than one row
         SELECT 9223372036854775807 + 1 => out of range
         SELECT repeat('ab', 9999999) => at most [1048576] characters
-        SELECT age FROM staff WHERE match(name, 'lee') OR age + 1 = 2 => a relevance function must be in WHERE
+        SELECT age FROM staff WHERE match(name, 'lee') OR upper(team) = 'B' => a relevance function must be in WHERE
         SELECT repeat('a', 60) REGEXP '(.*a){30}b' => steps for one value
         DELETE FROM staff => expected SELECT
         """)
@@ -165,7 +169,7 @@ class SqlTest extends SharedClusterTest {
                 body("SELECT team, sum(age) FROM staff WHERE name LIKE 'a%' GROUP BY team")
                         .toString());
         assertThat(groups)
-                .contains("GroupSearch", "composite", "wildcard")
+                .contains("GroupSearch", "is_grouped", "wildcard")
                 .doesNotContain("HashAggregate", "\"Filter\"");
         String rows = send(
                 "POST",

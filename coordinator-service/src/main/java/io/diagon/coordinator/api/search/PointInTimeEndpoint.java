@@ -69,7 +69,7 @@ class PointInTimeEndpoint implements RestEndpoint {
                     parameters.options(null).withPartialResults(request.get(ALLOW_PARTIAL_PIT_CREATION, true)),
                     TimeValues.millis(keepAlive, "keep_alive"));
             return RestResponse.object(json -> {
-                json.writeStringProperty("pit_id", contexts.encode(opened.context(), Kind.POINT_IN_TIME));
+                json.writeStringProperty("pit_id", searches.idOf(opened));
                 SearchResponseWriter.writeShards(
                         opened.shards(), opened.shards() - opened.failures().size(), opened.failures(), json);
                 json.writeNumberProperty("creation_time", opened.context().getCreatedMillis());

@@ -7,16 +7,21 @@ import io.diagon.coordinator.core.search.Caller;
 import io.diagon.coordinator.core.search.PipelineChoice;
 import io.diagon.coordinator.core.search.ScrollPage;
 import io.diagon.coordinator.core.search.SearchOptions;
+import io.diagon.coordinator.core.search.SearchPhaseException;
 import io.diagon.coordinator.core.search.SearchRequest;
 import io.diagon.coordinator.core.search.SearchResponse;
 import io.diagon.coordinator.core.search.SearchSource;
 import io.diagon.coordinator.core.search.Searches;
 import io.diagon.coordinator.core.tasks.Task;
 import io.diagon.coordinator.http.RestRequest;
+import io.diagon.dsl.QueryContext;
 import io.diagon.dsl.json.Json;
 import io.diagon.dsl.query.QueryParser;
+import io.diagon.error.ErrorCode;
+import io.diagon.error.SearchException;
 import io.diagon.memory.MemoryAccount;
 import io.diagon.memory.RequestMemory;
+import io.diagon.protocol.aggregation.ShardTables;
 import io.diagon.protocol.cluster.IndexMetadata;
 import io.diagon.protocol.query.Query;
 import io.diagon.protocol.search.SearchBody;
@@ -77,15 +82,30 @@ final class UserCluster implements Cluster, AutoCloseable {
 
     @Override
     public Page search(String indices, SearchBody body, boolean isScroll) {
-        // The default timeout of the cluster would give a partial result.
-        SearchSource source =
-                (own, context) -> own.clear().mergeFrom(body).getShardBuilder().setNowMillis(context.nowMillis());
-        SearchRequest search = searches.prepare(nextCaller(), indices, source, OPTIONS);
-        if (!isScroll) {
-            return page(searches.start(search).finish(), "");
+        SearchRequest search = searches.prepare(nextCaller(), indices, new WholeBody(body), OPTIONS);
+        try {
+            if (!isScroll) {
+                return page(searches.start(search).finish(), "");
+            }
+            ScrollPage first = searches.scroll(search, KEEP_ALIVE_MILLIS);
+            return page(first.response(), first.scrollId());
+        } catch (SearchPhaseException failure) {
+            throw failure.ofFirstShard();
         }
-        ScrollPage first = searches.scroll(search, KEEP_ALIVE_MILLIS);
-        return page(first.response(), first.scrollId());
+    }
+
+    /** Replaces the defaults of a search, such as its size and the timeout for partial results. */
+    private record WholeBody(SearchBody body) implements SearchSource {
+        @Override
+        public void writeTo(SearchBody.Builder own, QueryContext context) {
+            own.clear().mergeFrom(body).getShardBuilder().setNowMillis(context.nowMillis());
+            own.setPitKeepAliveMillis(hasPointInTime() ? KEEP_ALIVE_MILLIS : 0);
+        }
+
+        @Override
+        public boolean hasPointInTime() {
+            return !body.getPitId().isEmpty();
+        }
     }
 
     @Override
@@ -93,11 +113,28 @@ final class UserCluster implements Cluster, AutoCloseable {
         return page(searches.nextPage(nextCaller(), scrollId, KEEP_ALIVE_MILLIS, OPTIONS), scrollId);
     }
 
-    private static Page page(SearchResponse response, String scrollId) {
+    private Page page(SearchResponse response, String scrollId) {
+        if (response.timedOut()) {
+            throw new SearchException(
+                    ErrorCode.RECEIVE_TIMEOUT, "a shard did not answer within [diagon.search.timeout]");
+        }
         List<Hit> hits = response.hits().hits().stream()
                 .map(hit -> new Hit(hit.shardResult().shard().id().getIndexName(), hit.score(), hit.document()))
                 .toList();
-        return new Page(hits, response.hits().total(), response.aggregations(), scrollId);
+        List<ShardTables> shards = response.aggregations().isEmpty()
+                ? List.of()
+                : response.aggregations().getFirst().getTable().getShardsList();
+        return new Page(hits, response.hits().total(), shards, scrollId, pageMemory.inSteps());
+    }
+
+    @Override
+    public String openPointInTime(String indices) {
+        return searches.idOf(searches.openPointInTime(nextCaller(), indices, OPTIONS, KEEP_ALIVE_MILLIS));
+    }
+
+    @Override
+    public void closePointInTime(String id) {
+        searches.closePointInTime(access, id);
     }
 
     @Override

@@ -19,6 +19,9 @@ final class ReducePhase {
     /** Decoded sort values and buckets take about this many times the memory of their encoding. */
     private static final int HEAP_FACTOR = 8;
 
+    /** The columns of SQL stay bytes, which are copied once. */
+    private static final int TABLE_FACTOR = 2;
+
     private final SearchPlanner planner;
     private final SearchMetrics metrics;
     private final ScriptThreads scriptThreads;
@@ -73,8 +76,10 @@ final class ReducePhase {
         long others = 0;
         for (ShardQueryResult result : results.shardResults()) {
             documents += result.hasLargeDocuments() ? 0 : result.documentBytes();
-            others += result.encodedBytes() - result.documentBytes();
+            boolean hasTable = result.response().getAggregationsCount() > 0
+                    && result.response().getAggregations(0).hasTable();
+            others += (hasTable ? TABLE_FACTOR : HEAP_FACTOR) * (long) (result.encodedBytes() - result.documentBytes());
         }
-        return documents + HEAP_FACTOR * (others + results.aggregations().heldBytes());
+        return documents + others + HEAP_FACTOR * results.aggregations().heldBytes();
     }
 }

@@ -39,7 +39,13 @@ final class Scrolls {
                 .setSortFields(sortFields)
                 .setScoresWanted(sortFields == 0 || body.getShard().getTrackScores())
                 .build();
-        SearchResponse first = page(request, context, keepAliveMillis, SortKey.getDefaultInstance());
+        SearchResponse first;
+        try {
+            first = page(request, context, keepAliveMillis, SortKey.getDefaultInstance());
+        } catch (SearchPhaseException failure) {
+            pointsInTime.close(List.of(context)); // the caller gets no id that could close it
+            throw failure;
+        }
         SearchContext.Builder next = context.toBuilder();
         // Only the first page contains aggregations.
         next.getBodyBuilder().clearAggregations().getShardBuilder().clearAggregations();

@@ -195,13 +195,15 @@ public final class SearchPlanner {
     }
 
     /**
-     * Whether data nodes may cache the result: it has no hits, no shard stops early, and the result does not depend on the current time. The last
+     * Whether data nodes may cache the result: it has no hits or rows, no shard stops early, and the result does not depend on the current time. The last
      * test is coarse. It looks for the word "now" anywhere in the request, and rejects {@code min_score}, because scores may depend on the time.
      */
     private static boolean isCacheable(ShardSearchRequest request) {
         return request.getSize() == 0
                 && request.getTerminateAfter() == 0
                 && !request.hasMinScore()
+                && request.getAggregationsList().stream()
+                        .noneMatch(each -> each.hasTable() && !each.getTable().getIsGrouped())
                 && !request.toByteString().toString(StandardCharsets.ISO_8859_1).contains("now");
     }
 

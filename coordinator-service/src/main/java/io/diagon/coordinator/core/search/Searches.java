@@ -132,7 +132,19 @@ public final class Searches {
 
     /** Fails unless this user has opened the scroll. */
     public void closeScroll(Access access, String scrollId) {
-        SearchContext context = contexts.decode(scrollId, Kind.SCROLL);
+        close(access, contexts.decode(scrollId, Kind.SCROLL));
+    }
+
+    /** The same for a point in time. */
+    public void closePointInTime(Access access, String id) {
+        close(access, contexts.decode(id, Kind.POINT_IN_TIME));
+    }
+
+    public String idOf(PointsInTime.Opened pointInTime) {
+        return contexts.encode(pointInTime.context(), Kind.POINT_IN_TIME);
+    }
+
+    private void close(Access access, SearchContext context) {
         access.checkOwner(context);
         pointsInTime.close(List.of(context));
     }

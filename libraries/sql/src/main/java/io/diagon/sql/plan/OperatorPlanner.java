@@ -10,8 +10,9 @@ import io.diagon.sql.run.Project;
 import io.diagon.sql.run.SetOperation;
 import io.diagon.sql.run.Sort;
 import io.diagon.sql.run.Window;
-import io.diagon.sql.search.GroupSearch;
+import io.diagon.sql.search.GroupPlanner;
 import io.diagon.sql.search.IndexTable;
+import io.diagon.sql.search.Pushdown;
 import io.diagon.sql.value.RelTypes;
 import io.diagon.sql.value.Values;
 import java.util.ArrayList;
@@ -19,8 +20,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
-import java.util.stream.IntStream;
-import java.util.stream.Stream;
 import org.apache.calcite.plan.RelOptUtil;
 import org.apache.calcite.rel.RelFieldCollation;
 import org.apache.calcite.rel.RelNode;
@@ -45,11 +44,8 @@ import org.apache.calcite.sql.SqlKind;
 
 /**
  * Turns a plan of Calcite into operators, from the tables upwards. The search of a table takes filters, columns, a sort, a limit and groups while it can.
- *
- * @param pushesDown false: the engine only reads the rows
- * @param pushesAggregates whether the engine may group
  */
-public record OperatorPlanner(boolean pushesDown, boolean pushesAggregates) {
+public record OperatorPlanner(Pushdown pushdown) {
     /** @param maxRows the caller reads no more */
     public Operator plan(Planning planning, Relation query, int maxRows) {
         RelNode node =
@@ -65,7 +61,7 @@ public record OperatorPlanner(boolean pushesDown, boolean pushesAggregates) {
         Optional<Pending> pending = pending(node);
         if (pending.isPresent()) {
             Pending rows = pending.get();
-            return (rows.conditions().isEmpty() && pushesDown
+            return (rows.conditions().isEmpty() && pushdown != Pushdown.NONE
                             ? rows.with(rows.search().limitedTo(maxRows))
                             : rows)
                     .toOperator();
@@ -74,7 +70,7 @@ public record OperatorPlanner(boolean pushesDown, boolean pushesAggregates) {
             case LogicalFilter filter -> new Filter(operator(filter.getInput()), filter.getCondition());
             case LogicalProject project -> project(project, maxRows);
             case LogicalSort sort -> sort(sort, maxRows);
-            case LogicalAggregate aggregate -> aggregate(aggregate);
+            case LogicalAggregate aggregate -> aggregate(aggregate).limitedTo(List.of(), maxRows);
             case LogicalJoin join -> join(join);
             case SetOp set ->
                 new SetOperation(
@@ -94,13 +90,13 @@ public record OperatorPlanner(boolean pushesDown, boolean pushesAggregates) {
         return switch (node) {
             case LogicalTableScan scan ->
                 Optional.of(new Pending(
-                        ((IndexTable) scan.getTable()).search(),
+                        ((IndexTable) scan.getTable()).search(pushdown),
                         List.of(),
                         RelTypes.REX.identityProjects(scan.getRowType())));
             case LogicalFilter filter ->
                 pending(filter.getInput())
                         .flatMap(input -> input.substitute(List.of(filter.getCondition()))
-                                .map(condition -> input.where(condition.getFirst(), pushesDown)));
+                                .map(condition -> input.where(condition.getFirst())));
             case LogicalProject project
             when !project.containsOver() ->
                 pending(project.getInput())
@@ -114,7 +110,7 @@ public record OperatorPlanner(boolean pushesDown, boolean pushesAggregates) {
     private Optional<Pending> sorted(LogicalSort sort) {
         List<RelFieldCollation> keys = sort.getCollation().getFieldCollations();
         return pending(sort.getInput())
-                .filter(_ -> pushesDown)
+                .filter(_ -> pushdown != Pushdown.NONE)
                 .flatMap(input -> keys.isEmpty()
                         ? Optional.of(input)
                         : input.search()
@@ -139,7 +135,7 @@ public record OperatorPlanner(boolean pushesDown, boolean pushesAggregates) {
                         .toOperator())
                 .orElseGet(() -> keys.isEmpty()
                         ? operator(sort.getInput(), end)
-                        : new Sort(operator(sort.getInput()), keys, end));
+                        : new Sort(operator(sort.getInput()).limitedTo(keys, end), keys, end));
         return new Limit(rows, offset, end);
     }
 
@@ -178,31 +174,10 @@ public record OperatorPlanner(boolean pushesDown, boolean pushesAggregates) {
         List<Integer> keys = aggregate.getGroupSet().asList();
         List<AggregateCall> calls = aggregate.getAggCallList();
         return pending(aggregate.getInput())
-                .filter(input ->
-                        pushesDown && pushesAggregates && input.conditions().isEmpty())
-                .flatMap(input -> GroupSearch.of(input.search(), input.columns(), keys, calls)
-                        .or(() -> countDistinct(input, keys, calls)))
+                .filter(_ -> pushdown != Pushdown.NONE)
+                .flatMap(input ->
+                        new GroupPlanner(input.search(), input.columns()).plan(input.conditions(), keys, calls))
                 .orElseGet(() -> new HashAggregate(operator(aggregate.getInput()), keys, calls));
-    }
-
-    /** The engine lists the distinct values with their keys, and the coordinator counts them. */
-    private static Optional<Operator> countDistinct(Pending input, List<Integer> keys, List<AggregateCall> calls) {
-        AggregateCall call = calls.size() == 1 ? calls.getFirst() : null;
-        if (call == null
-                || !call.isDistinct()
-                || call.hasFilter()
-                || call.getArgList().size() != 1) {
-            return Optional.empty();
-        }
-        return GroupSearch.of(
-                        input.search(),
-                        input.columns(),
-                        Stream.concat(keys.stream(), call.getArgList().stream()).toList(),
-                        List.of())
-                .map(values -> new HashAggregate(
-                        values,
-                        IntStream.range(0, keys.size()).boxed().toList(),
-                        List.of(call.withDistinct(false).withArgList(List.of(keys.size())))));
     }
 
     private Operator join(LogicalJoin join) {

@@ -3,7 +3,6 @@ package io.diagon.sql.plan;
 import io.diagon.sql.run.Filter;
 import io.diagon.sql.run.Operator;
 import io.diagon.sql.run.Project;
-import io.diagon.sql.search.Relevance;
 import io.diagon.sql.search.Scan;
 import io.diagon.sql.search.Search;
 import io.diagon.sql.value.RelTypes;
@@ -41,12 +40,11 @@ record Pending(Search search, List<RexNode> conditions, List<RexNode> columns) {
                 }.apply(expressions));
     }
 
-    /** @param isPushed false: the engine tests only relevance functions */
-    Pending where(RexNode condition, boolean isPushed) {
+    Pending where(RexNode condition) {
         Search narrowed = search;
         List<RexNode> rest = new ArrayList<>(conditions);
         for (RexNode part : RelOptUtil.conjunctions(condition)) {
-            Optional<Search> with = isPushed || Relevance.isIn(part) ? narrowed.where(part) : Optional.empty();
+            Optional<Search> with = narrowed.where(part);
             narrowed = with.orElse(narrowed);
             if (with.isEmpty()) {
                 rest.add(part);

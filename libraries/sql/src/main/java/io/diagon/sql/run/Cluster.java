@@ -3,7 +3,7 @@ package io.diagon.sql.run;
 import io.diagon.cluster.ClusterState;
 import io.diagon.dsl.json.Json;
 import io.diagon.memory.MemoryAccount;
-import io.diagon.protocol.aggregation.PartialAggregation;
+import io.diagon.protocol.aggregation.ShardTables;
 import io.diagon.protocol.cluster.IndexMetadata;
 import io.diagon.protocol.query.Query;
 import io.diagon.protocol.search.FetchedDocument;
@@ -19,8 +19,15 @@ public interface Cluster {
      * Valid until the next search or page.
      *
      * @param scrollId empty: the search is no scroll
+     * @param shards the result of a {@code TableAggregation}
+     * @param memory is released with the page
      */
-    record Page(List<Hit> hits, long total, List<PartialAggregation> aggregations, String scrollId) {}
+    record Page(List<Hit> hits, long total, List<ShardTables> shards, String scrollId, MemoryAccount memory) {
+        /** The size of the largest shard's tables. They are missing if it exceeds the limit of the request. */
+        public long maxBytes() {
+            return shards.stream().mapToLong(ShardTables::getBytes).max().orElse(0);
+        }
+    }
 
     /** Has only the indices and fields that the user may search. */
     ClusterState state();
@@ -30,11 +37,17 @@ public interface Cluster {
 
     Query parseQuery(String indices, Json query);
 
+    /** @param indices empty if the body names a point in time */
     Page search(String indices, SearchBody body, boolean isScroll);
 
     Page nextPage(String scrollId);
 
     void closeScroll(String scrollId);
+
+    /** Returns its id. */
+    String openPointInTime(String indices);
+
+    void closePointInTime(String id);
 
     boolean isCancelled();
 

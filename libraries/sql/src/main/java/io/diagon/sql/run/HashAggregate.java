@@ -25,7 +25,7 @@ public record HashAggregate(Operator input, List<Integer> keys, List<AggregateCa
     private static final int BYTES_OF_A_GROUP = 100;
 
     /** Up to this many groups are sorted by their keys, as in OpenSearch. A larger result is not worth the sort. */
-    private static final int MAX_SORTED_GROUPS = 10_000;
+    public static final int MAX_SORTED_GROUPS = 10_000;
 
     @Override
     public void run(Execution execution, Predicate<Object[]> sink) {

@@ -5,6 +5,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Predicate;
+import org.apache.calcite.rel.RelFieldCollation;
 
 /** A step of a plan. It pushes its rows to a sink, and does not change a row afterwards. Immutable. */
 public interface Operator {
@@ -18,6 +19,11 @@ public interface Operator {
 
     /** Returns an operator that may leave out the rows whose column has none of these values. */
     default Operator narrowedTo(int column, Collection<Object> values) {
+        return this;
+    }
+
+    /** Returns an operator that may leave out all but the first rows in this order. It need not sort them. */
+    default Operator limitedTo(List<RelFieldCollation> order, int rows) {
         return this;
     }
 

@@ -58,7 +58,7 @@ public record Sort(Operator input, List<RelFieldCollation> keys, int end) implem
         };
     }
 
-    static RelFieldCollation ascending(int column) {
+    public static RelFieldCollation ascending(int column) {
         return new RelFieldCollation(
                 column, RelFieldCollation.Direction.ASCENDING, RelFieldCollation.NullDirection.FIRST);
     }

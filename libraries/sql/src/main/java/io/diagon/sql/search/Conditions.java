@@ -1,5 +1,6 @@
 package io.diagon.sql.search;
 
+import com.google.protobuf.ByteString;
 import io.diagon.dsl.Queries;
 import io.diagon.protocol.common.Value;
 import io.diagon.protocol.query.BoolQuery;
@@ -12,30 +13,30 @@ import io.diagon.protocol.query.TermsQuery;
 import io.diagon.protocol.query.WildcardQuery;
 import io.diagon.sql.function.Patterns;
 import io.diagon.sql.function.Scalar;
+import io.diagon.sql.table.Encoding;
 import io.diagon.sql.value.RelTypes;
 import io.diagon.sql.value.Type;
 import io.diagon.sql.value.Values;
 import java.time.LocalDateTime;
-import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
-import java.util.Set;
 import org.apache.calcite.rex.RexCall;
 import org.apache.calcite.rex.RexLiteral;
 import org.apache.calcite.rex.RexNode;
 import org.apache.calcite.sql.SqlKind;
 import org.jspecify.annotations.Nullable;
+import org.opensearch.common.network.InetAddresses;
 
 /** Translates conditions into queries that match exactly the same rows. */
-record Conditions(IndexTable table) {
+record Conditions(Search search) {
     private static final int MAX_CLAUSES = 200;
     private static final int MAX_TERMS = 10_000;
-    private static final DateTimeFormatter MILLISECONDS =
-            DateTimeFormatter.ofPattern("uuuu-MM-dd'T'HH:mm:ss.SSS", Locale.ROOT);
+    private static final DateTimeFormatter NANOSECONDS =
+            DateTimeFormatter.ofPattern("uuuu-MM-dd'T'HH:mm:ss.SSSSSSSSS", Locale.ROOT);
 
     /**
      * A comparison with a missing value is neither true nor false. So a negation is no {@code must_not}: it asks for the other truth value.
@@ -65,8 +66,7 @@ record Conditions(IndexTable table) {
                         : Optional.of(call.isA(SqlKind.AND) == wanted ? all(parts) : any(parts));
             }
             case IS_NULL, IS_NOT_NULL ->
-                table.search()
-                        .completeField(operands.getFirst())
+                search.completeField(operands.getFirst())
                         .map(Conditions::exists)
                         .map(query -> call.isA(SqlKind.IS_NULL) == wanted ? not(query) : query);
             default -> function(call, wanted);
@@ -75,10 +75,13 @@ record Conditions(IndexTable table) {
 
     private Optional<Query> function(RexCall call, boolean wanted) {
         Scalar function = Scalar.of(call);
-        Field field = call.getOperands().isEmpty()
-                ? null
-                : table.search().field(call.getOperands().getFirst()).orElse(null);
-        if (function == null || field == null) {
+        if (function == null || call.getOperands().isEmpty()) {
+            return Optional.empty();
+        }
+        Optional<Field> address = search.orderedAddress(call.getOperands().getFirst());
+        Field field =
+                address.or(() -> search.field(call.getOperands().getFirst())).orElse(null);
+        if (field == null) {
             return Optional.empty();
         }
         List<Object> values = new ArrayList<>();
@@ -87,22 +90,36 @@ record Conditions(IndexTable table) {
             if (value == null) {
                 return Optional.empty();
             }
-            values.add(value);
+            values.add(address.isEmpty() ? value : field.encoding().decode(ByteString.fromHex(Values.toText(value))));
         }
         if (function.equals(Relevance.FUNCTION)) {
-            Query query = table.cluster().parseQuery(table.getName(), Relevance.query(field.name(), values));
+            Query query = search.table()
+                    .cluster()
+                    .parseQuery(search.table().getName(), Relevance.query(field.name(), values));
             return Optional.of(wanted ? query : not(query));
         }
         boolean isEquality = function.name().equals("=") || function.name().equals("in");
         if (isEquality && wanted) {
             return isOneOf(field, values);
         }
-        if (!Set.of("=", "in", "<", "<=", ">", ">=", "between", "like").contains(function.name())
-                || !table.hasCompleteTwin(field)) {
-            return Optional.empty();
-        }
-        return (isEquality ? isOneOf(field, values) : comparison(function.name(), field, values))
-                .map(query -> wanted ? query : all(List.of(exists(field), not(query))));
+        boolean isAddressAsText = field.form() == Encoding.Form.IP && address.isEmpty();
+        Optional<Query> holds =
+                switch (function.name()) {
+                    case "=", "in" -> isOneOf(field, values);
+                    case "<", "<=", ">", ">=", "between", "like", "like with case" ->
+                        comparison(function.name(), field, values).filter(_ -> !isAddressAsText);
+                    case "cidrmatch" ->
+                        Optional.of(term(field.twin(), values.getFirst())).filter(_ -> isAddressAsText);
+                    default -> Optional.empty();
+                };
+        return holds.filter(_ -> search.hasCompleteTwin(field))
+                .map(query -> wanted
+                        ? query
+                        : Query.newBuilder()
+                                .setBool(BoolQuery.newBuilder()
+                                        .addFilter(exists(field))
+                                        .addMustNot(query))
+                                .build());
     }
 
     /** Also works for a twin that lacks long values, if the wanted ones are short. */
@@ -155,7 +172,7 @@ record Conditions(IndexTable table) {
                                 .setWildcard(WildcardQuery.newBuilder()
                                         .setField(field.twin())
                                         .setValue(Patterns.likeToWildcard(pattern))
-                                        .setCaseInsensitive(true))
+                                        .setCaseInsensitive(name.equals("like")))
                                 .build());
         };
     }
@@ -163,7 +180,14 @@ record Conditions(IndexTable table) {
     /** Whether the field can hold the value as it is. The engine would round or refuse any other. */
     private static boolean fits(Field field, Object value) {
         return switch (value) {
+            case String text
+            when field.form() == Encoding.Form.IP ->
+                InetAddresses.isInetAddress(text)
+                        && InetAddresses.toAddrString(InetAddresses.forString(text))
+                                .equals(text);
             case String _ -> field.type() == Type.KEYWORD;
+            case LocalDateTime time
+            when field.form() == Encoding.Form.NANOS -> time.getYear() > 1970 && time.getYear() < 2262;
             case Boolean _ -> field.type() == Type.BOOLEAN;
             case Long number ->
                 switch (field.label()) {
@@ -180,14 +204,12 @@ record Conditions(IndexTable table) {
         };
     }
 
-    static Value value(Object value) {
+    private static Value value(Object value) {
         Value.Builder builder = Value.newBuilder();
         return (switch (value) {
                     case Boolean flag -> builder.setBoolValue(flag);
                     case Long number -> builder.setLongValue(number);
                     case Double number -> builder.setDoubleValue(number);
-                    case LocalDateTime time ->
-                        builder.setLongValue(time.toInstant(ZoneOffset.UTC).toEpochMilli());
                     default -> builder.setStringValue(Values.toText(value));
                 })
                 .build();
@@ -199,7 +221,7 @@ record Conditions(IndexTable table) {
                 .setField(field.twin())
                 .setIncludeFrom(includesFrom)
                 .setIncludeTo(includesTo)
-                .setFormat(field.type() == Type.TIMESTAMP ? "strict_date_optional_time" : "");
+                .setFormat(field.type() == Type.TIMESTAMP ? "strict_date_optional_time_nanos" : "");
         Optional.ofNullable(from).map(Conditions::bound).ifPresent(range::setFrom);
         Optional.ofNullable(to).map(Conditions::bound).ifPresent(range::setTo);
         return Query.newBuilder().setRange(range).build();
@@ -207,7 +229,7 @@ record Conditions(IndexTable table) {
 
     /** A time is a text, because {@code epoch_millis} rounds an upper bound before 1970 to the millisecond before it. */
     private static Value bound(Object value) {
-        return value(value instanceof LocalDateTime time ? MILLISECONDS.format(time) : value);
+        return value(value instanceof LocalDateTime time ? NANOSECONDS.format(time) : value);
     }
 
     private static Query term(String field, Object value) {
@@ -217,20 +239,9 @@ record Conditions(IndexTable table) {
     }
 
     static Query exists(Field field) {
-        return exists(field.twin());
-    }
-
-    private static Query exists(String field) {
         return Query.newBuilder()
-                .setExists(ExistsQuery.newBuilder().setField(field))
+                .setExists(ExistsQuery.newBuilder().setField(field.twin()))
                 .build();
-    }
-
-    /** The rows whose value may be too long for the twin. A keyword is its own twin, so there a long value looks like a missing one. */
-    static Query mayLackTwin(Field field) {
-        return field.twin().equals(field.path())
-                ? not(exists(field))
-                : all(List.of(exists(field.path()), not(exists(field))));
     }
 
     private static Query not(Query query) {

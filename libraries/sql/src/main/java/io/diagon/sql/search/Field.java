@@ -2,6 +2,7 @@ package io.diagon.sql.search;
 
 import io.diagon.protocol.mapping.FieldMapping;
 import io.diagon.protocol.mapping.FieldType;
+import io.diagon.sql.table.Encoding;
 import io.diagon.sql.value.Type;
 import java.util.List;
 import java.util.Locale;
@@ -14,6 +15,7 @@ import java.util.stream.Stream;
  * @param label the name of its type in responses
  * @param path in the source, or the name of the field for the other origins
  * @param twin the field whose terms and doc values are the values of this column; empty: none
+ * @param form of the values of the twin
  * @param maxLength the twin lacks longer values
  * @param isInStar whether {@code *} selects it
  */
@@ -24,6 +26,7 @@ public record Field(
         Origin origin,
         String path,
         String twin,
+        Encoding.Form form,
         int maxLength,
         boolean isInStar) {
     public enum Origin {
@@ -44,7 +47,8 @@ public record Field(
             ofHit("_highlight", Type.STRUCT));
 
     private static Field ofHit(String name, Type type) {
-        return new Field(name, type, type.toString(), Origin.HIT, name, "", Integer.MAX_VALUE, false);
+        return new Field(
+                name, type, type.toString(), Origin.HIT, name, "", Encoding.Form.PLAIN, Integer.MAX_VALUE, false);
     }
 
     /**
@@ -63,11 +67,18 @@ public record Field(
         boolean isMultiField = !name.equals(path);
         boolean hasValuesAsSent = mapping.getNormalizer().isEmpty() && mapping.getIgnoreAbove() == 0;
         if (!isNested && isColumn(mapping) && (hasValuesAsSent || isMultiField)) {
-            String twin = mapping.getNormalizer().isEmpty() && mapping.getType() != FieldType.DATE_NANOS ? name : "";
-            return new Field(name, type, label, Origin.DOC_VALUES, name, twin, Integer.MAX_VALUE, isInStar);
+            String twin = mapping.getNormalizer().isEmpty() ? name : "";
+            Encoding.Form form =
+                    switch (mapping.getType()) {
+                        case DATE_NANOS -> Encoding.Form.NANOS;
+                        case IP -> Encoding.Form.IP;
+                        default -> Encoding.Form.PLAIN;
+                    };
+            return new Field(name, type, label, Origin.DOC_VALUES, name, twin, form, Integer.MAX_VALUE, isInStar);
         }
         if (type == Type.TIMESTAMP && !isNested) {
-            return new Field(name, type, label, Origin.FIELDS, name, "", Integer.MAX_VALUE, isInStar);
+            return new Field(
+                    name, type, label, Origin.FIELDS, name, "", Encoding.Form.PLAIN, Integer.MAX_VALUE, isInStar);
         }
         Optional<FieldMapping> twin = Stream.concat(Stream.of(mapping), mapping.getFieldsList().stream())
                 .filter(each ->
@@ -82,6 +93,7 @@ public record Field(
                 path,
                 twin.map(each -> each.equals(mapping) ? name : name + "." + each.getName())
                         .orElse(""),
+                Encoding.Form.PLAIN,
                 twin.map(FieldMapping::getIgnoreAbove)
                         .filter(limit -> limit > 0)
                         .orElse(Integer.MAX_VALUE),
@@ -92,14 +104,26 @@ public record Field(
     private static boolean isColumn(FieldMapping mapping) {
         return (!mapping.hasDocValues() || mapping.getDocValues())
                 && switch (mapping.getType()) {
-                    case KEYWORD, LONG, INTEGER, SHORT, BYTE, DOUBLE, FLOAT, BOOLEAN, DATE, DATE_NANOS -> true;
+                    case KEYWORD,
+                            CONSTANT_KEYWORD,
+                            IP,
+                            LONG,
+                            INTEGER,
+                            SHORT,
+                            BYTE,
+                            DOUBLE,
+                            FLOAT,
+                            BOOLEAN,
+                            DATE,
+                            DATE_NANOS -> true;
                     default -> false;
                 };
     }
 
     private static Type typeOf(FieldType type) {
         return switch (type) {
-            case TEXT, MATCH_ONLY_TEXT, SEARCH_AS_YOU_TYPE, KEYWORD, WILDCARD, IP, BINARY -> Type.KEYWORD;
+            case TEXT, MATCH_ONLY_TEXT, SEARCH_AS_YOU_TYPE, KEYWORD, CONSTANT_KEYWORD, WILDCARD, IP, BINARY ->
+                Type.KEYWORD;
             case LONG -> Type.LONG;
             case INTEGER, SHORT, BYTE -> Type.INTEGER;
             case FLOAT, HALF_FLOAT -> Type.FLOAT;
@@ -110,11 +134,24 @@ public record Field(
         };
     }
 
-    Field asAlias(String alias) {
-        return new Field(alias, type, label, origin, path, twin, maxLength, alias.indexOf('.') < 0);
+    /** As in a mapping. */
+    String twinType() {
+        return switch (form) {
+            case NANOS -> "date_nanos";
+            case IP -> "ip";
+            case PLAIN -> type == Type.KEYWORD ? "keyword" : label.replace("timestamp", "date");
+        };
     }
 
-    /** Combines the fields with one name in two indices. If they differ, the source gives the values, and no search can compare them. */
+    Encoding encoding() {
+        return new Encoding(type, form, 1);
+    }
+
+    Field asAlias(String alias) {
+        return new Field(alias, type, label, origin, path, twin, form, maxLength, alias.indexOf('.') < 0);
+    }
+
+    /** Combines the fields with one name in two indices. If their types differ, the source gives the values, and no search can compare them. */
     Field merge(Field other) {
         if (equals(other)) {
             return this;
@@ -129,8 +166,9 @@ public record Field(
                 type == other.type ? label : wider.toString(),
                 common,
                 path,
-                "",
-                Integer.MAX_VALUE,
+                label.equals(other.label) && twin.equals(other.twin) && form == other.form ? twin : "",
+                form,
+                Math.min(maxLength, other.maxLength),
                 isInStar);
     }
 }

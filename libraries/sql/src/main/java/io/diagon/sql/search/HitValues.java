@@ -6,8 +6,8 @@ import io.diagon.protocol.search.FieldValues;
 import io.diagon.protocol.search.HighlightedField;
 import io.diagon.protocol.search.SortValue;
 import io.diagon.sql.run.Cluster;
+import io.diagon.sql.table.Encoding;
 import io.diagon.sql.value.JsonValues;
-import io.diagon.sql.value.Times;
 import io.diagon.sql.value.Type;
 import io.diagon.sql.value.Values;
 import java.util.List;
@@ -54,21 +54,19 @@ final class HitValues {
     }
 
     private static Object value(SortValue value, ValueFormat format, Type type) {
+        Encoding encoding = new Encoding(
+                type,
+                switch (format.getKind()) {
+                    case DATE_NANOS -> Encoding.Form.NANOS;
+                    case IP -> Encoding.Form.IP;
+                    default -> Encoding.Form.PLAIN;
+                },
+                1);
         return switch (value.getKindCase()) {
-            case STRING_VALUE -> value.getStringValue().toStringUtf8();
+            case STRING_VALUE -> encoding.decode(value.getStringValue());
             case DOUBLE_VALUE -> type == Type.FLOAT ? (double) (float) value.getDoubleValue() : value.getDoubleValue();
-            default ->
-                format.getKind() == ValueFormat.Kind.DATE_NANOS
-                        ? Times.ofMillis(0).plusNanos(value.getLongValue())
-                        : ofLong(value.getLongValue(), type);
+            default -> encoding.decode(value.getLongValue());
         };
-    }
-
-    /** The engine keeps booleans and dates as longs. */
-    static Object ofLong(long value, Type type) {
-        return type == Type.BOOLEAN
-                ? (Object) (value != 0)
-                : type == Type.TIMESTAMP ? Times.ofMillis(value) : (Object) value;
     }
 
     private @Nullable Object fromSource(Field field) {

@@ -1,7 +1,6 @@
 package io.diagon.sql.search;
 
 import io.diagon.dsl.FieldCatalog;
-import io.diagon.dsl.Queries;
 import io.diagon.dsl.json.Json;
 import io.diagon.error.SearchException;
 import io.diagon.protocol.cluster.IndexMetadata;
@@ -9,6 +8,7 @@ import io.diagon.protocol.mapping.FieldMapping;
 import io.diagon.protocol.mapping.FieldType;
 import io.diagon.protocol.query.Query;
 import io.diagon.protocol.search.SearchBody;
+import io.diagon.settings.ClusterSettings;
 import io.diagon.settings.Setting;
 import io.diagon.sql.run.Cluster;
 import io.diagon.sql.value.RelTypes;
@@ -24,11 +24,17 @@ import org.jspecify.annotations.Nullable;
 
 /** The indices of one expression as a table. It belongs to one query. */
 public final class IndexTable extends RelOptAbstractTable {
+    /** The coordinator needs about four times the size of the tables to merge them, and other requests need memory too. */
+    private static final int PAGES_IN_THE_LIMIT = 6;
+
+    private static final long MAX_PAGE_BYTES = 64 << 20;
+    private static final long MIN_SHARD_BYTES = 64 << 10;
+
     private final Cluster cluster;
     private final List<IndexMetadata> indices;
     private final List<Field> fields;
     private final List<Query> filters;
-    private final Map<Field, Boolean> completeTwins = new HashMap<>();
+    private final Map<String, Boolean> completeTwins = new TreeMap<>();
     private long documents = -1;
 
     private IndexTable(
@@ -118,8 +124,8 @@ public final class IndexTable extends RelOptAbstractTable {
     }
 
     /** The search for all rows. */
-    public Search search() {
-        return new Search(this, filters, List.of(), List.of(), Integer.MAX_VALUE);
+    public Search search(Pushdown pushdown) {
+        return new Search(this, pushdown, filters, List.of(), List.of(), Integer.MAX_VALUE);
     }
 
     /** The least value of a limit among the indices. */
@@ -130,28 +136,53 @@ public final class IndexTable extends RelOptAbstractTable {
                 .orElseThrow();
     }
 
-    /**
-     * Whether the engine has all values of the column. A twin lacks those above {@code ignore_above}, so a search looks for such a row. It misses a
-     * long value in an array that also has a short one.
-     */
-    boolean hasCompleteTwin(Field field) {
+    int shards() {
+        return indices.stream().mapToInt(IndexMetadata::getNumberOfShards).sum();
+    }
+
+    /** The limit of the tables in one response. */
+    long maxBytesOfAShard() {
+        long limit = ClusterSettings.REQUEST_MEMORY
+                .in(cluster.state().settings())
+                .of(Runtime.getRuntime().maxMemory());
+        return Math.max(MIN_SHARD_BYTES, Math.min(MAX_PAGE_BYTES, limit / PAGES_IN_THE_LIMIT) / shards());
+    }
+
+    /** Whether the engine has all values of the column. A twin lacks those of the source above {@code ignore_above}. */
+    boolean hasCompleteTwin(Field field, Pushdown pushdown) {
         return !field.twin().isEmpty()
-                && (field.maxLength() == Integer.MAX_VALUE
-                        || completeTwins.computeIfAbsent(field, _ -> count(Conditions.mayLackTwin(field)) == 0));
+                && (field.origin() == Field.Origin.DOC_VALUES
+                        || completeTwins.computeIfAbsent(
+                                field.twin(), twin -> pushdown == Pushdown.ALL || isComplete(twin)));
+    }
+
+    /** The plan relies on these twins, so each search checks them. */
+    List<String> twinsToCheck() {
+        return completeTwins.entrySet().stream()
+                .filter(Map.Entry::getValue)
+                .map(Map.Entry::getKey)
+                .toList();
+    }
+
+    private boolean isComplete(String twin) {
+        SearchBody.Builder body = search(Pushdown.NONE).body(false);
+        body.getShardBuilder().addCompleteFields(twin);
+        try {
+            cluster.search(getName(), body.build(), false);
+            return true;
+        } catch (SearchException failure) {
+            Pushdown.rethrowUnlessRefusal(failure);
+            return false;
+        }
     }
 
     /** Calcite asks for it to order joins. */
     @Override
     public double getRowCount() {
         if (documents < 0) {
-            documents = count(Queries.matchAll());
+            documents = cluster.search(getName(), search(Pushdown.NONE).countBody(), false)
+                    .total();
         }
         return (double) Math.max(1, documents);
-    }
-
-    private long count(Query query) {
-        SearchBody.Builder body = search().filtered(query).body(false);
-        body.getShardBuilder().setTrackTotalHitsUpTo(-1);
-        return cluster.search(getName(), body.build(), false).total();
     }
 }

@@ -14,7 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Predicate;
 
-/** Reads the hits of a search as rows: with one request if they are few, and else by a scroll. */
+/** Reads the matches of a search as rows: few as hits, many as columns, and by a scroll if they need a sort or their sources. */
 public record Scan(Search search, List<Field> columns) implements Operator {
     private static final int PAGE = 10_000;
 
@@ -23,6 +23,10 @@ public record Scan(Search search, List<Field> columns) implements Operator {
 
     @Override
     public void run(Execution execution, Predicate<Object[]> sink) {
+        if (execution.paging() == null && readsColumns()) {
+            new ColumnPages(search, columns).run(execution, sink);
+            return;
+        }
         Cluster cluster = execution.cluster();
         String indices = search.table().getName();
         SearchBody.Builder body = body();
@@ -61,6 +65,18 @@ public record Scan(Search search, List<Field> columns) implements Operator {
             }
         }
         return true;
+    }
+
+    private boolean readsColumns() {
+        boolean takesTwins =
+                search.limit() == Integer.MAX_VALUE && search.pushdown().hasExpressions();
+        return search.pushdown() != Pushdown.NONE
+                && search.sort().isEmpty()
+                && search.limit() > PAGE_WITH_SOURCES
+                && columns.stream()
+                        .allMatch(field ->
+                                !field.twin().isEmpty() && (takesTwins || field.origin() == Field.Origin.DOC_VALUES))
+                && columns.stream().allMatch(search::hasCompleteTwin);
     }
 
     private boolean reads(String name) {
@@ -106,7 +122,7 @@ public record Scan(Search search, List<Field> columns) implements Operator {
     public Operator narrowedTo(int column, Collection<Object> values) {
         return search.limit() < Integer.MAX_VALUE
                 ? this
-                : new Conditions(search.table())
+                : new Conditions(search)
                         .isOneOf(columns.get(column), values)
                         .map(query -> new Scan(search.filtered(query), columns))
                         .orElse(this);
@@ -119,7 +135,8 @@ public record Scan(Search search, List<Field> columns) implements Operator {
 
     @Override
     public Map<String, Object> describe() {
-        return search.describe(body().build());
+        return search.describe(
+                (readsColumns() ? search.body(new ColumnPages(search, columns).table()) : body()).build());
     }
 
     @Override

@@ -2,10 +2,15 @@ package io.diagon.sql.search;
 
 import com.google.protobuf.TextFormat;
 import io.diagon.dsl.Queries;
+import io.diagon.protocol.aggregation.Aggregation;
+import io.diagon.protocol.aggregation.TableAggregation;
 import io.diagon.protocol.query.BoolQuery;
 import io.diagon.protocol.query.Query;
+import io.diagon.protocol.query.Step;
 import io.diagon.protocol.search.SearchBody;
 import io.diagon.protocol.search.SortField;
+import io.diagon.sql.function.Scalar;
+import io.diagon.sql.table.Encoding;
 import io.diagon.sql.value.Type;
 import java.util.ArrayList;
 import java.util.List;
@@ -13,6 +18,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.apache.calcite.rel.RelFieldCollation;
+import org.apache.calcite.rex.RexCall;
 import org.apache.calcite.rex.RexInputRef;
 import org.apache.calcite.rex.RexNode;
 
@@ -22,18 +28,27 @@ import org.apache.calcite.rex.RexNode;
  * @param scored the conditions of relevance functions
  * @param limit only this many first rows are needed
  */
-public record Search(IndexTable table, List<Query> filters, List<Query> scored, List<SortField> sort, int limit) {
+public record Search(
+        IndexTable table, Pushdown pushdown, List<Query> filters, List<Query> scored, List<SortField> sort, int limit) {
     /** Returns empty if the engine cannot give exactly the rows for which the condition is true. */
     public Optional<Search> where(RexNode condition) {
-        return new Conditions(table)
+        if (pushdown == Pushdown.NONE && !Relevance.isIn(condition)) {
+            return Optional.empty();
+        }
+        return new Conditions(this)
                 .translate(condition, true)
+                .or(() -> Optional.of(new Computations(this).condition(condition))
+                        .filter(Computation::isSupported)
+                        .map(holds -> Query.newBuilder()
+                                .setComputed(holds.toProgram())
+                                .build()))
                 .map(query -> Relevance.isIn(condition)
-                        ? new Search(table, filters, with(scored, query), sort, limit)
+                        ? new Search(table, pushdown, filters, with(scored, query), sort, limit)
                         : filtered(query));
     }
 
     Search filtered(Query query) {
-        return new Search(table, with(filters, query), scored, sort, limit);
+        return new Search(table, pushdown, with(filters, query), scored, sort, limit);
     }
 
     private static List<Query> with(List<Query> queries, Query another) {
@@ -46,32 +61,40 @@ public record Search(IndexTable table, List<Query> filters, List<Query> scored, 
         for (int i = 0; i < keys.size(); i++) {
             SortField.Builder sortField =
                     SortField.newBuilder().setDescending(keys.get(i).direction.isDescending());
-            Optional<Field> field = completeField(columns.get(i));
-            if (field(columns.get(i))
-                    .filter(each -> each.name().equals("_score"))
-                    .isPresent()) {
+            boolean hasNullsFirst = keys.get(i).nullDirection == RelFieldCollation.NullDirection.FIRST;
+            RexNode key = columns.get(i);
+            Optional<Field> field = completeField(key)
+                    .filter(each -> each.form() != Encoding.Form.IP)
+                    .or(() -> orderedAddress(key));
+            if (field(key).filter(each -> each.name().equals("_score")).isPresent()) {
                 sortField.setScore(true);
             } else if (field.isEmpty()) {
-                return Optional.empty();
+                Computation value = new Computations(this).value(key);
+                Computation isNull = Computation.of(Step.Op.IS_NULL, value);
+                if (!isNull.isSupported()) {
+                    return Optional.empty();
+                }
+                // Nulls rank by a key of their own.
+                fields.add(SortField.newBuilder()
+                        .setComputed(isNull.toProgram())
+                        .setDescending(hasNullsFirst)
+                        .build());
+                sortField.setComputed(value.toProgram());
             } else {
-                String label = field.get().label();
                 sortField
                         .setField(field.get().twin())
-                        .setUnmappedType(
-                                field.get().type() == Type.KEYWORD ? "keyword" : label.replace("timestamp", "date"))
+                        .setUnmappedType(field.get().twinType())
                         // A missing integer would rank like the largest or smallest one.
                         .setNumericType(field.get().type() == Type.INTEGER ? "long" : "");
-                sortField = keys.get(i).nullDirection == RelFieldCollation.NullDirection.FIRST
-                        ? sortField.setMissingFirst(true)
-                        : sortField.setMissingLast(true);
+                sortField = hasNullsFirst ? sortField.setMissingFirst(true) : sortField.setMissingLast(true);
             }
             fields.add(sortField.build());
         }
-        return Optional.of(new Search(table, filters, scored, fields, limit));
+        return Optional.of(new Search(table, pushdown, filters, scored, fields, limit));
     }
 
     public Search limitedTo(int rows) {
-        return new Search(table, filters, scored, sort, Math.min(limit, rows));
+        return new Search(table, pushdown, filters, scored, sort, Math.min(limit, rows));
     }
 
     Optional<Field> field(RexNode expression) {
@@ -80,8 +103,25 @@ public record Search(IndexTable table, List<Query> filters, List<Query> scored, 
                 : Optional.empty();
     }
 
+    /** The field in {@code key of ip(field)}, by which PPL compares addresses in the order of the engine. */
+    Optional<Field> orderedAddress(RexNode expression) {
+        return Scalar.of(expression) instanceof Scalar function
+                        && function.name().equals("key of ip")
+                ? completeField(((RexCall) expression).getOperands().getFirst())
+                        .filter(field -> field.form() == Encoding.Form.IP)
+                : Optional.empty();
+    }
+
+    Encoding.Form form(RexNode expression) {
+        return field(expression).map(Field::form).orElse(Encoding.Form.PLAIN);
+    }
+
     Optional<Field> completeField(RexNode expression) {
-        return field(expression).filter(table::hasCompleteTwin);
+        return field(expression).filter(this::hasCompleteTwin);
+    }
+
+    boolean hasCompleteTwin(Field field) {
+        return table.hasCompleteTwin(field, pushdown);
     }
 
     /** A search without hits and without a count. */
@@ -93,7 +133,21 @@ public record Search(IndexTable table, List<Query> filters, List<Query> scored, 
                         .setBool(hasScores ? all.addAllMust(scored) : all.addAllFilter(scored))
                         .build();
         SearchBody.Builder body = SearchBody.newBuilder();
-        body.getShardBuilder().setQuery(query);
+        body.getShardBuilder().setQuery(query).addAllCompleteFields(table.twinsToCheck());
+        return body;
+    }
+
+    SearchBody countBody() {
+        SearchBody.Builder body = body(false);
+        body.getShardBuilder().setTrackTotalHitsUpTo(-1);
+        return body.build();
+    }
+
+    SearchBody.Builder body(TableAggregation.Builder rows) {
+        Aggregation aggregation =
+                Aggregation.newBuilder().setName("table").setTable(rows).build();
+        SearchBody.Builder body = body(false).addAggregations(aggregation);
+        body.getShardBuilder().addAggregations(aggregation);
         return body;
     }
 
@@ -105,7 +159,7 @@ public record Search(IndexTable table, List<Query> filters, List<Query> scored, 
                 "request",
                 TextFormat.printer()
                         .emittingSingleLine(true)
-                        .printToString(body)
+                        .printToString(body.toBuilder().clearAggregations())
                         .strip());
     }
 }

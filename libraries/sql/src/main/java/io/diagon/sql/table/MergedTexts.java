@@ -1,0 +1,89 @@
+package io.diagon.sql.table;
+
+import com.google.protobuf.ByteString;
+import io.diagon.memory.MemoryAccount;
+import io.diagon.protocol.aggregation.TableColumn;
+import java.util.Arrays;
+import java.util.List;
+import java.util.PriorityQueue;
+
+/** Numbers the distinct texts of several columns in ascending order. Those of each column are sorted, so it hashes none. */
+final class MergedTexts {
+    private final Input[] inputs;
+
+    /** By number: an input that has the text in the upper half, and its position there in the lower one. */
+    private final long[] places;
+
+    private static final class Input {
+        final int id;
+        final ByteString texts;
+        final PackedLongs ends;
+        final int[] numbers;
+
+        /** Has the text at {@code position} in its first {@code length} bytes. */
+        byte[] current = new byte[0];
+
+        int length;
+        int position = -1;
+
+        Input(int id, TableColumn column) {
+            this.id = id;
+            texts = column.getTexts();
+            ends = new PackedLongs(column.getTextEnds());
+            numbers = new int[column.getTextCount()];
+        }
+
+        ByteString text(int index) {
+            return texts.substring(ends.start(index), ends.start(index + 1));
+        }
+
+        boolean next() {
+            if (++position == numbers.length) {
+                return false;
+            }
+            ByteString text = text(position);
+            length = text.size();
+            current = length > current.length ? new byte[2 * length] : current;
+            text.copyTo(current, 0);
+            return true;
+        }
+
+        int compare(Input other) {
+            return Arrays.compareUnsigned(current, 0, length, other.current, 0, other.length);
+        }
+    }
+
+    MergedTexts(List<TableColumn> columns, MemoryAccount memory) {
+        int count = columns.stream().mapToInt(TableColumn::getTextCount).sum();
+        memory.add((long) count * (Long.BYTES + Integer.BYTES), "groups");
+        places = new long[count];
+        inputs = new Input[columns.size()];
+        PriorityQueue<Input> heads = new PriorityQueue<>(Input::compare);
+        for (int i = 0; i < inputs.length; i++) {
+            inputs[i] = new Input(i, columns.get(i));
+            if (inputs[i].next()) {
+                heads.add(inputs[i]);
+            }
+        }
+        int number = 0;
+        while (!heads.isEmpty()) {
+            Input least = heads.remove();
+            least.numbers[least.position] = number;
+            if (heads.isEmpty() || least.compare(heads.element()) != 0) {
+                places[number++] = (long) least.id << 32 | least.position;
+            }
+            if (least.next()) {
+                heads.add(least);
+            }
+        }
+    }
+
+    /** The number of each text of one column. */
+    int[] numbers(int column) {
+        return inputs[column].numbers;
+    }
+
+    ByteString text(int number) {
+        return inputs[(int) (places[number] >> 32)].text((int) places[number]);
+    }
+}
