@@ -9,12 +9,17 @@
     <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>diagon-sql</artifactId>
-  <name>Diagon Search: SQL</name>
+  <name>Diagon Search: SQL and PPL</name>
 
   <dependencies>
     <dependency>
       <groupId>io.diagon</groupId>
       <artifactId>diagon-dsl</artifactId>
+    </dependency>
+    <!-- For grok -->
+    <dependency>
+      <groupId>io.diagon</groupId>
+      <artifactId>diagon-ingest</artifactId>
     </dependency>
     <dependency>
       <groupId>tools.jackson.core</groupId>

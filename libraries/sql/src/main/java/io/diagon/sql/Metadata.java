@@ -5,26 +5,20 @@ import io.diagon.index.Wildcards;
 import io.diagon.protocol.cluster.IndexMetadata;
 import io.diagon.settings.IndexSettings;
 import io.diagon.sql.function.Patterns;
+import io.diagon.sql.plan.ColumnCatalog;
 import io.diagon.sql.run.Execution;
 import io.diagon.sql.search.Field;
-import io.diagon.sql.search.IndexTable;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /** {@code SHOW TABLES} and {@code DESCRIBE}, with the columns of JDBC's {@code DatabaseMetaData}. */
 final class Metadata {
     private static final String TABLES =
             "TABLE_CAT TABLE_SCHEM TABLE_NAME TABLE_TYPE REMARKS TYPE_CAT TYPE_SCHEM TYPE_NAME SELF_REFERENCING_COL_NAME REF_GENERATION";
-
-    private static final String COLUMNS =
-            "TABLE_CAT TABLE_SCHEM TABLE_NAME COLUMN_NAME DATA_TYPE TYPE_NAME COLUMN_SIZE BUFFER_LENGTH DECIMAL_DIGITS"
-                    + " NUM_PREC_RADIX NULLABLE REMARKS COLUMN_DEF SQL_DATA_TYPE SQL_DATETIME_SUB CHAR_OCTET_LENGTH ORDINAL_POSITION IS_NULLABLE SCOPE_CATALOG"
-                    + " SCOPE_SCHEMA SCOPE_TABLE SOURCE_DATA_TYPE IS_AUTOINCREMENT IS_GENERATEDCOLUMN";
 
     private Metadata() {}
 
@@ -59,36 +53,11 @@ final class Metadata {
     static Result describe(Execution execution, String tablePattern, String columnPattern) {
         ClusterState state = execution.cluster().state();
         return result(
-                COLUMNS,
+                ColumnCatalog.COLUMNS,
                 execution,
-                tables(state, tablePattern).entrySet().stream().flatMap(table -> {
-                    List<Field> fields = IndexTable.fieldsOf(table.getValue()).stream()
-                            .filter(Field::isInStar)
-                            .toList();
-                    return IntStream.range(0, fields.size())
-                            .filter(i -> Patterns.like(fields.get(i).name(), columnPattern))
-                            .mapToObj(i -> Map.of(
-                                    "TABLE_CAT",
-                                    state.clusterName(),
-                                    "TABLE_NAME",
-                                    table.getKey(),
-                                    "COLUMN_NAME",
-                                    fields.get(i).name(),
-                                    "TYPE_NAME",
-                                    fields.get(i).label(),
-                                    "NUM_PREC_RADIX",
-                                    "10",
-                                    "NULLABLE",
-                                    "2",
-                                    "ORDINAL_POSITION",
-                                    Integer.toString(i),
-                                    "IS_NULLABLE",
-                                    "",
-                                    "IS_AUTOINCREMENT",
-                                    "NO",
-                                    "IS_GENERATEDCOLUMN",
-                                    ""));
-                }));
+                tables(state, tablePattern).entrySet().stream()
+                        .flatMap(table -> ColumnCatalog.of(state, table.getKey(), table.getValue(), Field::label))
+                        .filter(column -> Patterns.like(column.getOrDefault("COLUMN_NAME", ""), columnPattern)));
     }
 
     private static Result result(String header, Execution execution, Stream<Map<String, String>> entries) {

@@ -5,30 +5,33 @@ import io.diagon.dsl.json.Json;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.memory.MemoryAccount;
+import io.diagon.sql.syntax.Language;
 import io.diagon.sql.value.Type;
 import io.diagon.sql.value.Values;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.Locale;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The body of a request to {@code _plugins/_sql}.
+ * The body of a request to {@code _plugins/_sql} or {@code _plugins/_ppl}.
  *
  * @param fetchSize the rows of a page; 0: the query has no cursor
  * @param scrollId empty: this is the first page
  * @param returned the rows of the earlier pages
  * @param nowMillis the same for all pages
  */
-public record Request(Json body, int fetchSize, String scrollId, long returned, long nowMillis) {
+public record Request(Language language, Json body, int fetchSize, String scrollId, long returned, long nowMillis) {
     private static final int MAX_CURSOR_LENGTH = 8 << 20;
+    private static final Pattern EXPLAIN = Pattern.compile("(?i)\\s*+explain\\s");
 
     /** A cursor has the whole request, so any coordinator can go on with it. Its scroll belongs to the user who has opened it. */
-    public static Request parse(Json json, MemoryAccount memory) {
+    public static Request parse(Language language, Json json, MemoryAccount memory) {
         String cursor = json.find("cursor").map(Json::asText).orElse("");
         if (cursor.isEmpty()) {
-            return of(json, "", 0, System.currentTimeMillis());
+            return of(language, json, "", 0, System.currentTimeMillis());
         }
         try {
             Json saved = Json.parse(
@@ -36,6 +39,7 @@ public record Request(Json body, int fetchSize, String scrollId, long returned, 
                             Base64.getUrlDecoder().decode(cursor.length() > MAX_CURSOR_LENGTH ? "" : cursor)),
                     memory);
             return of(
+                    language,
                     saved.required("body"),
                     saved.required("scroll").asText(),
                     saved.required("returned").asLong(),
@@ -45,18 +49,24 @@ public record Request(Json body, int fetchSize, String scrollId, long returned, 
         }
     }
 
-    private static Request of(Json body, String scrollId, long returned, long nowMillis) {
-        body.allowOnly("sql", "query", "parameters", "filter", "fetch_size", "cursor");
+    private static Request of(Language language, Json body, String scrollId, long returned, long nowMillis) {
+        body.allowOnly(
+                language.name().toLowerCase(Locale.ROOT), "query", "parameters", "filter", "fetch_size", "cursor");
         body.required("query").asText();
         int fetchSize = body.find("fetch_size").map(Json::asInt).orElse(0);
         if (fetchSize < 0) {
             throw Values.invalid("[fetch_size] must not be negative");
         }
-        return new Request(body, fetchSize, scrollId, returned, nowMillis);
+        return new Request(language, body, fetchSize, scrollId, returned, nowMillis);
     }
 
     public String query() {
         return body.required("query").asText();
+    }
+
+    /** Whether the query begins with the command {@code explain} of PPL. */
+    public boolean asksForPlan() {
+        return language == Language.PPL && EXPLAIN.matcher(query()).lookingAt();
     }
 
     String cursor(String scroll, long rows) {

@@ -1,18 +1,22 @@
 package io.diagon.sql;
 
+import io.diagon.error.SearchException;
 import io.diagon.settings.ClusterSettings;
 import io.diagon.sql.plan.OperatorPlanner;
 import io.diagon.sql.plan.Planning;
 import io.diagon.sql.plan.QueryPlanner;
 import io.diagon.sql.plan.Relation;
+import io.diagon.sql.ppl.Pipelines;
 import io.diagon.sql.run.Cluster;
 import io.diagon.sql.run.Execution;
 import io.diagon.sql.run.Operator;
 import io.diagon.sql.search.GroupSearch;
+import io.diagon.sql.syntax.Language;
 import io.diagon.sql.syntax.QueryText;
 import io.diagon.sql.syntax.Select;
 import io.diagon.sql.syntax.SqlParser;
 import io.diagon.sql.syntax.Statement;
+import io.diagon.sql.syntax.Tokens;
 import io.diagon.sql.value.Times;
 import io.diagon.sql.value.Values;
 import java.time.LocalDateTime;
@@ -25,7 +29,7 @@ import java.util.TreeMap;
 import java.util.function.Supplier;
 
 /**
- * Runs one request of SQL. The first use loads Calcite. All methods block.
+ * Runs one request of SQL or PPL. The first use loads Calcite. All methods block.
  *
  * <p>A mistake in the query is a {@link SearchException} with the place in the text: PARSING for its syntax, and ILLEGAL_ARGUMENT for its meaning.
  */
@@ -53,7 +57,7 @@ public record Sql(Request request, Cluster cluster) {
         }
         Planning planning = planning();
         return bounded(() ->
-                Map.of("root", describe(planner(true).plan(planning, QueryPlanner.plan(planning, select), maxRows()))));
+                Map.of("root", describe(planner(true).plan(planning, relation(planning, select, true), maxRows()))));
     }
 
     /** Java's regular expressions call themselves for each repetition of a group. */
@@ -73,7 +77,19 @@ public record Sql(Request request, Cluster cluster) {
         return node;
     }
 
+    private Relation relation(Planning planning, Select select, boolean pushesAggregates) {
+        if (request.language() == Language.SQL) {
+            return QueryPlanner.plan(planning, select);
+        }
+        Execution execution = new Execution(cluster, null);
+        Tokens tokens = new Tokens(planning.text(), Language.PPL, request.parameters(), execution.memory());
+        return new Pipelines(planning, tokens, planner(pushesAggregates), execution).plan();
+    }
+
     private Statement parse() {
+        if (request.language() == Language.PPL) {
+            return new Statement.Query(new Select.Pipeline(0));
+        }
         return SqlParser.parse(
                 new QueryText(request.query()),
                 request.parameters(),
@@ -102,7 +118,7 @@ public record Sql(Request request, Cluster cluster) {
 
     private Result run(Select select, boolean pushesAggregates) {
         Planning planning = planning();
-        Relation query = QueryPlanner.plan(planning, select);
+        Relation query = relation(planning, select, pushesAggregates);
         int maxRows = maxRows();
         Operator plan = planner(pushesAggregates).plan(planning, query, maxRows);
         Execution.Paging paging = request.fetchSize() > 0 && plan.isPageable()

@@ -20,6 +20,7 @@ import io.diagon.error.SearchException;
 import io.diagon.sql.Request;
 import io.diagon.sql.Result;
 import io.diagon.sql.Sql;
+import io.diagon.sql.syntax.Language;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
@@ -28,7 +29,7 @@ import java.util.function.Function;
 import org.springframework.stereotype.Component;
 import tools.jackson.databind.json.JsonMapper;
 
-/** Runs a query of SQL as a task, and writes its result or its error in the form of OpenSearch's plugin. */
+/** Runs a query of SQL or PPL as a task, and writes its result or its error in the form of OpenSearch's plugin. */
 @Component
 final class SqlEndpoint implements RestEndpoint {
     private static final Parameter<Boolean> SANITIZE = Parameter.flag("sanitize");
@@ -46,15 +47,26 @@ final class SqlEndpoint implements RestEndpoint {
 
     @Override
     public void register(RestRoutes routes) {
-        routes.on(RestMethod.POST, "/_plugins/_sql", Action.SQL, this::query, SANITIZE);
-        routes.on(RestMethod.POST, "/_plugins/_sql/_explain", Action.SQL, this::explain);
-        routes.on(RestMethod.POST, "/_plugins/_sql/close", Action.SQL, this::close);
+        for (Language language : Language.values()) {
+            String path = "/_plugins/_" + language.name().toLowerCase(Locale.ROOT);
+            routes.on(RestMethod.POST, path, action(language), request -> query(request, language), SANITIZE);
+            routes.on(
+                    RestMethod.POST,
+                    path + "/_explain",
+                    action(language),
+                    request -> run(request, language, SqlEndpoint::explain));
+            routes.on(RestMethod.POST, path + "/close", action(language), request -> close(request, language));
+        }
     }
 
-    private RestResponse query(RestRequest request) {
+    private static Action action(Language language) {
+        return language == Language.SQL ? Action.SQL : Action.PPL;
+    }
+
+    private RestResponse query(RestRequest request, Language language) {
         String format = request.get(GlobalParameters.FORMAT, "jdbc").toLowerCase(Locale.ROOT);
         boolean escapesFormulas = request.get(SANITIZE, true) && format.equals("csv");
-        return run(request, sql -> {
+        return run(request, language, sql -> {
             // The header Accept arrives as a format too, so json is no mistake.
             boolean isText = format.equals("csv") || format.equals("raw");
             if (!FORMATS.contains(format)
@@ -63,6 +75,9 @@ final class SqlEndpoint implements RestEndpoint {
             }
             if (isText && sql.request().fetchSize() > 0) {
                 throw new SearchException(ErrorCode.ILLEGAL_ARGUMENT, "only the format [jdbc] has cursors");
+            }
+            if (sql.request().asksForPlan()) {
+                return explain(sql);
             }
             Result result = sql.run();
             if (!isText) {
@@ -80,16 +95,14 @@ final class SqlEndpoint implements RestEndpoint {
         });
     }
 
-    private RestResponse explain(RestRequest request) {
-        return run(request, sql -> {
-            ByteString plan = ByteString.copyFrom(JsonMapper.shared().writeValueAsBytes(sql.explain()));
-            return RestResponse.json(json -> RawJson.copy(json, plan));
-        });
+    private static RestResponse explain(Sql sql) {
+        ByteString plan = ByteString.copyFrom(JsonMapper.shared().writeValueAsBytes(sql.explain()));
+        return RestResponse.json(json -> RawJson.copy(json, plan));
     }
 
-    private RestResponse close(RestRequest request) {
+    private RestResponse close(RestRequest request, Language language) {
         request.json().required("cursor");
-        return run(request, sql -> {
+        return run(request, language, sql -> {
             if (!sql.request().scrollId().isEmpty()) {
                 sql.cluster().closeScroll(sql.request().scrollId());
             }
@@ -97,21 +110,21 @@ final class SqlEndpoint implements RestEndpoint {
         });
     }
 
-    private RestResponse run(RestRequest request, Function<Sql, RestResponse> work) {
+    private RestResponse run(RestRequest request, Language language, Function<Sql, RestResponse> work) {
         try {
-            Request parsed = Request.parse(request.json(), request.memory());
-            Task task = tasks.register(Action.SQL.permission(), parsed::query, request.memory(), null);
+            Request parsed = Request.parse(language, request.json(), request.memory());
+            Task task = tasks.register(action(language).permission(), parsed::query, request.memory(), null);
             try (UserCluster cluster = new UserCluster(searches, watcher.current(), request, task)) {
                 return work.apply(new Sql(parsed, cluster));
             }
         } catch (SearchPhaseException failure) {
-            return error(failure.ofFirstShard());
+            return error(language, failure.ofFirstShard());
         } catch (SearchException failure) {
-            return error(failure);
+            return error(language, failure);
         }
     }
 
-    private static RestResponse error(SearchException failure) {
+    private static RestResponse error(Language language, SearchException failure) {
         ErrorCode code = failure.code();
         String type =
                 switch (code) {
@@ -121,7 +134,11 @@ final class SqlEndpoint implements RestEndpoint {
                 };
         return RestResponse.json(code.status(), (RestResponse.ErrorBody) json -> json.writeStartObject()
                 .writeObjectPropertyStart("error")
-                .writeStringProperty("reason", code.status() == 400 ? "Invalid SQL query" : "The SQL query has failed")
+                .writeStringProperty(
+                        "reason",
+                        code.status() == 400
+                                ? "Invalid " + language + " query"
+                                : "The " + language + " query has failed")
                 .writeStringProperty("details", failure.getMessage())
                 .writeStringProperty("type", type)
                 .writeEndObject()

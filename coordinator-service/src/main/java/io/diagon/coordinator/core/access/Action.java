@@ -26,6 +26,7 @@ public enum Action {
     MULTI_GET(Scope.CLUSTER, "indices:data/read/mget"),
     MULTI_SEARCH(Scope.CLUSTER, "indices:data/read/msearch"),
     SQL(Scope.CLUSTER, "cluster:admin/opensearch/sql"),
+    PPL(Scope.CLUSTER, "cluster:admin/opensearch/ppl"),
     MULTI_TERM_VECTORS(Scope.CLUSTER, "indices:data/read/mtv"),
     SCROLL(Scope.CLUSTER, "indices:data/read/scroll"),
     CLEAR_SCROLL(Scope.CLUSTER, "indices:data/read/scroll/clear"),

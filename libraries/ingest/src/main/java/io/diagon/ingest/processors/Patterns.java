@@ -4,11 +4,13 @@ import io.diagon.ingest.document.FieldPath;
 import io.diagon.ingest.document.IngestDocument;
 import io.diagon.ingest.pipeline.Operation;
 import io.diagon.ingest.pipeline.ProcessorOptions;
+import io.diagon.memory.MemoryAccount;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -48,6 +50,31 @@ public final class Patterns {
         return Grok.BUILTIN_PATTERNS;
     }
 
+    /** Compiles a pattern with the built-in definitions. A match that takes more than a second ends with a {@link RuntimeException}. */
+    public static Grok compile(String pattern, MemoryAccount memory, Function<String, RuntimeException> error) {
+        return compile(List.of(pattern), builtIn(), false, false, memory, error);
+    }
+
+    private static Grok compile(
+            List<String> patterns,
+            Map<String, String> definitions,
+            boolean traces,
+            boolean capturesAll,
+            MemoryAccount memory,
+            Function<String, RuntimeException> error) {
+        double length = expandedLength(combined(patterns, traces), definitions, new HashMap<>(), 0);
+        if (length > MAX_EXPANDED_LENGTH) {
+            throw error.apply("with their definitions, they have more than [" + MAX_EXPANDED_LENGTH
+                    + "] characters or [" + MAX_LEVELS + "] levels");
+        }
+        memory.add(DEFINITION_BYTES * definitions.size() + CHARACTER_BYTES * (long) length, "<grok>");
+        try {
+            return new Grok(definitions, combined(patterns, traces), WATCHDOG, LOG::debug, capturesAll);
+        } catch (RuntimeException invalid) {
+            throw error.apply("Invalid regex pattern found in: " + patterns + ". " + invalid.getMessage());
+        }
+    }
+
     static Operation grok(ProcessorOptions options) {
         Field field = Field.of(options);
         List<String> patterns = options.texts("patterns");
@@ -61,21 +88,13 @@ public final class Patterns {
         if (own != null) {
             own.forEach((name, definition) -> definitions.put(name, String.valueOf(definition)));
         }
-        double length = expandedLength(combined(patterns, traces), definitions, new HashMap<>(), 0);
-        if (length > MAX_EXPANDED_LENGTH) {
-            throw options.error(
-                    "patterns",
-                    "with their definitions, they have more than [" + MAX_EXPANDED_LENGTH + "] characters or ["
-                            + MAX_LEVELS + "] levels");
-        }
-        options.memory().add(DEFINITION_BYTES * definitions.size() + CHARACTER_BYTES * (long) length, "<grok>");
-        Grok grok;
-        try {
-            grok = new Grok(definitions, combined(patterns, traces), WATCHDOG, LOG::debug, capturesAll);
-        } catch (RuntimeException invalid) {
-            throw options.error(
-                    "patterns", "Invalid regex pattern found in: " + patterns + ". " + invalid.getMessage());
-        }
+        Grok grok = compile(
+                patterns,
+                definitions,
+                traces,
+                capturesAll,
+                options.memory(),
+                reason -> options.error("patterns", reason));
         return document -> {
             String text = field.text(document, "cannot process it.");
             if (text != null) {

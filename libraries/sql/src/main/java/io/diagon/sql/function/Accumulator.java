@@ -21,9 +21,13 @@ public final class Accumulator {
     private final @Nullable Set<Object> distinct;
     private @Nullable List<Object> kept;
     private @Nullable Object chosen;
+    /** The bytes of the largest chosen value. */
+    private long paid;
+
     private long count;
     private long wholeSum;
-    private double percent;
+    /** The second argument: for {@code EARLIEST} and {@code LATEST}, that of the chosen row. */
+    private Object parameter = 0L;
 
     /** Kahan's summation for sums, as in the engine. Welford's mean and squared deviations for variances. */
     private double first;
@@ -32,13 +36,24 @@ public final class Accumulator {
 
     public Accumulator(Aggregate function, boolean isDistinct) {
         this.function = function;
-        this.distinct = isDistinct ? new HashSet<>() : null;
+        this.distinct = isDistinct || function == Aggregate.VALUES ? new HashSet<>() : null;
     }
 
     /** @param option the second argument; null: none */
     public void add(@Nullable Object value, @Nullable Object option, MemoryAccount memory) {
+        if (function == Aggregate.EARLIEST || function == Aggregate.LATEST) {
+            if (value != null
+                    && option != null
+                    && (count++ == 0
+                            || Values.compare(option, parameter) * (function == Aggregate.LATEST ? 1 : -1) > 0)) {
+                memory.add(Math.max(0, Values.bytes(option) - Values.bytes(parameter)), "groups");
+                parameter = option;
+                choose(value, memory);
+            }
+            return;
+        }
         if (option != null) {
-            percent = Values.toDouble(option);
+            parameter = option instanceof Number ? option : Values.toNumber(option);
         }
         if (function == Aggregate.SINGLE_VALUE) {
             if (++count > 1) {
@@ -46,7 +61,7 @@ public final class Accumulator {
             }
             chosen = value;
         } else if (value instanceof List<?> several && (function != Aggregate.COUNT || distinct != null)) {
-            several.forEach(each -> addOne(each, memory));
+            several.stream().filter(Objects::nonNull).forEach(each -> addOne(each, memory));
         } else if (value != null) {
             addOne(value, memory);
         }
@@ -61,21 +76,23 @@ public final class Accumulator {
         }
         count++;
         switch (function) {
-            case COUNT, SINGLE_VALUE -> {}
+            case COUNT, EARLIEST, LATEST, VALUES, SINGLE_VALUE -> {}
+            case FIRST, LAST -> choose(chosen == null || function == Aggregate.LAST ? value : chosen, memory);
             case SUM, AVG -> addToSum(value);
             case MIN, MAX -> {
                 if (chosen == null
                         || (function == Aggregate.MIN
                                 ? Values.compare(value, chosen) < 0
                                 : Values.compare(value, chosen) > 0)) {
-                    memory.add(Math.max(0, Values.bytes(value) - Values.bytes(chosen)), "groups");
-                    chosen = value;
+                    choose(value, memory);
                 }
             }
-            case PERCENTILE -> {
-                memory.add(Long.BYTES + Values.bytes(value), "values of a percentile");
+            case PERCENTILE, TAKE -> {
                 kept = kept == null ? new ArrayList<>() : kept;
-                kept.add(value);
+                if (function == Aggregate.PERCENTILE || count <= Values.toLong(parameter)) {
+                    memory.add(Long.BYTES + Values.bytes(value), "values of an aggregate");
+                    kept.add(value);
+                }
             }
             case VAR_POP, VAR_SAMP, STDDEV_POP, STDDEV_SAMP -> {
                 double deviation = Values.toDouble(value) - first;
@@ -83,6 +100,15 @@ public final class Accumulator {
                 second += deviation * (Values.toDouble(value) - first);
             }
         }
+    }
+
+    private void choose(Object value, MemoryAccount memory) {
+        long growth = Values.bytes(value) - paid;
+        if (growth > 0) {
+            memory.add(growth, "groups");
+            paid += growth;
+        }
+        chosen = value;
     }
 
     private void addToSum(Object value) {
@@ -108,7 +134,12 @@ public final class Accumulator {
             case COUNT -> count;
             case SUM -> type.isWhole() ? (Object) wholeSum : (Object) first;
             case AVG -> first / count;
-            case MIN, MAX, SINGLE_VALUE -> chosen;
+            case MIN, MAX, FIRST, LAST, EARLIEST, LATEST, SINGLE_VALUE -> chosen;
+            case TAKE -> List.copyOf(Objects.requireNonNull(kept));
+            case VALUES ->
+                Objects.requireNonNull(distinct).stream()
+                        .sorted(Values::compare)
+                        .toList();
             case VAR_POP -> second / count;
             case VAR_SAMP -> second / (count - 1);
             case STDDEV_POP -> Math.sqrt(second / count);
@@ -118,6 +149,7 @@ public final class Accumulator {
     }
 
     private Object percentile(List<Object> values) {
+        double percent = Values.toDouble(parameter);
         if (percent < 0 || percent > 100) {
             throw Values.invalid("a percentile must be from 0 to 100 [" + percent + "]");
         }

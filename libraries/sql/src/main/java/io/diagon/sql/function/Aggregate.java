@@ -26,6 +26,16 @@ public enum Aggregate {
     STDDEV_SAMP,
     /** Exact: the value at the rank. Its second argument is the percentage. */
     PERCENTILE("percentile_approx"),
+    /** In the order of the input, like {@link #LAST} and {@link #TAKE}. */
+    FIRST,
+    LAST,
+    /** The value of the row with the least second argument. */
+    EARLIEST,
+    LATEST,
+    /** An array of the first values. The second argument is their number. */
+    TAKE,
+    /** A sorted array of the distinct values. */
+    VALUES,
     /** Calcite uses it for a subquery that is a value. */
     SINGLE_VALUE;
 
@@ -41,11 +51,15 @@ public enum Aggregate {
                 .findFirst();
     }
 
+    public int arguments() {
+        return this == PERCENTILE || this == EARLIEST || this == LATEST || this == TAKE ? 2 : 1;
+    }
+
     public Type result(Type argument) {
         return switch (this) {
             case COUNT -> Type.LONG;
             case SUM -> argument.isWhole() || argument == Type.BOOLEAN ? Type.LONG : Type.DOUBLE;
-            case MIN, MAX, PERCENTILE, SINGLE_VALUE -> argument;
+            case MIN, MAX, PERCENTILE, FIRST, LAST, EARLIEST, LATEST, TAKE, VALUES, SINGLE_VALUE -> argument;
             default -> Type.DOUBLE;
         };
     }

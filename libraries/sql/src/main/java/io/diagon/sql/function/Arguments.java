@@ -4,6 +4,7 @@ import io.diagon.sql.value.Times;
 import io.diagon.sql.value.Values;
 import java.time.LocalDateTime;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -35,7 +36,7 @@ public final class Arguments {
         return Arrays.stream(values, position, values.length).filter(Objects::nonNull);
     }
 
-    String text(int position) {
+    public String text(int position) {
         return Values.toText(get(position));
     }
 
@@ -56,5 +57,19 @@ public final class Arguments {
 
     LocalDateTime time(int position) {
         return Times.toTimestamp(get(position));
+    }
+
+    /** One value is an array of one element, and null is an empty one. */
+    List<?> list(int position) {
+        return values[position] instanceof List<?> several
+                ? several
+                : Stream.ofNullable(values[position]).toList();
+    }
+
+    Lambda lambda(int position) {
+        if (values[position] instanceof Lambda lambda) {
+            return lambda;
+        }
+        throw Values.invalid("the function needs a lambda, such as [x -> x > 0]");
     }
 }

@@ -5,6 +5,7 @@ import io.diagon.sql.value.Type;
 import io.diagon.sql.value.Values;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.IntPredicate;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -46,6 +47,36 @@ final class Conditions {
                 2,
                 Type.BOOLEAN,
                 call -> any(call, value -> Patterns.like(Values.toText(value), call.text(1))));
+        table.add(
+                "like with case",
+                2,
+                2,
+                Type.BOOLEAN,
+                call -> any(call, value -> Patterns.likeWithCase(Values.toText(value), call.text(1))));
+        table.add(
+                "regexp_match, regex_match",
+                2,
+                2,
+                Type.BOOLEAN,
+                call -> any(
+                        call,
+                        value -> Patterns.matcher(call.text(1), Values.toText(value))
+                                .find()));
+        table.add(
+                "isblank",
+                1,
+                1,
+                _ -> Type.BOOLEAN,
+                true,
+                call -> call.list(0).stream()
+                        .allMatch(value -> value == null || value.toString().isBlank()));
+        table.add(
+                "isempty",
+                1,
+                1,
+                _ -> Type.BOOLEAN,
+                true,
+                call -> call.list(0).stream().allMatch(value -> value == null || value.equals("")));
         table.add(
                 "regexp",
                 2,
@@ -94,8 +125,10 @@ final class Conditions {
         table.add("member of", 2, 2, Type.STRUCT, call -> JsonValues.at(call.get(0), call.text(1)));
     }
 
-    private static boolean any(Arguments call, Predicate<Object> holds) {
-        return call.get(0) instanceof List<?> several ? several.stream().anyMatch(holds) : holds.test(call.get(0));
+    static boolean any(Arguments call, Predicate<Object> holds) {
+        return call.get(0) instanceof List<?> several
+                ? several.stream().filter(Objects::nonNull).anyMatch(holds)
+                : holds.test(call.get(0));
     }
 
     /** Without a match, a null in the list makes the result unknown. */

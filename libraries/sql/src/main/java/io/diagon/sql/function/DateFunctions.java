@@ -189,7 +189,7 @@ final class DateFunctions {
     }
 
     /** Keeps the decimal digits that the user has typed. */
-    private static Duration seconds(double seconds) {
+    static Duration seconds(double seconds) {
         BigDecimal exact = BigDecimal.valueOf(seconds);
         return Duration.ofSeconds(
                 exact.longValue(),

@@ -22,6 +22,12 @@ public final class Functions {
         MathFunctions.define(this);
         TextFunctions.define(this);
         DateFunctions.define(this);
+        ArrayFunctions.define(this);
+        JsonFunctions.define(this);
+        Conversions.define(this);
+        Buckets.define(this);
+        Extractions.define(this);
+        Addresses.define(this);
         for (Type type : Type.values()) {
             add("to " + type, 1, 1, type, call -> call.get(0));
         }

@@ -1,5 +1,6 @@
 package io.diagon.sql.function;
 
+import io.diagon.script.sandbox.UserPatterns;
 import io.diagon.sql.value.Values;
 import java.util.ArrayList;
 import java.util.List;
@@ -21,39 +22,56 @@ public final class Patterns {
     private static final int CACHED = 200;
     private static final Map<String, Pattern> REGULAR = new ConcurrentHashMap<>();
     private static final Map<String, Pattern> LIKE = new ConcurrentHashMap<>();
+    private static final Map<String, Pattern> LIKE_WITH_CASE = new ConcurrentHashMap<>();
 
     private Patterns() {}
 
     /** Letters match in both cases, as in the {@code wildcard} query that OpenSearch makes of it. */
     public static boolean like(String text, String pattern) {
-        return compiled(LIKE, pattern, Patterns::likeToRegex)
+        return compiled(LIKE, pattern, like -> "(?iu)" + likeToRegex(like))
                 .matcher(new CountedText(text))
                 .matches();
     }
 
-    static Matcher matcher(String regex, String text) {
+    static boolean likeWithCase(String text, String pattern) {
+        return compiled(LIKE_WITH_CASE, pattern, Patterns::likeToRegex)
+                .matcher(new CountedText(text))
+                .matches();
+    }
+
+    public static Matcher matcher(String regex, String text) {
         return compiled(REGULAR, regex, same -> same).matcher(new CountedText(text));
     }
 
-    private static Pattern compiled(Map<String, Pattern> cache, String pattern, UnaryOperator<String> toRegex) {
+    /** Returns a pattern of any kind, or fails if it is too long. */
+    public static String checked(String pattern) {
         if (pattern.length() > MAX_LENGTH) {
             throw Values.invalid("a pattern has at most [" + MAX_LENGTH + "] characters");
         }
+        return pattern;
+    }
+
+    private static Pattern compiled(Map<String, Pattern> cache, String pattern, UnaryOperator<String> toRegex) {
         if (cache.size() > CACHED) {
             cache.clear();
         }
         try {
-            return cache.computeIfAbsent(pattern, toRegex.andThen(Pattern::compile));
+            return cache.computeIfAbsent(
+                    checked(pattern),
+                    toRegex.andThen(
+                            regex -> cache == REGULAR ? UserPatterns.compile(regex, 0) : Pattern.compile(regex)));
         } catch (PatternSyntaxException malformed) {
             throw Values.invalid(
                     "the regular expression is not valid: " + malformed.getDescription() + " [" + pattern + "]");
+        } catch (IllegalArgumentException refused) {
+            throw Values.invalid(String.valueOf(refused.getMessage()));
         }
     }
 
     /** Each part between two {@code %} takes its first match for good, so the time stays linear in their number. */
     private static String likeToRegex(String pattern) {
         List<String> parts = split(pattern, ".", Pattern::quote);
-        return "(?isu)" + parts.getFirst()
+        return "(?s)" + parts.getFirst()
                 + parts.stream()
                         .skip(1)
                         .limit(Math.max(0, parts.size() - 2))

@@ -3,6 +3,9 @@ package io.diagon.sql.function;
 import io.diagon.sql.value.Type;
 import io.diagon.sql.value.Values;
 import java.nio.charset.StandardCharsets;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
 import java.util.regex.Matcher;
@@ -43,6 +46,9 @@ final class TextFunctions {
         });
         text(table, "lower, lcase", 1, 1, call -> call.text(0).toLowerCase(Locale.ROOT));
         text(table, "upper, ucase", 1, 1, call -> checked(call.text(0)).toUpperCase(Locale.ROOT));
+        text(table, "md5", 1, 1, call -> digest("MD5", call.text(0)));
+        text(table, "sha1", 1, 1, call -> digest("SHA-1", call.text(0)));
+        text(table, "sha2", 2, 2, call -> digest("SHA-" + call.whole(1), call.text(0)));
         text(table, "ltrim", 1, 1, call -> call.text(0).stripLeading());
         text(table, "rtrim", 1, 1, call -> call.text(0).stripTrailing());
         text(
@@ -90,16 +96,18 @@ final class TextFunctions {
                         ? call.text(0)
                         : replace(
                                 Patterns.matcher(Pattern.quote(call.text(1)), call.text(0)),
-                                Matcher.quoteReplacement(call.text(2))));
+                                Matcher.quoteReplacement(call.text(2)),
+                                0));
         // Both $1 and \1 name a group.
         text(
                 table,
                 "regexp_replace",
                 3,
-                3,
+                4,
                 call -> replace(
                         Patterns.matcher(call.text(1), call.text(0)),
-                        call.text(2).replaceAll("\\\\(\\d)", "\\$$1")));
+                        call.text(2).replaceAll("\\\\(\\d)", "\\$$1"),
+                        call.small(3, 0)));
     }
 
     private static void text(Functions table, String names, int min, int max, Scalar.Body body) {
@@ -141,12 +149,12 @@ final class TextFunctions {
         }
     }
 
-    private static String checked(String text) {
+    static String checked(String text) {
         checkLength(text.length());
         return text;
     }
 
-    private static String join(String separator, Stream<Object> values) {
+    static String join(String separator, Stream<Object> values) {
         List<String> texts = values.map(Values::toText).toList();
         checkLength(texts.stream()
                 .mapToLong(text -> (long) text.length() + separator.length())
@@ -159,11 +167,15 @@ final class TextFunctions {
         return text.repeat(Math.max(0, count));
     }
 
-    private static String replace(Matcher matcher, String replacement) {
+    /** @param occurrence the number of the one match to replace; 0: all */
+    private static String replace(Matcher matcher, String replacement, int occurrence) {
         long groups = replacement.chars().filter(each -> each == '$').count();
         StringBuilder result = new StringBuilder();
         try {
-            while (matcher.find()) {
+            for (int number = 1; matcher.find(); number++) {
+                if (occurrence != 0 && number != occurrence) {
+                    continue;
+                }
                 checkLength(result.length()
                         + replacement.length()
                         + groups * (matcher.groupCount() == 0 ? matcher.end() - matcher.start() : matcher.regionEnd()));
@@ -173,5 +185,14 @@ final class TextFunctions {
             throw Values.invalid("the replacement is not valid: " + malformed.getMessage());
         }
         return matcher.appendTail(result).toString();
+    }
+
+    private static String digest(String algorithm, String text) {
+        try {
+            return HexFormat.of()
+                    .formatHex(MessageDigest.getInstance(algorithm).digest(text.getBytes(StandardCharsets.UTF_8)));
+        } catch (NoSuchAlgorithmException unknown) {
+            throw Values.invalid("there is no such digest [" + algorithm + "]");
+        }
     }
 }

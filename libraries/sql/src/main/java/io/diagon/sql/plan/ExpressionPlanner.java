@@ -3,6 +3,7 @@ package io.diagon.sql.plan;
 import com.google.common.collect.ImmutableList;
 import io.diagon.error.SearchException;
 import io.diagon.sql.function.Aggregate;
+import io.diagon.sql.function.ArrayFunctions;
 import io.diagon.sql.function.Functions;
 import io.diagon.sql.function.Scalar;
 import io.diagon.sql.run.Window;
@@ -10,6 +11,7 @@ import io.diagon.sql.syntax.Expr;
 import io.diagon.sql.syntax.Select;
 import io.diagon.sql.value.RelTypes;
 import io.diagon.sql.value.Type;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
@@ -18,7 +20,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiFunction;
-import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.apache.calcite.rex.RexInputRef;
 import org.apache.calcite.rex.RexLiteral;
@@ -36,7 +37,7 @@ import org.jspecify.annotations.Nullable;
  * @param grouping collects the aggregates; null: the clause may have none
  * @param allowsWindows whether the clause may have window functions
  */
-record ExpressionPlanner(
+public record ExpressionPlanner(
         Planning planning,
         Scope scope,
         BiFunction<Select, Scope, Relation> subqueries,
@@ -65,22 +66,24 @@ record ExpressionPlanner(
         return byName;
     }
 
-    ExpressionPlanner with(Map<String, Expr> otherAliases, @Nullable Grouping otherGrouping, boolean hasWindows) {
+    public ExpressionPlanner with(
+            Map<String, Expr> otherAliases, @Nullable Grouping otherGrouping, boolean hasWindows) {
         return new ExpressionPlanner(planning, scope, subqueries, otherAliases, otherGrouping, hasWindows);
     }
 
-    RexNode condition(Expr expression) {
+    public RexNode condition(Expr expression) {
         return Expressions.condition(plan(expression));
     }
 
-    List<RexNode> plan(List<Expr> expressions) {
+    public List<RexNode> plan(List<Expr> expressions) {
         return expressions.stream().map(this::plan).toList();
     }
 
-    RexNode plan(Expr expression) {
+    public RexNode plan(Expr expression) {
         planning.countExpression(expression.offset());
         return switch (expression) {
-            case Expr.Literal literal -> located(literal, () -> Expressions.literal(literal.value()));
+            case Expr.Literal literal ->
+                planning.text().located(literal.offset(), () -> Expressions.literal(literal.value()));
             case Expr.Column column -> scope.reference(column.index());
             case Expr.Star star -> throw invalid(star, "a star is not allowed here");
             case Expr.Name name ->
@@ -91,28 +94,21 @@ record ExpressionPlanner(
             case Expr.Subquery subquery -> subquery(subquery);
             case Expr.Call call when call.window() != null -> new Windows(this).plan(call, call.window());
             case Expr.Call call ->
-                Aggregate.find(call.name())
-                        .filter(function -> function != Aggregate.SINGLE_VALUE)
-                        .map(function -> aggregate(function, call))
+                planning.dialect()
+                        .plan(this, call)
+                        .or(() -> Aggregate.find(call.name())
+                                .filter(function -> function != Aggregate.SINGLE_VALUE)
+                                .map(function -> aggregate(function, call)))
                         .or(() -> new RelevanceCalls(this).plan(call))
                         .orElseGet(() -> scalar(call));
         };
     }
 
-    SearchException invalid(Expr place, String reason) {
+    public SearchException invalid(Expr place, String reason) {
         return planning.text().invalid(place.offset(), reason);
     }
 
-    /** Adds the place to the error of a constant. */
-    private RexNode located(Expr place, Supplier<RexNode> expression) {
-        try {
-            return expression.get();
-        } catch (SearchException failure) {
-            throw invalid(place, String.valueOf(failure.getMessage()));
-        }
-    }
-
-    void checkArguments(Expr.Call call, int min, int max) {
+    public void checkArguments(Expr.Call call, int min, int max) {
         int count = call.arguments().size();
         if (count < min || count > max) {
             String wanted = min == max ? "" + min : count < min ? "at least " + min : "at most " + max;
@@ -122,7 +118,7 @@ record ExpressionPlanner(
 
     /** The arguments of an aggregate. {@code COUNT} of a constant has none. */
     List<RexNode> aggregateArguments(Aggregate function, Expr.Call call) {
-        int count = function == Aggregate.PERCENTILE ? 2 : 1;
+        int count = function.arguments();
         checkArguments(call, function == Aggregate.COUNT ? 0 : count, count);
         List<RexNode> arguments = plan(call.arguments());
         boolean countsRows = function == Aggregate.COUNT
@@ -149,17 +145,27 @@ record ExpressionPlanner(
         if (subquery.isExists()) {
             return RexSubQuery.exists(inner.node());
         }
-        if (inner.columns().size() != 1) {
-            throw invalid(subquery, "this subquery must have one column");
+        List<Expr> operands =
+                subquery.operand() instanceof Expr.Call row && row.name().equals("row")
+                        ? row.arguments()
+                        : Stream.ofNullable(subquery.operand()).toList();
+        if (inner.columns().size() != Math.max(1, operands.size())) {
+            throw invalid(
+                    subquery,
+                    "this subquery must have " + (operands.size() > 1 ? operands.size() + " columns" : "one column"));
         }
         if (subquery.operand() == null) {
             return RexSubQuery.scalar(inner.node());
         }
-        RexNode operand = plan(subquery.operand());
-        Type type = Expressions.comparable(RelTypes.typeOf(operand), RelTypes.typeOf(inner.reference(0)));
-        return RexSubQuery.in(
-                Relation.project(inner.node(), List.of(Expressions.widen(inner.reference(0), type)), Set.of()),
-                ImmutableList.of(Expressions.widen(operand, type)));
+        List<RexNode> values = new ArrayList<>();
+        List<RexNode> columns = new ArrayList<>();
+        for (RexNode operand : plan(operands)) {
+            RexNode column = inner.reference(columns.size());
+            Type type = Expressions.comparable(RelTypes.typeOf(operand), RelTypes.typeOf(column));
+            values.add(Expressions.widen(operand, type));
+            columns.add(Expressions.widen(column, type));
+        }
+        return RexSubQuery.in(Relation.project(inner.node(), columns, Set.of()), ImmutableList.copyOf(values));
     }
 
     private RexNode scalar(Expr.Call call) {
@@ -176,6 +182,12 @@ record ExpressionPlanner(
                 name.equals("unix_timestamp") && call.arguments().isEmpty()
                         ? List.of(Expressions.literal(planning.now()))
                         : plan(call.arguments());
+        return scalar(call, arguments);
+    }
+
+    /** Translates a call of a function of one row whose arguments are translated. */
+    public RexNode scalar(Expr.Call call, List<RexNode> arguments) {
+        String name = call.name();
         if (Set.of("not", "isnull", "isnotnull", "typeof", "if", "cast").contains(name)) {
             int count = name.equals("if") ? 3 : name.equals("cast") ? 2 : 1;
             checkArguments(call, count, count);
@@ -207,7 +219,7 @@ record ExpressionPlanner(
                         call,
                         Functions.get(name).minArguments(),
                         Functions.get(name).maxArguments());
-                yield located(call, () -> Expressions.compare(name, arguments));
+                yield planning.text().located(call.offset(), () -> Expressions.compare(name, arguments));
             }
             default -> {
                 Scalar function = Functions.find(name).orElseThrow(() -> unknownFunction(call));
@@ -225,6 +237,7 @@ record ExpressionPlanner(
         }
         List<String> names = Stream.of(
                         Functions.names(),
+                        planning.dialect().names(),
                         CLOCKS.keySet(),
                         Window.RANKS,
                         Window.NEIGHBOURS,
@@ -236,11 +249,13 @@ record ExpressionPlanner(
     }
 
     /** The name of the type. A field keeps that of its mapping. */
-    String label(Expr expression, RexNode value) {
+    public String label(Expr expression, RexNode value) {
         return (expression instanceof Expr.Name || expression instanceof Expr.Column)
                         && value instanceof RexInputRef column
                         && column.getIndex() < scope.columns().size()
                 ? scope.columns().get(column.getIndex()).label()
-                : RelTypes.typeOf(value).toString();
+                : ArrayFunctions.isArray(value)
+                        ? "array"
+                        : RelTypes.typeOf(value).toString();
     }
 }

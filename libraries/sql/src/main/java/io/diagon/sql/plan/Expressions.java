@@ -21,7 +21,7 @@ import org.apache.calcite.sql.fun.SqlStdOperatorTable;
 import org.jspecify.annotations.Nullable;
 
 /** Builds typed expressions of Calcite. A call with constant arguments becomes a constant. */
-final class Expressions {
+public final class Expressions {
     /** A longer text stays a call, so that a plan stays small. */
     private static final int MAX_FOLDED_TEXT = 1000;
 
@@ -37,11 +37,11 @@ final class Expressions {
         return new BigDecimal(Values.toNumber(number).toString());
     }
 
-    static RexNode literal(@Nullable Object value) {
+    public static RexNode literal(@Nullable Object value) {
         return RelTypes.literal(value, Type.of(value)).orElseThrow(() -> Values.invalid("the constant is not valid"));
     }
 
-    static RexNode call(Scalar function, List<RexNode> arguments) {
+    public static RexNode call(Scalar function, List<RexNode> arguments) {
         RexNode call = function.of(arguments);
         if (arguments.stream().allMatch(RexLiteral.class::isInstance)
                 && (!arguments.isEmpty() || RexUtil.isDeterministic(call))) {
@@ -70,18 +70,18 @@ final class Expressions {
         return call;
     }
 
-    static RexNode convert(RexNode value, Type type) {
+    public static RexNode convert(RexNode value, Type type) {
         return RelTypes.typeOf(value) == type ? value : call(Functions.get("to " + type), List.of(value));
     }
 
     /** A boolean field is compared with true, because it may have several values. */
-    static RexNode condition(RexNode value) {
+    public static RexNode condition(RexNode value) {
         RexNode flag = convert(value, Type.BOOLEAN);
         return flag instanceof RexInputRef ? compare("=", List.of(flag, literal(true))) : flag;
     }
 
     /** @param operands a value, and what it is compared with */
-    static RexNode compare(String operator, List<RexNode> operands) {
+    public static RexNode compare(String operator, List<RexNode> operands) {
         RexNode first = operands.getFirst();
         RexNode last = operands.getLast();
         String mirrored = MIRRORED.get(operator);
@@ -144,7 +144,7 @@ final class Expressions {
     }
 
     /** @param arguments conditions and results in turn, and then the default */
-    static RexNode choose(List<RexNode> arguments) {
+    public static RexNode choose(List<RexNode> arguments) {
         IntPredicate isResult = i -> i % 2 == 1 || i == arguments.size() - 1;
         Type type = Type.widest(IntStream.range(0, arguments.size())
                 .filter(isResult)
@@ -156,5 +156,13 @@ final class Expressions {
                 IntStream.range(0, arguments.size())
                         .mapToObj(i -> isResult.test(i) ? convert(arguments.get(i), type) : condition(arguments.get(i)))
                         .toList());
+    }
+
+    public static RexNode call(String function, RexNode... arguments) {
+        return call(Functions.get(function), List.of(arguments));
+    }
+
+    public static RexNode member(RexNode object, String path) {
+        return call("member of", object, literal(path));
     }
 }

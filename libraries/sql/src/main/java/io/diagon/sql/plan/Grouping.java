@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  * The aggregation of one query. Its select list is first translated over the input, with a made-up column for each aggregate. Then {@link #rewrite}
  * turns each expression into one over the groups.
  */
-final class Grouping {
+public final class Grouping {
     private record Call(
             Aggregate function,
             List<RexNode> arguments,
@@ -53,7 +53,7 @@ final class Grouping {
     private final List<RexNode> keys = new ArrayList<>();
     private final List<Call> calls = new ArrayList<>();
 
-    Grouping(int inputWidth) {
+    public Grouping(int inputWidth) {
         this.inputWidth = inputWidth;
     }
 
@@ -70,7 +70,7 @@ final class Grouping {
         return new RexInputRef(inputWidth + positionIn(calls, call), call.type());
     }
 
-    void addKey(RexNode key) {
+    public void addKey(RexNode key) {
         positionIn(keys, key);
     }
 
@@ -82,11 +82,11 @@ final class Grouping {
         return keys.isEmpty() && calls.isEmpty();
     }
 
-    boolean hasAggregate(RexNode expression) {
+    public boolean hasAggregate(RexNode expression) {
         return RelOptUtil.InputFinder.bits(expression).length() > inputWidth;
     }
 
-    RelNode apply(RelNode input, Set<CorrelationId> correlations) {
+    public RelNode apply(RelNode input, Set<CorrelationId> correlations) {
         List<RexNode> columns = new ArrayList<>(keys);
         List<AggregateCall> aggregates = new ArrayList<>();
         for (Call call : calls) {
@@ -119,7 +119,7 @@ final class Grouping {
     }
 
     /** @param ungrouped makes the error for a column that is neither a key nor in an aggregate */
-    RexNode rewrite(RexNode expression, IntFunction<SearchException> ungrouped) {
+    public RexNode rewrite(RexNode expression, IntFunction<SearchException> ungrouped) {
         return expression.accept(new RexShuttle() {
             private Optional<RexNode> key(RexNode node) {
                 return isKey(node)

@@ -1,12 +1,14 @@
 package io.diagon.sql.plan;
 
 import io.diagon.sql.run.Constants;
+import io.diagon.sql.run.Expand;
 import io.diagon.sql.run.Filter;
 import io.diagon.sql.run.HashAggregate;
 import io.diagon.sql.run.HashJoin;
 import io.diagon.sql.run.Limit;
 import io.diagon.sql.run.Operator;
 import io.diagon.sql.run.Project;
+import io.diagon.sql.run.RunningWindow;
 import io.diagon.sql.run.SetOperation;
 import io.diagon.sql.run.Sort;
 import io.diagon.sql.run.Window;
@@ -76,6 +78,7 @@ public record OperatorPlanner(boolean pushesDown, boolean pushesAggregates) {
             case LogicalSort sort -> sort(sort, maxRows);
             case LogicalAggregate aggregate -> aggregate(aggregate);
             case LogicalJoin join -> join(join);
+            case Expansion expansion -> new Expand(operator(expansion.getInput()), expansion.column);
             case SetOp set ->
                 new SetOperation(
                         set.kind,
@@ -169,7 +172,7 @@ public record OperatorPlanner(boolean pushesDown, boolean pushesAggregates) {
                 used.stream().<RexNode>map(i -> RexInputRef.of(i, input)).toList(),
                 Set.of()));
         for (RexOver window : windows) {
-            rows = new Window(rows, window);
+            rows = RunningWindow.supports(window) ? new RunningWindow(rows, window) : new Window(rows, window);
         }
         return new Project(rows, columns);
     }

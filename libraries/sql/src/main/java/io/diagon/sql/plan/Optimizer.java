@@ -12,7 +12,6 @@ import org.apache.calcite.rel.logical.LogicalJoin;
 import org.apache.calcite.rel.rules.CoreRules;
 import org.apache.calcite.rel.rules.JoinToMultiJoinRule;
 import org.apache.calcite.sql2rel.RelDecorrelator;
-import org.apache.calcite.sql2rel.RelFieldTrimmer;
 import org.apache.calcite.tools.RelBuilder;
 
 /** Applies fixed rules of Calcite: they turn subqueries into joins, push filters down and order joins. A plan over one table skips them. */
@@ -48,9 +47,9 @@ final class Optimizer {
             node = RelDecorrelator.decorrelateQuery(node, builder);
         }
         // A table has hundreds of columns, and each rule copies them.
-        node = new RelFieldTrimmer(null, builder).trim(apply(node, FILTERS_DOWN));
+        node = new Trimmer(builder).trim(apply(node, FILTERS_DOWN));
         node = apply(apply(apply(node, List.of(TO_MULTI_JOIN)), List.of(CoreRules.MULTI_JOIN_OPTIMIZE)), FILTERS_DOWN);
-        return new RelFieldTrimmer(null, builder).trim(node);
+        return new Trimmer(builder).trim(node);
     }
 
     private static RelNode apply(RelNode node, List<RelOptRule> rules) {

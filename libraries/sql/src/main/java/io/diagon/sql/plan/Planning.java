@@ -38,6 +38,8 @@ public final class Planning {
     private final Map<String, IndexTable> tables = new HashMap<>();
     private int expressions;
     private int scans;
+    private Dialect dialect = Dialect.SQL;
+    private boolean dependsOnRows;
     private boolean hasSubqueries;
 
     /** @param filter a query of the DSL for all tables; null: none */
@@ -49,19 +51,19 @@ public final class Planning {
         this.memory = cluster.memory().inSteps();
     }
 
-    QueryText text() {
+    public QueryText text() {
         return text;
     }
 
-    RelOptCluster calcite() {
+    public RelOptCluster calcite() {
         return calcite;
     }
 
-    LocalDateTime now() {
+    public LocalDateTime now() {
         return now;
     }
 
-    void countExpression(int offset) {
+    public void countExpression(int offset) {
         memory.add(BYTES_OF_AN_EXPRESSION, "plan");
         if (++expressions > MAX_EXPRESSIONS) {
             throw text.invalid(offset, "a plan has at most [" + MAX_EXPRESSIONS + "] expressions");
@@ -69,7 +71,7 @@ public final class Planning {
     }
 
     /** A row of constants counts as a table. */
-    void countTable(int offset) {
+    public void countTable(int offset) {
         if (++scans > MAX_TABLES) {
             throw text.invalid(offset, "a plan reads at most [" + MAX_TABLES + "] tables");
         }
@@ -83,11 +85,11 @@ public final class Planning {
         return hasSubqueries;
     }
 
-    boolean hasSeveralTables() {
+    public boolean hasSeveralTables() {
         return scans > 1;
     }
 
-    Relation scan(String indices, int offset) {
+    public Relation scan(String indices, int offset) {
         countTable(offset);
         IndexTable table = tables.computeIfAbsent(indices, _ -> IndexTable.of(cluster, indices, filter));
         return new Relation(
@@ -98,7 +100,7 @@ public final class Planning {
                         .toList());
     }
 
-    SearchException unknown(String kind, String name, Collection<String> known, int offset) {
+    public SearchException unknown(String kind, String name, Collection<String> known, int offset) {
         String hint = name.length() > MAX_HINTED_LENGTH
                 ? ""
                 : known.stream()
@@ -107,5 +109,22 @@ public final class Planning {
                         .map(meant -> ClosestName.hint(meant, List.of(meant)))
                         .orElseGet(() -> ClosestName.hint(name, known));
         return text.invalid(offset, "unknown " + kind + " [" + name + "]" + hint);
+    }
+
+    Dialect dialect() {
+        return dialect;
+    }
+
+    public void use(Dialect other) {
+        dialect = other;
+    }
+
+    /** Whether the planner has read rows or metadata, such as the range of a field. Such a plan is valid for one request. */
+    public boolean dependsOnRows() {
+        return dependsOnRows;
+    }
+
+    public void markDependentOnRows() {
+        dependsOnRows = true;
     }
 }

@@ -40,6 +40,7 @@ public record QueryPlanner(Planning planning, Map<String, Supplier<Relation>> na
         return switch (query) {
             case Select.Core core -> new SelectPlanner(this, core, from(core.from(), outer), outer).plan();
             case Select.Combination combination -> combine(combination, outer);
+            case Select.Pipeline _ -> throw new IllegalArgumentException("only PPL has pipelines");
             case Select.With with -> {
                 QueryPlanner planner = this;
                 for (Map.Entry<String, Select> table : with.tables().entrySet()) {

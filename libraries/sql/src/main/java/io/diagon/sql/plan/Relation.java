@@ -22,11 +22,15 @@ import org.apache.calcite.rex.RexUtil;
 /** A plan of Calcite, with the names that a query may use for its columns. */
 public record Relation(RelNode node, List<Column> columns) {
     /**
-     * @param table its alias; empty: none
+     * @param table its aliases, one in a line; empty: none
      * @param title what a response calls the column if it has an alias; else its name
      * @param label the name of its type in a response
      */
-    public record Column(String table, String name, String title, String label, boolean isInStar) {}
+    public record Column(String table, String name, String title, String label, boolean isInStar) {
+        boolean hasQualifiedName(String text) {
+            return text.endsWith(title) && table.lines().anyMatch(alias -> text.equals(alias + "." + title));
+        }
+    }
 
     Relation named(String table) {
         return new Relation(
@@ -44,12 +48,12 @@ public record Relation(RelNode node, List<Column> columns) {
         return IntStream.range(0, count).<RexNode>mapToObj(this::reference).toList();
     }
 
-    static RelNode project(RelNode input, List<RexNode> expressions, Set<CorrelationId> correlations) {
+    public static RelNode project(RelNode input, List<RexNode> expressions, Set<CorrelationId> correlations) {
         return LogicalProject.create(input, List.of(), expressions, (List<String>) null, correlations);
     }
 
     /** Conditions with subqueries come last, so that the others can move into joins and searches. */
-    static RelNode filter(RelNode input, RexNode condition, Set<CorrelationId> correlations) {
+    public static RelNode filter(RelNode input, RexNode condition, Set<CorrelationId> correlations) {
         // A join needs its keys outside of an OR.
         List<RexNode> parts = RelOptUtil.conjunctions(RexUtil.pullFactors(RelTypes.REX, condition));
         RelNode filtered = input;
@@ -68,7 +72,7 @@ public record Relation(RelNode node, List<Column> columns) {
     }
 
     /** @param limit -1: none */
-    static RelNode sort(RelNode input, List<RelFieldCollation> keys, int offset, int limit) {
+    public static RelNode sort(RelNode input, List<RelFieldCollation> keys, int offset, int limit) {
         IntFunction<RexNode> number = value -> RelTypes.REX.makeExactLiteral(BigDecimal.valueOf(value));
         return LogicalSort.create(
                 input,

@@ -74,9 +74,10 @@ record RelevanceCalls(ExpressionPlanner planner) {
             }
             if (planner.scope().columns().stream()
                             .map(Relation.Column::table)
+                            .filter(table -> !table.isEmpty())
                             .distinct()
                             .count()
-                    != 1) {
+                    > 1) {
                 throw planner.invalid(call, "[" + call.name() + "] needs a query with one table");
             }
             return Relevance.call(planner.scope().reference(0), type, options);

@@ -1,14 +1,16 @@
 package io.diagon.sql.plan;
 
 import io.diagon.error.SearchException;
-import io.diagon.sql.function.Functions;
 import io.diagon.sql.syntax.Expr;
 import io.diagon.sql.value.RelTypes;
 import io.diagon.sql.value.Type;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.calcite.rel.core.CorrelationId;
@@ -19,16 +21,17 @@ import org.apache.calcite.rex.RexNode;
 import org.jspecify.annotations.Nullable;
 
 /** The columns that the expressions of one query can name: those of its input, and then those of the queries around it. */
-final class Scope {
+public final class Scope {
     private final Planning planning;
     private final List<Relation.Column> columns;
     private final RelDataType rowType;
     private final @Nullable Scope outer;
+    private Map<String, RexNode> variables = Map.of();
 
     /** Stands for the current row within subqueries. */
     private @Nullable RexCorrelVariable correlation;
 
-    Scope(Planning planning, List<Relation.Column> columns, RelDataType rowType, @Nullable Scope outer) {
+    public Scope(Planning planning, List<Relation.Column> columns, RelDataType rowType, @Nullable Scope outer) {
         this.planning = planning;
         this.columns = columns;
         this.rowType = rowType;
@@ -44,13 +47,10 @@ final class Scope {
     }
 
     /** Returns the position of a column of the input, or -1. A name without a table wins, because the name of a field may have dots. */
-    int find(Expr.Name name) {
+    public int find(Expr.Name name) {
         String text = name.toString();
-        List<Predicate<Relation.Column>> ways = List.of(
-                column -> column.name().equals(text),
-                column -> text.length()
-                                == column.table().length() + 1 + column.name().length()
-                        && text.equals(column.table() + "." + column.name()));
+        List<Predicate<Relation.Column>> ways =
+                List.of(column -> column.name().equals(text), column -> column.hasQualifiedName(text));
         for (Predicate<Relation.Column> matches : ways) {
             int[] found = IntStream.range(0, columns.size())
                     .filter(i -> matches.test(columns.get(i)))
@@ -64,7 +64,24 @@ final class Scope {
         return -1;
     }
 
-    Optional<RexNode> resolve(Expr.Name name) {
+    /** Plans the body of a lambda. Its variables hide the fields with their names. */
+    public RexNode with(Map<String, RexNode> more, Supplier<RexNode> body) {
+        Map<String, RexNode> before = variables;
+        variables = new HashMap<>(before);
+        variables.putAll(more);
+        RexNode result = body.get();
+        variables = before;
+        return result;
+    }
+
+    public Optional<RexNode> resolve(Expr.Name name) {
+        RexNode variable = variables.get(name.parts().getFirst());
+        if (variables.containsKey(name.toString())) {
+            return Optional.of(variables.get(name.toString()));
+        } else if (variable != null) {
+            return Optional.of(Expressions.member(
+                    variable, name.toString().substring(name.parts().getFirst().length() + 1)));
+        }
         for (Scope scope = this; scope != null; scope = scope.outer) {
             int column = scope.find(name);
             if (column >= 0) {
@@ -86,14 +103,13 @@ final class Scope {
                     && columns.stream().noneMatch(each -> each.name().startsWith(prefix))) {
                 String path = String.join(
                         ".", name.parts().subList(length, name.parts().size()));
-                return Optional.of(
-                        Functions.get("member of").of(List.of(reference(column), RelTypes.REX.makeLiteral(path))));
+                return Optional.of(Expressions.member(reference(column), path));
             }
         }
         return Optional.empty();
     }
 
-    SearchException unknown(Expr.Name name) {
+    public SearchException unknown(Expr.Name name) {
         List<String> names = columns.stream()
                 .flatMap(column -> Stream.of(column.name(), column.table() + "." + column.name()))
                 .toList();
@@ -109,7 +125,7 @@ final class Scope {
     }
 
     /** Returns the variable that subqueries have used since the last call. It belongs to the node with these subqueries. */
-    Set<CorrelationId> takeCorrelations() {
+    public Set<CorrelationId> takeCorrelations() {
         Set<CorrelationId> used = correlation == null ? Set.of() : Set.of(correlation.id);
         correlation = null;
         return used;

@@ -61,7 +61,7 @@ record Windows(ExpressionPlanner outer) {
                 frame == null ? RexWindowBounds.UNBOUNDED_PRECEDING : bound(frame.first()),
                 frame == null ? RexWindowBounds.CURRENT_ROW : bound(frame.last()),
                 RexWindowExclusion.EXCLUDE_NO_OTHER,
-                frame != null,
+                frame != null && !frame.isRange(),
                 true,
                 false,
                 call.isDistinct(),

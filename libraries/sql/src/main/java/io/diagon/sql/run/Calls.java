@@ -1,9 +1,12 @@
 package io.diagon.sql.run;
 
+import io.diagon.sql.function.Lambda;
 import io.diagon.sql.function.Scalar;
 import io.diagon.sql.value.RelTypes;
 import io.diagon.sql.value.Type;
 import io.diagon.sql.value.Values;
+import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.function.IntPredicate;
 import java.util.stream.Stream;
@@ -16,11 +19,20 @@ record Calls(RexCall call, Formula[] operands, Execution execution) {
     Formula compile() {
         Type type = RelTypes.typeOf(call);
         Scalar function = Scalar.of(call);
+        if (function != null && function.name().equals(Lambda.VARIABLE)) {
+            return row -> execution.variables.get(operands[0].evaluate(row));
+        }
+        if (function != null && function.name().equals(Lambda.FUNCTION)) {
+            return this::lambda;
+        }
         if (function != null) {
             return row -> {
                 execution.step();
                 Object value = function.call(Formula.evaluateAll(operands, row), type);
-                execution.countText(value instanceof String text ? text.length() : 0);
+                execution.countText(
+                        value instanceof String text
+                                ? text.length()
+                                : value instanceof List || value instanceof Map ? Values.bytes(value) / 2 : 0);
                 return value;
             };
         }
@@ -53,6 +65,17 @@ record Calls(RexCall call, Formula[] operands, Execution execution) {
                         .orElse(null);
             default ->
                 throw Values.invalid("the plan needs an operator that is not supported [" + call.getOperator() + "]");
+        };
+    }
+
+    private Lambda lambda(@Nullable Object[] row) {
+        return (first, second) -> {
+            execution.step();
+            execution.countText(1);
+            for (int i = 1; i < operands.length; i++) {
+                execution.variables.put(operands[i].evaluate(row), i == 1 ? first : second);
+            }
+            return operands[0].evaluate(row);
         };
     }
 

@@ -4,6 +4,8 @@ import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.memory.MemoryAccount;
 import io.diagon.sql.value.Values;
+import java.util.HashMap;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** The limits of one running query. One thread uses it. */
@@ -16,6 +18,9 @@ public final class Execution {
     private final Cluster cluster;
     private final MemoryAccount memory;
     private final @Nullable Paging paging;
+    /** The current values of the variables of lambdas, by their numbers. */
+    final Map<@Nullable Object, @Nullable Object> variables = new HashMap<>();
+
     private int steps;
     private long textOfRow;
 
@@ -69,7 +74,7 @@ public final class Execution {
         }
     }
 
-    void countText(int length) {
+    void countText(long length) {
         textOfRow += length;
         if (textOfRow > MAX_TEXT_OF_A_ROW) {
             throw Values.invalid("the functions of one row make at most [" + MAX_TEXT_OF_A_ROW + "] characters");

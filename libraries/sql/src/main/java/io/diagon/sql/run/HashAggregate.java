@@ -5,6 +5,7 @@ import io.diagon.sql.function.Aggregate;
 import io.diagon.sql.value.RelTypes;
 import io.diagon.sql.value.Values;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -82,7 +83,7 @@ public record HashAggregate(Operator input, List<Integer> keys, List<AggregateCa
         void add(Object[] row, Object[] key, int position) {
             for (int i = position; i < key.length; i++) {
                 if (row[keys.get(i)] instanceof List<?> several) {
-                    for (Object each : new LinkedHashSet<>(several)) {
+                    for (Object each : several.isEmpty() ? Collections.singleton(null) : new LinkedHashSet<>(several)) {
                         execution.step();
                         key[i] = Values.asKey(each);
                         add(row, key, i + 1);

@@ -2,11 +2,12 @@ package io.diagon.sql.run;
 
 import io.diagon.sql.value.Values;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.apache.calcite.rel.RelFieldCollation;
 import org.jspecify.annotations.Nullable;
 
@@ -65,9 +66,9 @@ public record Sort(Operator input, List<RelFieldCollation> keys, int end) implem
 
     private static @Nullable Object decisive(@Nullable Object value, RelFieldCollation key) {
         if (value instanceof List<?> several) {
-            return key.direction.isDescending()
-                    ? Collections.max(several, Values::compare)
-                    : Collections.min(several, Values::compare);
+            Stream<?> values = several.stream().filter(Objects::nonNull);
+            return (key.direction.isDescending() ? values.max(Values::compare) : values.min(Values::compare))
+                    .orElse(null);
         }
         return value;
     }

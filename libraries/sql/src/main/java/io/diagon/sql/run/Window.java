@@ -23,7 +23,7 @@ import org.apache.calcite.rex.RexWindow;
 import org.apache.calcite.rex.RexWindowBound;
 import org.jspecify.annotations.Nullable;
 
-/** Appends the value of a window function to each row. It keeps all rows in memory, and returns them in the order of the window. */
+/** Appends the value of a window function to each row. It keeps all rows in memory, and returns them in the order of the window if it has one. */
 public record Window(Operator input, RexOver call) implements Operator {
     /** The functions that are no aggregates. */
     public static final Set<String> RANKS = Set.of("row_number", "rank", "dense_rank", "ntile");
@@ -51,13 +51,14 @@ public record Window(Operator input, RexOver call) implements Operator {
             return entries.add(execution.keep(entry, "window"));
         });
         Comparator<Object[]> order = Sort.order(keys, execution);
+        List<Object[]> result = window.orderKeys.isEmpty() ? List.copyOf(entries) : entries;
         entries.sort(order);
         for (int start = 0; start < entries.size(); ) {
             int end = endOfEqual(entries, start, byPartition);
             fill(entries.subList(start, end), keys.size(), order, execution);
             start = end;
         }
-        Operator.emit(execution, entries, entry -> sink.test((Object[]) entry[formulas.length]));
+        Operator.emit(execution, result, entry -> sink.test((Object[]) entry[formulas.length]));
     }
 
     private static int endOfEqual(List<Object[]> entries, int start, Comparator<Object[]> order) {
@@ -117,7 +118,7 @@ public record Window(Operator input, RexOver call) implements Operator {
         return 1 + (position < inLarger ? position / (size + 1) : rows % tiles + (position - inLarger) / size);
     }
 
-    private static long distance(RexWindowBound bound) {
+    static long distance(RexWindowBound bound) {
         long rows = bound.isCurrentRow()
                 ? 0
                 : bound.isUnbounded()
@@ -132,6 +133,7 @@ public record Window(Operator input, RexOver call) implements Operator {
         private final int argument;
         private final Execution execution;
         private @Nullable Accumulator state;
+        private @Nullable Object result;
         private int first;
         private int end;
 
@@ -143,6 +145,9 @@ public record Window(Operator input, RexOver call) implements Operator {
 
         @Nullable
         Object aggregate(int from, int to) {
+            if (state != null && from == first && to == end) {
+                return result;
+            }
             Aggregate function = Aggregate.valueOf(call.getOperator().getName());
             if (state == null || from != first) {
                 state = new Accumulator(function, call.isDistinct());
@@ -158,7 +163,9 @@ public record Window(Operator input, RexOver call) implements Operator {
                         arguments > 1 ? entry[argument + 1] : null,
                         execution.memory());
             }
-            return state.result(RelTypes.typeOf(call));
+            result = state.result(RelTypes.typeOf(call));
+            execution.memory().add(Values.bytes(result), "window");
+            return result;
         }
     }
 

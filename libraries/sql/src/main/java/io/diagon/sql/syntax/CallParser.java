@@ -39,7 +39,7 @@ final class CallParser {
             return Optional.of(literal);
         } else if (isBraced) {
             throw tokens.expected("a date, a time or a timestamp");
-        } else if (tokens.accept("case")) {
+        } else if (tokens.language == Language.SQL && tokens.accept("case")) {
             return Optional.of(branches(offset));
         } else if (tokens.accept("[")) {
             Expr fields = new Expr.Call("fields", tokens.list(this::boostedField), offset);
@@ -136,15 +136,38 @@ final class CallParser {
         }
         List<Expr> arguments = new ArrayList<>();
         arguments.add(BEGIN_WITH_A_KEYWORD.contains(name) ? keyword() : expressions.parse());
-        while (tokens.accept(",") || tokens.accept("from") || tokens.accept("for")) {
+        while (tokens.accept(",")
+                || tokens.accept("from")
+                || tokens.accept("for")
+                || (name.equals("case") && tokens.accept("else"))) {
             if (startsInterval()) {
                 arguments.addAll(
                         interval(name, arguments.getFirst()).arguments().subList(1, 3));
             } else {
-                arguments.add(expressions.parse());
+                arguments.add(startsLambda() ? lambda() : expressions.parse());
             }
         }
         return arguments;
+    }
+
+    private boolean startsLambda() {
+        int arrow = !tokens.peek().is("(") ? 1 : tokens.peek(2).is(")") ? 3 : 5;
+        return tokens.language == Language.PPL
+                && tokens.peek(arrow).is("-")
+                && tokens.peek(arrow + 1).is(">");
+    }
+
+    /** The arguments are the names of the variables, and then the body. */
+    private Expr lambda() {
+        int offset = tokens.peek().start();
+        boolean isList = tokens.accept("(");
+        List<Expr> parts = tokens.list(() -> new Expr.Name(List.of(tokens.name()), offset));
+        if (isList) {
+            tokens.expect(")");
+        }
+        tokens.expect("-", ">");
+        parts.add(expressions.parse());
+        return new Expr.Call("->", parts, offset);
     }
 
     private Expr.Window window() {

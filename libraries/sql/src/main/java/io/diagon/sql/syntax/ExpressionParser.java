@@ -3,36 +3,34 @@ package io.diagon.sql.syntax;
 import io.diagon.error.ErrorCode;
 import io.diagon.sql.value.Values;
 import java.util.ArrayList;
-import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /** Parses expressions by precedence climbing. It reads each token once. */
-final class ExpressionParser {
+public final class ExpressionParser {
     private static final Set<String> COMPARISONS = Set.of("=", "==", "<>", "!=", "<", "<=", ">", ">=");
     private static final List<Map<String, String>> ARITHMETIC = List.of(
             Map.of("+", "add", "-", "subtract", "||", "concat"),
             Map.of("*", "multiply", "/", "divide", "div", "div", "%", "mod", "mod", "mod"));
 
     private final Tokens tokens;
-    private final Iterator<@Nullable Object> parameters;
+    private final boolean isPpl;
     private final Supplier<Select> query;
     private final CallParser calls;
 
     /** @param query parses a subquery */
-    ExpressionParser(Tokens tokens, Iterator<@Nullable Object> parameters, Supplier<Select> query) {
+    public ExpressionParser(Tokens tokens, Supplier<Select> query) {
         this.tokens = tokens;
-        this.parameters = parameters;
+        this.isPpl = tokens.language == Language.PPL;
         this.query = query;
         this.calls = new CallParser(tokens, this);
     }
 
-    Expr parse() {
+    public Expr parse() {
         return tokens.nested(() -> chain("or", () -> chain("xor", () -> chain("and", this::negation))));
     }
 
@@ -71,7 +69,9 @@ final class ExpressionParser {
                 left = new Expr.Call("between", offset, left, low, sum());
             } else if (tokens.accept("in")) {
                 left = in(left, offset);
-            } else if (tokens.peek().is("like") || tokens.peek().is("regexp")) {
+            } else if (tokens.peek().is("like")
+                    || tokens.peek().is("regexp")
+                    || (isPpl && (tokens.peek().is("ilike") || tokens.peek().is("contains")))) {
                 left = new Expr.Call(tokens.next().lowerCase(), offset, left, sum());
             } else if (isNegated) {
                 throw tokens.expected("BETWEEN, IN, LIKE or REGEXP");
@@ -91,6 +91,9 @@ final class ExpressionParser {
     }
 
     private Expr in(Expr operand, int offset) {
+        if (tokens.startsSubsearch()) {
+            return new Expr.Subquery(query.get(), false, operand, offset);
+        }
         tokens.expect("(");
         Expr in = startsQuery()
                 ? new Expr.Subquery(query.get(), false, operand, offset)
@@ -104,10 +107,10 @@ final class ExpressionParser {
     }
 
     private boolean startsQuery() {
-        return tokens.peek().is("select") || tokens.peek().is("with");
+        return !isPpl && (tokens.peek().is("select") || tokens.peek().is("with"));
     }
 
-    Expr sum() {
+    public Expr sum() {
         return tokens.nested(() -> arithmetic(0));
     }
 
@@ -147,14 +150,20 @@ final class ExpressionParser {
         } else if (tokens.accept("true") || tokens.accept("false") || tokens.accept("null")) {
             return new Expr.Literal(token.is("null") ? null : token.is("true"), offset);
         } else if (token.is("?")) {
-            if (!parameters.hasNext()) {
-                throw tokens.expected("one of [parameters] for each question mark");
-            }
-            return new Expr.Literal(parameters.next(), tokens.next().start());
-        } else if (tokens.accept("(") || tokens.accept("exists", "(")) {
+            return new Expr.Literal(tokens.parameter(), offset);
+        } else if (tokens.startsSubsearch() || (isPpl && tokens.peek(1).is("[") && tokens.accept("exists"))) {
+            return new Expr.Subquery(query.get(), token.is("exists"), null, offset);
+        } else if (tokens.accept("(") || (!isPpl && tokens.accept("exists", "("))) {
             Expr inner = token.is("exists") || startsQuery()
                     ? new Expr.Subquery(query.get(), token.is("exists"), null, offset)
                     : parse();
+            if (isPpl && tokens.accept(",")) {
+                inner = new Expr.Call(
+                        "row",
+                        Stream.concat(Stream.of(inner), tokens.list(this::parse).stream())
+                                .toList(),
+                        offset);
+            }
             tokens.expect(")");
             return inner;
         }
@@ -163,7 +172,7 @@ final class ExpressionParser {
 
     private Expr name() {
         int offset = tokens.peek().start();
-        if (!tokens.peek().isName() || SqlParser.isReserved(tokens.peek())) {
+        if (!tokens.peek().isName() || (!isPpl && SqlParser.isReserved(tokens.peek()))) {
             throw tokens.expected("an expression");
         }
         List<String> parts = new ArrayList<>();
@@ -172,7 +181,7 @@ final class ExpressionParser {
                 return new Expr.Star(String.join(".", parts), offset);
             }
             parts.add(tokens.name());
-        } while (tokens.accept("."));
+        } while (tokens.peek(1).kind() != Token.Kind.STRING && tokens.accept("."));
         return new Expr.Name(parts, offset);
     }
 
@@ -187,7 +196,7 @@ final class ExpressionParser {
     }
 
     /** A whole number from zero up, or a parameter. */
-    int count() {
+    public int count() {
         int offset = tokens.peek().start();
         if (!(primary() instanceof Expr.Literal(Long number, int _)) || number < 0 || number >= Integer.MAX_VALUE / 2) {
             throw tokens.text.error(ErrorCode.PARSING, offset, "expected a whole number from 0 to a billion");

@@ -2,6 +2,8 @@ package io.diagon.sql.syntax;
 
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
+import java.time.DateTimeException;
+import java.util.function.Supplier;
 
 /** The text of a query, for errors that name a place in it. */
 public record QueryText(String text) {
@@ -20,5 +22,14 @@ public record QueryText(String text) {
     /** An error in the meaning of the query. */
     public SearchException invalid(int offset, String reason) {
         return error(ErrorCode.ILLEGAL_ARGUMENT, offset, reason);
+    }
+
+    /** Adds a place to the error of a pattern or a constant. */
+    public <T> T located(int offset, Supplier<T> part) {
+        try {
+            return part.get();
+        } catch (SearchException | DateTimeException | ArithmeticException failure) {
+            throw invalid(offset, String.valueOf(failure.getMessage()));
+        }
     }
 }

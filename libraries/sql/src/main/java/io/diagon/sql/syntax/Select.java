@@ -20,6 +20,9 @@ public sealed interface Select {
     record Combination(String operator, boolean keepsDuplicates, Select left, Select right, int offset)
             implements Select {}
 
+    /** A pipeline of PPL. The planner reads it, from this position among the tokens. */
+    record Pipeline(int position) implements Select {}
+
     record With(Map<String, Select> tables, Select body) implements Select {}
 
     /**

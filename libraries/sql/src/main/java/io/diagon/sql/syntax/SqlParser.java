@@ -1,7 +1,7 @@
 package io.diagon.sql.syntax;
 
+import io.diagon.error.SearchException;
 import io.diagon.memory.MemoryAccount;
-import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -45,9 +45,9 @@ public final class SqlParser {
     private final Tokens tokens;
     private final ExpressionParser expressions;
 
-    private SqlParser(Tokens tokens, Iterator<@Nullable Object> parameters) {
+    private SqlParser(Tokens tokens) {
         this.tokens = tokens;
-        this.expressions = new ExpressionParser(tokens, parameters, this::query);
+        this.expressions = new ExpressionParser(tokens, this::query);
     }
 
     /**
@@ -55,15 +55,11 @@ public final class SqlParser {
      * @throws SearchException PARSING, with the place in the text
      */
     public static Statement parse(QueryText text, List<@Nullable Object> parameters, MemoryAccount memory) {
-        Tokens tokens = new Tokens(text, memory);
-        Iterator<@Nullable Object> values = parameters.iterator();
-        Statement statement = new SqlParser(tokens, values).statement();
+        Tokens tokens = new Tokens(text, Language.SQL, parameters, memory);
+        Statement statement = new SqlParser(tokens).statement();
         tokens.accept(";");
         if (tokens.peek().kind() != Token.Kind.END) {
             throw tokens.expected("the end of the query");
-        }
-        if (values.hasNext()) {
-            throw tokens.expected("a question mark for each of [parameters]");
         }
         return statement;
     }

@@ -1,6 +1,6 @@
 package io.diagon.sql.syntax;
 
-/** All that {@code _plugins/_sql} accepts. */
+/** All that {@code _plugins/_sql} and {@code _plugins/_ppl} accept. */
 public sealed interface Statement {
     record Query(Select select) implements Statement {}
 

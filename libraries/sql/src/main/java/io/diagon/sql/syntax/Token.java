@@ -6,8 +6,8 @@ import java.util.Locale;
  * @param text of a string or a quoted name: without its quotes and escapes
  * @param start offset in the query, in chars
  */
-record Token(Kind kind, String text, int start, int end) {
-    enum Kind {
+public record Token(Kind kind, String text, int start, int end) {
+    public enum Kind {
         WORD,
         QUOTED_NAME,
         STRING,
@@ -17,15 +17,15 @@ record Token(Kind kind, String text, int start, int end) {
     }
 
     /** No word is reserved by the lexer, so a field may have the name of a keyword. */
-    boolean is(String keywordOrSymbol) {
+    public boolean is(String keywordOrSymbol) {
         return (kind == Kind.WORD || kind == Kind.SYMBOL) && text.equalsIgnoreCase(keywordOrSymbol);
     }
 
-    boolean isName() {
+    public boolean isName() {
         return kind == Kind.WORD || kind == Kind.QUOTED_NAME;
     }
 
-    String lowerCase() {
+    public String lowerCase() {
         return text.toLowerCase(Locale.ROOT);
     }
 }

@@ -4,15 +4,19 @@ import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.memory.MemoryAccount;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** The tokens of a query, and the position of its parser. */
-final class Tokens {
+public final class Tokens {
     private static final int MAX_TOKENS = 200_000;
 
     /** Bounds the recursion of the parser and of all later steps. */
@@ -22,21 +26,34 @@ final class Tokens {
     private static final int BYTES_OF_A_TOKEN = 600;
 
     private static final Pattern SPACE = Pattern.compile("\\s++|(#|--(?=\\s|$))[^\\n]*+|(?s)/\\*.*?\\*/");
+    private static final Pattern PPL_SPACE = Pattern.compile("\\s++|(?<!:)//[^\\n]*+|(?s)/\\*.*?\\*/");
+    /** A word of PPL may have the placeholders of {@code foreach}. */
+    private static final Pattern PPL_WORD = Pattern.compile("(?:[\\p{L}\\p{N}_@$]++|<<\\w++>>){1,100}+");
+
     private static final Pattern NUMBER = Pattern.compile("(\\d++(\\.\\d*+)?|\\.\\d++)([eE][-+]?\\d++)?");
     private static final Pattern WORD = Pattern.compile("[\\p{L}_@$][\\p{L}\\p{N}_@$]*+");
     private static final Pattern SYMBOL = Pattern.compile("<=|>=|<>|!=|==|\\|\\||(?s).");
 
-    final QueryText text;
+    public final QueryText text;
+    final Language language;
+    /** By the offsets of their question marks. */
+    private final Map<Integer, @Nullable Object> parameters = new HashMap<>();
+
+    private UnaryOperator<Token> rewrite = UnaryOperator.identity();
     private final List<Token> tokens = new ArrayList<>();
     private int position;
     private int depth;
 
-    Tokens(QueryText text, MemoryAccount memory) {
+    /** @param values those of the question marks */
+    public Tokens(QueryText text, Language language, List<@Nullable Object> values, MemoryAccount memory) {
+        this.language = language;
         this.text = text;
         String query = text.text();
         Matcher matcher = SPACE.matcher(query);
         for (int start = 0; start < query.length(); ) {
-            if (matcher.usePattern(SPACE).region(start, query.length()).lookingAt()) {
+            if (matcher.usePattern(language == Language.PPL ? PPL_SPACE : SPACE)
+                    .region(start, query.length())
+                    .lookingAt()) {
                 start = matcher.end();
                 continue;
             }
@@ -48,15 +65,21 @@ final class Tokens {
             }
             memory.add(BYTES_OF_A_TOKEN, "query");
             tokens.add("'\"`".indexOf(query.charAt(start)) >= 0 ? quoted(start) : plain(matcher, start));
+            if (tokens.getLast().is("?") && parameters.size() < values.size()) {
+                parameters.put(start, values.get(parameters.size()));
+            }
             start = tokens.getLast().end();
         }
         tokens.add(new Token(Token.Kind.END, "", query.length(), query.length()));
+        if (parameters.size() < values.size()) {
+            throw text.error(ErrorCode.PARSING, query.length(), "expected a question mark for each of [parameters]");
+        }
     }
 
-    private static Token plain(Matcher matcher, int start) {
+    private Token plain(Matcher matcher, int start) {
         Token.Kind kind = matcher.usePattern(NUMBER).lookingAt()
                 ? Token.Kind.NUMBER
-                : matcher.usePattern(WORD).lookingAt()
+                : matcher.usePattern(language == Language.PPL ? PPL_WORD : WORD).lookingAt()
                                 || !matcher.usePattern(SYMBOL).lookingAt()
                         ? Token.Kind.WORD
                         : Token.Kind.SYMBOL;
@@ -81,22 +104,22 @@ final class Tokens {
         throw text.error(ErrorCode.PARSING, start, "the quote has no end");
     }
 
-    Token peek() {
+    public Token peek() {
         return peek(0);
     }
 
-    Token peek(int ahead) {
-        return tokens.get(Math.min(position + ahead, tokens.size() - 1));
+    public Token peek(int ahead) {
+        return rewrite.apply(tokens.get(Math.min(position + ahead, tokens.size() - 1)));
     }
 
-    Token next() {
+    public Token next() {
         Token token = peek();
         position = Math.min(position + 1, tokens.size() - 1);
         return token;
     }
 
     /** Takes these keywords and symbols if all of them follow. */
-    boolean accept(String... words) {
+    public boolean accept(String... words) {
         for (int i = 0; i < words.length; i++) {
             if (!peek(i).is(words[i])) {
                 return false;
@@ -106,17 +129,17 @@ final class Tokens {
         return true;
     }
 
-    void expect(String... words) {
+    public void expect(String... words) {
         if (!accept(words)) {
             throw expected(String.join(" ", words).toUpperCase(Locale.ROOT));
         }
     }
 
-    SearchException expected(String what) {
+    public SearchException expected(String what) {
         return text.error(ErrorCode.PARSING, peek().start(), "expected " + what);
     }
 
-    String name() {
+    public String name() {
         if (!peek().isName()) {
             throw expected("a name");
         }
@@ -124,7 +147,7 @@ final class Tokens {
     }
 
     /** One or more, with commas between them. */
-    <T> List<T> list(Supplier<T> element) {
+    public <T> List<T> list(Supplier<T> element) {
         List<T> elements = new ArrayList<>();
         do {
             elements.add(element.get());
@@ -151,12 +174,12 @@ final class Tokens {
     }
 
     /** The text from an offset to the end of the last token that was taken. */
-    String since(int start) {
+    public String since(int start) {
         return text.text().substring(start, tokens.get(position - 1).end());
     }
 
     /** Parses a part of a tree. A loop that makes the tree deeper calls {@link #descend} in it. */
-    <T> T nested(Supplier<T> part) {
+    public <T> T nested(Supplier<T> part) {
         int outer = depth;
         descend();
         T result = part.get();
@@ -164,9 +187,51 @@ final class Tokens {
         return result;
     }
 
-    void descend() {
+    public void descend() {
         if (++depth > MAX_DEPTH) {
             throw text.error(ErrorCode.PARSING, peek().start(), "a query has at most [" + MAX_DEPTH + "] levels");
         }
+    }
+
+    /** Takes a question mark, and returns its value. */
+    public @Nullable Object parameter() {
+        if (!parameters.containsKey(peek().start())) {
+            throw expected("one of [parameters] for each question mark");
+        }
+        return parameters.get(next().start());
+    }
+
+    /** Whether a subsearch of PPL follows. A bracket may also begin a list of fields. */
+    boolean startsSubsearch() {
+        return language == Language.PPL
+                && peek().is("[")
+                && (peek(2).is("=")
+                        || peek(1).is("|")
+                        || (peek(1).is("search") && !peek(2).is("]") && !peek(2).is(",")));
+    }
+
+    /** Skips brackets with their content, and returns the position of the first one for {@link #reread}. */
+    public int skipBrackets() {
+        int first = position;
+        expect("[");
+        for (int open = 1; open > 0; next()) {
+            if (peek().kind() == Token.Kind.END) {
+                throw expected("]");
+            }
+            open += peek().is("[") ? 1 : peek().is("]") ? -1 : 0;
+        }
+        return first;
+    }
+
+    /** Parses from an earlier position with changed tokens, and then returns to the current one. */
+    public <T> T reread(int from, UnaryOperator<Token> change, Supplier<T> part) {
+        int current = position;
+        UnaryOperator<Token> outer = rewrite;
+        position = from;
+        rewrite = token -> change.apply(outer.apply(token));
+        T result = nested(part);
+        position = current;
+        rewrite = outer;
+        return result;
     }
 }

@@ -28,6 +28,15 @@ final class BuiltInResources {
                         List.of("cluster_composite_ops_ro", "cluster_monitor"),
                         on(ALL, "read")),
                 role(
+                        "ppl_full_access",
+                        "Queries all indices with PPL",
+                        List.of("cluster:admin/opensearch/ppl"),
+                        on(
+                                ALL,
+                                "indices:admin/mappings/get",
+                                "indices:data/read/search*",
+                                "indices:monitor/settings/get")),
+                role(
                         "own_index",
                         "Owns the index with the name of the user",
                         List.of("cluster_composite_ops"),

@@ -1,0 +1,54 @@
+package io.diagon.sql.function;
+
+import io.diagon.sql.value.Type;
+import io.diagon.sql.value.Values;
+import java.math.BigInteger;
+import java.net.InetAddress;
+import java.util.HexFormat;
+import org.opensearch.common.collect.Tuple;
+import org.opensearch.common.network.InetAddresses;
+
+/** Functions of IP addresses, which are texts. */
+final class Addresses {
+    private static final String IPV4_PREFIX = "00000000000000000000ffff";
+
+    private Addresses() {}
+
+    static void define(Functions table) {
+        add(
+                table,
+                "ip",
+                1,
+                Type.KEYWORD,
+                call -> Buckets.each(call, value -> InetAddresses.toAddrString(address(value))));
+        // These texts have the order of the addresses.
+        add(table, "key of ip", 1, Type.KEYWORD, call -> Buckets.each(call, value -> key(address(value))));
+        add(table, "cidrmatch", 2, Type.BOOLEAN, call -> {
+            Tuple<InetAddress, Integer> network = InetAddresses.parseCidr(call.text(1));
+            BigInteger first = new BigInteger(key(network.v1()), 16);
+            int hostBits = Byte.SIZE * network.v1().getAddress().length - network.v2();
+            return Conditions.any(
+                    call,
+                    value -> new BigInteger(key(address(value)), 16).xor(first).bitLength() <= hostBits);
+        });
+    }
+
+    private static void add(Functions table, String name, int arguments, Type type, Scalar.Body body) {
+        table.add(name, arguments, arguments, type, call -> {
+            try {
+                return body.apply(call);
+            } catch (IllegalArgumentException malformed) {
+                throw Values.invalid(String.valueOf(malformed.getMessage()));
+            }
+        });
+    }
+
+    private static InetAddress address(Object value) {
+        return InetAddresses.forString(Values.toText(value));
+    }
+
+    private static String key(InetAddress address) {
+        return (address.getAddress().length == Integer.BYTES ? IPV4_PREFIX : "")
+                + HexFormat.of().formatHex(address.getAddress());
+    }
+}

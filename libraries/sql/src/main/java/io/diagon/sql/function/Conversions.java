@@ -1,0 +1,183 @@
+package io.diagon.sql.function;
+
+import io.diagon.sql.value.Times;
+import io.diagon.sql.value.Type;
+import io.diagon.sql.value.Values;
+import java.text.DecimalFormat;
+import java.text.DecimalFormatSymbols;
+import java.time.LocalDateTime;
+import java.time.ZoneOffset;
+import java.util.List;
+import java.util.Locale;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** Numbers and times from texts with units, and back. A text that does not fit gives null. */
+final class Conversions {
+    private static final String NUMBER = "([-+]?(?:\\d++\\.?+\\d*+|\\.\\d++)(?:[eE][-+]?\\d++)?)";
+    private static final Pattern LEADING = Pattern.compile(NUMBER);
+    private static final Pattern MEMORY = Pattern.compile(NUMBER + "([kmgKMG]?)");
+    private static final Pattern HOURS = Pattern.compile("\\d++(:[0-5]?\\d){2}|" + NUMBER);
+    private static final Pattern MINUTES = Pattern.compile("\\d++:[0-5]?\\d(\\.\\d++)?|" + NUMBER);
+    private static final Pattern SPECIFIER = Pattern.compile("%([1-9]?[NQ]|:{0,3}z|Ez|.)");
+    /** A larger number is a time in milliseconds. */
+    private static final double MAX_SECONDS = 1e11;
+
+    private Conversions() {}
+
+    static void define(Functions table) {
+        table.add(
+                "number or null",
+                1,
+                1,
+                Type.STRUCT,
+                call -> call.get(0) instanceof List ? call.get(0) : number(call.text(0)));
+        table.add(
+                "tonumber",
+                1,
+                2,
+                Type.DOUBLE,
+                call -> call.small(1, 10) == 10
+                        ? number(call.text(0))
+                        : (Object) Long.parseLong(call.text(0), call.small(1, 10)));
+        table.add(
+                "tostring",
+                1,
+                2,
+                Type.KEYWORD,
+                call -> call.size() == 2
+                        ? format(call)
+                        : call.get(0) instanceof Boolean ? call.text(0).toUpperCase(Locale.ROOT) : call.get(0));
+        table.add("strftime", 2, 2, Type.KEYWORD, call -> {
+            LocalDateTime time = call.get(0) instanceof Number || number(call.text(0)) != null
+                    ? Times.ofMillis(0)
+                            .plus(DateFunctions.seconds(
+                                    call.real(0) / (Math.abs(call.real(0)) < MAX_SECONDS ? 1 : 1000)))
+                    : call.time(0);
+            return DateFormats.format(time, toMySql(call.text(1), time));
+        });
+        table.add(
+                "convert mktime",
+                2,
+                2,
+                Type.DOUBLE,
+                call -> (call.get(0) instanceof LocalDateTime time
+                                ? time
+                                : DateFormats.parse(call.text(0), toMySql(call.text(1), Times.ofMillis(0))))
+                        .toEpochSecond(ZoneOffset.UTC));
+        table.add(
+                "convert auto",
+                1,
+                1,
+                Type.DOUBLE,
+                call -> MEMORY.matcher(call.text(0).strip()).matches()
+                        ? kilobytes(call.text(0))
+                        : lenient(call.text(0)));
+        table.add("convert num", 1, 1, Type.DOUBLE, call -> lenient(call.text(0)));
+        table.add(
+                "convert rmcomma",
+                1,
+                1,
+                Type.DOUBLE,
+                call -> number(call.text(0).replace(",", "")));
+        table.add("convert rmunit", 1, 1, Type.DOUBLE, call -> leading(call.text(0)));
+        table.add("convert memk", 1, 1, Type.DOUBLE, call -> kilobytes(call.text(0)));
+        table.add("convert dur2sec", 1, 1, Type.DOUBLE, call -> seconds(HOURS, call.text(0)));
+        table.add("convert mstime", 1, 1, Type.DOUBLE, call -> seconds(MINUTES, call.text(0)));
+    }
+
+    private static @Nullable Number number(String text) {
+        return LEADING.matcher(text.strip()).matches() ? Values.toNumber(text) : null;
+    }
+
+    private static @Nullable Number leading(String text) {
+        Matcher number = LEADING.matcher(text.strip());
+        return number.lookingAt() ? Double.valueOf(number.group()) : null;
+    }
+
+    private static @Nullable Number lenient(String text) {
+        return text.chars().anyMatch(Character::isLetter) ? leading(text) : number(text.replace(",", ""));
+    }
+
+    private static @Nullable Number kilobytes(String text) {
+        Matcher size = MEMORY.matcher(text.strip());
+        return size.matches()
+                ? Math.scalb(
+                        Double.parseDouble(size.group(1)),
+                        10 * "kmg".indexOf(size.group(2).toLowerCase(Locale.ROOT)))
+                : null;
+    }
+
+    private static @Nullable Number seconds(Pattern form, String text) {
+        return form.matcher(text.strip()).matches()
+                ? Stream.of(text.split(":", -1)).map(Double::valueOf).reduce(0.0, (sum, part) -> 60 * sum + part)
+                : null;
+    }
+
+    private static @Nullable String format(Arguments call) {
+        Number number = number(call.text(0));
+        return number == null
+                ? null
+                : switch (call.text(1)) {
+                    case "binary" -> Long.toString(number.longValue(), 2);
+                    case "hex" -> Long.toString(number.longValue(), 16);
+                    case "commas" ->
+                        new DecimalFormat("#,##0.##", DecimalFormatSymbols.getInstance(Locale.ROOT)).format(number);
+                    case "duration", "duration_millis" -> {
+                        long seconds =
+                                Math.abs(number.longValue()) / (call.text(1).equals("duration") ? 1 : 1000);
+                        yield String.format(
+                                Locale.ROOT,
+                                "%s%02d:%02d:%02d",
+                                number.longValue() < 0 ? "-" : "",
+                                seconds / 3600,
+                                seconds / 60 % 60,
+                                seconds % 60);
+                    }
+                    default ->
+                        throw Values.invalid(
+                                "the format of [tostring] is binary, hex, commas, duration or duration_millis");
+                };
+    }
+
+    /** Translates a format of {@code strftime}. A part that MySQL lacks becomes its text for this time. */
+    private static String toMySql(String format, LocalDateTime time) {
+        return SPECIFIER.matcher(Patterns.checked(format)).replaceAll(part -> {
+            String name = part.group(1);
+            char letter = name.charAt(name.length() - 1);
+            return Matcher.quoteReplacement(
+                    switch (letter) {
+                        case 'A' -> "%W";
+                        case 'B' -> "%M";
+                        case 'M' -> "%i";
+                        case 'F' -> "%Y-%m-%d";
+                        case 'D' -> "%m/%d/%y";
+                        case 'x' -> "%m/%d/%Y";
+                        case 'X' -> "%T";
+                        case 'R' -> "%H:%i";
+                        case 'c' -> "%a %b %d %T %Y";
+                        case '+' -> "%a %b %d %T UTC %Y";
+                        case 'V' -> "%v";
+                        case 'G' -> "%x";
+                        case 'Z' -> "UTC";
+                        case 'z' ->
+                            name.equals("Ez")
+                                    ? "+0"
+                                    : List.of("+0000", "+00:00", "+00:00:00", "+00")
+                                            .get(name.length() - 1);
+                        case 'e' -> time.getDayOfMonth() < 10 ? " %e" : "%e";
+                        case 'k' -> time.getHour() < 10 ? " %k" : "%k";
+                        case 'g' -> String.format(Locale.ROOT, "%02d", DateFormats.weekYear(time, 3) % 100);
+                        case 'C' -> Integer.toString(time.getYear() / 100);
+                        case 'u' -> Integer.toString(time.getDayOfWeek().getValue());
+                        case 's' -> Long.toString(time.toEpochSecond(ZoneOffset.UTC));
+                        case 'N', 'Q' ->
+                            String.format(Locale.ROOT, "%09d", time.getNano())
+                                    .substring(0, name.length() > 1 ? name.charAt(0) - '0' : letter == 'N' ? 9 : 3);
+                        default -> part.group();
+                    });
+        });
+    }
+}

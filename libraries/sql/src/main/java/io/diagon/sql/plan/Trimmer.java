@@ -1,0 +1,32 @@
+package io.diagon.sql.plan;
+
+import java.util.Set;
+import org.apache.calcite.rel.RelNode;
+import org.apache.calcite.rel.core.RelFactories;
+import org.apache.calcite.rel.type.RelDataTypeField;
+import org.apache.calcite.sql2rel.RelFieldTrimmer;
+import org.apache.calcite.tools.RelBuilder;
+import org.apache.calcite.util.ImmutableBitSet;
+
+/** Removes the columns that no later node reads, also below an {@link Expansion}. */
+public final class Trimmer extends RelFieldTrimmer {
+    Trimmer(RelBuilder builder) {
+        super(null, builder);
+    }
+
+    /** Trims a plan of one table. The optimizer trims the others. */
+    public static RelNode trim(Planning planning, RelNode plan) {
+        return planning.hasSeveralTables()
+                ? plan
+                : new Trimmer(RelFactories.LOGICAL_BUILDER
+                                .create(plan.getCluster(), null)
+                                .transform(config -> config.withSimplify(false).withAggregateUnique(true)))
+                        .trim(plan);
+    }
+
+    /** Calcite calls it by reflection. */
+    public TrimResult trimFields(Expansion node, ImmutableBitSet used, Set<RelDataTypeField> extra) {
+        TrimResult input = trimChild(node, node.getInput(), used.set(node.column), extra);
+        return result(new Expansion(input.left, input.right.getTarget(node.column)), input.right);
+    }
+}

@@ -1,0 +1,64 @@
+package io.diagon.sql.ppl;
+
+import io.diagon.date.DateFormat;
+import io.diagon.sql.function.Buckets;
+import io.diagon.sql.function.Patterns;
+import io.diagon.sql.plan.Planning;
+import io.diagon.sql.value.Times;
+import io.diagon.sql.value.Values;
+import java.time.DayOfWeek;
+import java.time.LocalDateTime;
+import java.time.ZoneOffset;
+import java.time.format.DateTimeFormatter;
+import java.time.temporal.TemporalAdjusters;
+import java.util.Locale;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/** Reads times such as {@code -2d@d}: each sign shifts the present, and each {@code @} rounds it down. */
+final class RelativeTimes {
+    /** The field of commands that name none. */
+    static final String FIELD = "@timestamp";
+
+    private static final Pattern STEP = Pattern.compile("\\G(?:([-+])(\\d{0,9})([a-zA-Z]++)|@w([0-7])|@([a-zA-Z]++))");
+    private static final DateTimeFormatter AMERICAN = DateTimeFormatter.ofPattern("MM/dd/uuuu:HH:mm:ss", Locale.ROOT);
+
+    private RelativeTimes() {}
+
+    /** Also reads timestamps, seconds since 1970 and the date math of searches. */
+    static LocalDateTime parse(String text, Planning planning) {
+        if (Patterns.checked(text).matches("\\d++(\\.\\d++)?")) {
+            return Times.ofMillis(Math.round(1000 * Values.toDouble(text)));
+        } else if (text.equalsIgnoreCase("now") || text.equalsIgnoreCase("now()")) {
+            return planning.now();
+        } else if (text.startsWith("now") || text.contains("||")) {
+            return Times.ofMillis(DateFormat.of("")
+                    .parseMath(
+                            text,
+                            ZoneOffset.UTC,
+                            planning.now().toInstant(ZoneOffset.UTC).toEpochMilli(),
+                            false));
+        } else if (!text.matches("[-+@].*")) {
+            return text.contains("/") ? LocalDateTime.parse(text, AMERICAN) : Times.toTimestamp(text);
+        }
+        LocalDateTime time = planning.now();
+        int end = 0;
+        for (Matcher step = STEP.matcher(text); step.find(); end = step.end()) {
+            if (step.group(1) != null) {
+                time = Span.add(
+                        time,
+                        Long.parseLong(step.group(1) + (step.group(2).isEmpty() ? "1" : step.group(2))),
+                        Span.names(step.group(3)).getFirst());
+            } else if (step.group(4) != null) {
+                time = Buckets.floor(time, 1, "d")
+                        .with(TemporalAdjusters.previousOrSame(DayOfWeek.SUNDAY.plus(Long.parseLong(step.group(4)))));
+            } else {
+                time = Buckets.floor(time, 1, Span.names(step.group(5)).getFirst());
+            }
+        }
+        if (end < text.length()) {
+            throw Values.invalid("the relative time is not valid [" + text + "]");
+        }
+        return time;
+    }
+}

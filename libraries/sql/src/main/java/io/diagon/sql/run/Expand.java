@@ -1,0 +1,32 @@
+package io.diagon.sql.run;
+
+import java.util.List;
+import java.util.Map;
+import java.util.function.Predicate;
+
+/** Makes a row for each value of a column. A row without a value is left out. */
+public record Expand(Operator input, int column) implements Operator {
+    @Override
+    public void run(Execution execution, Predicate<Object[]> sink) {
+        input.run(
+                execution,
+                row -> row[column] instanceof List<?> several
+                        ? several.stream().allMatch(value -> {
+                            execution.nextRow();
+                            Object[] copy = row.clone();
+                            copy[column] = value;
+                            return sink.test(copy);
+                        })
+                        : row[column] == null || sink.test(row));
+    }
+
+    @Override
+    public Map<String, Object> describe() {
+        return Map.of("column", column);
+    }
+
+    @Override
+    public List<Operator> inputs() {
+        return List.of(input);
+    }
+}
