@@ -109,7 +109,7 @@ bool ShardSearcher::aggregate_slice(const Slice& slice) {
   const BitSet* live = reader.live_docs();
   if (enters(slice)) {
     const Weight& weight = unfiltered_ != nullptr ? *unfiltered_ : *weight_;
-    all_match_ = weight.count(slice.segment) == reader.max_doc();
+    all_match_ = weight.min_count(slice.segment) == reader.max_doc();
     matches_ = all_match_ ? nullptr : weight.scorer(slice.segment);
     if (matches_ != nullptr) aggregator_->begin_segment(slice.segment);
   }

@@ -60,11 +60,15 @@ WeightPtr compile_exists(Compiler& compiler, const v1::ExistsQuery& query, float
     reject_query("[rank_features] fields do not support [exists] queries");
   std::vector<WeightPtr> holding;
   for (const FieldDef* field : fields) {
+    auto count = [&snapshot = compiler.snapshot(), name = field->name](size_t segment) -> std::optional<uint64_t> {
+      const Column* column = snapshot.segment(segment).column(name);
+      return column == nullptr ? std::nullopt : std::optional(column->docs_with_value);
+    };
     for (auto* holders : {with_values, with_name}) {
       if (holders == with_name && field->has_column()) continue;
-      holding.push_back(filter_weight([&snapshot = compiler.snapshot(), name = field->name, holders](size_t segment) {
-        return holders(snapshot.segment(segment), name);
-      }));
+      holding.push_back(filter_weight([&snapshot = compiler.snapshot(), name = field->name,
+                                       holders](size_t segment) { return holders(snapshot.segment(segment), name); },
+                                      field->has_column() ? count : CountMatches()));
     }
   }
   if (holding.empty()) return match_none_weight();

@@ -19,7 +19,6 @@ import io.diagon.dsl.json.Json;
 import io.diagon.dsl.query.QueryParser;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
-import io.diagon.memory.MemoryAccount;
 import io.diagon.memory.RequestMemory;
 import io.diagon.protocol.aggregation.ShardTables;
 import io.diagon.protocol.cluster.IndexMetadata;
@@ -148,7 +147,7 @@ final class UserCluster implements Cluster, AutoCloseable {
     }
 
     @Override
-    public MemoryAccount memory() {
+    public RequestMemory memory() {
         return request.memory();
     }
 

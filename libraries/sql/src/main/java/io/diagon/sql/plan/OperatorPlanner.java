@@ -73,7 +73,7 @@ public record OperatorPlanner(Pushdown pushdown) {
             case LogicalProject project -> project(project, maxRows);
             case LogicalSort sort -> sort(sort, maxRows);
             case LogicalAggregate aggregate -> aggregate(aggregate).limitedTo(List.of(), maxRows);
-            case LogicalJoin join -> join(join);
+            case LogicalJoin join -> Optimizer.swapped(join).map(this::operator).orElseGet(() -> join(join));
             case Expansion expansion -> new Expand(operator(expansion.getInput()), expansion.column);
             case SetOp set ->
                 new SetOperation(

@@ -1,6 +1,7 @@
 package io.diagon.sql.plan;
 
 import java.util.List;
+import java.util.Optional;
 import org.apache.calcite.plan.RelOptRule;
 import org.apache.calcite.plan.hep.HepMatchOrder;
 import org.apache.calcite.plan.hep.HepPlanner;
@@ -9,7 +10,9 @@ import org.apache.calcite.rel.RelNode;
 import org.apache.calcite.rel.core.JoinRelType;
 import org.apache.calcite.rel.core.RelFactories;
 import org.apache.calcite.rel.logical.LogicalJoin;
+import org.apache.calcite.rel.metadata.RelMetadataQuery;
 import org.apache.calcite.rel.rules.CoreRules;
+import org.apache.calcite.rel.rules.JoinCommuteRule;
 import org.apache.calcite.rel.rules.JoinToMultiJoinRule;
 import org.apache.calcite.sql2rel.RelDecorrelator;
 import org.apache.calcite.tools.RelBuilder;
@@ -35,6 +38,7 @@ final class Optimizer {
             CoreRules.PROJECT_MERGE);
 
     private static final int MAX_MATCHES = 5000;
+    private static final int MAX_UNSWAPPED_ROWS = 50_000;
 
     private Optimizer() {}
 
@@ -50,6 +54,21 @@ final class Optimizer {
         node = new Trimmer(builder).trim(apply(node, FILTERS_DOWN));
         node = apply(apply(apply(node, List.of(TO_MULTI_JOIN)), List.of(CoreRules.MULTI_JOIN_OPTIMIZE)), FILTERS_DOWN);
         return new Trimmer(builder).trim(node);
+    }
+
+    /**
+     * A join keeps its right input in memory. Returns the join with exchanged inputs if that input is large and the other one much smaller. A small
+     * join stays, so its rows have the order of the left input.
+     */
+    static Optional<RelNode> swapped(LogicalJoin join) {
+        RelMetadataQuery estimates = join.getCluster().getMetadataQuery();
+        double rows = estimates.getRowCount(join.getRight());
+        return join.getJoinType().projectsRight()
+                        && rows > MAX_UNSWAPPED_ROWS
+                        && rows > 2 * estimates.getRowCount(join.getLeft())
+                ? Optional.ofNullable(
+                        JoinCommuteRule.swap(join, true, RelFactories.LOGICAL_BUILDER.create(join.getCluster(), null)))
+                : Optional.empty();
     }
 
     private static RelNode apply(RelNode node, List<RelOptRule> rules) {

@@ -3,6 +3,7 @@ package io.diagon.sql.run;
 import io.diagon.cluster.ClusterState;
 import io.diagon.dsl.json.Json;
 import io.diagon.memory.MemoryAccount;
+import io.diagon.memory.RequestMemory;
 import io.diagon.protocol.aggregation.ShardTables;
 import io.diagon.protocol.cluster.IndexMetadata;
 import io.diagon.protocol.query.Query;
@@ -52,5 +53,5 @@ public interface Cluster {
     boolean isCancelled();
 
     /** Counts until the response is sent. */
-    MemoryAccount memory();
+    RequestMemory memory();
 }

@@ -5,6 +5,7 @@ import io.diagon.sql.function.Aggregate;
 import io.diagon.sql.value.RelTypes;
 import io.diagon.sql.value.Values;
 import java.util.Arrays;
+import java.util.Collection;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -120,6 +121,11 @@ public record HashAggregate(Operator input, List<Integer> keys, List<AggregateCa
             }
             return states;
         }
+    }
+
+    @Override
+    public Operator narrowedTo(int column, Collection<Object> values) {
+        return column < keys.size() ? new HashAggregate(input.narrowedTo(keys.get(column), values), keys, calls) : this;
     }
 
     @Override

@@ -1,12 +1,12 @@
 package io.diagon.sql.run;
 
+import io.diagon.memory.MemoryAccount;
+import io.diagon.memory.RequestMemory;
 import io.diagon.sql.value.Values;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
-import java.util.Collections;
 import java.util.HashMap;
-import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -26,38 +26,74 @@ public record HashJoin(
         Operator left, Operator right, int leftWidth, int rightWidth, JoinRelType type, List<Key> keys, RexNode rest)
         implements Operator {
     private static final int MAX_FILTER_VALUES = 10_000;
-    private static final int BYTES_OF_AN_ENTRY = 160;
+    private static final int BYTES_OF_AN_ENTRY = 32;
+    private static final int BYTES_OF_A_KEY = 48;
 
     /** Two expressions, each over the columns of its input, that are equal in a match. */
     public record Key(RexNode left, RexNode right, boolean matchesNull) {}
 
+    /** A right row, and the next one with the same key. */
+    private static final class Entry {
+        final Object[] row;
+
+        @Nullable
+        Entry next;
+
+        boolean isMatched;
+
+        Entry(Object[] row) {
+            this.row = row;
+        }
+    }
+
     @Override
     public void run(Execution execution, Predicate<Object[]> sink) {
-        List<Object[]> rightRows = right.collect(execution, "join");
-        Formula[] rightKeys = Formula.all(keys.stream().map(Key::right).toList(), execution);
-        Map<List<Object>, List<Object[]>> table = new HashMap<>();
-        for (Object[] row : rightRows) {
-            execution.nextRow();
-            List<Object> key = key(rightKeys, row);
-            if (key != null) {
-                execution.memory().add(BYTES_OF_AN_ENTRY + Values.bytes(key), "join");
-                table.computeIfAbsent(key, _ -> new ArrayList<>(1)).add(row);
+        try (RequestMemory part = execution.cluster().memory().part()) {
+            MemoryAccount memory = part.inSteps();
+            List<Entry> entries = new ArrayList<>();
+            right.run(execution, row -> {
+                memory.add(BYTES_OF_AN_ENTRY + Values.bytes(row), "join");
+                return entries.add(new Entry(row));
+            });
+            if (probe(table(entries, execution, memory), execution, sink) && type.generatesNullsOnLeft()) {
+                Operator.emit(
+                        execution,
+                        entries.stream()
+                                .filter(entry -> !entry.isMatched)
+                                .map(entry -> entry.row)
+                                .toList(),
+                        row -> sink.test(concat(new Object[leftWidth], row)));
             }
         }
+    }
+
+    /** Returns the first entry of each key. */
+    private Map<Object, Entry> table(List<Entry> entries, Execution execution, MemoryAccount memory) {
+        Formula[] rightKeys = Formula.all(keys.stream().map(Key::right).toList(), execution);
+        Map<Object, Entry> table = new HashMap<>();
+        for (Entry entry : entries.reversed()) {
+            execution.nextRow();
+            Object key = key(rightKeys, entry.row);
+            if (key != null && (entry.next = table.put(key, entry)) == null) {
+                memory.add(BYTES_OF_A_KEY + Values.bytes(key), "join");
+            }
+        }
+        return table;
+    }
+
+    /** Returns whether the sink wants more rows. */
+    private boolean probe(Map<Object, Entry> table, Execution execution, Predicate<Object[]> sink) {
         Formula[] leftKeys = Formula.all(keys.stream().map(Key::left).toList(), execution);
         Formula condition = Formula.of(rest, execution);
-        Set<Object[]> matched = Collections.newSetFromMap(new IdentityHashMap<>());
         boolean[] goesOn = {true};
         narrowedLeft(table.keySet()).run(execution, row -> {
             boolean hasMatch = false;
-            for (Object[] other : table.getOrDefault(key(leftKeys, row), List.of())) {
+            for (Entry other = table.get(key(leftKeys, row)); other != null; other = other.next) {
                 execution.nextRow();
-                Object[] both = concat(row, other);
+                Object[] both = concat(row, other.row);
                 if (condition.holds(both)) {
                     hasMatch = true;
-                    if (type.generatesNullsOnLeft()) {
-                        matched.add(other);
-                    }
+                    other.isMatched = true;
                     if (!type.projectsRight() || !(goesOn[0] = sink.test(both))) {
                         break;
                     }
@@ -70,16 +106,11 @@ public record HashJoin(
             }
             return goesOn[0];
         });
-        if (goesOn[0] && type.generatesNullsOnLeft()) {
-            Operator.emit(
-                    execution,
-                    rightRows,
-                    row -> matched.contains(row) || sink.test(concat(new Object[leftWidth], row)));
-        }
+        return goesOn[0];
     }
 
-    /** Returns null for a row that cannot match. */
-    private @Nullable List<Object> key(Formula[] formulas, Object[] row) {
+    /** Returns null for a row that cannot match, the value of an only key, and else a list. */
+    private @Nullable Object key(Formula[] formulas, Object[] row) {
         Object[] values = Formula.evaluateAll(formulas, row);
         for (int i = 0; i < values.length; i++) {
             if (values[i] == null && !keys.get(i).matchesNull) {
@@ -87,10 +118,10 @@ public record HashJoin(
             }
             values[i] = Values.asKey(values[i]);
         }
-        return Arrays.asList(values);
+        return values.length == 1 && values[0] != null ? values[0] : Arrays.asList(values);
     }
 
-    private Operator narrowedLeft(Set<List<Object>> rightKeys) {
+    private Operator narrowedLeft(Set<Object> rightKeys) {
         Operator narrowed = left;
         if (rightKeys.size() <= MAX_FILTER_VALUES && !type.generatesNullsOnRight() && type != JoinRelType.ANTI) {
             for (int i = 0; i < keys.size(); i++) {
@@ -99,7 +130,7 @@ public record HashJoin(
                     narrowed = narrowed.narrowedTo(
                             column.getIndex(),
                             rightKeys.stream()
-                                    .map(key -> key.get(position))
+                                    .<Object>map(key -> key instanceof List<?> several ? several.get(position) : key)
                                     .distinct()
                                     .toList());
                 }

@@ -68,7 +68,10 @@ public final class GroupPlanner {
 
     private GroupRequest.Key whole(RexNode key) {
         return new GroupRequest.Key(
-                computations.of(key), RelTypes.typeOf(key), search.form(key), key instanceof RexInputRef);
+                computations.of(key),
+                RelTypes.typeOf(key),
+                search.form(key),
+                search.field(key).orElse(null));
     }
 
     private Computation required(Computation computation) {
@@ -119,7 +122,7 @@ public final class GroupPlanner {
         if (value.isSupported()) {
             // Such values mostly differ, so the groups would be as many as the rows.
             isPossible = !value.isDouble() && !(type == Type.TIMESTAMP && expression instanceof RexInputRef);
-            return part(new GroupRequest.Key(value, type, search.form(expression), false));
+            return part(new GroupRequest.Key(value, type, search.form(expression), null));
         }
         if (!(expression instanceof RexCall call) || !call.getOperator().isDeterministic()) {
             isPossible = false;
@@ -138,7 +141,7 @@ public final class GroupPlanner {
                                                         .floorTo(resolution)),
                                                 Type.TIMESTAMP,
                                                 Form.PLAIN,
-                                                false))
+                                                null))
                                         : overParts(operand))
                                 .toList()));
     }
@@ -155,7 +158,7 @@ public final class GroupPlanner {
         if (!branch.isSupported()) {
             return Optional.empty();
         }
-        RexNode position = part(new GroupRequest.Key(branch, Type.LONG, Form.PLAIN, false));
+        RexNode position = part(new GroupRequest.Key(branch, Type.LONG, Form.PLAIN, null));
         return Optional.of(call.clone(
                 call.getType(),
                 IntStream.range(0, operands.size())
@@ -167,7 +170,7 @@ public final class GroupPlanner {
     }
 
     private RexNode part(GroupRequest.Key key) {
-        if (key.isEachValue() || !parts.contains(key)) {
+        if (key.field() != null || !parts.contains(key)) {
             parts.add(key);
         }
         return new RexInputRef(

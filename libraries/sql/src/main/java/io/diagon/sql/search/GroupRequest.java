@@ -15,10 +15,11 @@ import org.jspecify.annotations.Nullable;
 
 /** The keys and the aggregates that the shards compute. */
 record GroupRequest(List<Key> keys, List<Metric> metrics) {
-    /** @param isEachValue whether a row is in the group of each value of a field. Otherwise the shard refuses several values */
-    record Key(Computation value, Encoding encoding, boolean isEachValue) {
-        Key(Computation value, Type type, Encoding.Form form, boolean isEachValue) {
-            this(value.withoutFactor(), new Encoding(type, form, value.factor()), isEachValue);
+    /** @param field a row is in the group of each of its values; null: the key is an expression or a part of one, and a shard refuses several values */
+    record Key(
+            Computation value, Encoding encoding, @Nullable Field field) {
+        Key(Computation value, Type type, Encoding.Form form, @Nullable Field field) {
+            this(value.withoutFactor(), new Encoding(type, form, value.factor()), field);
         }
     }
 
@@ -58,7 +59,7 @@ record GroupRequest(List<Key> keys, List<Metric> metrics) {
         for (Key key : keys) {
             table.addKeys(TableAggregation.Key.newBuilder()
                     .setStep(key.value.addTo(steps))
-                    .setEachValue(key.isEachValue));
+                    .setEachValue(key.field != null));
         }
         for (Metric metric : metrics) {
             Measure.Builder measure = Measure.newBuilder()

@@ -4,6 +4,7 @@ import io.diagon.protocol.aggregation.TableAggregation;
 import io.diagon.sql.run.Execution;
 import io.diagon.sql.run.Operator;
 import io.diagon.sql.run.Sort;
+import java.util.Collection;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
@@ -62,6 +63,16 @@ record GroupSearch(
     @Override
     public Operator limitedTo(List<RelFieldCollation> keys, int rows) {
         return new GroupSearch(search, request, regrouping, keys, Math.max(1, rows));
+    }
+
+    @Override
+    public Operator narrowedTo(int column, Collection<Object> values) {
+        Field field = regrouping == null
+                        && limit == Integer.MAX_VALUE
+                        && column < request.keys().size()
+                ? request.keys().get(column).field()
+                : null;
+        return field == null ? this : new GroupSearch(search.narrowedTo(field, values), request, null, order, limit);
     }
 
     @Override

@@ -122,10 +122,7 @@ public record Scan(Search search, List<Field> columns) implements Operator {
     public Operator narrowedTo(int column, Collection<Object> values) {
         return search.limit() < Integer.MAX_VALUE
                 ? this
-                : new Conditions(search)
-                        .isOneOf(columns.get(column), values)
-                        .map(query -> new Scan(search.filtered(query), columns))
-                        .orElse(this);
+                : new Scan(search.narrowedTo(columns.get(column), values), columns);
     }
 
     @Override

@@ -13,6 +13,7 @@ import io.diagon.sql.function.Scalar;
 import io.diagon.sql.table.Encoding;
 import io.diagon.sql.value.Type;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -45,6 +46,11 @@ public record Search(
                 .map(query -> Relevance.isIn(condition)
                         ? new Search(table, pushdown, filters, with(scored, query), sort, limit)
                         : filtered(query));
+    }
+
+    /** May leave out the rows whose field has none of these values. */
+    Search narrowedTo(Field field, Collection<Object> values) {
+        return new Conditions(this).isOneOf(field, values).map(this::filtered).orElse(this);
     }
 
     Search filtered(Query query) {
@@ -90,6 +96,7 @@ public record Search(
             }
             fields.add(sortField.build());
         }
+        fields.addAll(sort); // equal rows keep the order of an earlier sort
         return Optional.of(new Search(table, pushdown, filters, scored, fields, limit));
     }
 
