@@ -58,7 +58,7 @@ export async function send(request, signal) {
 
 export function reasonOf({status, json}) {
   const error = json?.error;
-  return error?.root_cause?.[0]?.reason ?? error?.reason ?? error ?? `The response has status ${status}.`;
+  return error?.root_cause?.[0]?.reason ?? error?.details ?? error?.reason ?? error ?? `The response has status ${status}.`;
 }
 
 // A long above 2^53 would lose digits as a number.

@@ -23,7 +23,7 @@ function options(uPlot, element, latest, onCursor) {
     cursor: {y: false, points: {show: false}, drag: {x: Boolean(onBrush), setScale: false}},
     scales: {
       x: {time: false, range: () => (isBars ? [-0.5, latest.current.x.length - 0.5] : latest.current.range)},
-      y: {range: (_, __, highest) => [0, max ?? (highest || 1) * 1.1]},
+      y: {range: (_, lowest, highest) => [Math.min(0, lowest * 1.1), max ?? (Math.max(0, highest) || 1) * 1.1]},
     },
     axes: [
       {...axis, size: 24, space: isBars ? 100 : 60, grid: {show: false}, incrs: isBars ? wholeSteps : [60, 120, 300, 600], values: (_, ticks) => ticks.map(latest.current.formatX)},

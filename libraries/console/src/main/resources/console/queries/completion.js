@@ -1,8 +1,9 @@
-// Completes methods, paths, URL parameters, and the keys and field names in bodies.
+// Completes methods, paths, URL parameters, the keys and field names in bodies, and the words of SQL and PPL.
 import {snippet, startCompletion} from '@codemirror/autocomplete';
 import {api, exchange, may} from '../parts/api.js';
 import {TARGETS, fieldsOf, fieldsRequest, targetsOf} from '../parts/fields.js';
 import {ANY, FIELD, FIELDS, shapeOf} from './keywords.js';
+import {indicesIn, languageOf, queryOf} from './languages.js';
 import {METHODS, requestsOf, tokensOf} from './sheet.js';
 
 const responses = new Map();
@@ -82,7 +83,28 @@ function option(label, value, detail) {
   return {label, detail, apply};
 }
 
+async function completeQuery(language, before, after, context) {
+  const result = (word, options) => (word || context.explicit ? {from: context.pos - word.length, options, validFor: /^[\w@]*$/} : null);
+  const labelled = (names, detail) => names.map(label => ({label, detail}));
+  const index = before.match(new RegExp(`${language.beforeIndex}([\\w.-]*)$`, 'i'));
+  if (index) return result(index[1], labelled(await indexNames(), 'index'));
+  const [word] = before.match(/[\w.@]*$/);
+  if (before.split("'").length % 2 === 0 || /^\d/.test(word)) return null;
+  if (language.commands.length > 0 && /\|\s*\w*$/.test(before)) return result(word, labelled(language.commands, 'command'));
+  const fields = (await Promise.all(indicesIn(language, before + after).map(fieldsAt))).flat();
+  const isQuoted = before.split('`').length % 2 === 0;
+  const options = fields.map(({name, type}) => ({label: name, detail: type, boost: 1, apply: isQuoted || /^[\w.@]+$/.test(name) ? name : `\`${name}\``}));
+  // A first part that no field begins with is the alias of a table.
+  const prefix = word.slice(0, word.indexOf('.') + 1);
+  if (prefix && !fields.some(field => field.name.startsWith(prefix))) return {from: context.pos - word.length + prefix.length, options};
+  return result(word, [...options, ...labelled(language.keywords), ...labelled(language.functions, 'function')]);
+}
+
 async function completeBody(request, sheet, context) {
+  const query = queryOf(request);
+  if (query && query.from < context.pos && context.pos < query.to) {
+    return completeQuery(languageOf(request.path), sheet.slice(query.from, context.pos), sheet.slice(context.pos, query.to), context);
+  }
   const word = context.matchBefore(/"?[\w.@-]*/);
   if (word.text === '' && !context.explicit) return null;
   const {shape, isKey} = shapeAfter(tokensOf(sheet, request.bodyFrom, word.from), shapeOf(request.path));

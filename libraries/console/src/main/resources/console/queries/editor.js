@@ -7,11 +7,24 @@ import {StateEffect, StateField} from '@codemirror/state';
 import {Decoration, EditorView, drawSelection, keymap, lineNumbers} from '@codemirror/view';
 import {tags} from '@lezer/highlight';
 import {complete} from './completion.js';
+import {isKeyword, languageOf} from './languages.js';
 import {METHODS, requestsAt, requestsOf} from './sheet.js';
 
 const METHOD = new RegExp(`^(${METHODS.join('|')})\\b`, 'i');
 
+/** A token of SQL or PPL in a long string. */
+function queryToken(stream, language) {
+  if (stream.match(/^'[^']*'/)) return 'string';
+  if (stream.match(/^\d[\w.]*/)) return 'number';
+  return isKeyword(language, stream.match(/^(`[^`]*`|[\w.@]+|[^])/)[0]) ? 'keyword' : null;
+}
+
 function token(stream, state) {
+  if (state.language && stream.match('"""')) {
+    state.isInLongString = !state.isInLongString;
+    return 'string';
+  }
+  if (state.language && state.isInLongString) return queryToken(stream, state.language);
   if (state.isInLongString || stream.match('"""')) {
     state.isInLongString = !stream.match(/^.*?"""/);
     if (state.isInLongString) stream.skipToEnd();
@@ -21,6 +34,7 @@ function token(stream, state) {
   if (stream.match(/^(#|\/\/).*/)) return 'comment';
   if (METHOD.test(stream.string.trimStart())) {
     state.depth = 0;
+    state.language = languageOf(stream.string);
     return stream.match(METHOD) ? 'keyword' : stream.match(/^\S+/) && 'url';
   }
   if (stream.match(/^"([^"\\]|\\.)*"?/)) return stream.match(/^\s*:/, false) ? 'propertyName' : 'string';

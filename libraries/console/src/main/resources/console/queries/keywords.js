@@ -3,6 +3,7 @@
 // A shape maps the keys of an object to their values. A value is another shape, a function that returns one, an array of a value, FIELD, or else the
 // literal to insert. The key ANY stands for every name, and FIELDS for the names of fields.
 import {api} from '../parts/api.js';
+import {languageOf} from './languages.js';
 
 export const FIELD = Symbol('a field name as a value');
 export const FIELDS = Symbol('field names as keys');
@@ -72,6 +73,7 @@ const settings = () => Object.fromEntries(Object.entries(api.index_defaults).map
 
 /** The shape of the body of a request. */
 export function shapeOf(path) {
+  if (languageOf(path)) return {query: '', fetch_size: 100, cursor: '', filter: query, parameters: [{type: 'string', value: ''}]};
   const endpoint = path.split('?')[0].split('/').find(element => element.startsWith('_'));
   return {
     _search: search, _count: {query}, _explain: {query}, _validate: {query}, _delete_by_query: {query}, _update_by_query: {query, script: {source: ''}},

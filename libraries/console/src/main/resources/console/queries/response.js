@@ -3,10 +3,13 @@ import {Badge, Copy, Failure, html, useState} from '../parts/dom.js';
 import {Json} from '../parts/json.js';
 import {Aggregations} from './aggregations.js';
 import {Profile} from './profile.js';
+import {RowPlots, Rows, hasPlot} from './rows.js';
 
-/** One response: as folded JSON, and as tables, plots and a flame graph if it has aggregations or a profile. */
+/** One response: as folded JSON, and as tables, plots and a flame graph if it has rows, aggregations or a profile. */
 export function Response({request, status, text, json, millis, error}) {
   const forms = {
+    ...(json?.datarows && {Table: () => html`<${Rows} result=${json} />`}),
+    ...(json?.datarows && hasPlot(json) && {Plot: () => html`<${RowPlots} result=${json} />`}),
     ...(json?.aggregations && {Aggregations: () => html`<${Aggregations} parent=${json.aggregations} />`}),
     ...(json?.profile && {Profile: () => html`<${Profile} shards=${json.profile.shards} />`}),
     JSON: () => (json === undefined ? html`<pre>${text}</pre>` : html`<${Json} value=${json} open=${json?.profile || json?.aggregations ? 2 : 5} />`),

@@ -2,6 +2,7 @@ import {api, asCurl, exchange, reasonOf} from '../parts/api.js';
 import {Copy, html, link, useLayoutEffect, useRef, useState} from '../parts/dom.js';
 import {forgetNames} from './completion.js';
 import {createEditor} from './editor.js';
+import {placeInQuery} from './languages.js';
 import {Response} from './response.js';
 import {placeOf} from './sheet.js';
 
@@ -19,6 +20,12 @@ GET /_cat/indices?v
 
 PUT /books/_doc/1?refresh=true
 {"title": "A Tale of Two Cities", "year": 1859}
+
+POST /_plugins/_sql
+{"query": """SELECT title, year FROM books ORDER BY year LIMIT 10"""}
+
+POST /_plugins/_ppl
+{"query": """source=books | stats count() by span(year, 10)"""}
 `;
 
 /** With security, the sheet is gone when the tab closes, because requests may contain passwords. */
@@ -35,7 +42,7 @@ async function sendAll(editor, signal, show) {
     results.push({request, ...result});
     show([...results]);
     if (request.method !== 'GET') forgetNames();
-    if (result.json?.error && editor.sheet() === sheet) editor.mark([placeOf(request, result.json.error, reasonOf(result))]);
+    if (result.json?.error && editor.sheet() === sheet) editor.mark([placeInQuery(sheet, request, reasonOf(result)) ?? placeOf(request, result.json.error, reasonOf(result))]);
     if (result.error || result.json?.error) return;
   }
 }

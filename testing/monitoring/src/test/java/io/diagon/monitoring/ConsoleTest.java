@@ -285,6 +285,32 @@ class ConsoleTest {
         }
     }
 
+    @Test
+    void sqlAndPplAreCompletedAndShownAsTablesAndPlots() {
+        try (Browser browser = editor("POST /_plugins/_ppl\n{\"query\": \"source=fi")) {
+            accept(browser, "films");
+            browser.type(" | timec");
+            accept(browser, "timechart");
+            browser.type(" timefield=released span=1M count() by gen");
+            accept(browser, "genre");
+            browser.control(Keys.ENTER);
+            browser.await(".rows tr", "2020-01-01 00:00:00drama11");
+            browser.click(".segments button", "Plot");
+            browser.await(".rows canvas", plots -> plots.size() == 3);
+            browser.click(".cm-content", "");
+            browser.control("a");
+            browser.type("POST /_plugins/_sql\n{\"query\": \"SELECT big FROM films f ORDER BY f.minu");
+            accept(browser, "minutes");
+            browser.control(Keys.ENTER);
+            browser.await(".rows td", "9007199254740993");
+            browser.type(", gender ");
+            browser.control(Keys.ENTER);
+            browser.await(".failure", "unknown field [gender]");
+            browser.await(".cm-lintRange-error", List.of("gender")::equals);
+            assertThat(browser.takeErrors()).singleElement().asString().contains("400");
+        }
+    }
+
     /** CodeMirror ignores Enter for a moment after its list has changed, so this uses the mouse. */
     private static void accept(Browser browser, String label) {
         browser.click(".cm-completionLabel", label);
