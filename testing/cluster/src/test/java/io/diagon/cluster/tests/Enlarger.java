@@ -3,6 +3,8 @@ package io.diagon.cluster.tests;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import tools.jackson.databind.JsonNode;
@@ -15,6 +17,8 @@ final class Enlarger {
     private static final List<String> FILLINGS =
             List.of("a", "a ", "9", "*", "a,", "a.", "é", "a|", "a?", "{{a}}", "a OR ", "+1", "😀");
     private static final List<String> BRACKETS = List.of("[]", "()", "{}");
+
+    private static final Pattern REPEATABLE = Pattern.compile("«(.*?)»");
 
     private final Random random;
     /** About how many bytes a change adds. */
@@ -72,6 +76,16 @@ final class Enlarger {
         int at = random.nextInt(lines.size());
         lines.set(at, json(lines.get(at)));
         return String.join("\n", lines) + "\n";
+    }
+
+    /** Repeats each «part» of a query of SQL or PPL equally often, with its number in place of #. Few repetitions pass the limits of the parser. */
+    String query(String body) {
+        int count = Math.min(times(20), random.nextInt(1, 2 << random.nextInt(random.nextBoolean() ? 7 : 17)));
+        return REPEATABLE
+                .matcher(body)
+                .replaceAll(part -> Matcher.quoteReplacement(IntStream.range(0, count)
+                        .mapToObj(i -> part.group(1).replace("#", Integer.toString(i)))
+                        .collect(Collectors.joining())));
     }
 
     private record Place(ObjectNode parent, String name) {}

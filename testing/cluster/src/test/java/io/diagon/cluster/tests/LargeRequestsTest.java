@@ -76,7 +76,7 @@ class LargeRequestsTest {
                 "\"indices:data/read/*\", \"indices:admin/analyze\", \"indices:admin/validate/*\"");
         writer = user(
                 "writer",
-                "\"indices:*\", \"cluster:admin/ingest/pipeline/simulate\", \"cluster:monitor/*\"",
+                "\"indices:*\", \"cluster:admin/ingest/pipeline/simulate\", \"cluster:monitor/*\", \"cluster:admin/opensearch/sql\", \"cluster:admin/opensearch/ppl\"",
                 "books*",
                 "\"*\"");
         other = user("other", "", "small", "\"read\", \"write\"");
@@ -199,6 +199,8 @@ class LargeRequestsTest {
         if (body.isEmpty()) {
             String longer = URLEncoder.encode(new Enlarger(random, Math.min(bytes, 1000)).text("books"), UTF_8);
             path = path.replaceFirst("books", longer.replace("+", "%20"));
+        } else if (body.contains("«")) {
+            body = enlarger.query(body);
         } else {
             body = body.endsWith("\n") ? enlarger.lines(body) : enlarger.json(body);
         }
