@@ -51,8 +51,15 @@ public record Request(Language language, Json body, int fetchSize, String scroll
 
     private static Request of(Language language, Json body, String scrollId, long returned, long nowMillis) {
         body.allowOnly(
-                language.name().toLowerCase(Locale.ROOT), "query", "parameters", "filter", "fetch_size", "cursor");
+                language.name().toLowerCase(Locale.ROOT),
+                "query",
+                "parameters",
+                "filter",
+                "fetch_size",
+                "cursor",
+                "queryId");
         body.required("query").asText();
+        body.find("queryId").ifPresent(Json::asText);
         int fetchSize = body.find("fetch_size").map(Json::asInt).orElse(0);
         if (fetchSize < 0) {
             throw Values.invalid("[fetch_size] must not be negative");
@@ -62,6 +69,14 @@ public record Request(Language language, Json body, int fetchSize, String scroll
 
     public String query() {
         return body.required("query").asText();
+    }
+
+    /** For the task. Discover finds it by its {@code queryId}, to cancel it. */
+    public String description() {
+        return body.find("queryId")
+                        .map(id -> language + " [queryId=" + id.asText() + "]: ")
+                        .orElse("")
+                + query();
     }
 
     /** Whether the query begins with the command {@code explain} of PPL. */

@@ -70,4 +70,34 @@ class SecureSqlTest extends SecureClusterTest {
                 .isNotEqualTo(200);
         assertThat(query(ADMIN, cursor).path("size").asInt()).isEqualTo(2);
     }
+
+    private static String ppl(Client user, String query) {
+        return user.send("POST", "/_plugins/_ppl", SqlTest.body(query).toString())
+                .body();
+    }
+
+    @Test
+    void pplHasItsOwnPermissionAndTheSameRules() {
+        Client analyst = user("analyst", ROLE.replace("/sql", "/ppl"));
+        assertThat(ppl(reader, "source=whole")).contains("403");
+        for (String commands : List.of(
+                "| sort id | fields *",
+                "30 | stats count()",
+                "| bin id bins=3 | top id",
+                "| sort - id | transpose",
+                "| append [ source=whole ] | stats max(id)",
+                "| lookup whole id | sort id")) {
+            String text = "source=whole " + commands;
+            assertThat(ppl(analyst, text))
+                    .as(text)
+                    .contains("datarows")
+                    .isEqualTo(ppl(ADMIN, text.replace("whole", "visible")));
+        }
+        for (String text : List.of("describe *", "source=whole | fields secrets", "source=whole | fields id, sec*")) {
+            assertThat(ppl(analyst, text).replace("secrets", "")).doesNotContain("secret", "visible");
+        }
+        for (String text : List.of("describe visible", "source=whole | lookup visible id")) {
+            assertThat(ppl(analyst, text)).contains("403");
+        }
+    }
 }

@@ -40,6 +40,12 @@ class SqlTest extends SharedClusterTest {
                         "{\"age\": 25, \"note\": \"" + "long ".repeat(60) + "\"}"));
         index("teams", List.of("{\"id\": \"a\", \"floor\": 1}", "{\"id\": \"c\", \"floor\": 3}"));
         fill("many", 0, 2500);
+        send("PUT", "/carts", "{\"mappings\": {\"properties\": {\"item\": {\"type\": \"nested\"}}}}");
+        index("carts", """
+            {"id": 1, "item": [{"name": "tea", "n": 1}, {"name": "jam", "n": 2}]}
+            {"id": 2, "item": {"name": "tea", "n": 2}}
+            {"id": 3}
+            """.lines().toList());
     }
 
     @ParameterizedTest
@@ -68,6 +74,10 @@ class SqlTest extends SharedClusterTest {
         SELECT id FROM teams WHERE NOT EXISTS (SELECT 1 FROM staff WHERE team = id) => [["c"]]
         SELECT id FROM teams WHERE id NOT IN (SELECT team FROM staff) => []
         WITH t AS (SELECT team FROM staff) SELECT * FROM t EXCEPT SELECT id FROM teams UNION ALL SELECT 'z' ORDER BY 1 => [[null],["b"],["z"]]
+        SELECT nested(item.*) FROM carts WHERE match(id, 1) ORDER BY nested(item.n, item) DESC => [[2,"jam"],[1,"tea"]]
+        SELECT nested(item.name), sum(nested(item.n)) FROM carts WHERE nested(item.n) > 1 GROUP BY 1 => [["jam",2],["tea",2]]
+        SELECT id FROM carts WHERE nested(item.name) = 'tea' AND nested(item.n) = 2 ORDER BY id => [[1],[2]]
+        SELECT id FROM carts WHERE nested(item, item.name = 'tea' AND item.n = 2) => [[2]]
         SELECT rank() OVER (ORDER BY team), sum(age) OVER (ORDER BY team) FROM staff => [[1,25],[2,95],[2,95],[4,95]]
         SELECT lag(age) OVER (ORDER BY age), max(age) OVER (ORDER BY age ROWS BETWEEN 1 PRECEDING AND 1 FOLLOWING) FROM staff => [[null,25],[null,30],[25,40],[30,40]]
         """)

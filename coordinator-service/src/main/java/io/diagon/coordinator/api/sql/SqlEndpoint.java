@@ -113,7 +113,7 @@ final class SqlEndpoint implements RestEndpoint {
     private RestResponse run(RestRequest request, Language language, Function<Sql, RestResponse> work) {
         try {
             Request parsed = Request.parse(language, request.json(), request.memory());
-            Task task = tasks.register(action(language).permission(), parsed::query, request.memory(), null);
+            Task task = tasks.register(action(language).permission(), parsed::description, request.memory(), null);
             try (UserCluster cluster = new UserCluster(searches, watcher.current(), request, task)) {
                 return work.apply(new Sql(parsed, cluster));
             }

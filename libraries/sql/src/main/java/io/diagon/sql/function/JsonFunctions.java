@@ -8,7 +8,6 @@ import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -37,8 +36,7 @@ final class JsonFunctions {
                 _ -> Type.BOOLEAN,
                 true,
                 call -> call.orNull(0) != null
-                        && (parse(call.get(0)) != null
-                                || Set.of("", "null").contains(call.text(0).strip())));
+                        && (parse(call.get(0)) != null || call.text(0).strip().equals("null")));
         table.add("json", 1, 1, Type.KEYWORD, call -> parse(call.get(0)) == null ? null : call.get(0));
         table.add(
                 "json_array",

@@ -93,6 +93,8 @@ public record ExpressionPlanner(
                         .orElseThrow(() -> scope.unknown(name));
             case Expr.Subquery subquery -> subquery(subquery);
             case Expr.Call call when call.window() != null -> new Windows(this).plan(call, call.window());
+            case Expr.Call call
+            when NestedCalls.isCall(call) && planning.dialect().equals(Dialect.SQL) -> new NestedCalls(this).plan(call);
             case Expr.Call call ->
                 planning.dialect()
                         .plan(this, call)

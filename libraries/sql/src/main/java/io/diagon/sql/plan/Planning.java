@@ -40,6 +40,7 @@ public final class Planning {
     private int scans;
     private Dialect dialect = Dialect.SQL;
     private boolean dependsOnRows;
+    private boolean needsTrimming;
     private boolean hasSubqueries;
 
     /** @param filter a query of the DSL for all tables; null: none */
@@ -126,5 +127,14 @@ public final class Planning {
 
     public void markDependentOnRows() {
         dependsOnRows = true;
+    }
+
+    /** Called for a node that would else make a search read all fields. */
+    void markForTrimming() {
+        needsTrimming = true;
+    }
+
+    boolean needsTrimming() {
+        return needsTrimming;
     }
 }

@@ -32,7 +32,10 @@ import org.jspecify.annotations.Nullable;
  */
 public record QueryPlanner(Planning planning, Map<String, Supplier<Relation>> named) {
     public static Relation plan(Planning planning, Select query) {
-        return new QueryPlanner(planning, Map.of()).plan(query, null);
+        Relation result = new QueryPlanner(planning, Map.of()).plan(query, null);
+        return planning.needsTrimming()
+                ? new Relation(Trimmer.trim(planning, result.node()), result.columns())
+                : result;
     }
 
     /** @param outer the scope of the query around a subquery */

@@ -44,12 +44,9 @@ final class SelectPlanner {
     }
 
     Relation plan() {
-        RelNode node = input.node();
-        if (select.where() != null) {
-            node = Relation.filter(
-                    node, plain.condition(select.where()), plain.scope().takeCorrelations());
-        }
-        select.items().forEach(this::expand);
+        NestedCalls nested = new NestedCalls(plain);
+        RelNode node = nested.rows(input.node(), select);
+        select.items().stream().flatMap(nested::items).forEach(this::expand);
         ExpressionPlanner full = plain.with(aliases, grouping, true);
         for (Expr group : select.groups()) {
             // Tableau groups by the position of an aggregate, and means no group.

@@ -40,6 +40,10 @@ final class Joins {
     }
 
     static Pipe join(Pipe input, String writtenType) {
+        return RowCommands.inOrder(input, left -> read(left, writtenType));
+    }
+
+    private static Pipe read(Pipe input, String writtenType) {
         Tokens tokens = input.tokens();
         Options options = input.words().options("type", "overwrite", "max", "left", "right");
         String kind = options.has("type") ? options.choice("type", TYPES) : writtenType;

@@ -11,7 +11,9 @@ import io.diagon.sql.value.Type;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.IntStream;
 import org.apache.calcite.rex.RexNode;
+import org.apache.calcite.rex.RexUtil;
 
 /** Collects the new columns of one step. */
 final class Projection {
@@ -74,7 +76,16 @@ final class Projection {
         return this;
     }
 
+    /** Calcite merges steps by copying their expressions, and each copy of {@code rand()} has another value. It never merges across an expansion. */
     Pipe build() {
+        if (values.stream().allMatch(RexUtil::isDeterministic)) {
+            return project();
+        }
+        set("", input.expression(0));
+        return ArrayCommands.expand(project(), columns.size() - 1).select(IntStream.range(0, columns.size() - 1));
+    }
+
+    private Pipe project() {
         return input.with(Relation.project(input.node(), values, planner.scope().takeCorrelations()), columns);
     }
 }

@@ -5,6 +5,7 @@ import io.diagon.sql.syntax.Expr;
 import io.diagon.sql.syntax.Tokens;
 import java.util.List;
 import java.util.Map;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.apache.calcite.rel.RelNode;
 import org.apache.calcite.rel.logical.LogicalAggregate;
@@ -18,7 +19,23 @@ final class RowCommands {
     private RowCommands() {}
 
     static Pipe where(Pipe pipe) {
-        return pipe.where(pipe.query().expressions.parse());
+        Expr condition = pipe.query().expressions.parse();
+        return hasSubsearch(condition) ? inOrder(pipe, rows -> rows.where(condition)) : pipe.where(condition);
+    }
+
+    private static boolean hasSubsearch(Expr expression) {
+        return expression instanceof Expr.Subquery
+                || (expression instanceof Expr.Call call
+                        && call.arguments().stream().anyMatch(RowCommands::hasSubsearch));
+    }
+
+    /** Keeps sorted rows in their order across a join, whose sides the optimizer may swap. */
+    static Pipe inOrder(Pipe pipe, UnaryOperator<Pipe> join) {
+        if (!isSorted(pipe.node())) {
+            return join.apply(pipe);
+        }
+        Pipe joined = join.apply(pipe.numbered(List.of()));
+        return joined.sort(joined.at(joined.find("")), false);
     }
 
     static Pipe regex(Pipe pipe) {
