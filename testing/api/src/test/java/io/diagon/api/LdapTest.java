@@ -11,6 +11,7 @@ import io.diagon.testing.Repository;
 import io.diagon.testing.Tools;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -59,7 +60,10 @@ class LdapTest extends SecureClusterTest {
     rootpw secret
     overlay memberof
     """.formatted(root, directory.resolve("master"), data));
+        // The package is only unpacked, so the system does not know its library.
         slapd = new ProcessBuilder(
+                        "env",
+                        "LD_LIBRARY_PATH=%1$s/usr/lib/x86_64-linux-gnu:%1$s/usr/lib/aarch64-linux-gnu".formatted(root),
                         "slapd",
                         "-d",
                         "none",
@@ -68,10 +72,9 @@ class LdapTest extends SecureClusterTest {
                         "-h",
                         "ldap://127.0.0.1:%1$d ldaps://127.0.0.1:%2$d".formatted(PORTS.toArray()))
                 .start();
-        assertThat(slapd.errorReader()
-                        .lines()
-                        .peek(System.out::println)
-                        .anyMatch(line -> line.endsWith("slapd starting")))
+        List<String> output = new ArrayList<>();
+        assertThat(slapd.errorReader().lines().peek(output::add).anyMatch(line -> line.endsWith("slapd starting")))
+                .as(output::toString)
                 .isTrue();
         Poll.until("slapd listens", () -> {
             try {
