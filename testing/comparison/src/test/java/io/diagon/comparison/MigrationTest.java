@@ -20,6 +20,7 @@ import java.util.Map;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** {@code diagon migrate} from OpenSearch. A relay plays the plugins, which its distribution for tests lacks. */
@@ -99,6 +100,7 @@ class MigrationTest extends MigrationCases {
                 .isEqualTo(".ds-logs-000005");
     }
 
+    @Tag("full")
     @Test
     void checkNamesEverythingThatBlocksAndCopyMovesNothing() throws Exception {
         old.put("/bad-source", "{\"mappings\": {\"_source\": {\"enabled\": false}}}");
@@ -136,6 +138,7 @@ class MigrationTest extends MigrationCases {
         old.ok("DELETE", "/bad-*", "");
     }
 
+    @Tag("full")
     @Test
     void aSnapshotIsReadFromAFaultyBucketAndADamagedOneIsRefused() throws Exception {
         Tools.requirePrograms("minio");
