@@ -2,6 +2,7 @@
 
 #include "mapping/value_range.h"
 #include "query/clauses/text.h"
+#include "query/scorers/column_scorer.h"
 #include "query/scorers/window_scorer.h"
 #include "values/number.h"
 
@@ -38,7 +39,10 @@ const FieldDef& seq_no_field() {
 }
 
 WeightPtr seq_no_weight(const Snapshot& snapshot, int64_t low, int64_t high) {
-  return filter_weight([&snapshot, low, high](size_t segment) {
+  return filter_weight([&snapshot, low, high](size_t segment) -> std::unique_ptr<Scorer> {
+    // A sort has loaded this column. With its zone map, reading a shard page by page takes linear time.
+    if (const Column* column = snapshot.segment(segment).column("_seq_no"); column != nullptr && low <= high)
+      return range_scorer(*column, low, high);
     return std::make_unique<SeqNoScorer>(snapshot.segment(segment), low, high);
   });
 }
