@@ -167,7 +167,7 @@ final class HitOrder implements Comparator<HitOrder.Hit> {
                                     .setLongValue((long) ordinal << 32 | doc)
                                     .build();
                         case FIELD -> key.value(document);
-                        case SCRIPT, KEY_NOT_SET ->
+                        case SCRIPT, COMPUTED, KEY_NOT_SET ->
                             throw new SearchException(ErrorCode.PARSING, "sort field without a key");
                     });
         }

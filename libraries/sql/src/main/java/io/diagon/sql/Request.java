@@ -57,7 +57,11 @@ public record Request(Language language, Json body, int fetchSize, String scroll
                 "filter",
                 "fetch_size",
                 "cursor",
-                "queryId");
+                "queryId",
+                "highlight");
+        if (language == Language.SQL && body.find("highlight").isPresent()) {
+            throw Values.invalid("only PPL has the member [highlight], and SQL has a function");
+        }
         body.required("query").asText();
         body.find("queryId").ifPresent(Json::asText);
         int fetchSize = body.find("fetch_size").map(Json::asInt).orElse(0);

@@ -10,6 +10,7 @@ import io.diagon.sql.ppl.Pipelines;
 import io.diagon.sql.run.Cluster;
 import io.diagon.sql.run.Execution;
 import io.diagon.sql.run.Operator;
+import io.diagon.sql.search.Highlights;
 import io.diagon.sql.search.Pushdown;
 import io.diagon.sql.syntax.Language;
 import io.diagon.sql.syntax.QueryText;
@@ -50,8 +51,9 @@ public record Sql(Request request, Cluster cluster) {
             throw Values.invalid("only a SELECT has a plan");
         }
         Planning planning = planning();
-OperatorPlanner planner = new OperatorPlanner(Pushdown.explained(cluster));
-return bounded(() -> Map.of("root", describe(planner.plan(planning, relation(planning, select, planner), maxRows()))));
+        OperatorPlanner planner = new OperatorPlanner(Pushdown.explained(cluster));
+        return bounded(() ->
+                Map.of("root", describe(planner.plan(planning, relation(planning, select, planner), maxRows()))));
     }
 
     /** Java's regular expressions call themselves for each repetition of a group. */
@@ -75,9 +77,13 @@ return bounded(() -> Map.of("root", describe(planner.plan(planning, relation(pla
         if (request.language() == Language.SQL) {
             return QueryPlanner.plan(planning, select);
         }
-        Execution execution = new Execution(cluster, null);
-        Tokens tokens = new Tokens(planning.text(), Language.PPL, request.parameters(), execution.memory());
-        return new Pipelines(planning, tokens, planner, execution).plan();
+
+        Tokens tokens = new Tokens(
+                planning.text(),
+                Language.PPL,
+                request.parameters(),
+                planning.execution().memory());
+        return new Pipelines(planning, tokens, planner).plan();
     }
 
     private Statement parse() {
@@ -96,6 +102,7 @@ return bounded(() -> Map.of("root", describe(planner.plan(planning, relation(pla
                 new QueryText(request.query()),
                 cluster,
                 request.body().find("filter").orElse(null),
+                request.body().find("highlight").map(Highlights::parse).orElse(null),
                 now);
     }
 
@@ -108,8 +115,11 @@ return bounded(() -> Map.of("root", describe(planner.plan(planning, relation(pla
     private Result run(Select select, OperatorPlanner planner) {
         Planning planning = planning();
         Relation query = relation(planning, select, planner);
-        int maxRows = maxRows();
-        Operator plan = planner.plan(planning, query, maxRows);
+        Operator whole = planner.plan(planning, query, maxRows());
+        // Discover sends fetch_size as the number of the rows that it shows.
+        boolean isCut = request.language() == Language.PPL && request.fetchSize() > 0 && !whole.isPageable();
+        int maxRows = isCut ? Math.min(request.fetchSize(), Integer.MAX_VALUE - 1) + 1 : maxRows();
+        Operator plan = isCut ? planner.plan(planning, query, maxRows) : whole;
         Execution.Paging paging = request.fetchSize() > 0 && plan.isPageable()
                 ? new Execution.Paging(request.fetchSize(), request.scrollId())
                 : null;

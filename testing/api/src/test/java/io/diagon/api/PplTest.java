@@ -122,6 +122,17 @@ class PplTest extends SharedClusterTest {
                 .doesNotContain("\"Sort\"", "source: true");
     }
 
+    @Test
+    void discoverGetsHighlightsAndNoMoreRowsThanItShows() {
+        JsonNode response = post(JsonMapper.shared().readTree("""
+            {"query": "source=calls took | sort id | dedup host | fields id", "fetch_size": 1,
+             "highlight": {"pre_tags": ["("], "post_tags": [")"], "fields": {"*": {}}, "fragment_size": 2147483647}}"""));
+        assertThat(response.path("datarows"))
+                .as(response.toString())
+                .hasToString("[[1,{\"line\":[\"GET /cart (took) 10ms\"]}]]");
+        assertThat(response.path("truncated").asBoolean()).isTrue();
+    }
+
     /** Begins a query with five billion rows. */
     private static String endless() {
         return "| eval a = split(space(999), ''), b = a, c = a | expand a | expand b | expand c";
@@ -131,7 +142,12 @@ class PplTest extends SharedClusterTest {
     void commandsThatKeepValuesCountTheirMemory() throws Exception {
         send("PUT", "/_cluster/settings", "{\"transient\": {\"indices.breaker.request.limit\": \"5mb\"}}");
         try {
-            for (String command : List.of("dedup n | stats count()", "stats values(n)", "eventstats count()")) {
+            for (String command : List.of(
+                    "dedup n | stats count()",
+                    "stats values(n)",
+                    "eventstats count()",
+                    "head 1" + " | eval line = repeat(substring(line, 1, 1), 999999) | expand line".repeat(4)
+                            + " | stats count()")) {
                 assertThat(query(endless() + " | streamstats count() as n | " + command)
                                 .path("status")
                                 .asInt())

@@ -5,7 +5,9 @@ import io.diagon.sql.function.Aggregate;
 import io.diagon.sql.value.RelTypes;
 import io.diagon.sql.value.Type;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.IntFunction;
@@ -50,18 +52,15 @@ public final class Grouping {
     }
 
     private final int inputWidth;
-    private final List<RexNode> keys = new ArrayList<>();
-    private final List<Call> calls = new ArrayList<>();
+    private final Map<RexNode, Integer> keys = new LinkedHashMap<>();
+    private final Map<Call, Integer> calls = new LinkedHashMap<>();
 
     public Grouping(int inputWidth) {
         this.inputWidth = inputWidth;
     }
 
-    private static <T> int positionIn(List<T> all, T element) {
-        if (!all.contains(element)) {
-            all.add(element);
-        }
-        return all.indexOf(element);
+    private static <T> int positionIn(Map<T, Integer> all, T element) {
+        return all.computeIfAbsent(element, _ -> all.size());
     }
 
     /** Returns the made-up column. */
@@ -75,7 +74,7 @@ public final class Grouping {
     }
 
     boolean isKey(RexNode expression) {
-        return keys.contains(expression);
+        return keys.containsKey(expression);
     }
 
     boolean isEmpty() {
@@ -87,9 +86,9 @@ public final class Grouping {
     }
 
     public RelNode apply(RelNode input, Set<CorrelationId> correlations) {
-        List<RexNode> columns = new ArrayList<>(keys);
+        Map<RexNode, Integer> columns = new LinkedHashMap<>(keys);
         List<AggregateCall> aggregates = new ArrayList<>();
-        for (Call call : calls) {
+        for (Call call : calls.keySet()) {
             aggregates.add(AggregateCall.create(
                     call.operator(),
                     call.isDistinct,
@@ -108,10 +107,10 @@ public final class Grouping {
                     null));
         }
         if (columns.isEmpty()) {
-            columns.add(Expressions.literal(0L)); // some rules of Calcite need a column
+            positionIn(columns, Expressions.literal(0L)); // some rules of Calcite need a column
         }
         return LogicalAggregate.create(
-                Relation.project(input, columns, correlations),
+                Relation.project(input, List.copyOf(columns.keySet()), correlations),
                 List.of(),
                 ImmutableBitSet.range(keys.size()),
                 null,
@@ -122,9 +121,7 @@ public final class Grouping {
     public RexNode rewrite(RexNode expression, IntFunction<SearchException> ungrouped) {
         return expression.accept(new RexShuttle() {
             private Optional<RexNode> key(RexNode node) {
-                return isKey(node)
-                        ? Optional.of(new RexInputRef(keys.indexOf(node), node.getType()))
-                        : Optional.empty();
+                return Optional.ofNullable(keys.get(node)).map(position -> new RexInputRef(position, node.getType()));
             }
 
             @Override

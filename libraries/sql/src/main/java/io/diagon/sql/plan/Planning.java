@@ -3,8 +3,10 @@ package io.diagon.sql.plan;
 import io.diagon.dsl.json.ClosestName;
 import io.diagon.dsl.json.Json;
 import io.diagon.error.SearchException;
-import io.diagon.memory.MemoryAccount;
+import io.diagon.protocol.search.Highlight;
 import io.diagon.sql.run.Cluster;
+import io.diagon.sql.run.Execution;
+import io.diagon.sql.search.Highlights;
 import io.diagon.sql.search.IndexTable;
 import io.diagon.sql.syntax.QueryText;
 import io.diagon.sql.value.RelTypes;
@@ -31,8 +33,9 @@ public final class Planning {
     private final QueryText text;
     private final Cluster cluster;
     private final @Nullable Json filter;
+    private final @Nullable Highlight highlight;
     private final LocalDateTime now;
-    private final MemoryAccount memory;
+    private final Execution execution;
     private final RelOptCluster calcite =
             RelOptCluster.create(new HepPlanner(HepProgram.builder().build()), RelTypes.REX);
     private final Map<String, IndexTable> tables = new HashMap<>();
@@ -43,13 +46,18 @@ public final class Planning {
     private boolean needsTrimming;
     private boolean hasSubqueries;
 
-    /** @param filter a query of the DSL for all tables; null: none */
-    public Planning(QueryText text, Cluster cluster, @Nullable Json filter, LocalDateTime now) {
+    /**
+     * @param filter a query of the DSL for all tables; null: none
+     * @param highlight for the column {@code _highlight} of PPL; null: a response has no such column
+     */
+    public Planning(
+            QueryText text, Cluster cluster, @Nullable Json filter, @Nullable Highlight highlight, LocalDateTime now) {
+        this.highlight = highlight;
         this.text = text;
         this.cluster = cluster;
         this.filter = filter;
         this.now = now;
-        this.memory = cluster.memory().inSteps();
+        this.execution = new Execution(cluster, null);
     }
 
     public QueryText text() {
@@ -65,7 +73,8 @@ public final class Planning {
     }
 
     public void countExpression(int offset) {
-        memory.add(BYTES_OF_AN_EXPRESSION, "plan");
+        execution.step();
+        execution.memory().add(BYTES_OF_AN_EXPRESSION, "plan");
         if (++expressions > MAX_EXPRESSIONS) {
             throw text.invalid(offset, "a plan has at most [" + MAX_EXPRESSIONS + "] expressions");
         }
@@ -92,7 +101,9 @@ public final class Planning {
 
     public Relation scan(String indices, int offset) {
         countTable(offset);
-        IndexTable table = tables.computeIfAbsent(indices, _ -> IndexTable.of(cluster, indices, filter));
+        IndexTable table = tables.computeIfAbsent(
+                indices,
+                _ -> IndexTable.of(cluster, indices, filter, highlight == null ? Highlights.OF_FUNCTION : highlight));
         return new Relation(
                 LogicalTableScan.create(calcite, table, List.of()),
                 table.fields().stream()
@@ -110,6 +121,15 @@ public final class Planning {
                         .map(meant -> ClosestName.hint(meant, List.of(meant)))
                         .orElseGet(() -> ClosestName.hint(name, known));
         return text.invalid(offset, "unknown " + kind + " [" + name + "]" + hint);
+    }
+
+    public boolean showsHighlights() {
+        return highlight != null;
+    }
+
+    /** The limits of the planner, and of the rows that it reads. */
+    public Execution execution() {
+        return execution;
     }
 
     Dialect dialect() {

@@ -4,6 +4,7 @@ import io.diagon.index.Wildcards;
 import io.diagon.sql.function.Patterns;
 import io.diagon.sql.plan.Relation.Column;
 import io.diagon.sql.ppl.Pipe.Named;
+import io.diagon.sql.search.Highlights;
 import io.diagon.sql.syntax.Expr;
 import io.diagon.sql.syntax.Token;
 import io.diagon.sql.syntax.Tokens;
@@ -41,7 +42,11 @@ final class FieldCommands {
             Column old = columns.get(position);
             columns.set(position, new Column(old.table(), old.name(), old.title(), old.label(), true));
         }
-        return pipe.with(pipe.node(), columns).select(withMembers(pipe, names));
+        return pipe.with(pipe.node(), columns)
+                .select(IntStream.concat(
+                                withMembers(pipe, names),
+                                pipe.positions(column -> column.name().equals(Highlights.COLUMN)))
+                        .distinct());
     }
 
     private static IntStream withMembers(Pipe pipe, List<Expr.Name> names) {

@@ -4,13 +4,16 @@ import io.diagon.error.SearchException;
 import io.diagon.sql.plan.OperatorPlanner;
 import io.diagon.sql.plan.Planning;
 import io.diagon.sql.plan.Relation;
+import io.diagon.sql.plan.Relation.Column;
 import io.diagon.sql.plan.Scope;
 import io.diagon.sql.plan.Trimmer;
 import io.diagon.sql.run.Execution;
+import io.diagon.sql.search.Highlights;
 import io.diagon.sql.syntax.ExpressionParser;
 import io.diagon.sql.syntax.Select;
 import io.diagon.sql.syntax.Token;
 import io.diagon.sql.syntax.Tokens;
+import io.diagon.sql.value.Values;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -20,6 +23,7 @@ import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -96,6 +100,8 @@ public final class Pipelines {
     /** Bounds the depth of the plan. */
     private static final int MAX_NODES = 500;
 
+    private static final int MAX_CELLS = 250_000;
+
     final Planning planning;
     final Tokens tokens;
     final Words words;
@@ -108,13 +114,14 @@ public final class Pipelines {
 
     private int commandOffset;
     private int nodes;
+    private long cells;
 
-    /** @param execution runs the commands before one whose plan depends on their rows */
-    public Pipelines(Planning planning, Tokens tokens, OperatorPlanner operators, Execution execution) {
+    /** @param operators runs the commands before one whose plan depends on their rows */
+    public Pipelines(Planning planning, Tokens tokens, OperatorPlanner operators) {
         this.planning = planning;
         this.tokens = tokens;
         this.operators = operators;
-        this.execution = execution;
+        this.execution = planning.execution();
         this.words = new Words(tokens, planning);
         this.expressions = new ExpressionParser(tokens, () -> new Select.Pipeline(tokens.skipBrackets()));
         planning.use(new PplDialect(new Lambdas()));
@@ -126,7 +133,12 @@ public final class Pipelines {
                 && Stream.of("standard", "simple", "extended").anyMatch(tokens.peek()::is)) {
             tokens.next();
         }
-        Pipe result = pipeline(null).shown();
+        Pipe result = pipeline(null);
+        int highlights = planning.showsHighlights() ? result.find(Highlights.COLUMN) : -1;
+        result = result.select(IntStream.concat(
+                        result.positions(Column::isInStar),
+                        IntStream.of(highlights).filter(i -> i >= 0))
+                .distinct());
         tokens.accept(";");
         if (tokens.peek().kind() != Token.Kind.END) {
             throw tokens.expected("| or the end of the query");
@@ -229,6 +241,15 @@ public final class Pipelines {
         execution.memory().add(200L * width, "plan");
         if (++nodes > MAX_NODES) {
             throw invalid("a plan has at most [" + MAX_NODES + "] steps");
+        }
+    }
+
+    void countConstants(Object[] row) {
+        execution.step();
+        execution.memory().add(Values.bytes(row) + 100L * row.length, "plan");
+        cells += row.length;
+        if (cells > MAX_CELLS) {
+            throw invalid("[describe], [transpose] and [timewrap] make at most [" + MAX_CELLS + "] cells");
         }
     }
 

@@ -10,7 +10,6 @@ import io.diagon.sql.syntax.Expr;
 import io.diagon.sql.syntax.Tokens;
 import io.diagon.sql.value.RelTypes;
 import io.diagon.sql.value.Type;
-import io.diagon.sql.value.Values;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
@@ -118,8 +117,7 @@ final class Sources {
     static Pipe constants(Pipelines query, List<String> names, List<Type> types, Stream<Object[]> rows) {
         query.planning.countTable(query.offset());
         ImmutableList<ImmutableList<RexLiteral>> tuples = rows.map(row -> {
-                    query.execution.step();
-                    query.execution.memory().add(Values.bytes(row) + 100L * row.length, "plan");
+                    query.countConstants(row);
                     return IntStream.range(0, row.length)
                             .mapToObj(i -> (RexLiteral) RelTypes.literal(row[i], types.get(i))
                                     .orElseThrow(() ->

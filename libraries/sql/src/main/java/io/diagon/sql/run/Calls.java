@@ -26,13 +26,19 @@ record Calls(RexCall call, Formula[] operands, Execution execution) {
             return this::lambda;
         }
         if (function != null) {
+            // Stacked operators each hold a row, so each call pays for its largest result.
+            long[] paid = {0};
             return row -> {
                 execution.step();
                 Object value = function.call(Formula.evaluateAll(operands, row), type);
-                execution.countText(
-                        value instanceof String text
-                                ? text.length()
-                                : value instanceof List || value instanceof Map ? Values.bytes(value) / 2 : 0);
+                long length = value instanceof String text
+                        ? text.length()
+                        : value instanceof List || value instanceof Map ? Values.bytes(value) / 2 : 0;
+                execution.countText(length);
+                if (length > paid[0]) {
+                    execution.memory().add(2 * (length - paid[0]), "functions");
+                    paid[0] = length;
+                }
                 return value;
             };
         }

@@ -7,6 +7,7 @@ import io.diagon.protocol.cluster.IndexMetadata;
 import io.diagon.protocol.mapping.FieldMapping;
 import io.diagon.protocol.mapping.FieldType;
 import io.diagon.protocol.query.Query;
+import io.diagon.protocol.search.Highlight;
 import io.diagon.protocol.search.SearchBody;
 import io.diagon.settings.ClusterSettings;
 import io.diagon.settings.Setting;
@@ -34,11 +35,17 @@ public final class IndexTable extends RelOptAbstractTable {
     private final List<IndexMetadata> indices;
     private final List<Field> fields;
     private final List<Query> filters;
+    final Highlight highlight;
     private final Map<String, Boolean> completeTwins = new TreeMap<>();
     private long documents = -1;
 
     private IndexTable(
-            Cluster cluster, String expression, List<IndexMetadata> indices, List<Field> fields, List<Query> filters) {
+            Cluster cluster,
+            String expression,
+            List<IndexMetadata> indices,
+            List<Field> fields,
+            List<Query> filters,
+            Highlight highlight) {
         super(
                 null,
                 expression,
@@ -49,10 +56,11 @@ public final class IndexTable extends RelOptAbstractTable {
         this.indices = indices;
         this.fields = fields;
         this.filters = filters;
+        this.highlight = highlight;
     }
 
     /** @param filter a query of the DSL that all rows match; null: none */
-    public static IndexTable of(Cluster cluster, String expression, @Nullable Json filter) {
+    public static IndexTable of(Cluster cluster, String expression, @Nullable Json filter, Highlight highlight) {
         List<IndexMetadata> indices = cluster.resolve(expression);
         if (indices.isEmpty()) {
             throw SearchException.noSuchIndex(expression);
@@ -65,7 +73,8 @@ public final class IndexTable extends RelOptAbstractTable {
                 expression,
                 indices,
                 fields,
-                filter == null ? List.of() : List.of(cluster.parseQuery(expression, filter)));
+                filter == null ? List.of() : List.of(cluster.parseQuery(expression, filter)),
+                highlight);
     }
 
     /** The columns of {@code *} have the order of a {@link HashMap}, as in OpenSearch. The others follow by name. */

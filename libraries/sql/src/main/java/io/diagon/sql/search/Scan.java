@@ -1,6 +1,5 @@
 package io.diagon.sql.search;
 
-import io.diagon.dsl.search.HighlightParser;
 import io.diagon.protocol.search.FetchSpec;
 import io.diagon.protocol.search.FieldAndFormat;
 import io.diagon.protocol.search.SearchBody;
@@ -100,11 +99,7 @@ public record Scan(Search search, List<Field> columns) implements Operator {
             }
         }
         if (reads("_highlight")) {
-            fetch.getHighlightBuilder()
-                    .addFields(HighlightParser.defaults()
-                            .setField("*")
-                            .addPreTags(Relevance.START)
-                            .addPostTags(Relevance.END));
+            fetch.setHighlight(search.table().highlight);
         }
         int page = Math.min(
                 fetch.getSource() ? PAGE_WITH_SOURCES : PAGE, search.table().limit(IndexSettings.MAX_RESULT_WINDOW));

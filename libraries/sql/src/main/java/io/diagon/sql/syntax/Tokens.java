@@ -188,7 +188,11 @@ public final class Tokens {
     }
 
     public void descend() {
-        if (++depth > MAX_DEPTH) {
+        checkDepth(++depth);
+    }
+
+    private void checkDepth(int levels) {
+        if (levels > MAX_DEPTH) {
             throw text.error(ErrorCode.PARSING, peek().start(), "a query has at most [" + MAX_DEPTH + "] levels");
         }
     }
@@ -214,11 +218,13 @@ public final class Tokens {
     public int skipBrackets() {
         int first = position;
         expect("[");
-        for (int open = 1; open > 0; next()) {
-            if (peek().kind() == Token.Kind.END) {
+        for (int open = 1; open > 0; position++) {
+            Token token = tokens.get(position);
+            if (token.kind() == Token.Kind.END) {
                 throw expected("]");
             }
-            open += peek().is("[") ? 1 : peek().is("]") ? -1 : 0;
+            open += token.is("[") ? 1 : token.is("]") ? -1 : 0;
+            checkDepth(open);
         }
         return first;
     }
