@@ -133,6 +133,14 @@ class PplTest extends SharedClusterTest {
         assertThat(response.path("truncated").asBoolean()).isTrue();
     }
 
+    @Test
+    void aLongTextIsNotCopiedForEachUse() {
+        String text = "source=calls | eval a = '" + "x".repeat(5000) + "', b = length(concat(host" + ", a".repeat(20)
+                + ")) | stats max(b)";
+        assertThat(query(text).path("datarows")).hasToString("[[100001]]");
+        assertThat(query("explain " + text).toString()).contains("root").hasSizeLessThan(5000);
+    }
+
     /** Begins a query with five billion rows. */
     private static String endless() {
         return "| eval a = split(space(999), ''), b = a, c = a | expand a | expand b | expand c";

@@ -13,7 +13,11 @@ import org.jspecify.annotations.Nullable;
 public final class Arguments {
     private final @Nullable Object[] values;
 
-    public Arguments(@Nullable Object[] values) {
+    /** Fails if the query is cancelled. A function runs it for each of several values. */
+    final Runnable step;
+
+    Arguments(@Nullable Object[] values, Runnable step) {
+        this.step = step;
         this.values = values;
     }
 

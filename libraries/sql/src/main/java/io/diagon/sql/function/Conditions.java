@@ -127,7 +127,10 @@ final class Conditions {
 
     static boolean any(Arguments call, Predicate<Object> holds) {
         return call.get(0) instanceof List<?> several
-                ? several.stream().filter(Objects::nonNull).anyMatch(holds)
+                ? several.stream().filter(Objects::nonNull).anyMatch(value -> {
+                    call.step.run();
+                    return holds.test(value);
+                })
                 : holds.test(call.get(0));
     }
 

@@ -36,14 +36,14 @@ public record Scalar(
     }
 
     /** A number that is not finite, and a date that does not exist, are null, as in OpenSearch. */
-    public @Nullable Object call(@Nullable Object[] arguments, Type type) {
+    public @Nullable Object call(@Nullable Object[] arguments, Type type, Runnable step) {
         for (Object argument : arguments) {
             if (argument == null && !takesNulls) {
                 return null;
             }
         }
         try {
-            Object value = body.apply(new Arguments(arguments));
+            Object value = body.apply(new Arguments(arguments, step));
             return value instanceof Double number && !Double.isFinite(number) ? null : Values.convert(value, type);
         } catch (ArithmeticException overflow) {
             throw Values.invalid("the result of [" + name + "] is out of range");

@@ -81,6 +81,9 @@ public record ExpressionPlanner(
 
     public RexNode plan(Expr expression) {
         planning.countExpression(expression.offset());
+        if (expression instanceof Expr.Literal(String text, int _)) {
+            planning.countText(text);
+        }
         return switch (expression) {
             case Expr.Literal literal ->
                 planning.text().located(literal.offset(), () -> Expressions.literal(literal.value()));

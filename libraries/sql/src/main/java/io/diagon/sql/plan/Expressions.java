@@ -1,5 +1,6 @@
 package io.diagon.sql.plan;
 
+import com.google.common.hash.Hashing;
 import io.diagon.error.SearchException;
 import io.diagon.sql.function.Functions;
 import io.diagon.sql.function.Scalar;
@@ -13,9 +14,11 @@ import java.util.function.BinaryOperator;
 import java.util.function.IntPredicate;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.apache.calcite.rex.RexCall;
 import org.apache.calcite.rex.RexInputRef;
 import org.apache.calcite.rex.RexLiteral;
 import org.apache.calcite.rex.RexNode;
+import org.apache.calcite.rex.RexShuttle;
 import org.apache.calcite.rex.RexUtil;
 import org.apache.calcite.sql.fun.SqlStdOperatorTable;
 import org.jspecify.annotations.Nullable;
@@ -23,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 /** Builds typed expressions of Calcite. A call with constant arguments becomes a constant. */
 public final class Expressions {
     /** A longer text stays a call, so that a plan stays small. */
-    private static final int MAX_FOLDED_TEXT = 1000;
+    static final int MAX_FOLDED_TEXT = 1000;
 
     private static final Map<String, String> MIRRORED = Map.of("=", "=", "<", ">", "<=", ">=", ">", "<", ">=", "<=");
 
@@ -50,7 +53,7 @@ public final class Expressions {
                 Object[] values = arguments.stream()
                         .map(each -> RelTypes.valueOf((RexLiteral) each))
                         .toArray();
-                Object value = function.call(values, type);
+                Object value = function.call(values, type, () -> {});
                 BinaryOperator<BigDecimal> exact = DECIMAL_ARITHMETIC.get(function.name());
                 if (exact != null && value != null && type == Type.DOUBLE) {
                     value = exact.apply(decimal(values[0]), decimal(values[1])).doubleValue();
@@ -164,5 +167,30 @@ public final class Expressions {
 
     public static RexNode member(RexNode object, String path) {
         return call("member of", object, literal(path));
+    }
+
+    /** Turns long texts into calls with short names. Each use of a column copies its expression into the plan, and into the text of the plan. */
+    static List<RexNode> withoutLongTexts(List<RexNode> columns) {
+        return new RexShuttle() {
+            @Override
+            public RexNode visitCall(RexCall call) {
+                return call.getOperator().getName().equals("relevance") ? call : super.visitCall(call);
+            }
+
+            @Override
+            public RexNode visitLiteral(RexLiteral literal) {
+                if (!(RelTypes.valueOf(literal) instanceof String text) || text.length() <= MAX_FOLDED_TEXT) {
+                    return literal;
+                }
+                return new Scalar(
+                                "text " + Hashing.sha256().hashUnencodedChars(text),
+                                0,
+                                0,
+                                _ -> Type.KEYWORD,
+                                false,
+                                _ -> text)
+                        .of(List.of());
+            }
+        }.apply(columns);
     }
 }

@@ -28,6 +28,7 @@ public final class Planning {
 
     private static final int MAX_TABLES = 32;
     private static final int BYTES_OF_AN_EXPRESSION = 300;
+    private static final long BYTES_OF_A_CHARACTER = 6;
     private static final int MAX_HINTED_LENGTH = 100;
 
     private final QueryText text;
@@ -41,6 +42,7 @@ public final class Planning {
     private final Map<String, IndexTable> tables = new HashMap<>();
     private int expressions;
     private int scans;
+    private int longestText;
     private Dialect dialect = Dialect.SQL;
     private boolean dependsOnRows;
     private boolean needsTrimming;
@@ -74,10 +76,16 @@ public final class Planning {
 
     public void countExpression(int offset) {
         execution.step();
-        execution.memory().add(BYTES_OF_AN_EXPRESSION, "plan");
+        execution.memory().add(BYTES_OF_AN_EXPRESSION + BYTES_OF_A_CHARACTER * longestText, "plan");
         if (++expressions > MAX_EXPRESSIONS) {
             throw text.invalid(offset, "a plan has at most [" + MAX_EXPRESSIONS + "] expressions");
         }
+    }
+
+    /** Each later expression may become a copy of a short text. */
+    void countText(String constant) {
+        execution.memory().add(BYTES_OF_A_CHARACTER * constant.length(), "plan");
+        longestText = Math.clamp(constant.length(), longestText, Expressions.MAX_FOLDED_TEXT);
     }
 
     /** A row of constants counts as a table. */

@@ -53,7 +53,8 @@ public record Relation(RelNode node, List<Column> columns) {
     }
 
     public static RelNode project(RelNode input, List<RexNode> expressions, Set<CorrelationId> correlations) {
-        return LogicalProject.create(input, List.of(), expressions, (List<String>) null, correlations);
+        return LogicalProject.create(
+                input, List.of(), Expressions.withoutLongTexts(expressions), (List<String>) null, correlations);
     }
 
     /** Conditions with subqueries come last, so that the others can move into joins and searches. */

@@ -1,5 +1,6 @@
 package io.diagon.sql.plan;
 
+import io.diagon.sql.search.Highlights;
 import io.diagon.sql.search.Relevance;
 import io.diagon.sql.syntax.Expr;
 import io.diagon.sql.value.RelTypes;
@@ -80,7 +81,12 @@ record RelevanceCalls(ExpressionPlanner planner) {
                     > 1) {
                 throw planner.invalid(call, "[" + call.name() + "] needs a query with one table");
             }
-            return Relevance.call(planner.scope().reference(0), type, options);
+            // Any column of the table will do, and no command of PPL computes this one.
+            int column = planner.scope().columns().stream()
+                    .map(Relation.Column::name)
+                    .toList()
+                    .indexOf(Highlights.COLUMN);
+            return Relevance.call(planner.scope().reference(Math.max(0, column)), type, options);
         });
     }
 

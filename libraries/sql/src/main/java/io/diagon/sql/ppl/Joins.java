@@ -16,6 +16,7 @@ import java.util.function.IntPredicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.calcite.plan.RelOptUtil;
+import org.apache.calcite.rel.core.JoinInfo;
 import org.apache.calcite.rel.core.JoinRelType;
 import org.apache.calcite.rel.logical.LogicalJoin;
 import org.apache.calcite.rex.RexNode;
@@ -127,6 +128,9 @@ final class Joins {
             throw pairs.planner().invalid(on, "only a plain inner join has a subsearch in its condition");
         }
         int width = left.columns().size();
+        if (max > 0 && !JoinInfo.of(left.node(), right.node(), condition).isEqui()) {
+            throw pairs.planner().invalid(on, "with [max], a join compares only fields of the same type for equality");
+        }
         List<Expr> keys = RelOptUtil.InputFinder.bits(condition).asList().stream()
                 .filter(i -> i >= width)
                 .map(i -> right.at(i - width))

@@ -34,7 +34,11 @@ final class Options {
             throw words.planning().unknown("option", name.text(), known, name.start());
         }
         words.tokens().expect("=");
-        given.put(name.lowerCase(), new Token(Token.Kind.STRING, words.word("a value"), name.start(), name.end()));
+        String value = words.word("a value");
+        if (name.is("limit") && value.matches("(?i)top|bottom")) {
+            value += words.word("a number");
+        }
+        given.put(name.lowerCase(), new Token(Token.Kind.STRING, value, name.start(), name.end()));
         if (words.tokens().peek(2).is("=")) {
             words.tokens().accept(",");
         }

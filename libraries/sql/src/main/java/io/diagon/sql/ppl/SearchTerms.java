@@ -42,8 +42,22 @@ record SearchTerms(Pipelines query, boolean endsAtSource) {
     private static Function<Pipe, Expr> any(List<Function<Pipe, Expr>> terms) {
         return terms.size() == 1
                 ? terms.getFirst()
-                : pipe -> pipe.call(
-                        "or", terms.stream().map(term -> term.apply(pipe)).toArray());
+                : pipe -> {
+                    List<Expr> all =
+                            terms.stream().map(term -> term.apply(pipe)).toList();
+                    // The engine takes more alternatives in one text than in a condition.
+                    List<String> texts = all.stream()
+                            .flatMap(each -> each instanceof Expr.Call call
+                                            && call.name().equals("query_string")
+                                            && call.arguments().size() == 1
+                                            && call.arguments().getFirst() instanceof Expr.Literal(String text, int _)
+                                    ? Stream.of("(" + text + ")")
+                                    : Stream.empty())
+                            .toList();
+                    return texts.size() == all.size()
+                            ? pipe.call("query_string", String.join(" OR ", texts))
+                            : pipe.call("or", all.toArray());
+                };
     }
 
     private Function<Pipe, Expr> term() {

@@ -116,12 +116,19 @@ final class Sources {
 
     static Pipe constants(Pipelines query, List<String> names, List<Type> types, Stream<Object[]> rows) {
         query.planning.countTable(query.offset());
+        // Most cells are null, and Calcite is slow to make a null.
+        List<RexLiteral> nulls = types.stream()
+                .map(RelTypes::of)
+                .map(RelTypes.REX::makeNullLiteral)
+                .toList();
         ImmutableList<ImmutableList<RexLiteral>> tuples = rows.map(row -> {
                     query.countConstants(row);
                     return IntStream.range(0, row.length)
-                            .mapToObj(i -> (RexLiteral) RelTypes.literal(row[i], types.get(i))
-                                    .orElseThrow(() ->
-                                            query.invalid("the command cannot hold a value of [" + names.get(i) + "]")))
+                            .mapToObj(i -> row[i] == null
+                                    ? nulls.get(i)
+                                    : (RexLiteral) RelTypes.literal(row[i], types.get(i))
+                                            .orElseThrow(() -> query.invalid(
+                                                    "the command cannot hold a value of [" + names.get(i) + "]")))
                             .collect(ImmutableList.toImmutableList());
                 })
                 .collect(ImmutableList.toImmutableList());

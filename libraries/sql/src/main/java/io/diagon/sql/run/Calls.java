@@ -28,9 +28,10 @@ record Calls(RexCall call, Formula[] operands, Execution execution) {
         if (function != null) {
             // Stacked operators each hold a row, so each call pays for its largest result.
             long[] paid = {0};
+            Runnable step = execution::step;
             return row -> {
                 execution.step();
-                Object value = function.call(Formula.evaluateAll(operands, row), type);
+                Object value = function.call(Formula.evaluateAll(operands, row), type, step);
                 long length = value instanceof String text
                         ? text.length()
                         : value instanceof List || value instanceof Map ? Values.bytes(value) / 2 : 0;

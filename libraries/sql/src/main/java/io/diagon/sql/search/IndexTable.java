@@ -77,7 +77,7 @@ public final class IndexTable extends RelOptAbstractTable {
                 highlight);
     }
 
-    /** The columns of {@code *} have the order of a {@link HashMap}, as in OpenSearch. The others follow by name. */
+    /** The columns of {@code *} have the order of a copied {@link HashMap}, as in OpenSearch. The others follow by name. */
     public static List<Field> fieldsOf(List<IndexMetadata> indices) {
         Map<String, Field> all = new TreeMap<>();
         indices.stream().map(IndexMetadata::getMapping).distinct().forEach(mapping -> {
@@ -97,7 +97,9 @@ public final class IndexTable extends RelOptAbstractTable {
         });
         Map<String, Field> inStar = new HashMap<>();
         all.values().stream().filter(Field::isInStar).forEach(field -> inStar.put(field.name(), field));
-        return Stream.concat(inStar.values().stream(), all.values().stream().filter(field -> !field.isInStar()))
+        return Stream.concat(
+                        new HashMap<>(inStar).values().stream(),
+                        all.values().stream().filter(field -> !field.isInStar()))
                 .toList();
     }
 
