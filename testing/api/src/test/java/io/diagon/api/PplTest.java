@@ -81,6 +81,7 @@ class PplTest extends SharedClusterTest {
     void deepAndLargeQueriesAreRefused() {
         for (String text : List.of(
                 "| head".repeat(5000),
+                "| transpose 999".repeat(2),
                 "| eval a = 1" + ", a = a".repeat(5000),
                 "| appendpipe [ head ]".repeat(40),
                 "source=[".repeat(5000),

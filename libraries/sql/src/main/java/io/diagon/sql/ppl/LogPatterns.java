@@ -96,7 +96,7 @@ final class LogPatterns {
                                 pipe.query().execution.memory()));
         brain.finish(pipe.query().execution);
         Scalar function = new Scalar(
-                "brain at " + pipe.query().offset(),
+                "brain " + pipe.query().steps(),
                 2,
                 2,
                 _ -> Type.KEYWORD,

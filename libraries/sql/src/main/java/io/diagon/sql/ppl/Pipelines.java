@@ -253,6 +253,11 @@ public final class Pipelines {
         }
     }
 
+    /** The steps so far. Calcite compares functions by their names, so one with a state has this number in its name. */
+    int steps() {
+        return nodes;
+    }
+
     /** That of the current command in the text. */
     int offset() {
         return commandOffset;

@@ -1,7 +1,9 @@
 package io.diagon.sql.ppl;
 
 import com.google.common.collect.ImmutableList;
+import io.diagon.sql.function.Scalar;
 import io.diagon.sql.plan.ColumnCatalog;
+import io.diagon.sql.plan.Expressions;
 import io.diagon.sql.plan.Relation;
 import io.diagon.sql.plan.Relation.Column;
 import io.diagon.sql.plan.Scope;
@@ -10,16 +12,20 @@ import io.diagon.sql.syntax.Expr;
 import io.diagon.sql.syntax.Tokens;
 import io.diagon.sql.value.RelTypes;
 import io.diagon.sql.value.Type;
+import io.diagon.sql.value.Values;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.apache.calcite.rel.RelNode;
 import org.apache.calcite.rel.logical.LogicalValues;
-import org.apache.calcite.rel.type.RelDataType;
 import org.apache.calcite.rex.RexLiteral;
+import org.apache.calcite.rex.RexNode;
 import org.jspecify.annotations.Nullable;
 
 /** The commands that begin a pipeline. */
@@ -114,30 +120,33 @@ final class Sources {
                         .map(cells -> names.stream().map(cells::get).toArray()));
     }
 
-    static Pipe constants(Pipelines query, List<String> names, List<Type> types, Stream<Object[]> rows) {
+    /** Calcite gets only the numbers of the rows. It would search a table of literals for sorted columns, which takes minutes for a wide one. */
+    static Pipe constants(Pipelines query, List<String> names, List<Type> types, Stream<Object[]> source) {
         query.planning.countTable(query.offset());
-        // Most cells are null, and Calcite is slow to make a null.
-        List<RexLiteral> nulls = types.stream()
-                .map(RelTypes::of)
-                .map(RelTypes.REX::makeNullLiteral)
+        List<Object[]> rows = new ArrayList<>();
+        source.forEach(row -> {
+            query.countConstants(row);
+            rows.add(row);
+        });
+        RelNode numbers = LogicalValues.create(
+                query.planning.calcite(),
+                RelTypes.FACTORY.createStructType(List.of(RelTypes.of(Type.INTEGER)), List.of("row")),
+                IntStream.range(0, rows.size())
+                        .mapToObj(i -> ImmutableList.of((RexLiteral) Expressions.literal((long) i)))
+                        .collect(ImmutableList.toImmutableList()));
+        List<RexNode> cells = IntStream.range(0, names.size())
+                .mapToObj(i -> new Scalar(
+                                "column " + i + " of rows " + query.steps(),
+                                1,
+                                1,
+                                _ -> types.get(i),
+                                false,
+                                call -> rows.get((int) Values.toLong(call.get(0)))[i])
+                        .of(RelTypes.REX.identityProjects(numbers.getRowType())))
                 .toList();
-        ImmutableList<ImmutableList<RexLiteral>> tuples = rows.map(row -> {
-                    query.countConstants(row);
-                    return IntStream.range(0, row.length)
-                            .mapToObj(i -> row[i] == null
-                                    ? nulls.get(i)
-                                    : (RexLiteral) RelTypes.literal(row[i], types.get(i))
-                                            .orElseThrow(() -> query.invalid(
-                                                    "the command cannot hold a value of [" + names.get(i) + "]")))
-                            .collect(ImmutableList.toImmutableList());
-                })
-                .collect(ImmutableList.toImmutableList());
-        RelDataType rowType = RelTypes.FACTORY.createStructType(
-                types.stream().map(RelTypes::of).toList(),
-                IntStream.range(0, names.size()).mapToObj(i -> "c" + i).toList());
         return new Pipe(
                 query,
-                LogicalValues.create(query.planning.calcite(), rowType, tuples),
+                Relation.project(numbers, cells, Set.of()),
                 IntStream.range(0, names.size())
                         .mapToObj(i -> Pipe.column(names.get(i), types.get(i).toString()))
                         .toList(),

@@ -65,6 +65,7 @@ public final class Execution {
     }
 
     /** Called in every loop. A query runs on a virtual thread, which must give other requests their turn. */
+    @SuppressWarnings("ThreadPriorityCheck")
     public void step() {
         if (cluster.isCancelled()) {
             throw new SearchException(ErrorCode.TASK_CANCELLED, "the query was cancelled");
