@@ -1,8 +1,8 @@
 package io.diagon.sql.function;
 
+import com.google.common.collect.ImmutableList;
 import io.diagon.sql.value.RelTypes;
 import io.diagon.sql.value.Type;
-import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.apache.calcite.sql.SqlAggFunction;
@@ -39,10 +39,10 @@ public enum Aggregate {
     /** Calcite uses it for a subquery that is a value. */
     SINGLE_VALUE;
 
-    private final List<String> otherNames;
+    private final ImmutableList<String> otherNames;
 
     Aggregate(String... otherNames) {
-        this.otherNames = List.of(otherNames);
+        this.otherNames = ImmutableList.copyOf(otherNames);
     }
 
     public static Optional<Aggregate> find(String name) {

@@ -7,6 +7,7 @@ import java.text.DecimalFormat;
 import java.text.DecimalFormatSymbols;
 import java.time.LocalDateTime;
 import java.time.ZoneOffset;
+import java.time.temporal.ChronoField;
 import java.util.List;
 import java.util.Locale;
 import java.util.regex.Matcher;
@@ -174,7 +175,7 @@ final class Conversions {
                         case 'u' -> Integer.toString(time.getDayOfWeek().getValue());
                         case 's' -> Long.toString(time.toEpochSecond(ZoneOffset.UTC));
                         case 'N', 'Q' ->
-                            String.format(Locale.ROOT, "%09d", time.getNano())
+                            String.format(Locale.ROOT, "%09d", time.get(ChronoField.NANO_OF_SECOND))
                                     .substring(0, name.length() > 1 ? name.charAt(0) - '0' : letter == 'N' ? 9 : 3);
                         default -> part.group();
                     });

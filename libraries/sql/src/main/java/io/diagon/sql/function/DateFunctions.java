@@ -134,7 +134,7 @@ final class DateFunctions {
                 1,
                 Type.DOUBLE,
                 call -> call.time(0).toEpochSecond(ZoneOffset.UTC)
-                        + call.time(0).getNano() / 1e9);
+                        + call.time(0).get(ChronoField.NANO_OF_SECOND) / 1e9);
         table.add("from_unixtime", 1, 2, types -> types.size() == 1 ? Type.TIMESTAMP : Type.KEYWORD, false, call -> {
             LocalDateTime time = Times.ofMillis(0).plus(seconds(call.real(0)));
             return call.real(0) < 0 ? null : call.size() == 1 ? time : DateFormats.format(time, call.text(1));

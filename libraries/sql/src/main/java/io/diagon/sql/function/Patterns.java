@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -28,19 +29,19 @@ public final class Patterns {
 
     /** Letters match in both cases, as in the {@code wildcard} query that OpenSearch makes of it. */
     public static boolean like(String text, String pattern) {
-        return compiled(LIKE, pattern, like -> "(?iu)" + likeToRegex(like))
+        return compiled(LIKE, pattern, like -> Pattern.compile("(?iu)" + likeToRegex(like)))
                 .matcher(new CountedText(text))
                 .matches();
     }
 
     static boolean likeWithCase(String text, String pattern) {
-        return compiled(LIKE_WITH_CASE, pattern, Patterns::likeToRegex)
+        return compiled(LIKE_WITH_CASE, pattern, like -> Pattern.compile(likeToRegex(like)))
                 .matcher(new CountedText(text))
                 .matches();
     }
 
     public static Matcher matcher(String regex, String text) {
-        return compiled(REGULAR, regex, same -> same).matcher(new CountedText(text));
+        return compiled(REGULAR, regex, each -> UserPatterns.compile(each, 0)).matcher(new CountedText(text));
     }
 
     /** Returns a pattern of any kind, or fails if it is too long. */
@@ -51,15 +52,12 @@ public final class Patterns {
         return pattern;
     }
 
-    private static Pattern compiled(Map<String, Pattern> cache, String pattern, UnaryOperator<String> toRegex) {
+    private static Pattern compiled(Map<String, Pattern> cache, String pattern, Function<String, Pattern> compile) {
         if (cache.size() > CACHED) {
             cache.clear();
         }
         try {
-            return cache.computeIfAbsent(
-                    checked(pattern),
-                    toRegex.andThen(
-                            regex -> cache == REGULAR ? UserPatterns.compile(regex, 0) : Pattern.compile(regex)));
+            return cache.computeIfAbsent(checked(pattern), compile);
         } catch (PatternSyntaxException malformed) {
             throw Values.invalid(
                     "the regular expression is not valid: " + malformed.getDescription() + " [" + pattern + "]");
