@@ -81,6 +81,7 @@ class PplTest extends SharedClusterTest {
     void deepAndLargeQueriesAreRefused() {
         for (String text : List.of(
                 "| head".repeat(5000),
+                "| transpose 999".repeat(2),
                 "| eval a = 1" + ", a = a".repeat(5000),
                 "| appendpipe [ head ]".repeat(40),
                 "source=[".repeat(5000),
@@ -122,6 +123,25 @@ class PplTest extends SharedClusterTest {
                 .doesNotContain("\"Sort\"", "source: true");
     }
 
+    @Test
+    void discoverGetsHighlightsAndNoMoreRowsThanItShows() {
+        JsonNode response = post(JsonMapper.shared().readTree("""
+            {"query": "source=calls took | sort id | dedup host | fields id", "fetch_size": 1,
+             "highlight": {"pre_tags": ["("], "post_tags": [")"], "fields": {"*": {}}, "fragment_size": 2147483647}}"""));
+        assertThat(response.path("datarows"))
+                .as(response.toString())
+                .hasToString("[[1,{\"line\":[\"GET /cart (took) 10ms\"]}]]");
+        assertThat(response.path("truncated").asBoolean()).isTrue();
+    }
+
+    @Test
+    void aLongTextIsNotCopiedForEachUse() {
+        String text = "source=calls | eval a = '" + "x".repeat(5000) + "', b = length(concat(host" + ", a".repeat(20)
+                + ")) | stats max(b)";
+        assertThat(query(text).path("datarows")).hasToString("[[100001]]");
+        assertThat(query("explain " + text).toString()).contains("root").hasSizeLessThan(5000);
+    }
+
     /** Begins a query with five billion rows. */
     private static String endless() {
         return "| eval a = split(space(999), ''), b = a, c = a | expand a | expand b | expand c";
@@ -131,7 +151,12 @@ class PplTest extends SharedClusterTest {
     void commandsThatKeepValuesCountTheirMemory() throws Exception {
         send("PUT", "/_cluster/settings", "{\"transient\": {\"indices.breaker.request.limit\": \"5mb\"}}");
         try {
-            for (String command : List.of("dedup n | stats count()", "stats values(n)", "eventstats count()")) {
+            for (String command : List.of(
+                    "dedup n | stats count()",
+                    "stats values(n)",
+                    "eventstats count()",
+                    "head 1" + " | eval line = repeat(substring(line, 1, 1), 999999) | expand line".repeat(4)
+                            + " | stats count()")) {
                 assertThat(query(endless() + " | streamstats count() as n | " + command)
                                 .path("status")
                                 .asInt())
