@@ -39,6 +39,9 @@ public final class StandaloneApplication implements AutoCloseable {
     private StandaloneApplication() {}
 
     public static void main(String[] args) {
+        if (Boolean.getBoolean("diagon.trim-heap")) {
+            HeapTrimmer.start();
+        }
         StandaloneApplication cluster = start(args);
         Runtime.getRuntime().addShutdownHook(new Thread(cluster::close, "shutdown"));
     }
