@@ -82,6 +82,26 @@ TEST_F(ClausesTest, DateRangesRoundToTheUnitOfTheirBounds) {
   EXPECT_EQ(range("now-1d/d", true, "now+2M", true), Ids({"1", "2", "3"}));
 }
 
+TEST_F(ClausesTest, TwoRangesOfAFieldMayMatchDifferentValues) {
+  auto between = [&](const std::string& field, const std::string& from, const std::string& to) {
+    return find([&](v1::Query& query) {
+      auto *lower = query.mutable_bool_()->add_filter()->mutable_range(),
+           *upper = query.mutable_bool_()->add_filter()->mutable_range();
+      lower->set_field(field);
+      upper->set_field(field);
+      *lower->mutable_from() = text(from);
+      *upper->mutable_to() = text(to);
+    });
+  };
+  fixture_.index("5", R"({"price":-1})");
+  fixture_.index("6", R"({"price":2})");
+  fixture_.index("7", R"({"price":3})");
+  fixture_.shard().refresh();
+  EXPECT_EQ(between("price", "-1", "3"), Ids({"1", "6"}));
+  EXPECT_EQ(between("price", "2", "2"), Ids({}));
+  EXPECT_EQ(between("number", "10", "5"), Ids({"4"}));
+}
+
 TEST_F(ClausesTest, IpFieldsMatchAddressesAndNetworks) {
   auto term = [&](const std::string& value) {
     return find([&](v1::Query& query) {

@@ -8,6 +8,7 @@
 #include "query/compiler.h"
 #include "query/explain.h"
 #include "query/scorers/batch.h"
+#include "query/scorers/column_scorer.h"
 #include "query/scorers/conjunction.h"
 #include "query/scorers/disjunction.h"
 #include "query/scorers/two_phase_scorer.h"
@@ -123,7 +124,14 @@ class BoolWeight final : public Weight {
       if (required.back().scorer == nullptr) return nullptr;
     }
     for (const auto& weight : clauses_.filter) {
-      required.push_back({weight->scorer(segment), false});
+      auto filter = weight->scorer(segment);
+      if (filter == nullptr) return nullptr;
+      auto both =
+          required.empty() || required.back().scoring
+              ? std::nullopt
+              : intersect_ranges(without_constant_score(*required.back().scorer), without_constant_score(*filter));
+      if (both) required.pop_back();
+      required.push_back({both ? std::move(*both) : std::move(filter), false});
       if (required.back().scorer == nullptr) return nullptr;
     }
     uint32_t minimum_should_match = clauses_.minimum_should_match;

@@ -50,6 +50,9 @@ class RangeScorer final : public WindowScorer {
   RangeScorer(const Column& column, CodeBounds range, uint64_t cost)
       : WindowScorer(column.max_doc, cost), column_(column), range_(range), zones_(*column.zones) {}
 
+  const Column& column() const noexcept { return column_; }
+  CodeBounds range() const noexcept { return range_; }
+
   uint32_t next_batch(uint32_t& from, uint32_t limit, uint32_t* docs, double* scores) override {
     constexpr uint32_t kGroup = ZoneMap::kGroupDocs;
     while (from < std::min(limit, max_doc()) && !range_.overlaps(column_.zones->group(from / kGroup)))
@@ -163,6 +166,14 @@ std::unique_ptr<Scorer> range_scorer(const Column& column, int64_t low, int64_t 
   if (!column.multi_valued()) return std::make_unique<RangeScorer>(column, CodeBounds{first, first + span}, cost);
   return column_scorer(
       column, [first, span](uint64_t code) { return code - first <= span; }, cost);
+}
+
+std::optional<std::unique_ptr<Scorer>> intersect_ranges(const Scorer& one, const Scorer& other) {
+  const auto *a = dynamic_cast<const RangeScorer*>(&one), *b = dynamic_cast<const RangeScorer*>(&other);
+  if (a == nullptr || b == nullptr || &a->column() != &b->column()) return std::nullopt;
+  const Column& column = a->column();
+  return range_scorer(column, column.value_of(std::max(a->range().least, b->range().least)),
+                      column.value_of(std::min(a->range().greatest, b->range().greatest)));
 }
 
 std::unique_ptr<Scorer> in_set_scorer(const Column& column, std::vector<int64_t> values) {

@@ -78,6 +78,9 @@ std::unique_ptr<Scorer> exists_scorer(const Column& column);
 // Documents with a value in [low, high], or null if there is none. Values compare as unsigned for kUnsigned, otherwise
 // as signed. For string columns they are ordinals.
 std::unique_ptr<Scorer> range_scorer(const Column& column, int64_t low, int64_t high);
+// Returns the range_scorer of the documents in both, which may be null. So `a >= x AND a < y` costs as much as one
+// range. Empty unless both are ranges of one column with at most one value per document.
+std::optional<std::unique_ptr<Scorer>> intersect_ranges(const Scorer& one, const Scorer& other);
 // The number of documents that range_scorer matches, if it is known without reading the column.
 std::optional<uint64_t> count_in_range(const Column& column, int64_t low, int64_t high);
 // Documents with one of the values, which ascend as signed numbers; null if there is none.
