@@ -93,6 +93,25 @@ TEST_F(TableTest, HelpersAndTheMetadataOfSegmentsGiveTheGroupsOfSingleDocuments)
   }
 }
 
+TEST_F(TableTest, TheFirstGroupsByKeysLackNoRow) {
+  use({3, kBatch, std::chrono::nanoseconds(0)});
+  std::mt19937 random(test_seed());
+  for (int round = 0; round < test_volume(150, 5000); ++round) {
+    v1::TableAggregation table = generator_.groups();
+    table.set_limit(1 + random() % 30);
+    for (int key = table.keys_size(); key-- > 0;) {
+      auto& order = *table.add_order();
+      order.set_key(key);
+      order.set_descending(random() % 2 == 0);
+      order.set_nulls_last(random() % 2 == 0);
+    }
+    const Rows first = rows_of(table);
+    table.set_top_measure(
+        table.measures_size());  // an unknown measure orders nothing, but keeps all groups until the end
+    ASSERT_EQ(first, rows_of(table)) << round;
+  }
+}
+
 TEST_F(TableTest, TheGroupsOfAnExpressionCountItsRowsAlsoInPartitions) {
   for (int round = 0; round < test_volume(80, 5000); ++round) {
     v1::TableAggregation table;

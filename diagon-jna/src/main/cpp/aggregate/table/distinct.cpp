@@ -16,7 +16,7 @@ class DistinctMeasure final : public Measure {
       words_ = operand.bounds.span() / 64 + 1;
     else
       pairs_.emplace(std::vector<StepBounds>{{0, max_group, false}, {operand.bounds.min, operand.bounds.max, false}},
-                     context);
+                     context.max_matches, context);
   }
 
   void resize(uint32_t groups) override {
@@ -28,11 +28,10 @@ class DistinctMeasure final : public Measure {
   void add(const uint32_t* groups, const int64_t* values, size_t count) override {
     if (!pairs_) {
       const uint64_t base = static_cast<uint64_t>(operand_.bounds.min), last = operand_.bounds.span(), words = words_;
-      for (size_t i = 0; i < count; ++i) {
+      return each_interleaved(count, [=, bits = bits_.data()](size_t i) {
         const uint64_t bit = std::min(static_cast<uint64_t>(values[i]) - base, last);
-        bits_[owner_at(groups, i) * words + bit / 64] |= uint64_t{1} << bit % 64;
-      }
-      return;
+        bits[owner_at(groups, i) * words + bit / 64] |= uint64_t{1} << bit % 64;
+      });
     }
     add_pairs(groups, values, nullptr, count);
   }

@@ -23,14 +23,30 @@ struct GroupOrder {
 
 }  // namespace
 
+FirstGroups::FirstGroups(const v1::TableAggregation& spec, uint32_t max_group)
+    : spec_(spec),
+      is_active_(spec.limit() != 0 && !spec.has_top_measure() && !spec.order().empty() && max_group >= kProgramRows) {
+  for (const auto& order : spec.order()) {
+    if (std::cmp_greater_equal(order.key(), spec.keys_size())) reject_argument("the order has an unknown key");
+  }
+}
+
+std::optional<uint32_t> FirstGroups::bound(const GroupTable& table) {
+  if (!is_active_) return std::nullopt;
+  const uint32_t limit = spec_.limit();
+  if (table.size() - seen_ >= limit) {  // so each group costs a constant time
+    while (seen_ < table.size()) first_.push_back(seen_++);
+    std::ranges::nth_element(first_, first_.begin() + (limit - 1), GroupOrder{spec_, table});
+    first_.resize(limit);
+  }
+  return first_.empty() ? std::nullopt : std::optional(first_.back());
+}
+
 std::vector<uint32_t> select_groups(const v1::TableAggregation& spec, const GroupTable& table, Measures& measures,
                                     v1::ShardTables& out) {
   std::vector<uint32_t> groups(table.size());
   std::iota(groups.begin(), groups.end(), 0u);
   if (spec.limit() == 0 || groups.size() <= spec.limit()) return groups;
-  for (const auto& order : spec.order()) {
-    if (std::cmp_greater_equal(order.key(), spec.keys_size())) reject_argument("the order has an unknown key");
-  }
   const GroupOrder by_keys{spec, table};
   const auto counts = spec.has_top_measure() ? measures.counts(spec.top_measure()) : std::span<const int64_t>();
   if (counts.empty() || (spec.is_final() && !spec.order().empty())) {

@@ -17,7 +17,8 @@ DIAGON_ALSO_AVX2 void pack_codes(const int64_t* values, const uint8_t* nulls, ui
 
 }  // namespace
 
-GroupTable::GroupTable(const std::vector<StepBounds>& columns, const AggregationContext& context) : context_(context) {
+GroupTable::GroupTable(const std::vector<StepBounds>& columns, uint64_t lookups, const AggregationContext& context)
+    : context_(context) {
   uint32_t used = 0;  // bits of the last word
   auto take = [&](uint32_t bits) -> Bits {
     if (bits == 0) return {};
@@ -28,8 +29,7 @@ GroupTable::GroupTable(const std::vector<StepBounds>& columns, const Aggregation
     columns_.push_back({static_cast<uint64_t>(each.min), take(std::bit_width(each.span())), take(each.may_be_null)});
   // Clearing eight cells of the array costs less than hashing one match.
   constexpr uint32_t kMaxArrayBits = 22, kCellsPerMatch = 8;
-  const bool has_array =
-      words_ == 1 && used <= kMaxArrayBits && (uint64_t{1} << used) / kCellsPerMatch <= context.max_matches;
+  const bool has_array = words_ == 1 && used <= kMaxArrayBits && (uint64_t{1} << used) / kCellsPerMatch <= lookups;
   reserve_memory(context, words_ * sizeof(batch_[0]) + (has_array ? sizeof(uint32_t) << used : 0));
   batch_.resize(words_);
   if (has_array) array_.resize(size_t{1} << used);

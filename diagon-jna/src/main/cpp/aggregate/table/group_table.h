@@ -16,7 +16,8 @@ namespace diagon {
 // which costs twice the memory for each slot.
 class GroupTable {
  public:
-  GroupTable(const std::vector<StepBounds>& columns, const AggregationContext& context);
+  // lookups: an estimate of their number.
+  GroupTable(const std::vector<StepBounds>& columns, uint64_t lookups, const AggregationContext& context);
 
   uint32_t size() const noexcept { return size_; }
   // An estimate of the memory of one tuple.

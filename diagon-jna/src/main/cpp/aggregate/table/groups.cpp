@@ -1,6 +1,8 @@
 #include "aggregate/table/groups.h"
 
-#include "aggregate/table/group_selection.h"
+#include <cstring>
+
+#include "base/also_avx2.h"
 
 namespace diagon {
 namespace {
@@ -30,6 +32,21 @@ uint32_t max_group_of(const std::vector<ShardValues>& keys) {
   return static_cast<uint32_t>(groups - 1);
 }
 
+// Where a sign is 0, sets it to that of the comparison of the row with the group's value of one key.
+DIAGON_ALSO_AVX2 void compare_with_group(const v1::TableAggregation::Order& order, std::optional<int64_t> of_group,
+                                         const int64_t* values, const uint8_t* nulls, size_t rows,
+                                         int8_t* __restrict signs) noexcept {
+  const int8_t null = order.nulls_last() ? 1 : -1, of_null = of_group ? null : 0;
+  const int8_t above = !of_group ? -null : order.descending() ? -1 : 1, below = of_group ? -above : above;
+  const int8_t equal = of_group ? 0 : above;
+  const int64_t value = of_group.value_or(0);
+  for (size_t row = 0; row < rows; ++row) {
+    const int8_t sign = values[row] > value ? above : values[row] < value ? below : equal;
+    const int8_t own = nulls[row] != 0 ? of_null : sign;
+    signs[row] = signs[row] != 0 ? signs[row] : own;
+  }
+}
+
 }  // namespace
 
 GroupsAggregator::GroupsAggregator(const v1::TableAggregation& spec, const AggregationContext& context)
@@ -38,7 +55,7 @@ GroupsAggregator::GroupsAggregator(const v1::TableAggregation& spec, const Aggre
       program_(spec.program(), context),
       keys_(open_keys(spec, program_, context)),
       max_group_(max_group_of(keys_)),
-      table_(bounds_of_keys(keys_), context),
+      table_(bounds_of_keys(keys_), first_groups_.is_active() ? spec.limit() : context.max_matches, context),
       measures_(spec, program_, max_group_, context),
       rows_(keys_.size()) {
   if (keys_.empty()) find_groups(1);
@@ -67,8 +84,37 @@ void GroupsAggregator::collect(std::span<const uint32_t> docs, const uint32_t*) 
   for (size_t key = 0; key < keys_.size(); ++key) {
     if (is_expanded(key)) return expand(docs);
   }
-  for (size_t from = 0; from < docs.size(); from += kProgramRows)
-    add_batch(docs.subspan(from, std::min<size_t>(kProgramRows, docs.size() - from)));
+  for (size_t from = 0; from < docs.size(); from += kProgramRows) {
+    std::span<const uint32_t> batch = docs.subspan(from, std::min<size_t>(kProgramRows, docs.size() - from));
+    if (const auto bound = first_groups_.bound(table_)) {
+      batch = select_up_to(*bound, 1, batch);  // most rows need no other key
+      if (spec_.order_size() > 1) batch = select_up_to(*bound, spec_.order_size(), batch);
+    }
+    if (!batch.empty()) add_batch(batch);
+  }
+}
+
+std::span<const uint32_t> GroupsAggregator::select_up_to(uint32_t group, int keys, std::span<const uint32_t> docs) {
+  if (docs.empty()) return docs;
+  program_.begin_batch(docs);
+  const size_t rows = docs.size();
+  std::array<int8_t, kProgramRows> signs{};  // of the comparison of each row with the group
+  for (int i = 0; i < keys; ++i) {
+    const auto& order = spec_.order(i);
+    const StepValues& own = key_values(order.key());
+    const int64_t* values = keys_[order.key()].of(own.values.data(), rows, rows_[order.key()].values.data());
+    compare_with_group(order, table_.value(group, order.key()), values, own.nulls.data(), rows, signs.data());
+  }
+  constexpr uint64_t kAllBehind = 0x0101010101010101;
+  size_t kept = 0;
+  for (size_t from = 0; from < rows; from += sizeof(kAllBehind)) {
+    if (std::memcmp(&signs[from], &kAllBehind, sizeof(kAllBehind)) == 0) continue;
+    for (size_t row = from; row < std::min(rows, from + sizeof(kAllBehind)); ++row) {
+      docs_[kept] = docs[row];
+      kept += signs[row] <= 0;
+    }
+  }
+  return {docs_.data(), kept};
 }
 
 void GroupsAggregator::expand(std::span<const uint32_t> docs) {

@@ -1,5 +1,6 @@
 #pragma once
 
+#include "aggregate/table/group_selection.h"
 #include "aggregate/table/group_table.h"
 #include "aggregate/table/measures.h"
 
@@ -34,6 +35,8 @@ class GroupsAggregator final : public Aggregator {
   bool is_full() const noexcept;
   // Makes a row for each combination of the values of a document.
   void expand(std::span<const uint32_t> docs);
+  // Returns the documents that are not behind the group by the first `keys` of the order. No key may be expanded.
+  std::span<const uint32_t> select_up_to(uint32_t group, int keys, std::span<const uint32_t> docs);
   // The values of the expanded keys are in rows_.
   void add_batch(std::span<const uint32_t> docs);
   // Moves the rows of the partition to the front of rows_, and returns their documents.
@@ -55,6 +58,7 @@ class GroupsAggregator final : public Aggregator {
   Program program_;
   std::vector<ShardValues> keys_;
   const uint32_t max_group_;
+  FirstGroups first_groups_{spec_, max_group_};
   GroupTable table_;
   Measures measures_;
   size_t segment_ = 0;

@@ -41,7 +41,8 @@ class CountMeasure final : public FixedMeasure<int64_t> {
 
   void add(const uint32_t* groups, const int64_t*, size_t count) override {
     if (groups == nullptr) states_[0] += static_cast<int64_t>(count);
-    for (size_t i = 0; groups != nullptr && i < count; ++i) ++states_[groups[i]];
+    if (groups != nullptr)
+      each_interleaved(count, [groups, counts = states_.data()](size_t i) { ++counts[groups[i]]; });
   }
   std::span<int64_t> counts() override { return states_; }
   void write(std::span<const uint32_t> groups, TableWriter& writer, v1::Table& table) override {

@@ -27,6 +27,15 @@ class Measure {
   virtual void write(std::span<const uint32_t> groups, TableWriter& writer, v1::Table& table) = 0;
 };
 
+// Calls f(i) for each i below count, in four interleaved runs. Neighbours in sorted data update the same state, and
+// each update would wait for the store of the last one.
+template <typename F>
+void each_interleaved(size_t count, F&& f) {
+  const size_t run = count / 4;
+  for (size_t i = 0; i < run; ++i) f(i), f(i + run), f(i + 2 * run), f(i + 3 * run);
+  for (size_t i = 4 * run; i < count; ++i) f(i);
+}
+
 // The operands must outlive the measures.
 std::unique_ptr<Measure> make_count(const AggregationContext& context);
 std::unique_ptr<Measure> make_sum(const ShardValues& operand, bool of_doubles, const AggregationContext& context);

@@ -1,5 +1,6 @@
 #include "query/computed/program.h"
 
+#include "base/also_avx2.h"
 #include "base/depth_guard.h"
 #include "mapping/schema.h"
 #include "query/compiler.h"
@@ -21,6 +22,15 @@ struct TermLengths final : ColumnIndex {
   std::vector<uint16_t> by_ordinal;
   TrackedMemory held{MemoryCategory::kOrdinals};
 };
+
+// Writes the place of each value in a table from `min` on. A null has the last one.
+DIAGON_ALSO_AVX2 void find_places(const StepValues& field, uint64_t min, uint64_t last, size_t rows,
+                                  uint32_t* __restrict places) noexcept {
+  for (size_t i = 0; i < rows; ++i) {
+    const auto place = static_cast<uint32_t>(static_cast<uint64_t>(field.values[i]) - min);
+    places[i] = std::min(place | -uint32_t{field.nulls[i]}, static_cast<uint32_t>(last));
+  }
+}
 
 }  // namespace
 
@@ -121,18 +131,22 @@ void Program::tabulate(uint32_t number, uint64_t rows) {
   context_.memory->reserve(batches * sizeof(StepValues), "expressions");
   static constexpr std::array<uint32_t, kProgramRows> kAnyDocs{};
   Step& field = steps_[source];
-  std::vector<StepValues> table;
+  std::vector<int64_t> values;
+  std::vector<uint8_t> nulls;
   try {
-    for (uint64_t from = 0; table.size() < batches; from += kProgramRows) {
+    for (uint64_t from = 0; from < batches * kProgramRows; from += kProgramRows) {
       begin_batch(kAnyDocs);
       field.batch = batch_;
       for (uint32_t i = 0; i < kProgramRows; ++i) {
         field.out->values[i] = field.bounds.min + static_cast<int64_t>(std::min(from + i, span));
         field.out->nulls[i] = from + i > span && field.bounds.may_be_null;
       }
-      table.push_back(evaluate(number));
+      const StepValues& batch = evaluate(number);
+      values.insert(values.end(), batch.values.begin(), batch.values.end());
+      nulls.insert(nulls.end(), batch.nulls.begin(), batch.nulls.end());
     }
-    steps_[number].table = std::move(table);
+    steps_[number].table = std::move(values);
+    steps_[number].table_nulls = std::move(nulls);
   } catch (const Error&) {  // a value overflows, which perhaps no match has
   }
 }
@@ -140,13 +154,14 @@ void Program::tabulate(uint32_t number, uint64_t rows) {
 void Program::read_table(Step& step) {
   const StepValues& field = evaluate(step.field);
   const uint64_t min = static_cast<uint64_t>(bounds(step.field).min), last = bounds(step.field).span() + 1;
-  const StepValues* table = step.table.data();
-  StepValues& out = *step.out;
-  for (size_t i = 0, rows = docs_.size(); i < rows; ++i) {
-    const uint64_t at = std::min((static_cast<uint64_t>(field.values[i]) - min) | -uint64_t{field.nulls[i]}, last);
-    out.values[i] = table[at / kProgramRows].values[at % kProgramRows];
-    out.nulls[i] = table[at / kProgramRows].nulls[at % kProgramRows];
-  }
+  const size_t rows = docs_.size();
+  std::array<uint32_t, kProgramRows> places;
+  find_places(field, min, last, rows, places.data());
+  auto read = [&](const auto* table, auto* out) {
+    for (size_t i = 0; i < rows; ++i) out[i] = table[places[i]];
+  };
+  read(step.table.data(), step.out->values.data());
+  if (step.bounds.may_be_null) read(step.table_nulls.data(), step.out->nulls.data());
 }
 
 void Program::begin_segment(size_t segment) {
@@ -168,6 +183,7 @@ const StepValues& Program::evaluate(uint32_t number) {
     case v1::Step::MATCHES: read_matches(step); break;
     case v1::Step::LENGTH: read_lengths(step); break;
     default:
+      if (step.spec.op() == v1::Step::FLOOR_DIVIDE && try_fill_constant(number)) break;
       if (!step.table.empty())
         read_table(step);
       else if (!apply_operation(step.spec, step.bounds, evaluate(a), evaluate(b), evaluate(c), docs_.size(), *step.out))
@@ -175,6 +191,19 @@ const StepValues& Program::evaluate(uint32_t number) {
   }
   step.batch = batch_;
   return *step.out;
+}
+
+bool Program::try_fill_constant(uint32_t number) {
+  const std::optional<uint32_t> field = only_field(number);
+  // A field that is read already may have the values of `tabulate`, and not those of the documents.
+  if (!field || docs_.empty() || steps_[*field].batch == batch_) return false;
+  const Column* of = column(*field);
+  if (of == nullptr || !of->is_dense() || of->kind == Column::Kind::kOrdinal) return false;
+  const StepBounds known = bounds_where(*field, of->zones->of_docs(docs_.front(), docs_.back()))[number];
+  if (!known.is_constant()) return false;
+  std::fill_n(steps_[number].out->values.begin(), docs_.size(), known.min);
+  std::fill_n(steps_[number].out->nulls.begin(), docs_.size(), 0);
+  return true;
 }
 
 void Program::read_field(Step& step) const {

@@ -66,7 +66,8 @@ class Program {
     std::unique_ptr<StepValues> out = std::make_unique<StepValues>();
     uint64_t batch = 0;  // of `out`
     // By the value of the field less its minimum, and last for null. Empty unless the step is tabulated.
-    std::vector<StepValues> table;
+    std::vector<int64_t> table;
+    std::vector<uint8_t> table_nulls;
     // Of the current segment.
     const Column* column = nullptr;
     std::optional<BitSet> matches;
@@ -74,6 +75,8 @@ class Program {
 
   void add(const v1::Step& spec);
   StepBounds open_field(v1::Step& spec) const;
+  // Succeeds if the zone map shows that all documents of the batch have one value, as the hours of logs mostly do.
+  bool try_fill_constant(uint32_t step);
   void read_field(Step& step) const;
   void read_matches(Step& step) const;
   void read_table(Step& step);
