@@ -6,6 +6,7 @@ import io.diagon.testing.Poll;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -120,7 +121,10 @@ class SqlTest extends SharedClusterTest {
                 "SELECT 1" + " + 1".repeat(5000),
                 "SELECT " + "NOT ".repeat(5000) + "true",
                 "SELECT " + "CASE ".repeat(30) + "1" + " WHEN 1 THEN 1 WHEN 2 THEN 2 END".repeat(30),
-                "SELECT 1" + " UNION SELECT 1".repeat(50))) {
+                "SELECT 1" + " UNION SELECT 1".repeat(50),
+                IntStream.range(0, 25)
+                        .mapToObj("EXISTS (SELECT 1 FROM staff WHERE age > t.floor + %d)"::formatted)
+                        .collect(Collectors.joining(" AND ", "SELECT 1 FROM teams t WHERE ", "")))) {
             assertThat(post(body(query)).at("/error/details").asString()).contains("at most");
         }
     }

@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -27,13 +28,8 @@ public final class Patterns {
     private static final String MATCH_INDEX = "_ingest._grok_match_index";
     private static final long MAX_MILLIS = 1000;
 
-    /** Interrupts matches that take longer than a second. It only runs while there are matches. */
-    private static final MatcherWatchdog WATCHDOG = MatcherWatchdog.newInstance(
-            MAX_MILLIS,
-            MAX_MILLIS,
-            () -> TimeUnit.NANOSECONDS.toMillis(System.nanoTime()),
-            (delay, task) -> CompletableFuture.delayedExecutor(delay, TimeUnit.MILLISECONDS)
-                    .execute(task));
+    private static final long CHECK_MILLIS = 200;
+    private static final MatcherWatchdog WATCHDOG = watchdog(() -> false);
 
     private static final Pattern REFERENCE = Pattern.compile("%\\{([A-z0-9]+)");
     private static final int MAX_EXPANDED_LENGTH = 200_000;
@@ -50,9 +46,27 @@ public final class Patterns {
         return Grok.BUILTIN_PATTERNS;
     }
 
-    /** Compiles a pattern with the built-in definitions. A match that takes more than a second ends with a {@link RuntimeException}. */
-    public static Grok compile(String pattern, MemoryAccount memory, Function<String, RuntimeException> error) {
-        return compile(List.of(pattern), builtIn(), false, false, memory, error);
+    /** Interrupts matches that take longer than a second. A cancellation moves its clock past that limit. It only runs while there are matches. */
+    private static MatcherWatchdog watchdog(BooleanSupplier isCancelled) {
+        return MatcherWatchdog.newInstance(
+                CHECK_MILLIS,
+                MAX_MILLIS,
+                () -> TimeUnit.NANOSECONDS.toMillis(System.nanoTime()) + (isCancelled.getAsBoolean() ? MAX_MILLIS : 0),
+                (delay, task) -> CompletableFuture.delayedExecutor(delay, TimeUnit.MILLISECONDS)
+                        .execute(task));
+    }
+
+    /**
+     * Compiles a pattern with the built-in definitions. A match ends with a {@link RuntimeException} after a second, or when it is cancelled.
+     *
+     * @param isCancelled is called by another thread
+     */
+    public static Grok compile(
+            String pattern,
+            BooleanSupplier isCancelled,
+            MemoryAccount memory,
+            Function<String, RuntimeException> error) {
+        return compile(List.of(pattern), builtIn(), false, false, watchdog(isCancelled), memory, error);
     }
 
     private static Grok compile(
@@ -60,6 +74,7 @@ public final class Patterns {
             Map<String, String> definitions,
             boolean traces,
             boolean capturesAll,
+            MatcherWatchdog watchdog,
             MemoryAccount memory,
             Function<String, RuntimeException> error) {
         double length = expandedLength(combined(patterns, traces), definitions, new HashMap<>(), 0);
@@ -69,7 +84,7 @@ public final class Patterns {
         }
         memory.add(DEFINITION_BYTES * definitions.size() + CHARACTER_BYTES * (long) length, "<grok>");
         try {
-            return new Grok(definitions, combined(patterns, traces), WATCHDOG, LOG::debug, capturesAll);
+            return new Grok(definitions, combined(patterns, traces), watchdog, LOG::debug, capturesAll);
         } catch (RuntimeException invalid) {
             throw error.apply("Invalid regex pattern found in: " + patterns + ". " + invalid.getMessage());
         }
@@ -93,6 +108,7 @@ public final class Patterns {
                 definitions,
                 traces,
                 capturesAll,
+                WATCHDOG,
                 options.memory(),
                 reason -> options.error("patterns", reason));
         return document -> {

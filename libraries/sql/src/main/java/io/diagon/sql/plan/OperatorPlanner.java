@@ -50,8 +50,7 @@ import org.apache.calcite.sql.SqlKind;
 public record OperatorPlanner(Pushdown pushdown) {
     /** @param maxRows the caller reads no more */
     public Operator plan(Planning planning, Relation query, int maxRows) {
-        RelNode node =
-                planning.hasSeveralTables() ? Optimizer.optimize(query.node(), planning.hasSubqueries()) : query.node();
+        RelNode node = planning.hasSeveralTables() ? Optimizer.optimize(query.node(), planning) : query.node();
         return operator(node, maxRows);
     }
 

@@ -1,5 +1,7 @@
 package io.diagon.sql.plan;
 
+import io.diagon.sql.run.Execution;
+import io.diagon.sql.value.Values;
 import java.util.List;
 import java.util.Optional;
 import org.apache.calcite.plan.RelOptRule;
@@ -40,10 +42,25 @@ final class Optimizer {
     private static final int MAX_MATCHES = 5000;
     private static final int MAX_UNSWAPPED_ROWS = 50_000;
 
-    private Optimizer() {}
+    /** See {@link #requireFewReads}. */
+    private static final int MAX_READS = 128;
 
-    static RelNode optimize(RelNode plan, boolean hasSubqueries) {
-        RelBuilder builder = RelFactories.LOGICAL_BUILDER.create(plan.getCluster(), null);
+    private final Execution execution;
+
+    private Optimizer(Execution execution) {
+        this.execution = execution;
+    }
+
+    /** @throws io.diagon.error.SearchException TASK_CANCELLED; ILLEGAL_ARGUMENT if the subqueries need too many reads */
+    static RelNode optimize(RelNode plan, Planning planning) {
+        return new Optimizer(planning.execution()).optimize(plan, planning.hasSubqueries());
+    }
+
+    private RelNode optimize(RelNode plan, boolean hasSubqueries) {
+        RelFactories.JoinFactory joins = (left, right, hints, condition, variables, type, isSemiJoinDone) ->
+                requireFewReads(RelFactories.DEFAULT_JOIN_FACTORY.createJoin(
+                        left, right, hints, condition, variables, type, isSemiJoinDone));
+        RelBuilder builder = RelBuilder.proto(joins).create(plan.getCluster(), null);
         RelNode node = plan;
         if (hasSubqueries) {
             node = apply(
@@ -54,6 +71,23 @@ final class Optimizer {
         node = new Trimmer(builder).trim(apply(node, FILTERS_DOWN));
         node = apply(apply(apply(node, List.of(TO_MULTI_JOIN)), List.of(CoreRules.MULTI_JOIN_OPTIMIZE)), FILTERS_DOWN);
         return new Trimmer(builder).trim(node);
+    }
+
+    /**
+     * A subquery that compares with an outer column by more than equality becomes a join with a copy of the outer query. So each such subquery doubles
+     * the plan. Calcite makes all these copies for joins, and a limit on their inputs bounds every later pass.
+     */
+    private RelNode requireFewReads(RelNode join) {
+        if (reads(join) > MAX_READS) {
+            throw Values.invalid("subqueries make at most [" + MAX_READS + "] reads of tables: write some as joins");
+        }
+        return join;
+    }
+
+    private int reads(RelNode node) {
+        execution.step();
+        return Math.max(
+                1, node.stripped().getInputs().stream().mapToInt(this::reads).sum());
     }
 
     /**
@@ -71,12 +105,18 @@ final class Optimizer {
                 : Optional.empty();
     }
 
-    private static RelNode apply(RelNode node, List<RelOptRule> rules) {
-        HepPlanner planner = new HepPlanner(HepProgram.builder()
+    private RelNode apply(RelNode node, List<RelOptRule> rules) {
+        HepProgram program = HepProgram.builder()
                 .addMatchOrder(HepMatchOrder.BOTTOM_UP)
                 .addMatchLimit(MAX_MATCHES)
                 .addRuleCollection(rules)
-                .build());
+                .build();
+        HepPlanner planner = new HepPlanner(program) {
+            @Override
+            public void checkCancel() {
+                execution.step();
+            }
+        };
         planner.setRoot(node);
         return planner.findBestExp();
     }

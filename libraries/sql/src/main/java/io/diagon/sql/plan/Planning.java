@@ -44,7 +44,6 @@ public final class Planning {
     private int scans;
     private int longestText;
     private Dialect dialect = Dialect.SQL;
-    private boolean dependsOnRows;
     private boolean needsTrimming;
     private boolean hasSubqueries;
 
@@ -60,6 +59,7 @@ public final class Planning {
         this.filter = filter;
         this.now = now;
         this.execution = new Execution(cluster, null);
+        calcite.setMetadataQuerySupplier(() -> new CancellableEstimates(execution));
     }
 
     public QueryText text() {
@@ -146,15 +146,6 @@ public final class Planning {
 
     public void use(Dialect other) {
         dialect = other;
-    }
-
-    /** Whether the planner has read rows or metadata, such as the range of a field. Such a plan is valid for one request. */
-    public boolean dependsOnRows() {
-        return dependsOnRows;
-    }
-
-    public void markDependentOnRows() {
-        dependsOnRows = true;
     }
 
     /** Called for a node that would else make a search read all fields. */

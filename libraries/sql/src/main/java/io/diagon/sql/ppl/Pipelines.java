@@ -220,7 +220,6 @@ public final class Pipelines {
 
     /** Runs a part of the query now, and gives the sink the columns of a response. */
     void read(Pipe pipe, Consumer<Object[]> sink) {
-        planning.markDependentOnRows();
         Pipe shown = pipe.shown();
         operators
                 .plan(planning, new Relation(Trimmer.trim(planning, shown.node()), shown.columns()), Integer.MAX_VALUE)

@@ -104,7 +104,6 @@ final class Sources {
     }
 
     private static Pipe describe(Pipelines query) {
-        query.planning.markDependentOnRows();
         Cluster cluster = query.execution.cluster();
         List<String> names = List.of(ColumnCatalog.COLUMNS.split(" ", -1));
         return constants(

@@ -5,6 +5,7 @@ import io.diagon.sql.function.Patterns;
 import io.diagon.sql.function.Scalar;
 import io.diagon.sql.plan.Expressions;
 import io.diagon.sql.ppl.Pipe.Named;
+import io.diagon.sql.run.Execution;
 import io.diagon.sql.syntax.Expr;
 import io.diagon.sql.value.Type;
 import io.diagon.sql.value.Values;
@@ -97,8 +98,9 @@ final class TextCommands {
         Projection result = new Projection(pipe);
         RexNode text = result.planner.plan(pipe.words().field());
         String pattern = Patterns.checked(pipe.words().string()).replaceAll("%\\{(\\w++)}", "%{$1:$1}");
+        Execution execution = pipe.query().execution;
         Grok grok = io.diagon.ingest.processors.Patterns.compile(
-                pattern, pipe.query().execution.memory(), pipe.query()::invalid);
+                pattern, execution.cluster()::isCancelled, execution.memory(), pipe.query()::invalid);
         for (String name : grok.captureConfig().stream()
                 .map(GrokCaptureConfig::name)
                 .distinct()
@@ -111,7 +113,7 @@ final class TextCommands {
                     1,
                     _ -> Type.KEYWORD,
                     false,
-                    call -> capture(grok, call.text(0), name));
+                    call -> capture(grok, call.text(0), name, execution));
             result.set(
                     name,
                     Expressions.call("ifnull", capture.of(List.of(text)), Expressions.literal("")),
@@ -120,11 +122,12 @@ final class TextCommands {
         return result.build();
     }
 
-    private static @Nullable Object capture(Grok grok, String text, String name) {
+    private static @Nullable Object capture(Grok grok, String text, String name, Execution execution) {
         try {
             Map<String, Object> captures = grok.captures(text);
             return captures == null ? null : captures.get(name);
         } catch (RuntimeException failure) {
+            execution.step(); // a cancellation has its own error
             throw Values.invalid("[grok] has failed: " + failure.getMessage());
         }
     }
