@@ -1,9 +1,14 @@
 package io.diagon.sql.plan;
 
+import java.util.List;
 import java.util.Set;
 import org.apache.calcite.rel.RelNode;
+import org.apache.calcite.rel.core.Filter;
 import org.apache.calcite.rel.core.RelFactories;
+import org.apache.calcite.rel.type.RelDataType;
 import org.apache.calcite.rel.type.RelDataTypeField;
+import org.apache.calcite.rex.RexInputRef;
+import org.apache.calcite.rex.RexNode;
 import org.apache.calcite.sql2rel.RelFieldTrimmer;
 import org.apache.calcite.tools.RelBuilder;
 import org.apache.calcite.util.ImmutableBitSet;
@@ -22,6 +27,22 @@ public final class Trimmer extends RelFieldTrimmer {
                                 .create(plan.getCluster(), null)
                                 .transform(config -> config.withSimplify(false).withAggregateUnique(true)))
                         .trim(plan);
+    }
+
+    /** Calcite would pass on the columns that only the condition reads, and a search with a limit would fetch them. */
+    @Override
+    public TrimResult trimFields(Filter node, ImmutableBitSet used, Set<RelDataTypeField> extra) {
+        TrimResult all = super.trimFields(node, used, extra);
+        RelDataType row = all.left.getRowType();
+        if (used.isEmpty() || used.cardinality() == row.getFieldCount()) {
+            return all;
+        }
+        List<RexNode> columns = used.stream()
+                .<RexNode>mapToObj(column -> RexInputRef.of(all.right.getTarget(column), row))
+                .toList();
+        return result(
+                Relation.project(all.left, columns, Set.of()),
+                createMapping(used, node.getRowType().getFieldCount()));
     }
 
     /** Calcite calls it by reflection. */

@@ -1,11 +1,15 @@
 package io.diagon.sql.search;
 
+import com.google.common.cache.CacheBuilder;
+import com.google.common.cache.CacheLoader;
+import com.google.common.cache.LoadingCache;
 import io.diagon.dsl.FieldCatalog;
 import io.diagon.dsl.json.Json;
 import io.diagon.error.SearchException;
 import io.diagon.protocol.cluster.IndexMetadata;
 import io.diagon.protocol.mapping.FieldMapping;
 import io.diagon.protocol.mapping.FieldType;
+import io.diagon.protocol.mapping.IndexMapping;
 import io.diagon.protocol.query.Query;
 import io.diagon.protocol.search.Highlight;
 import io.diagon.protocol.search.SearchBody;
@@ -30,6 +34,15 @@ public final class IndexTable extends RelOptAbstractTable {
 
     private static final long MAX_PAGE_BYTES = 64 << 20;
     private static final long MIN_SHARD_BYTES = 64 << 10;
+
+    private static final int MAX_CACHED_FIELDS = 20_000;
+
+    /** By the identity of a mapping. A change of the mapping and the view of a restricted user are other objects. */
+    private static final LoadingCache<IndexMapping, List<Field>> FIELDS = CacheBuilder.newBuilder()
+            .weakKeys()
+            .maximumWeight(MAX_CACHED_FIELDS)
+            .<IndexMapping, List<Field>>weigher((_, fields) -> fields.size() + 1)
+            .build(CacheLoader.from(mapping -> merge(List.of(mapping))));
 
     private final Cluster cluster;
     private final List<IndexMetadata> indices;
@@ -79,8 +92,14 @@ public final class IndexTable extends RelOptAbstractTable {
 
     /** The columns of {@code *} have the order of a copied {@link HashMap}, as in OpenSearch. The others follow by name. */
     public static List<Field> fieldsOf(List<IndexMetadata> indices) {
+        List<IndexMapping> mappings =
+                indices.stream().map(IndexMetadata::getMapping).distinct().toList();
+        return mappings.size() == 1 ? FIELDS.getUnchecked(mappings.getFirst()) : merge(mappings);
+    }
+
+    private static List<Field> merge(List<IndexMapping> mappings) {
         Map<String, Field> all = new TreeMap<>();
-        indices.stream().map(IndexMetadata::getMapping).distinct().forEach(mapping -> {
+        mappings.forEach(mapping -> {
             Set<String> copyTargets = new HashSet<>();
             Map<String, String> aliases = new HashMap<>();
             FieldCatalog.forEachField(mapping, (name, field) -> {

@@ -1,5 +1,7 @@
 package io.diagon.sql.value;
 
+import com.google.common.collect.ImmutableBiMap;
+import com.google.common.collect.Maps;
 import java.math.BigDecimal;
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
@@ -7,7 +9,9 @@ import java.time.LocalDate;
 import java.time.LocalDateTime;
 import java.time.LocalTime;
 import java.util.EnumMap;
+import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import org.apache.calcite.rel.type.RelDataType;
 import org.apache.calcite.rel.type.RelDataTypeFactory;
@@ -59,6 +63,15 @@ public final class RelTypes {
 
     public static final RexBuilder REX = new RexBuilder(FACTORY);
 
+    /** Calcite looks up each new type in a shared cache, which took a twentieth of the time of a short query. */
+    private static final Map<Type, RelDataType> NULLABLE = Maps.toMap(
+            List.of(Type.values()),
+            type -> FACTORY.createTypeWithNullability(
+                    FACTORY.createSqlType(NAMES.getOrDefault(type, SqlTypeName.ANY)), true));
+
+    private static final Map<SqlTypeName, Type> TYPES =
+            ImmutableBiMap.copyOf(NAMES).inverse();
+
     private RelTypes() {}
 
     private static boolean hasFraction(SqlTypeName name) {
@@ -67,8 +80,7 @@ public final class RelTypes {
 
     /** Nullable. */
     public static RelDataType of(Type type) {
-        return FACTORY.createTypeWithNullability(
-                FACTORY.createSqlType(NAMES.getOrDefault(type, SqlTypeName.ANY)), true);
+        return Objects.requireNonNull(NULLABLE.get(type));
     }
 
     public static Type typeOf(RexNode expression) {
@@ -77,11 +89,7 @@ public final class RelTypes {
 
     public static Type typeOf(RelDataType type) {
         SqlTypeName name = type.getSqlTypeName() == SqlTypeName.CHAR ? SqlTypeName.VARCHAR : type.getSqlTypeName();
-        return NAMES.entrySet().stream()
-                .filter(entry -> entry.getValue() == name)
-                .map(Map.Entry::getKey)
-                .findFirst()
-                .orElse(Type.STRUCT);
+        return TYPES.getOrDefault(name, Type.STRUCT);
     }
 
     /** Returns empty for a value that Calcite has no literal for. */
