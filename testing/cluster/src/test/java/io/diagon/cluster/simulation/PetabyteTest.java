@@ -34,6 +34,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 import java.util.UUID;
+import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -81,6 +82,9 @@ class PetabyteTest {
                         .forEach(node -> commit(Membership.left(state, id(node), 0))));
         measure("until yellow", () -> round(true));
         assertThat(copies().filter(ShardRouting::getPrimary)).allMatch(ShardCopies::isActive);
+        System.out.printf(
+                "  %d replicas to recover%n",
+                copies().filter(Predicate.not(ShardCopies::isActive)).count());
         measure("until green", this::settle);
     }
 
