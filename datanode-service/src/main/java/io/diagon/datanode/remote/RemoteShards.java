@@ -27,6 +27,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -116,9 +117,8 @@ public final class RemoteShards {
     /** For how long the most delayed primary has had a change that is not uploaded. */
     public double maxUploadLagSeconds() {
         return copies.values().stream()
-                        .mapToLong(copy -> copy.schedule instanceof UploadSchedule own
-                                ? own.lag().toMillis()
-                                : 0)
+                        .flatMap(copy -> Stream.ofNullable(copy.schedule))
+                        .mapToLong(schedule -> schedule.lag().toMillis())
                         .max()
                         .orElse(0)
                 / 1000.0;

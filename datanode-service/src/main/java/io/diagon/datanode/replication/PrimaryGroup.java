@@ -24,15 +24,11 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** A primary during one term, the copies that follow it, and the writes that wait for them. Thread-safe.
  *
  * <p>The file has over 400 lines because writes, checkpoints and stopping change the same state under one lock. */
 public final class PrimaryGroup {
-    private static final Logger LOG = LoggerFactory.getLogger(PrimaryGroup.class);
-
     /** What all groups of a node share. */
     record Context(
             String nodeId,

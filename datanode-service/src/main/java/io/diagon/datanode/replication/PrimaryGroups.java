@@ -88,8 +88,10 @@ public final class PrimaryGroups {
     }
 
     private synchronized @Nullable PrimaryGroup await(IndexShard shard, long millis) {
-        BooleanSupplier isCurrent = () -> groupOf(shard) instanceof PrimaryGroup group
-                && group.term() == shard.assignment().primaryTerm();
+        BooleanSupplier isCurrent = () -> {
+            PrimaryGroup group = groupOf(shard);
+            return group != null && group.term() == shard.assignment().primaryTerm();
+        };
         return Monitors.await(this, Duration.ofMillis(millis), isCurrent) ? groupOf(shard) : null;
     }
 

@@ -24,6 +24,7 @@ record PackedFiles(ViewTransfer transfer, List<ViewFile> files, ByteString trail
     }
 
     @Override
+    @SuppressWarnings("JdkObsolete") // SequenceInputStream takes only an Enumeration
     public InputStream open(long from, long to) {
         return new SequenceInputStream(new Enumeration<InputStream>() {
             private long position = from;

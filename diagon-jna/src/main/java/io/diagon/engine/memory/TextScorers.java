@@ -95,7 +95,10 @@ final class TextScorers {
     Scorer term(Field field, String term, float boost) {
         if (!field.isText() && !field.mapping().getUseSimilarity()) {
             return Scorer.constant(
-                    document -> document.content(field) instanceof Content content && content.terms.containsKey(term),
+                    document -> {
+                        Content content = document.content(field);
+                        return content != null && content.terms.containsKey(term);
+                    },
                     boost);
         }
         Similarity similarity = similarity(field);

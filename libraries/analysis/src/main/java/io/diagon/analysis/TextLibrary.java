@@ -12,6 +12,7 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.time.ZoneId;
 import java.time.ZoneOffset;
+import java.time.temporal.ChronoField;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -150,7 +151,9 @@ public final class TextLibrary {
         Instant time = date.hasText() ? format.parse(date.getText(), zone, date.getRoundUp()) : null;
         if (time != null) {
             time = time.isBefore(EARLIEST) ? EARLIEST : time.isAfter(LATEST) ? LATEST : time; // as in OpenSearch
-            response.setMatches(true).setEpochMillis(time.toEpochMilli()).setNanos(time.getNano() % 1_000_000);
+            response.setMatches(true)
+                    .setEpochMillis(time.toEpochMilli())
+                    .setNanos(time.get(ChronoField.NANO_OF_SECOND) % 1_000_000);
         }
     }
 

@@ -53,7 +53,7 @@ public record SearchPage(JsonNode summary, List<Document> hits) {
                     hits.add(readHit(json, body));
                 }
             } else {
-                summary.set(name, MEMBERS.<JsonNode>readTree(json));
+                summary.set(name, MEMBERS.readTree(json));
             }
         }
     }

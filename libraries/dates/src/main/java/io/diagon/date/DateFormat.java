@@ -99,7 +99,9 @@ public final class DateFormat {
                     ErrorCode.ILLEGAL_ARGUMENT, "a date format has more than [" + MAX_LENGTH + "] characters");
         }
         try {
-            return formatter = DateFormatter.forPattern(patterns).withLocale(locale);
+            known = DateFormatter.forPattern(patterns).withLocale(locale);
+            formatter = known;
+            return known;
         } catch (IllegalArgumentException invalid) {
             throw new SearchException(ErrorCode.ILLEGAL_ARGUMENT, String.valueOf(invalid.getMessage()));
         } catch (RuntimeException invalid) { // the JDK has other exceptions for some padded patterns

@@ -122,7 +122,7 @@ public final class Comparison {
                 diagon.url(),
                 shapes.values().stream()
                         .sorted(Comparator.comparing((ShapeResult shape) -> shape.worst.verdict())
-                                .thenComparing(ShapeResult::total)
+                                .thenComparingLong(ShapeResult::total)
                                 .reversed())
                         .toList(),
                 ignored.get(),

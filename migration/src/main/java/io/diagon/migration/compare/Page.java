@@ -53,14 +53,14 @@ public final class Page {
         List<Histogram> all = measured()
                 .flatMap(shape -> Stream.of(shape.oldLatency, shape.diagonLatency))
                 .toList();
-        firstPower = (int) Math.log10(Math.max(
+        firstPower = (int) Math.log10((double) Math.max(
                 1,
                 all.stream()
                         .mapToLong(each -> each.getValueAtPercentile(50))
                         .min()
                         .orElse(1000)));
         lastPower = 1
-                + (int) Math.log10(Math.max(
+                + (int) Math.log10((double) Math.max(
                         1,
                         all.stream()
                                 .mapToLong(each -> each.getValueAtPercentile(99))
@@ -180,7 +180,7 @@ public final class Page {
 
     /** In percent of the axis. */
     private double place(long micros) {
-        return 100 * (Math.log10(Math.max(1, micros)) - firstPower) / (lastPower - firstPower);
+        return 100 * (Math.log10((double) Math.max(1, micros)) - firstPower) / (lastPower - firstPower);
     }
 
     private String range(String side, Histogram latency) {

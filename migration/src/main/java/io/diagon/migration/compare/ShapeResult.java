@@ -1,5 +1,7 @@
 package io.diagon.migration.compare;
 
+import java.util.EnumMap;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.HdrHistogram.Histogram;
@@ -14,7 +16,7 @@ final class ShapeResult {
     final Histogram oldLatency = new Histogram(DIGITS);
 
     final Histogram diagonLatency = new Histogram(DIGITS);
-    private final long[] counts = new long[Outcome.Verdict.values().length];
+    private final Map<Outcome.Verdict, Long> counts = new EnumMap<>(Outcome.Verdict.class);
 
     /** The first request with the worst outcome. */
     String example;
@@ -28,7 +30,7 @@ final class ShapeResult {
     }
 
     void add(Request request, Outcome outcome, long oldNanos, long diagonNanos) {
-        counts[outcome.verdict().ordinal()]++;
+        counts.merge(outcome.verdict(), 1L, Long::sum);
         if (outcome.verdict().compareTo(worst.verdict()) > 0) {
             worst = outcome;
             example = request.curl();
@@ -41,7 +43,7 @@ final class ShapeResult {
 
     long count(Outcome.Verdict... verdicts) {
         return Stream.of(verdicts)
-                .mapToLong(verdict -> counts[verdict.ordinal()])
+                .mapToLong(verdict -> counts.getOrDefault(verdict, 0L))
                 .sum();
     }
 

@@ -2,7 +2,9 @@ package io.diagon.migration.copy;
 
 import io.diagon.client.Document;
 import io.diagon.migration.source.Part;
+import java.io.Console;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
@@ -12,7 +14,7 @@ import java.util.function.Function;
 /** Prints how far a phase is, with its rate and the time that is left: each second on a terminal, and else every five. Thread-safe. */
 final class Progress implements AutoCloseable {
     private static final boolean IS_TERMINAL =
-            System.console() != null && System.console().isTerminal();
+            Optional.ofNullable(System.console()).filter(Console::isTerminal).isPresent();
 
     private final String phase;
     private final long total;

@@ -2,6 +2,7 @@ package io.diagon.testing;
 
 import com.sun.net.httpserver.HttpServer;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.util.concurrent.Executors;
@@ -20,7 +21,7 @@ public final class Relay implements AutoCloseable {
 
     /** @param handler returns the response; the status 0 closes the connection instead */
     public Relay(RestClient cluster, Function<Call, RestClient.Response> handler) throws IOException {
-        server = HttpServer.create(new InetSocketAddress("127.0.0.1", 0), 0, "/", exchange -> {
+        server = HttpServer.create(new InetSocketAddress(InetAddress.ofLiteral("127.0.0.1"), 0), 0, "/", exchange -> {
             try (exchange) {
                 RestClient.Response response = handler.apply(new Call(
                         exchange.getRequestMethod(),

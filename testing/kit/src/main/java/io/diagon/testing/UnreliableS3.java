@@ -51,7 +51,7 @@ public final class UnreliableS3 implements AutoCloseable {
         Files.createDirectories(directory.resolve(BUCKET));
         InetSocketAddress address;
         try (ServerSocket free = new ServerSocket(0)) {
-            address = new InetSocketAddress("127.0.0.1", free.getLocalPort());
+            address = new InetSocketAddress(InetAddress.ofLiteral("127.0.0.1"), free.getLocalPort());
         }
         ProcessBuilder server = new ProcessBuilder(
                         "minio",

@@ -229,8 +229,8 @@ public final class Authenticator implements AutoCloseable {
         return cached(
                 current,
                 "jwt " + Passwords.sha256(token),
-                () -> CompletableFuture.supplyAsync(() -> verify(token, current, address), tokenThread)
-                        .thenCompose(login -> login));
+                () -> CompletableFuture.completedFuture(token)
+                        .thenComposeAsync(each -> verify(each, current, address), tokenThread));
     }
 
     private CompletableFuture<Login> verify(String token, Logins current, String address) {

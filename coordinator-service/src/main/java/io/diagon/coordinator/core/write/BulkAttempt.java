@@ -218,8 +218,8 @@ final class BulkAttempt {
 
     /** Charges the source that an update returns. Without room for it, the item fails, unless it has been written. Returns false if it has failed. */
     private boolean keepSource(RoutedItem item, WriteResult result) {
-        long bytes =
-                result.getSource().size() + result.getTranslated().getSource().size();
+        long bytes = (long) result.getSource().size()
+                + result.getTranslated().getSource().size();
         if (bytes == 0 || !item.operation().getUpdate().getReturnSource()) {
             return true;
         }

@@ -125,8 +125,12 @@ public final class QueryStringQueries {
     private static Set<SimpleQueryParser.Feature> features(Json value) {
         EnumSet<SimpleQueryParser.Feature> features = EnumSet.noneOf(SimpleQueryParser.Feature.class);
         if (value.isNumber()) {
-            features = EnumSet.complementOf(features);
-            features.removeIf(feature -> value.asInt() >= 0 && (value.asInt() >> feature.ordinal() & 1) == 0);
+            SimpleQueryParser.Feature[] byBit = SimpleQueryParser.Feature.values();
+            for (int bit = 0; bit < byBit.length; bit++) {
+                if (value.asInt() < 0 || (value.asInt() >> bit & 1) != 0) {
+                    features.add(byBit[bit]);
+                }
+            }
             return features;
         }
         for (String name : value.asText().toUpperCase(Locale.ROOT).split("\\|", -1)) {

@@ -85,6 +85,7 @@ final class SearchAfterParser {
             case DATE,
                     DATE_NANOS,
                     IP,
+                    VERSION,
                     GEO_POINT,
                     GEO_SHAPE,
                     INTEGER_RANGE,

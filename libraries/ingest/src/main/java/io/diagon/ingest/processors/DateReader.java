@@ -51,7 +51,11 @@ final class DateReader {
 
     private DateFormat pattern() {
         DateFormat known = pattern;
-        return known != null ? known : (pattern = DateFormat.of(format).withLocale(locale));
+        if (known == null) {
+            known = DateFormat.of(format).withLocale(locale);
+            pattern = known;
+        }
+        return known;
     }
 
     private ZonedDateTime iso(String text) {

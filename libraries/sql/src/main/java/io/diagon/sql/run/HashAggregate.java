@@ -44,7 +44,7 @@ public record HashAggregate(Operator input, List<Integer> keys, List<AggregateCa
             rows = rows.sorted(Sort.order(
                     IntStream.range(0, keys.size()).mapToObj(Sort::ascending).toList(), execution));
         }
-        rows.allMatch(row -> {
+        boolean _ = rows.allMatch(row -> {
             execution.nextRow();
             return sink.test(row);
         });

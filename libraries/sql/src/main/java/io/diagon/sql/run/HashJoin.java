@@ -94,7 +94,8 @@ public record HashJoin(
                 if (condition.holds(both)) {
                     hasMatch = true;
                     other.isMatched = true;
-                    if (!type.projectsRight() || !(goesOn[0] = sink.test(both))) {
+                    goesOn[0] = !type.projectsRight() || sink.test(both);
+                    if (!type.projectsRight() || !goesOn[0]) {
                         break;
                     }
                 }

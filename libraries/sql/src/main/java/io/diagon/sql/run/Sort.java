@@ -48,8 +48,7 @@ public record Sort(Operator input, List<RelFieldCollation> keys, int end) implem
                 Object a = decisive(one[key.getFieldIndex()], key);
                 Object b = decisive(other[key.getFieldIndex()], key);
                 int sign = a == null || b == null
-                        ? Boolean.compare(a == null, b == null)
-                                * (key.nullDirection == RelFieldCollation.NullDirection.FIRST ? -1 : 1)
+                        ? compareNulls(key, a == null, b == null)
                         : key.direction.isDescending() ? Values.compare(b, a) : Values.compare(a, b);
                 if (sign != 0) {
                     return sign;
@@ -57,6 +56,13 @@ public record Sort(Operator input, List<RelFieldCollation> keys, int end) implem
             }
             return 0;
         };
+    }
+
+    /** Compares two values of a key, of which at least one is null. */
+    public static int compareNulls(RelFieldCollation key, boolean isFirstNull, boolean isSecondNull) {
+        return key.nullDirection == RelFieldCollation.NullDirection.FIRST
+                ? Boolean.compare(isSecondNull, isFirstNull)
+                : Boolean.compare(isFirstNull, isSecondNull);
     }
 
     public static RelFieldCollation ascending(int column) {

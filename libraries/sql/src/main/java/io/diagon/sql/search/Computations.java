@@ -7,6 +7,7 @@ import io.diagon.protocol.query.Step.Op;
 import io.diagon.sql.function.Scalar;
 import io.diagon.sql.table.Encoding;
 import io.diagon.sql.value.RelTypes;
+import io.diagon.sql.value.Times;
 import io.diagon.sql.value.Type;
 import java.time.LocalDateTime;
 import java.util.IdentityHashMap;
@@ -103,7 +104,7 @@ final class Computations {
 
     private static Computation constant(@Nullable Object value, Type type) {
         Step.Builder step = Step.newBuilder().setType(typeOf(type));
-        return value instanceof LocalDateTime time && time.getNano() % 1_000_000 != 0
+        return value instanceof LocalDateTime time && !Times.isWholeMillisecond(time)
                 ? UNSUPPORTED
                 : Computation.leaf(value == null ? step : step.setConstant(Encoding.encode(value)));
     }

@@ -15,6 +15,7 @@ import io.diagon.sql.function.Patterns;
 import io.diagon.sql.function.Scalar;
 import io.diagon.sql.table.Encoding;
 import io.diagon.sql.value.RelTypes;
+import io.diagon.sql.value.Times;
 import io.diagon.sql.value.Type;
 import io.diagon.sql.value.Values;
 import java.time.LocalDateTime;
@@ -199,7 +200,7 @@ record Conditions(Search search) {
                 };
             case Double number ->
                 field.type() == Type.DOUBLE || (field.type() == Type.FLOAT && number == number.floatValue());
-            case LocalDateTime time -> field.type() == Type.TIMESTAMP && time.getNano() % 1_000_000 == 0;
+            case LocalDateTime time -> field.type() == Type.TIMESTAMP && Times.isWholeMillisecond(time);
             default -> false;
         };
     }

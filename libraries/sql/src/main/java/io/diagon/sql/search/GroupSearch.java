@@ -31,7 +31,8 @@ record GroupSearch(
                     .cluster()
                     .search(search.table().getName(), search.countBody(), false)
                     .total();
-            sink.test(Collections.nCopies(request.metrics().size(), total).toArray());
+            boolean _ = sink.test(
+                    Collections.nCopies(request.metrics().size(), total).toArray());
         } else {
             new GroupMerge(this, execution, sink).run();
         }

@@ -112,8 +112,8 @@ public record Search(
 
     /** The field in {@code key of ip(field)}, by which PPL compares addresses in the order of the engine. */
     Optional<Field> orderedAddress(RexNode expression) {
-        return Scalar.of(expression) instanceof Scalar function
-                        && function.name().equals("key of ip")
+        Scalar function = Scalar.of(expression);
+        return function != null && function.name().equals("key of ip")
                 ? completeField(((RexCall) expression).getOperands().getFirst())
                         .filter(field -> field.form() == Encoding.Form.IP)
                 : Optional.empty();

@@ -3,9 +3,11 @@ package io.diagon.sql.search;
 import static io.diagon.sql.search.Computation.UNSUPPORTED;
 
 import io.diagon.protocol.query.Step.Op;
+import io.diagon.sql.function.Buckets;
 import io.diagon.sql.function.Scalar;
 import io.diagon.sql.value.RelTypes;
 import io.diagon.sql.value.Type;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -26,8 +28,6 @@ final class TimeComputations {
 
     private static final Map<String, Long> UNITS =
             Map.of("millisecond", 1L, "second", SECOND, "minute", MINUTE, "hour", HOUR, "day", DAY, "week", WEEK);
-    private static final Map<String, Long> SPAN_UNITS =
-            Map.of("ms", 1L, "s", SECOND, "m", MINUTE, "h", HOUR, "d", DAY, "w", WEEK);
     private static final Set<String> OF_DATES = Set.of(
             "year",
             "quarter",
@@ -68,32 +68,38 @@ final class TimeComputations {
                         ? floor(all.number(first), all.number(operands.get(1)))
                         : RelTypes.typeOf(first) != Type.TIMESTAMP
                                 ? UNSUPPORTED
-                                : floor(all.millis(first), constant(operands.get(1)), SPAN_UNITS.get(text(last)), null);
+                                : floor(all.millis(first), constant(operands.get(1)), spanUnit(last), null);
             case "span from" ->
-                floor(
-                        all.millis(first),
-                        constant(operands.get(1)),
-                        SPAN_UNITS.get(text(operands.get(2))),
-                        all.time(last));
+                floor(all.millis(first), constant(operands.get(1)), spanUnit(operands.get(2)), all.time(last));
             case "datediff" ->
                 Computation.of(
                         Op.SUBTRACT,
                         all.time(first).with(Op.FLOOR_DIVIDE, DAY),
                         all.time(last).with(Op.FLOOR_DIVIDE, DAY));
-            case "timestampdiff" ->
-                UNITS.get(text(first)) instanceof Long unit
-                        ? Computation.of(Op.SUBTRACT, all.time(last), all.time(operands.get(1)))
-                                .with(Op.DIVIDE, unit)
-                        : UNSUPPORTED;
-            case "date_add", "date_sub" ->
-                UNITS.get(operands.size() == 2 ? "day" : text(last)) instanceof Long unit
-                        ? Computation.of(
+            case "timestampdiff" -> {
+                Long unit = UNITS.get(text(first));
+                yield unit == null
+                        ? UNSUPPORTED
+                        : Computation.of(Op.SUBTRACT, all.time(last), all.time(operands.get(1)))
+                                .with(Op.DIVIDE, unit);
+            }
+            case "date_add", "date_sub" -> {
+                Long unit = UNITS.get(operands.size() == 2 ? "day" : text(last));
+                yield unit == null
+                        ? UNSUPPORTED
+                        : Computation.of(
                                 function.equals("date_add") ? Op.ADD : Op.SUBTRACT,
                                 all.time(first),
-                                all.number(operands.get(1)).toLong().with(Op.MULTIPLY, unit))
-                        : UNSUPPORTED;
+                                all.number(operands.get(1)).toLong().with(Op.MULTIPLY, unit));
+            }
             default -> UNSUPPORTED;
         };
+    }
+
+    /** In milliseconds; null if the unit is shorter than one, or has no fixed length. */
+    private static @Nullable Long spanUnit(RexNode unit) {
+        Duration length = Buckets.LENGTHS.get(text(unit));
+        return length == null || length.toMillis() == 0 ? null : length.toMillis();
     }
 
     /** A call has the same result if its timestamps are rounded down to so many milliseconds. */

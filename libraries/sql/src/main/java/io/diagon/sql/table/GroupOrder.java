@@ -1,6 +1,8 @@
 package io.diagon.sql.table;
 
 import io.diagon.sql.run.Execution;
+import io.diagon.sql.run.Sort;
+import java.util.Collections;
 import java.util.List;
 import java.util.PriorityQueue;
 import java.util.stream.IntStream;
@@ -25,7 +27,7 @@ public final class GroupOrder {
         if (limit >= count) {
             return sorted(IntStream.range(0, count).boxed());
         }
-        PriorityQueue<Integer> kept = new PriorityQueue<>((one, other) -> compare(other, one));
+        PriorityQueue<Integer> kept = new PriorityQueue<>(Collections.reverseOrder(this::compare));
         for (int group = 0; group < count; group++) {
             if (group < limit) {
                 kept.add(group);
@@ -52,8 +54,7 @@ public final class GroupOrder {
             boolean lacksOne = columns[i].isNull(one);
             boolean lacksOther = columns[i].isNull(other);
             int sign = lacksOne || lacksOther
-                    ? Boolean.compare(lacksOne, lacksOther)
-                            * (keys[i].nullDirection == RelFieldCollation.NullDirection.FIRST ? -1 : 1)
+                    ? Sort.compareNulls(keys[i], lacksOne, lacksOther)
                     : keys[i].direction.isDescending()
                             ? columns[i].compare(other, one)
                             : columns[i].compare(one, other);

@@ -216,7 +216,8 @@ public abstract class Totals implements GroupColumn {
                 int group = groups[row];
                 if (group >= 0
                         && !all.nulls[row]
-                        && (best[group] < 0 || Long.compare(all.values[row], all.values[best[group]]) * sign > 0)) {
+                        && (best[group] < 0
+                                || Integer.signum(Long.compare(all.values[row], all.values[best[group]])) == sign)) {
                     best[group] = row;
                 }
             }

@@ -7,6 +7,7 @@ import java.time.LocalDateTime;
 import java.time.LocalTime;
 import java.time.OffsetDateTime;
 import java.time.ZoneOffset;
+import java.time.temporal.ChronoUnit;
 import java.util.function.IntUnaryOperator;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -67,5 +68,9 @@ public final class Times {
 
     public static LocalDateTime ofMillis(long millis) {
         return LocalDateTime.ofInstant(Instant.ofEpochMilli(millis), ZoneOffset.UTC);
+    }
+
+    public static boolean isWholeMillisecond(LocalDateTime time) {
+        return time.truncatedTo(ChronoUnit.MILLIS).equals(time);
     }
 }

@@ -15,6 +15,7 @@ import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
+import java.util.stream.Stream;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ObjectNode;
@@ -91,7 +92,8 @@ public final class LogsBenchmark {
         long written = io(server, "write_bytes");
         long start = System.nanoTime();
         AtomicLong next = new AtomicLong();
-        CompletableFuture<Long> end = CompletableFuture.allOf(write(endpoint, next), write(endpoint, next))
+        CompletableFuture<Long> end = CompletableFuture.allOf(
+                        Stream.generate(() -> write(endpoint, next)).limit(2).toArray(CompletableFuture<?>[]::new))
                 .thenApply(_ -> System.nanoTime());
         List<Double> dashboard = new ArrayList<>();
         do {
