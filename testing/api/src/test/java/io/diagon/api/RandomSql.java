@@ -5,7 +5,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
@@ -40,6 +42,7 @@ final class RandomSql {
         List.of("k", "i", "l", "f", "d", "t", "nanos").forEach(field -> VALUES.put(field + "1", VALUES.get(field)));
     }
 
+    private static final Pattern DECIMAL = Pattern.compile("-?\\d\\.\\d{11}e[-+]\\d+");
     private static final List<String> FIELDS = List.copyOf(VALUES.keySet());
 
     private final Random random = new Random(Suite.seed());
@@ -207,5 +210,18 @@ final class RandomSql {
                                 : cell.toString())
                         .collect(Collectors.joining(" ")));
         return (query.contains("ORDER BY") ? rows : rows.sorted()).toList();
+    }
+
+    /** Whether two results of {@link #rows} are equal. A sum depends on the order of its terms, so its last digit may round the other way. */
+    static boolean areEqual(List<String> one, List<String> other) {
+        String[] a = String.join(" | ", one).split(" ", -1);
+        String[] b = String.join(" | ", other).split(" ", -1);
+        return a.length == b.length
+                && IntStream.range(0, a.length)
+                        .allMatch(i -> a[i].equals(b[i])
+                                || (DECIMAL.matcher(a[i]).matches()
+                                        && DECIMAL.matcher(b[i]).matches()
+                                        && Math.abs(Double.parseDouble(a[i]) / Double.parseDouble(b[i]) - 1)
+                                                < 1.1e-11));
     }
 }

@@ -1,6 +1,7 @@
 package io.diagon.api;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatObject;
 
 import io.diagon.testing.Suite;
 import java.util.List;
@@ -40,10 +41,11 @@ class SecureSqlTest extends SecureClusterTest {
 
     @Test
     void aRestrictedUserGetsTheRowsOfAnIndexWithOnlyTheVisibleData() {
-        for (int i = 0; i < Suite.volume(40, 2000); i++) {
+        for (int i = 0; i < Suite.volume(40, 20_000); i++) {
             String text = i == 0 ? "SELECT * FROM whole" : random.query("whole");
-            assertThat(RandomSql.rows(text, query(reader, SqlTest.body(text))))
+            assertThatObject(RandomSql.rows(text, query(reader, SqlTest.body(text))))
                     .as(text)
+                    .usingEquals(RandomSql::areEqual)
                     .isEqualTo(RandomSql.rows(text, query(ADMIN, SqlTest.body(text.replace("whole", "visible")))));
         }
     }

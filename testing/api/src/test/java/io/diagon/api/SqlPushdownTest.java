@@ -83,7 +83,7 @@ class SqlPushdownTest extends SharedClusterTest {
         send("PUT", "/_cluster/settings", "{\"transient\": {\"*\": null}}");
         List<List<String>> computed = answers(queries, false);
         assertThat(IntStream.range(0, queries.size())
-                        .filter(i -> !pushed.get(i).equals(computed.get(i)))
+                        .filter(i -> !RandomSql.areEqual(pushed.get(i), computed.get(i)))
                         .limit(10)
                         .mapToObj(i ->
                                 "%s%n  %.200s%n  %.200s%n".formatted(queries.get(i), pushed.get(i), computed.get(i))))

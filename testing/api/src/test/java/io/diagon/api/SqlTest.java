@@ -66,6 +66,7 @@ class SqlTest extends SharedClusterTest {
         SELECT count(DISTINCT tags), max(since), min(name) FROM staff WHERE team = 'a' => [[2,"2021-06-01 00:00:00","Ann Lee"]]
         SELECT age FROM staff WHERE match(name, 'ann') OR age + 1 = 26 ORDER BY -age => [[30],[25]]
         SELECT sum(CASE WHEN big < 9 THEN big * big END) FROM staff => [[4]]
+        SELECT count(DISTINCT x) FROM (SELECT (floor - 2) * 0.0 AS x FROM teams LIMIT 5) t => [[1]]
         SELECT count(DISTINCT text), count(*) FROM many => [[2500,2500]]
         SELECT count(DISTINCT n) FROM many WHERE n >= 100 => [[2400]]
         SELECT name, highlight(name) FROM staff WHERE match(name, 'ann lee', operator='AND') => [["Ann Lee",["<em>Ann</em> <em>Lee</em>"]]]

@@ -12,6 +12,7 @@ import io.diagon.sql.value.Type;
 import io.diagon.sql.value.Values;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -64,7 +65,7 @@ final class HitValues {
                 1);
         return switch (value.getKindCase()) {
             case STRING_VALUE -> encoding.decode(value.getStringValue());
-            case DOUBLE_VALUE -> type == Type.FLOAT ? (double) (float) value.getDoubleValue() : value.getDoubleValue();
+            case DOUBLE_VALUE -> Objects.requireNonNull(Values.convert(value.getDoubleValue(), type));
             default -> encoding.decode(value.getLongValue());
         };
     }

@@ -31,7 +31,7 @@ public final class Values {
                 + (text.length() > MAX_QUOTED ? text.substring(0, MAX_QUOTED) + "…" : text) + "]");
     }
 
-    /** Converts each of several values. */
+    /** Converts each of several values. The result is never -0.0, as in the engine. So equal numbers are equal in sets too. */
     public static @Nullable Object convert(@Nullable Object value, Type type) {
         if (value == null || type == Type.STRUCT || type == Type.UNDEFINED) {
             return value;
@@ -42,8 +42,8 @@ public final class Values {
         return switch (type) {
             case BOOLEAN -> toBoolean(value);
             case INTEGER, LONG -> toLong(value);
-            case FLOAT -> (double) (float) toDouble(value);
-            case DOUBLE -> toDouble(value);
+            case FLOAT -> (float) toDouble(value) + 0.0;
+            case DOUBLE -> toDouble(value) + 0.0;
             case DATE -> Times.toTimestamp(value).toLocalDate();
             case TIME -> Times.toTimestamp(value).toLocalTime();
             case TIMESTAMP -> Times.toTimestamp(value);
