@@ -88,7 +88,12 @@ public record Result(List<Column> columns, List<Object[]> rows, long total, Stri
         Stream.concat(Stream.<Object[]>of(header), rows.stream()).forEach(row -> {
             for (int i = 0; i < row.length; i++) {
                 String cell = cell(row[i], columns.get(i));
-                cell = escapesFormulas && !cell.isEmpty() && "+-=@".indexOf(cell.charAt(0)) >= 0 ? "'" + cell : cell;
+                cell = escapesFormulas
+                                && !(row[i] instanceof Number)
+                                && !cell.isEmpty()
+                                && "+-=@\t\r".indexOf(cell.charAt(0)) >= 0
+                        ? "'" + cell
+                        : cell;
                 boolean needsQuotes =
                         cell.chars().anyMatch(each -> each == separator || each == '"' || each == '\n' || each == '\r');
                 memory.add(8L * (cell.length() + 1), "response");

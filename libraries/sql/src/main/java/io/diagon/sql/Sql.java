@@ -138,7 +138,7 @@ public record Sql(Request request, Cluster cluster) {
             return new Result(columns, shown, shown.size(), "", shown.size() < rows.size());
         }
         long returned = request.returned() + rows.size();
-        boolean isLast = rows.size() < paging.size || returned >= paging.total;
+        boolean isLast = rows.isEmpty() || returned >= paging.total;
         if (isLast) {
             cluster.closeScroll(paging.scrollId);
         }

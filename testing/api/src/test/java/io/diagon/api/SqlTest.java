@@ -41,6 +41,13 @@ class SqlTest extends SharedClusterTest {
                         "{\"age\": 25, \"note\": [\"short\", \"" + "long ".repeat(60) + "\"]}"));
         index("teams", List.of("{\"id\": \"a\", \"floor\": 1}", "{\"id\": \"c\", \"floor\": 3}"));
         fill("many", 0, 2500);
+        send("PUT", "/odd", """
+            {"mappings": {"_source": {"excludes": ["price"]}, "properties": {"ip": {"type": "ip"}, "zero": {"type": "double"}, "k": {"type": "keyword"},
+             "at": {"type": "geo_point"}, "huge": {"type": "unsigned_long"}, "price": {"type": "scaled_float", "scaling_factor": 100}}}}""");
+        index("odd", """
+            {"ip": "10.0.0.1", "zero": -0.0, "k": "ı", "at": [2, 1], "huge": 18446744073709551615, "price": 1.5}
+            {"ip": "9.0.0.1", "zero": 0.0, "k": "I"}
+            """.lines().toList());
         send("PUT", "/carts", "{\"mappings\": {\"properties\": {\"item\": {\"type\": \"nested\"}}}}");
         index("carts", """
             {"id": 1, "item": [{"name": "tea", "n": 1}, {"name": "jam", "n": 2}]}
@@ -67,6 +74,12 @@ class SqlTest extends SharedClusterTest {
         SELECT age FROM staff WHERE match(name, 'ann') OR age + 1 = 26 ORDER BY -age => [[30],[25]]
         SELECT sum(CASE WHEN big < 9 THEN big * big END) FROM staff => [[4]]
         SELECT count(DISTINCT x) FROM (SELECT (floor - 2) * 0.0 AS x FROM teams LIMIT 5) t => [[1]]
+        SELECT DISTINCT ip FROM odd WHERE ip BETWEEN '9.0.0.0' AND '10.0.0.255' ORDER BY ip => [["9.0.0.1"],["10.0.0.1"]]
+        SELECT min(ip), max(ip) FROM odd => [["9.0.0.1","10.0.0.1"]]
+        SELECT count(*) FROM odd WHERE zero = 0 AND zero >= 0 AND NOT zero < 0 => [[2]]
+        SELECT k LIKE 'i', at, huge FROM odd ORDER BY ip => [[true,null,null],[false,{"lat":1,"lon":2},1.8446744073709552E19]]
+        SELECT CAST(1.256 AS decimal(10, 2)), CAST('abc' AS varchar(2)), sum(CAST(age / 2.0 AS int)) FROM staff => [[1.26,"ab",47]]
+        SELECT id FROM teams WHERE EXISTS (SELECT 1 FROM staff WHERE team = id LIMIT 1 OFFSET 1) => [["a"]]
         SELECT count(DISTINCT text), count(*) FROM many => [[2500,2500]]
         SELECT count(DISTINCT n) FROM many WHERE n >= 100 => [[2400]]
         SELECT name, highlight(name) FROM staff WHERE match(name, 'ann lee', operator='AND') => [["Ann Lee",["<em>Ann</em> <em>Lee</em>"]]]
@@ -105,6 +118,9 @@ class SqlTest extends SharedClusterTest {
         SELECT repeat('ab', 9999999) => at most [1048576] characters
         SELECT age FROM staff WHERE match(name, 'lee') OR upper(team) = 'B' => a relevance function must be in WHERE
         SELECT repeat('a', 60) REGEXP '(.*a){30}b' => steps for one value
+        SELECT locate(concat(repeat('a', 1000), 'b'), repeat('a', 999999)) => steps for one value
+        SELECT max(CAST(big AS int)) FROM staff => out of range
+        SELECT sum(price) FROM odd => excludes a field from _source
         DELETE FROM staff => expected SELECT
         """)
     void aMistakeIsNamed(String query, String details) {

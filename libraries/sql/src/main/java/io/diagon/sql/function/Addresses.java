@@ -23,6 +23,12 @@ final class Addresses {
                 call -> Buckets.each(call, value -> InetAddresses.toAddrString(address(value))));
         // These texts have the order of the addresses.
         add(table, "key of ip", 1, Type.KEYWORD, call -> Buckets.each(call, value -> key(address(value))));
+        add(
+                table,
+                "ip of key",
+                1,
+                Type.KEYWORD,
+                call -> InetAddresses.toAddrString(address(call.text(0).replaceAll("(....)(?!$)", "$1:"))));
         add(table, "cidrmatch", 2, Type.BOOLEAN, call -> {
             Tuple<InetAddress, Integer> network = InetAddresses.parseCidr(call.text(1));
             BigInteger first = new BigInteger(key(network.v1()), 16);

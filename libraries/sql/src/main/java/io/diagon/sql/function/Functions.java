@@ -1,6 +1,7 @@
 package io.diagon.sql.function;
 
 import io.diagon.sql.value.Type;
+import io.diagon.sql.value.Values;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
@@ -29,7 +30,14 @@ public final class Functions {
         Extractions.define(this);
         Addresses.define(this);
         for (Type type : Type.values()) {
-            add("to " + type, 1, 1, type, call -> call.get(0));
+            add(
+                    "to " + type,
+                    1,
+                    1,
+                    type,
+                    call -> type == Type.INTEGER
+                            ? Buckets.each(call, value -> Math.toIntExact(Values.toLong(value)))
+                            : call.get(0));
         }
     }
 

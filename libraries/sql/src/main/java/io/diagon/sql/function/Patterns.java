@@ -23,25 +23,45 @@ public final class Patterns {
     private static final int CACHED = 200;
     private static final Map<String, Pattern> REGULAR = new ConcurrentHashMap<>();
     private static final Map<String, Pattern> LIKE = new ConcurrentHashMap<>();
-    private static final Map<String, Pattern> LIKE_WITH_CASE = new ConcurrentHashMap<>();
 
     private Patterns() {}
 
     /** Letters match in both cases, as in the {@code wildcard} query that OpenSearch makes of it. */
     public static boolean like(String text, String pattern) {
-        return compiled(LIKE, pattern, like -> Pattern.compile("(?iu)" + likeToRegex(like)))
-                .matcher(new CountedText(text))
-                .matches();
+        return likeWithCase(lowerCase(text), lowerCase(pattern));
+    }
+
+    /** Maps each character alone, as the engine does. */
+    private static String lowerCase(String text) {
+        StringBuilder lower = new StringBuilder(text.length());
+        for (int at = 0; at < text.length(); at = text.offsetByCodePoints(at, 1)) {
+            lower.appendCodePoint(Character.toLowerCase(text.codePointAt(at)));
+        }
+        return lower.toString();
+    }
+
+    /** Returns -1 if the text lacks the part. {@link String#indexOf} may need the product of both lengths, and the garbage collector waits for it. */
+    public static int indexOf(String text, String part, int from) {
+        if ((long) text.length() * part.length() <= MAX_READS) {
+            return text.indexOf(part, from);
+        }
+        Matcher matcher = matcher(Pattern.quote(part), text);
+        return from <= text.length() && matcher.find(from) ? matcher.start() : -1;
     }
 
     static boolean likeWithCase(String text, String pattern) {
-        return compiled(LIKE_WITH_CASE, pattern, like -> Pattern.compile(likeToRegex(like)))
+        return compiled(LIKE, pattern, like -> Pattern.compile(likeToRegex(like)))
                 .matcher(new CountedText(text))
                 .matches();
     }
 
     public static Matcher matcher(String regex, String text) {
         return compiled(REGULAR, regex, each -> UserPatterns.compile(each, 0)).matcher(new CountedText(text));
+    }
+
+    /** Keeps empty parts. */
+    static String[] split(String text, String separator) {
+        return compiled(REGULAR, Pattern.quote(separator), Pattern::compile).split(new CountedText(text), -1);
     }
 
     /** Returns a pattern of any kind, or fails if it is too long. */

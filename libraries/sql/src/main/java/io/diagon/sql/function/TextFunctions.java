@@ -36,7 +36,9 @@ final class TextFunctions {
         table.add("strcmp", 2, 2, Type.INTEGER, call -> Integer.signum(Values.compare(call.text(0), call.text(1))));
         table.add("locate, position", 2, 3, Type.INTEGER, call -> {
             String text = call.text(1);
-            int found = call.small(2, 1) < 1 ? -1 : text.indexOf(call.text(0), offset(text, call.small(2, 1) - 1));
+            int found = call.small(2, 1) < 1
+                    ? -1
+                    : Patterns.indexOf(text, call.text(0), offset(text, call.small(2, 1) - 1));
             return found < 0 ? 0 : text.codePointCount(0, found) + 1;
         });
         table.add("crc32", 1, 1, Type.LONG, call -> {
@@ -77,7 +79,7 @@ final class TextFunctions {
                 3,
                 call -> substring(call.text(0), call.small(1, 0), call.small(2, Integer.MAX_VALUE / 2)));
         text(table, "substring_index", 3, 3, call -> {
-            List<String> parts = List.of(call.text(0).split(Pattern.quote(call.text(1)), -1));
+            List<String> parts = List.of(Patterns.split(call.text(0), call.text(1)));
             int count = Math.clamp(call.whole(2), -parts.size(), parts.size());
             return String.join(
                     call.text(1),

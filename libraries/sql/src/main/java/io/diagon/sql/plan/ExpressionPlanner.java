@@ -44,6 +44,8 @@ public record ExpressionPlanner(
         Map<String, Expr> aliases,
         @Nullable Grouping grouping,
         boolean allowsWindows) {
+    public static final Set<String> COMPARISONS = Set.of("=", "<", "<=", ">", ">=", "between", "in");
+
     private static final Map<String, Type> CASTS = byNames(Map.of(
             "boolean bool", Type.BOOLEAN,
             "int integer short smallint byte tinyint", Type.INTEGER,
@@ -71,6 +73,10 @@ public record ExpressionPlanner(
         return new ExpressionPlanner(planning, scope, subqueries, otherAliases, otherGrouping, hasWindows);
     }
 
+    public AddressOrder addresses() {
+        return new AddressOrder(this);
+    }
+
     public RexNode condition(Expr expression) {
         return Expressions.condition(plan(expression));
     }
@@ -95,6 +101,7 @@ public record ExpressionPlanner(
                                 .map(with(Map.of(), grouping, allowsWindows)::plan))
                         .orElseThrow(() -> scope.unknown(name));
             case Expr.Subquery subquery -> subquery(subquery);
+            case Expr.Call call when addresses().isExtreme(call) -> addresses().extreme(call);
             case Expr.Call call when call.window() != null -> new Windows(this).plan(call, call.window());
             case Expr.Call call
             when NestedCalls.isCall(call) && planning.dialect().equals(Dialect.SQL) -> new NestedCalls(this).plan(call);
@@ -187,7 +194,9 @@ public record ExpressionPlanner(
                 name.equals("unix_timestamp") && call.arguments().isEmpty()
                         ? List.of(Expressions.literal(planning.now()))
                         : plan(call.arguments());
-        return scalar(call, arguments);
+        return scalar(
+                call,
+                COMPARISONS.contains(name) ? addresses().keys(call, arguments).orElse(arguments) : arguments);
     }
 
     /** Translates a call of a function of one row whose arguments are translated. */

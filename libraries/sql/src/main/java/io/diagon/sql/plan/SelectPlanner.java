@@ -2,9 +2,11 @@ package io.diagon.sql.plan;
 
 import io.diagon.sql.syntax.Expr;
 import io.diagon.sql.syntax.Select;
+import io.diagon.sql.value.RelTypes;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -32,6 +34,8 @@ final class SelectPlanner {
     private final Grouping grouping;
     private final Map<String, Expr> aliases = new HashMap<>();
     private final List<Select.Item> items = new ArrayList<>();
+    /** The positions of the keys of ORDER BY that are IP addresses. */
+    private final Set<Integer> sortedAddresses = new HashSet<>();
 
     SelectPlanner(QueryPlanner queries, Select.Core select, Relation input, @Nullable Scope outer) {
         this.select = select;
@@ -81,13 +85,30 @@ final class SelectPlanner {
             node = LogicalAggregate.create(node, List.of(), ImmutableBitSet.range(values.size()), null, List.of());
         }
         if (!order.isEmpty() || select.tail().offset() > 0 || select.tail().limit() >= 0) {
-            node = Relation.sort(
-                    node, order, select.tail().offset(), select.tail().limit());
+            node = sort(node, order);
         }
         Relation all = new Relation(node, columns);
-        return values.size() == columns.size()
+        return node.getRowType().getFieldCount() == columns.size()
                 ? all
                 : new Relation(Relation.project(node, all.references(columns.size()), Set.of()), columns);
+    }
+
+    /** Appends the keys of addresses. */
+    private RelNode sort(RelNode rows, List<RelFieldCollation> order) {
+        List<RexNode> columns = new ArrayList<>(RelTypes.REX.identityProjects(rows.getRowType()));
+        List<RelFieldCollation> keys = new ArrayList<>();
+        for (RelFieldCollation key : order) {
+            boolean isAddress = sortedAddresses.contains(key.getFieldIndex());
+            keys.add(isAddress ? key.withFieldIndex(columns.size()) : key);
+            if (isAddress) {
+                columns.add(AddressOrder.key(columns.get(key.getFieldIndex())));
+            }
+        }
+        return Relation.sort(
+                sortedAddresses.isEmpty() ? rows : Relation.project(rows, columns, Set.of()),
+                keys,
+                select.tail().offset(),
+                select.tail().limit());
     }
 
     private void expand(Select.Item item) {
@@ -133,12 +154,15 @@ final class SelectPlanner {
         Map<Integer, RelFieldCollation> keys = new LinkedHashMap<>();
         for (Expr.Order order : select.tail().order()) {
             Expr aliased = order.key() instanceof Expr.Name name ? aliases.get(name.toString()) : null;
-            RexNode key = expressions.plan(
-                    aliased != null ? aliased : byPosition(order.key()).orElse(order.key()));
+            Expr meant = aliased != null ? aliased : byPosition(order.key()).orElse(order.key());
+            RexNode key = expressions.plan(meant);
             if (!values.contains(key) && select.isDistinct()) {
                 throw plain.invalid(order.key(), "with DISTINCT, a key of ORDER BY must be in the select list");
             } else if (!values.contains(key)) {
                 values.add(key);
+            }
+            if (expressions.addresses().isAddress(meant, key)) {
+                sortedAddresses.add(values.indexOf(key));
             }
             keys.computeIfAbsent(
                     values.indexOf(key),

@@ -70,8 +70,10 @@ record Windows(ExpressionPlanner outer) {
 
     private static RexFieldCollation key(ExpressionPlanner inner, Expr.Order order) {
         SqlKind nulls = order.hasNullsFirst() ? SqlKind.NULLS_FIRST : SqlKind.NULLS_LAST;
+        RexNode key = inner.plan(order.key());
         return new RexFieldCollation(
-                inner.plan(order.key()), order.isDescending() ? Set.of(SqlKind.DESCENDING, nulls) : Set.of(nulls));
+                inner.addresses().isAddress(order.key(), key) ? AddressOrder.key(key) : key,
+                order.isDescending() ? Set.of(SqlKind.DESCENDING, nulls) : Set.of(nulls));
     }
 
     private static RexWindowBound bound(int rows) {

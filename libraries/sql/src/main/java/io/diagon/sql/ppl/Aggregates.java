@@ -84,12 +84,6 @@ final class Aggregates {
             Stream.ofNullable(second).map(pipe::expression).forEach(arguments::add);
             if (name.equals("list") || name.equals("values")) {
                 arguments.set(0, pipe.call("to keyword", arguments.getFirst()));
-            } else if (name.matches("min|max")
-                    && arguments.getFirst() instanceof Expr.Name field
-                    && PplDialect.isAddress(
-                            pipe.planner(), field, pipe.planner().plan(field))) {
-                function = name.equals("min") ? "earliest" : "latest";
-                arguments.add(pipe.call("key of ip", field));
             } else if (name.matches("sum|avg|var.*|std.*")
                     && arguments.getFirst() instanceof Expr.Name field
                     && pipe.type(field) == Type.KEYWORD) {

@@ -118,7 +118,7 @@ final class LogPatterns {
             for (int i = 1; i < constants.length; i++) {
                 int end = i == constants.length - 1
                         ? message.length() - constants[i].length()
-                        : message.indexOf(Patterns.checked(constants[i]), start + 1);
+                        : Patterns.indexOf(message, constants[i], start + 1);
                 if (end < start) {
                     break;
                 }

@@ -240,7 +240,7 @@ record Pipe(
         Map<Integer, RelFieldCollation> keys = new LinkedHashMap<>();
         for (Expr.Order each : order) {
             RexNode key = planner().plan(each.key());
-            boolean isAddress = PplDialect.isAddress(planner(), each.key(), key);
+            boolean isAddress = planner().addresses().isAddress(each.key(), key);
             int position = !isAddress && key instanceof RexInputRef column ? column.getIndex() : pipe.columns.size();
             pipe = position < columns.size()
                     ? pipe

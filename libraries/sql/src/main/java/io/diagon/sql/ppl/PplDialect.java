@@ -12,14 +12,12 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.calcite.rex.RexLiteral;
 import org.apache.calcite.rex.RexNode;
 
 /** The calls that differ from SQL. Where a number is needed, a text that is none is null. */
 record PplDialect(Lambdas lambdas) implements Dialect {
-    private static final Set<String> COMPARISONS = Set.of("=", "<", "<=", ">", ">=", "between", "in");
     private static final Set<String> ARITHMETIC = Set.of("add", "subtract", "multiply", "divide", "mod");
 
     @Override
@@ -29,7 +27,7 @@ record PplDialect(Lambdas lambdas) implements Dialect {
 
     @Override
     public Optional<RexNode> plan(ExpressionPlanner planner, Expr.Call call) {
-        if (COMPARISONS.contains(call.name()) || ARITHMETIC.contains(call.name())) {
+        if (ExpressionPlanner.COMPARISONS.contains(call.name()) || ARITHMETIC.contains(call.name())) {
             return Optional.of(operator(planner, call));
         }
         List<Expr> arguments = call.arguments();
@@ -78,27 +76,17 @@ record PplDialect(Lambdas lambdas) implements Dialect {
                 });
     }
 
-    static boolean isAddress(ExpressionPlanner planner, Expr expression, RexNode value) {
-        return expression instanceof Expr.Call call
-                ? call.name().equals("ip")
-                        || (call.name().equals("cast") && castType(call).equals("ip"))
-                : planner.label(expression, value).equals("ip");
-    }
-
     private static RexNode operator(ExpressionPlanner planner, Expr.Call call) {
         List<RexNode> operands = planner.plan(call.arguments());
         List<Type> types = operands.stream().map(RelTypes::typeOf).toList();
         if (call.name().equals("add") && types.equals(List.of(Type.KEYWORD, Type.KEYWORD))) {
             return Expressions.call(Functions.get("concat"), operands);
         }
-        if (COMPARISONS.contains(call.name())
-                && IntStream.range(0, operands.size())
-                        .anyMatch(i -> isAddress(planner, call.arguments().get(i), operands.get(i)))) {
-            return planner.scalar(
-                    call,
-                    operands.stream()
-                            .map(each -> Expressions.call("key of ip", each))
-                            .toList());
+        Optional<List<RexNode>> keys = ARITHMETIC.contains(call.name())
+                ? Optional.empty()
+                : planner.addresses().keys(call, operands);
+        if (keys.isPresent()) {
+            return planner.scalar(call, keys.get());
         }
         // The engine looks up a whole number among the terms of a field.
         boolean isLookup = Set.of("=", "in").contains(call.name())

@@ -40,7 +40,7 @@ final class Projection {
         return set(
                 name,
                 value,
-                PplDialect.isAddress(planner, expression, value) ? "ip" : planner.label(expression, value));
+                planner.addresses().isAddress(expression, value) ? "ip" : planner.label(expression, value));
     }
 
     /** The members of a replaced object come from the new value. */

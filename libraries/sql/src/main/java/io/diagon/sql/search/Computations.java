@@ -206,7 +206,13 @@ final class Computations {
             return value(expression);
         }
         return switch (type) {
-            case INTEGER, LONG, FLOAT, DOUBLE -> as(type, number(expression));
+            // The product overflows unless the number has 32 bits.
+            case INTEGER ->
+                number(expression)
+                        .toLong()
+                        .with(Op.MULTIPLY, 1L << Integer.SIZE)
+                        .with(Op.DIVIDE, 1L << Integer.SIZE);
+            case LONG, FLOAT, DOUBLE -> as(type, number(expression));
             case TIMESTAMP -> time(expression);
             case DATE -> millis(expression).floorTo(TimeComputations.DAY);
             default -> UNSUPPORTED;

@@ -25,6 +25,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.apache.calcite.rex.RexCall;
 import org.apache.calcite.rex.RexLiteral;
 import org.apache.calcite.rex.RexNode;
@@ -145,13 +146,16 @@ record Conditions(Search search) {
                             .map(time -> range(field, time, true, time, true))
                             .toList()));
         }
+        List<Object> terms = values.stream()
+                .flatMap(value -> value.equals(0.0) ? Stream.of(value, -0.0) : Stream.of(value))
+                .toList();
         return Optional.of(
-                values.size() == 1
-                        ? term(field.twin(), values.iterator().next())
+                terms.size() == 1
+                        ? term(field.twin(), terms.getFirst())
                         : Query.newBuilder()
                                 .setTerms(TermsQuery.newBuilder()
                                         .setField(field.twin())
-                                        .addAllValues(values.stream()
+                                        .addAllValues(terms.stream()
                                                 .map(Conditions::value)
                                                 .toList()))
                                 .build());
@@ -223,14 +227,21 @@ record Conditions(Search search) {
                 .setIncludeFrom(includesFrom)
                 .setIncludeTo(includesTo)
                 .setFormat(field.type() == Type.TIMESTAMP ? "strict_date_optional_time_nanos" : "");
-        Optional.ofNullable(from).map(Conditions::bound).ifPresent(range::setFrom);
-        Optional.ofNullable(to).map(Conditions::bound).ifPresent(range::setTo);
+        Optional.ofNullable(from).map(value -> bound(value, includesFrom)).ifPresent(range::setFrom);
+        Optional.ofNullable(to).map(value -> bound(value, !includesTo)).ifPresent(range::setTo);
         return Query.newBuilder().setRange(range).build();
     }
 
-    /** A time is a text, because {@code epoch_millis} rounds an upper bound before 1970 to the millisecond before it. */
-    private static Value bound(Object value) {
-        return value(value instanceof LocalDateTime time ? NANOSECONDS.format(time) : value);
+    /**
+     * A time is a text, because {@code epoch_millis} rounds an upper bound before 1970 to the millisecond before it.
+     *
+     * @param isBefore whether the range begins or ends before the value. The index has -0.0 before 0.0, and SQL has only one zero
+     */
+    private static Value bound(Object value, boolean isBefore) {
+        return value(
+                value instanceof LocalDateTime time
+                        ? NANOSECONDS.format(time)
+                        : isBefore && value.equals(0.0) ? (Object) (-0.0) : value);
     }
 
     private static Query term(String field, Object value) {

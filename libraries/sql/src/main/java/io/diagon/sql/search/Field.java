@@ -34,6 +34,8 @@ public record Field(
         /** The engine converts the values of the source, as for {@code fields} of a search. */
         FIELDS,
         SOURCE,
+        /** The mapping keeps it out of the source. A query that needs its values in the coordinator fails. */
+        EXCLUDED,
         /** The hit itself, such as its id. */
         HIT
     }
@@ -147,8 +149,24 @@ public record Field(
         return new Encoding(type, form, 1);
     }
 
+    /** The same field in an index whose source lacks it. */
+    Field withoutSource() {
+        return origin == Origin.DOC_VALUES
+                ? this
+                : new Field(name, type, label, Origin.EXCLUDED, path, twin, form, maxLength, false);
+    }
+
     Field asAlias(String alias) {
-        return new Field(alias, type, label, origin, path, twin, form, maxLength, alias.indexOf('.') < 0);
+        return new Field(
+                alias,
+                type,
+                label,
+                origin,
+                path,
+                twin,
+                form,
+                maxLength,
+                alias.indexOf('.') < 0 && origin != Origin.EXCLUDED);
     }
 
     /** Combines the fields with one name in two indices. If their types differ, the source gives the values, and no search can compare them. */
@@ -157,9 +175,12 @@ public record Field(
             return this;
         }
         Type wider = type.widest(other.type);
-        Origin common = origin == other.origin && type == other.type
-                ? origin
-                : wider == Type.TIMESTAMP ? Origin.FIELDS : Origin.SOURCE;
+        boolean isExcluded = origin == Origin.EXCLUDED || other.origin == Origin.EXCLUDED;
+        Origin common = isExcluded
+                ? Origin.EXCLUDED
+                : origin == other.origin && type == other.type
+                        ? origin
+                        : wider == Type.TIMESTAMP ? Origin.FIELDS : Origin.SOURCE;
         return new Field(
                 name,
                 wider,
@@ -169,6 +190,6 @@ public record Field(
                 label.equals(other.label) && twin.equals(other.twin) && form == other.form ? twin : "",
                 form,
                 Math.min(maxLength, other.maxLength),
-                isInStar);
+                isInStar && !isExcluded);
     }
 }

@@ -10,9 +10,12 @@ import io.diagon.sql.table.Encoding;
 import io.diagon.sql.value.JsonValues;
 import io.diagon.sql.value.Type;
 import io.diagon.sql.value.Values;
+import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.TreeMap;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -35,6 +38,10 @@ final class HitValues {
             row[i] = switch (field.origin()) {
                 case DOC_VALUES, FIELDS -> fetched(field);
                 case SOURCE -> fromSource(field);
+                case EXCLUDED ->
+                    throw Values.invalid(
+                            "the mapping excludes a field from _source, and the query cannot use doc values for it ["
+                                    + field.name() + "]");
                 case HIT -> ofHit(field.name());
             };
         }
@@ -75,9 +82,26 @@ final class HitValues {
             source = JsonValues.parse(hit.document().getSource());
         }
         Object value = JsonValues.at(source, field.path());
+        if (field.label().equals("geo_point") && value instanceof List<?> several) {
+            return points(several);
+        }
         return field.label().equals("nested") && value instanceof Map
                 ? List.of(value)
                 : Values.convert(value, field.type());
+    }
+
+    /** An array of a longitude and a latitude is one value. */
+    private static Object points(List<?> values) {
+        List<Object> points = new ArrayList<>();
+        for (Iterator<?> each = values.iterator(); each.hasNext(); ) {
+            Object next = each.next();
+            if (!(next instanceof Number)) {
+                points.add(next);
+            } else if (each.hasNext()) { // a single number at the end is an altitude
+                points.add(new TreeMap<>(Map.of("lon", next, "lat", each.next())));
+            }
+        }
+        return points.size() == 1 ? points.getFirst() : points;
     }
 
     private @Nullable Object ofHit(String name) {

@@ -6,6 +6,7 @@ import com.google.common.cache.LoadingCache;
 import io.diagon.dsl.FieldCatalog;
 import io.diagon.dsl.json.Json;
 import io.diagon.error.SearchException;
+import io.diagon.index.Wildcards;
 import io.diagon.protocol.cluster.IndexMetadata;
 import io.diagon.protocol.mapping.FieldMapping;
 import io.diagon.protocol.mapping.FieldType;
@@ -23,6 +24,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.apache.calcite.plan.RelOptAbstractTable;
 import org.jspecify.annotations.Nullable;
@@ -110,6 +112,7 @@ public final class IndexTable extends RelOptAbstractTable {
             });
             Map<String, Field> own = new HashMap<>();
             addFields("", mapping.getPropertiesList(), false, copyTargets, own);
+            own.replaceAll((_, field) -> isInSource(mapping, field.path()) ? field : field.withoutSource());
             aliases.forEach((alias, target) -> own.compute(
                     alias, (_, _) -> own.containsKey(target) ? own.get(target).asAlias(alias) : null));
             own.forEach((name, field) -> all.merge(name, field, Field::merge));
@@ -120,6 +123,17 @@ public final class IndexTable extends RelOptAbstractTable {
                         new HashMap<>(inStar).values().stream(),
                         all.values().stream().filter(field -> !field.isInStar()))
                 .toList();
+    }
+
+    /** A filter that names an object applies to all its members. */
+    private static boolean isInSource(IndexMapping mapping, String path) {
+        Predicate<String> covers =
+                pattern -> Wildcards.matches(pattern, path) || Wildcards.matches(pattern + ".*", path);
+        List<String> includes = mapping.getSourceFilter().getIncludesList();
+        return (!mapping.hasSourceEnabled() || mapping.getSourceEnabled())
+                && mapping.getSourceFilter().getExcludesList().stream().noneMatch(covers)
+                && (includes.isEmpty()
+                        || includes.stream().anyMatch(covers.or(pattern -> pattern.startsWith(path + "."))));
     }
 
     private static void addFields(

@@ -31,7 +31,8 @@ public record Scan(Search search, List<Field> columns) implements Operator {
         SearchBody.Builder body = body();
         Execution.Paging paging = execution.paging();
         if (paging != null) {
-            body.getShardBuilder().setSize(paging.size);
+            body.getShardBuilder()
+                    .setSize(Math.min(paging.size, search.table().limit(IndexSettings.MAX_RESULT_WINDOW)));
             Cluster.Page page = paging.scrollId.isEmpty()
                     ? cluster.search(indices, body.build(), true)
                     : cluster.nextPage(paging.scrollId);

@@ -110,7 +110,7 @@ public record Search(
                 : Optional.empty();
     }
 
-    /** The field in {@code key of ip(field)}, by which PPL compares addresses in the order of the engine. */
+    /** The field in {@code key of ip(field)}, by which a query compares addresses in the order of the engine. */
     Optional<Field> orderedAddress(RexNode expression) {
         Scalar function = Scalar.of(expression);
         return function != null && function.name().equals("key of ip")

@@ -116,10 +116,22 @@ final class CallParser {
         if (name.equals("cast")) {
             Expr value = expressions.parse();
             tokens.expect("as");
+            String typeName = tokens.peek().lowerCase();
             Expr type = keyword();
-            if (!tokens.accept("precision") && tokens.accept("(")) {
-                tokens.list(expressions::count);
-                tokens.expect(")");
+            if (tokens.accept("precision") || !tokens.accept("(")) {
+                return List.of(value, type);
+            }
+            List<Integer> sizes = tokens.list(expressions::count);
+            tokens.expect(")");
+            boolean isText = typeName.endsWith("char");
+            if (isText || typeName.equals("decimal") || typeName.equals("numeric")) {
+                long size = isText ? sizes.getFirst() : sizes.size() > 1 ? sizes.get(1) : 0;
+                value = new Expr.Call(
+                        isText ? "left" : "round",
+                        List.of(
+                                new Expr.Call("cast", List.of(value, type), value.offset()),
+                                new Expr.Literal(size, value.offset())),
+                        value.offset());
             }
             return List.of(value, type);
         }

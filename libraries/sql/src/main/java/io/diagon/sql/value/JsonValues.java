@@ -3,27 +3,56 @@ package io.diagon.sql.value;
 import com.google.protobuf.ByteString;
 import io.diagon.dsl.json.DocumentJson;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
-import tools.jackson.databind.DeserializationFeature;
-import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.JsonToken;
+import tools.jackson.core.ObjectReadContext;
 
 /** Reads documents as values. */
 public final class JsonValues {
-    private static final JsonMapper JSON = JsonMapper.builder(DocumentJson.FACTORY.copy())
-            .enable(DeserializationFeature.USE_LONG_FOR_INTS)
-            .build();
-
     private JsonValues() {}
 
-    /** Returns maps and lists. */
-    public static Object parse(ByteString source) {
-        return source.isEmpty() ? Map.of() : JSON.readValue(source.newInput(), Object.class);
+    /** Returns maps and lists. A whole number is a long, or a double if it is too large for that. */
+    public static @Nullable Object parse(ByteString source) {
+        try (JsonParser json = DocumentJson.FACTORY.createParser(ObjectReadContext.empty(), source.toByteArray())) {
+            return json.nextToken() == null ? Map.of() : read(json);
+        }
+    }
+
+    /** The parser limits the depth. */
+    private static @Nullable Object read(JsonParser json) {
+        return switch (json.currentToken()) {
+            case START_OBJECT -> {
+                Map<String, @Nullable Object> object = new LinkedHashMap<>();
+                for (String name = json.nextName(); name != null; name = json.nextName()) {
+                    json.nextToken();
+                    object.put(name, read(json));
+                }
+                yield object;
+            }
+            case START_ARRAY -> {
+                List<@Nullable Object> array = new ArrayList<>();
+                while (json.nextToken() != JsonToken.END_ARRAY) {
+                    array.add(read(json));
+                }
+                yield array;
+            }
+            case VALUE_NUMBER_INT ->
+                json.getNumberType() == JsonParser.NumberType.BIG_INTEGER
+                        ? (Object) json.getDoubleValue()
+                        : (Object) json.getLongValue();
+            case VALUE_NUMBER_FLOAT -> json.getDoubleValue();
+            case VALUE_TRUE, VALUE_FALSE -> json.getBooleanValue();
+            case VALUE_NULL -> null;
+            default -> json.getString();
+        };
     }
 
     /** Returns null, the one value or the list of all values at a path. Names may have dots, and arrays may be at any level. */
-    public static @Nullable Object at(Object document, String path) {
+    public static @Nullable Object at(@Nullable Object document, String path) {
         List<Object> found = new ArrayList<>();
         collect(document, path, found);
         return found.isEmpty() ? null : found.size() == 1 ? found.getFirst() : found;
