@@ -92,6 +92,10 @@ final class SourceOptions {
         JsonNode settings = old.get("/_snapshot/" + RemoteCluster.escape(repository))
                 .path(repository)
                 .path("settings");
+        if (!settings.has("bucket") && !settings.path("location").asString("").startsWith("/")) {
+            throw new MigrationFailure("--snapshot needs the directory of the repository [" + repository
+                    + "], because the old cluster shows no absolute location");
+        }
         Map<String, String> s3 = new HashMap<>(s3Settings);
         Stream.of("endpoint", "region", "protocol")
                 .filter(settings::has)
@@ -100,7 +104,7 @@ final class SourceOptions {
                 settings.has("bucket")
                         ? "s3://" + settings.path("bucket").asString() + "/"
                                 + settings.path("base_path").asString("")
-                        : settings.path("location").asString(repository),
+                        : settings.path("location").asString(),
                 s3);
     }
 }

@@ -5,12 +5,13 @@ import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Predicate;
+import java.util.function.ToDoubleFunction;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 
 /**
  * Compares two responses to a search. Each tolerance has the name of an entry in the list of known differences of {@code testing/comparison}. Hits that
- * rank equally may have any order, so hits at both ends of the page may differ if they rank equally.
+ * rank equally may have any order, so hits at both ends of a page may differ if they rank equally, and the page lacks some matches.
  */
 public final class AnswerComparison {
     /** For exact values: floating-point sums depend on the order of their parts. */
@@ -18,13 +19,30 @@ public final class AnswerComparison {
     /** For percentiles and cardinality, which are approximate. */
     public static final double APPROXIMATE = 0.05;
 
-    private final double tolerance;
+    /** Below this size, the rounding of a sum is far less than 1. */
+    private static final double MAX_EXACT_WHOLE = 1e13;
+
+    /** By the path of a number. */
+    private final ToDoubleFunction<String> tolerance;
+
     private final double scoreTolerance;
     private final Predicate<String> tolerates;
     private final Set<String> notCompared = new HashSet<>();
 
     /** Members of a hit that {@link #ranksLike} compares or that name a node. */
     private final Set<String> notComparedInHits = new HashSet<>(Set.of("_score", "sort", "_node"));
+
+    /** Tolerates all known differences. Only the aggregations with these names are approximate. */
+    AnswerComparison(Set<String> estimates) {
+        this(
+                path -> path.contains("aggregations.")
+                                && estimates.stream()
+                                        .anyMatch(name ->
+                                                path.contains("." + name + ".") || path.contains("#" + name + "."))
+                        ? APPROXIMATE
+                        : EXACT,
+                _ -> true);
+    }
 
     /** Tolerates all known differences. */
     public AnswerComparison(double tolerance) {
@@ -36,8 +54,15 @@ public final class AnswerComparison {
      * @param tolerates whether the known difference with this name is tolerated
      */
     public AnswerComparison(double tolerance, Predicate<String> tolerates) {
-        this.tolerance =
-                tolerates.test(tolerance > EXACT ? "approximate-aggregations" : "last-digits-of-sums") ? tolerance : 0;
+        this(
+                _ -> tolerates.test(tolerance > EXACT ? "approximate-aggregations" : "last-digits-of-sums")
+                        ? tolerance
+                        : 0,
+                tolerates);
+    }
+
+    private AnswerComparison(ToDoubleFunction<String> tolerance, Predicate<String> tolerates) {
+        this.tolerance = tolerance;
         this.scoreTolerance = tolerates.test("last-digits-of-scores") ? 1e-5 : 0;
         this.tolerates = tolerates;
         if (tolerates.test("meta-of-empty-filters")) {
@@ -87,6 +112,8 @@ public final class AnswerComparison {
         if (theirHits.size() != ours.path("hits").size()) {
             return "the number of " + path;
         }
+        boolean hasAllMatches = theirs.at("/total/relation").asString("").equals("eq")
+                && theirs.at("/total/value").asLong(-1) == theirHits.size();
         Map<String, JsonNode> byId = new HashMap<>();
         for (JsonNode hit : theirHits) {
             byId.put(identity(hit), hit);
@@ -103,7 +130,9 @@ public final class AnswerComparison {
             }
             JsonNode same = byId.get(identity(hit));
             if (same == null) {
-                if (!ranksLike(theirHits.get(0), hit) && !ranksLike(theirHits.get(theirHits.size() - 1), hit)) {
+                if (hasAllMatches
+                        || (!ranksLike(theirHits.get(0), hit)
+                                && !ranksLike(theirHits.get(theirHits.size() - 1), hit))) {
                     return path + "." + i;
                 }
                 continue;
@@ -167,8 +196,7 @@ public final class AnswerComparison {
     @Nullable
     String values(String path, JsonNode theirs, JsonNode ours) {
         if (theirs.isNumber() && ours.isNumber()) {
-            double allowed = path.endsWith("score") ? scoreTolerance : tolerance;
-            return close(theirs.asDouble(), ours.asDouble(), allowed) ? null : path + " " + theirs + " and " + ours;
+            return areEqualNumbers(path, theirs, ours) ? null : path + " " + theirs + " and " + ours;
         }
         if (path.endsWith(".options") && tolerates.test("order-of-equal-suggestions")) {
             return options(path, theirs, ours);
@@ -200,6 +228,19 @@ public final class AnswerComparison {
         return theirs.isObject()
                 ? members(path, theirs, ours, notCompared)
                 : theirs.equals(ours) ? null : path + " " + theirs + " and " + ours;
+    }
+
+    /** A source has the digits that were sent, and a whole number has no error of rounding. */
+    private boolean areEqualNumbers(String path, JsonNode theirs, JsonNode ours) {
+        boolean isInSource = path.contains("._source.");
+        double allowed = isInSource ? 0 : path.endsWith("score") ? scoreTolerance : tolerance.applyAsDouble(path);
+        if (allowed <= EXACT && theirs.isIntegralNumber() && ours.isIntegralNumber()) {
+            return theirs.bigIntegerValue().equals(ours.bigIntegerValue());
+        }
+        double one = theirs.asDouble();
+        double other = ours.asDouble();
+        boolean areWhole = one % 1 == 0 && other % 1 == 0 && Math.abs(one) < MAX_EXACT_WHOLE;
+        return close(one, other, allowed <= EXACT && areWhole ? 0 : allowed);
     }
 
     private @Nullable String members(String path, JsonNode theirs, JsonNode ours, Set<String> leftOut) {

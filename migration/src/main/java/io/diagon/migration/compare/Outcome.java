@@ -5,8 +5,10 @@ import io.diagon.client.Response;
 import java.nio.charset.StandardCharsets;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
@@ -44,8 +46,9 @@ record Outcome(Verdict verdict, String detail) {
             "_scroll_id",
             "phase_took");
 
-    private static final Pattern APPROXIMATE =
-            Pattern.compile("\"(cardinality|percentiles|percentile_ranks|median_absolute_deviation)\"");
+    /** Finds the name of an approximate aggregation. */
+    private static final Pattern APPROXIMATE = Pattern.compile(
+            "\"([^\"]++)\":\\{(?:\"meta\":\\{[^}]*+},)?\"(?:cardinality|percentiles|percentile_ranks|median_absolute_deviation)\"");
 
     Outcome {
         detail = detail.length() > MAX_DETAIL ? detail.substring(0, MAX_DETAIL) + "…" : detail;
@@ -106,9 +109,9 @@ record Outcome(Verdict verdict, String detail) {
             return new Outcome(Verdict.REFUSED, ours.path("$error").asString());
         }
         String body = request.body();
-        boolean hasEstimates = APPROXIMATE.matcher(body).find();
-        AnswerComparison comparison =
-                new AnswerComparison(hasEstimates ? AnswerComparison.APPROXIMATE : AnswerComparison.EXACT);
+        Set<String> estimates =
+                APPROXIMATE.matcher(body).results().map(match -> match.group(1)).collect(Collectors.toSet());
+        AnswerComparison comparison = new AnswerComparison(estimates);
         // The order of the index is that of the segments.
         boolean ignoresRanks =
                 body.matches("(?s).*\"sort\":[^]]*\"_doc\".*") || request.path().contains("sort=_doc");
@@ -119,31 +122,35 @@ record Outcome(Verdict verdict, String detail) {
         boolean isScored = theirs.findValues("_score").stream().anyMatch(JsonNode::isNumber);
         return isScored && difference(comparison, theirs, ours, true) == null && hasDeletions.getAsBoolean()
                 ? new Outcome(Verdict.EQUAL_BUT_SCORES, difference)
-                : new Outcome(Verdict.DIFFERENT, (hasEstimates ? "the request has estimates: " : "") + difference);
+                : new Outcome(
+                        Verdict.DIFFERENT, (estimates.isEmpty() ? "" : "the request has estimates: ") + difference);
     }
 
     private static @Nullable String difference(
             AnswerComparison comparison, JsonNode theirs, JsonNode ours, boolean ignoresRanks) {
-        JsonNode one = normalize(theirs.deepCopy(), ignoresRanks);
-        JsonNode other = normalize(ours.deepCopy(), ignoresRanks);
+        JsonNode one = normalize(theirs.deepCopy(), ignoresRanks, false);
+        JsonNode other = normalize(ours.deepCopy(), ignoresRanks, false);
         return one.path("hits").has("hits")
                 ? comparison.difference(one, other)
                 : comparison.values("response", one, other);
     }
 
-    private static JsonNode normalize(JsonNode json, boolean ignoresRanks) {
+    /** @param isInAggregation outside of its hits, a user has chosen the names of the members */
+    private static JsonNode normalize(JsonNode json, boolean ignoresRanks, boolean isInAggregation) {
         if (json instanceof ObjectNode object) {
-            object.remove(INCIDENTAL);
+            if (!isInAggregation || object.has("_index")) {
+                object.remove(INCIDENTAL);
+            }
             if (ignoresRanks && object.has("_index")) {
                 object.remove(List.of("_score", "sort"));
             }
             object.forEachEntry((name, member) -> {
                 if (!name.equals("_source")) {
-                    normalize(member, ignoresRanks);
+                    normalize(member, ignoresRanks, isInAggregation || name.equals("aggregations"));
                 }
             });
         } else {
-            json.forEach(element -> normalize(element, ignoresRanks));
+            json.forEach(element -> normalize(element, ignoresRanks, isInAggregation));
         }
         return json;
     }

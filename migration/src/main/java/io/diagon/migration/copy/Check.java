@@ -1,31 +1,45 @@
 package io.diagon.migration.copy;
 
 import io.diagon.client.RemoteCluster;
+import io.diagon.client.Response;
 import io.diagon.migration.destination.Installer;
 import io.diagon.migration.destination.TargetIndex;
 import io.diagon.migration.metadata.Catalog;
+import io.diagon.migration.metadata.ClusterMetadata;
 import io.diagon.migration.metadata.Definition;
 import io.diagon.migration.metadata.Finding;
 import io.diagon.migration.metadata.Kind;
 import io.diagon.migration.metadata.OldIndex;
 import io.diagon.migration.metadata.Report;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
 /** Offers all definitions of the old cluster to an empty Diagon that exists only for this. */
 public final class Check {
+    private static final Set<Kind> TEMPLATES = Set.of(Kind.COMPONENT_TEMPLATE, Kind.INDEX_TEMPLATE, Kind.TEMPLATE);
+
     private final Installer trial;
     private final @Nullable RemoteCluster target;
 
-    /** @param target null: none. It is only read, to find names that it has already */
+    /** @param target null: none. It is only read, to find its templates and the names that it has already */
     public Check(RemoteCluster trial, @Nullable RemoteCluster target) {
         this.trial = new Installer(trial);
         this.target = target;
     }
 
     public void run(Catalog catalog, Report report) {
+        if (target != null) { // its templates apply to the new indices
+            new ClusterMetadata(target.get("/_cluster/state/metadata").path("metadata"))
+                    .definitions().stream()
+                            .filter(own -> TEMPLATES.contains(own.kind()))
+                            .sorted(Comparator.comparing(Definition::kind))
+                            .forEach(trial::put);
+        }
         Installer.inOrder(catalog, this::offer, this::offer, report);
     }
 
@@ -33,7 +47,28 @@ public final class Check {
         Finding kept = Finding.accepted(definition.kind(), definition.name(), List.of(Installer.KEPT));
         // Built-in roles and the user admin exist in every Diagon.
         Finding finding = trial.exists(definition.kind(), definition.name()) ? kept : trial.put(definition);
+        if (definition.kind() == Kind.SCRIPT && !finding.isBlocking()) {
+            finding = findCompileError(definition).orElse(finding);
+        }
         return target != null && new Installer(target).exists(definition.kind(), definition.name()) ? kept : finding;
+    }
+
+    /** A stored script does not name its context, and is compiled only at its use. So it works if it compiles in any context. */
+    private Optional<Finding> findCompileError(Definition script) {
+        if (!script.body().at("/script/lang").asString("").equals("painless")) {
+            return Optional.empty();
+        }
+        String reason = "";
+        for (JsonNode context : trial.diagon().get("/_script_context").path("contexts")) {
+            String name = context.path("name").asString();
+            Response response = trial.diagon().send("PUT", Kind.SCRIPT.path(script.name()) + "/" + name, script.body());
+            if (response.isOk()) {
+                return Optional.empty();
+            }
+            reason = name.equals("field") ? response.reason() : reason;
+        }
+        return Optional.of(
+                Finding.blocks(Kind.SCRIPT, script.name(), "it compiles in no context. As a script field: " + reason));
     }
 
     /** The index is deleted at once, so that one node can check thousands. */

@@ -109,7 +109,7 @@ public final class Follow {
         if (catalog.indices().isEmpty() && !deleted.isEmpty()) {
             System.out.println("The old cluster has no index left, so Diagon keeps its own.");
         } else {
-            deleted.forEach(this::delete);
+            deleted.forEach(copy -> delete(copy, "has deleted it"));
         }
         workers.forEach(target.indices(), TargetIndex::resume);
         workers.forEach(
@@ -230,6 +230,13 @@ public final class Follow {
             target.pausePolicies();
         }
         Set<String> names = all.indices().stream().map(OldIndex::name).collect(Collectors.toSet());
+        Set<String> aliasNames = catalog.indices().stream()
+                .flatMap(index -> index.aliases().propertyNames().stream())
+                .collect(Collectors.toSet());
+        target.indices().stream()
+                .filter(copy -> aliasNames.contains(copy.name())
+                        && copy.start().orElseThrow().cluster().equals(all.cluster()))
+                .forEach(copy -> delete(copy, "has replaced it by an alias"));
         deleted = target.indices().stream()
                 .filter(copy -> !names.contains(copy.name())
                         && copy.start().orElseThrow().cluster().equals(all.cluster()))
@@ -288,7 +295,7 @@ public final class Follow {
             if (!start.cluster().equals(catalog.cluster())) {
                 return Finding.blocks(Kind.INDEX, index.name(), "Diagon has a copy of another index with this name");
             }
-            delete(copy);
+            delete(copy, "has created it again. The new index is copied next");
         }
         writable.remove(index.name());
         Finding finding = copy.begin(
@@ -299,12 +306,12 @@ public final class Follow {
         return finding;
     }
 
-    private void delete(TargetIndex copy) {
+    private void delete(TargetIndex copy, String reason) {
         if (copy.isIntact()) {
             copy.suspend(TargetIndex.FOR_WRITES);
             new Installer(target.diagon())
                     .deleteIndex(copy.name(), copy.start().orElseThrow().dataStream());
-            System.out.println("Deleted [" + copy.name() + "], as the old cluster has.");
+            System.out.println("Deleted [" + copy.name() + "], because the old cluster " + reason + ".");
         }
         copy.forget();
     }

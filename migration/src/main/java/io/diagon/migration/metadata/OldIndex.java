@@ -76,7 +76,7 @@ public record OldIndex(Definition definition, JsonNode settings, JsonNode aliase
             return Optional.of(
                     selection.allowsPartial(this)
                             ? Finding.accepted(Kind.INDEX, name(), List.of(loss))
-                            : Finding.blocks(Kind.INDEX, name(), loss + ". --allow-partial copies the rest"));
+                            : Finding.blocks(Kind.INDEX, name(), loss + ". copy --allow-partial moves the rest"));
         }
         return setting("index.derived_source.enabled").equals("true")
                 ? Optional.of(Finding.accepted(

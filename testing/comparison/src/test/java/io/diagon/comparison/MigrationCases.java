@@ -107,6 +107,7 @@ abstract class MigrationCases {
     @Test
     void followRepeatsWritesUpdatesDeletesAndNewIndices() throws Exception {
         old.put("/odd-short-lived/_doc/1", "{}");
+        old.put("/odd-replaced/_doc/1", "{}");
         MigrateProcess.run(
                 0,
                 home,
@@ -132,10 +133,12 @@ abstract class MigrationCases {
         }
         documents.write("odd", 100);
         old.put("/odd-new/_alias/late", "");
+        old.ok("DELETE", "/odd-replaced", "");
+        old.put("/odd-new/_alias/odd-replaced", "");
         old.put("/odd/_mapping", "{\"properties\": {\"unused\": {\"type\": \"ip\"}}}");
         assertThat(MigrateProcess.run(0, home, "follow", "--finish", "--from", old.base(), "--to", diagon.base()))
                 .contains(" equal");
-        assertEqualDocuments(List.of("odd", "odd-sorted", "late"));
+        assertEqualDocuments(List.of("odd", "odd-sorted", "late", "odd-replaced"));
         assertThat(diagon.get("/odd/_mapping").findValue("unused")).isNotNull();
         assertThat(diagon.text("GET", "/_cat/indices?expand_wildcards=all", ""))
                 .doesNotContain("short-lived", ".migration");

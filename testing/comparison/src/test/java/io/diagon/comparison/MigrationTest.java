@@ -109,6 +109,9 @@ class MigrationTest extends MigrationCases {
                 "/bad-analyzer",
                 "{\"mappings\": {\"properties\": {\"t\": {\"type\": \"text\", \"analyzer\": \"lithuanian\"}}}}");
         old.put("/bad-setting", "{\"settings\": {\"max_slices_per_pit\": 3}}");
+        old.put("/_scripts/bad-script", "{\"script\": {\"lang\": \"painless\", \"source\": \"new Formatter()\"}}");
+        old.put("/bad-name", "");
+        diagon.put("/_index_template/streams", "{\"index_patterns\": [\"bad-name\"], \"data_stream\": {}}");
         Map<String, String> responses = new HashMap<>(PLUGINS);
         responses.put("/_plugins/_security/api/roles", """
             {"reader": {"reserved": false, "hidden": false, "static": false, "cluster_permissions": [], "tenant_permissions": [],
@@ -119,12 +122,24 @@ class MigrationTest extends MigrationCases {
         Path users = Files.writeString(home.resolve("users.yml"), "ann:\n  hash: \"$2y$12$" + "a".repeat(53) + "\"\n");
         try (Relay relay = withPlugins(responses, text -> text.replace("lithuanian", "ik_max_word"))) {
             assertThat(MigrateProcess.run(
-                            1, home, "check", "--from", relay.url(), "--index", "bad-*,odd", "--users", users))
+                            1,
+                            home,
+                            "check",
+                            "--from",
+                            relay.url(),
+                            "--to",
+                            diagon.base(),
+                            "--index",
+                            "bad-*,odd",
+                            "--users",
+                            users))
                     .containsPattern("blocks +feature +monitors")
                     .containsPattern("blocks +index +bad-source: _source is disabled")
                     .containsPattern("blocks +index +bad-fields: .*secret")
                     .containsPattern("blocks +index +bad-analyzer: .*ik_max_word")
                     .containsPattern("changed +index +bad-setting: drops index.max_slices_per_pit")
+                    .containsPattern("blocks +index +bad-name: .*data streams")
+                    .containsPattern("blocks +script +bad-script")
                     .containsPattern("blocks +user +bob")
                     .containsPattern("works +user +ann")
                     .containsPattern("works +role +reader")
@@ -136,6 +151,7 @@ class MigrationTest extends MigrationCases {
                 .contains("bad-source", "No document was copied");
         assertThat(diagon.get("/_cat/indices?format=json")).isEmpty();
         old.ok("DELETE", "/bad-*", "");
+        old.ok("DELETE", "/_scripts/bad-script", "");
     }
 
     @Tag("full")
