@@ -6,6 +6,7 @@ import io.diagon.datanode.repository.Manifest;
 import io.diagon.datanode.shard.IndexShard;
 import io.diagon.engine.EngineView;
 import io.diagon.engine.ViewFiles;
+import io.diagon.protocol.cluster.IndexMetadata;
 import io.diagon.protocol.lifecycle.Split;
 import io.diagon.protocol.shard.EngineStats;
 import io.diagon.protocol.view.ShardView;
@@ -33,11 +34,15 @@ final class UploadSchedule {
 
     private long agingSince = System.nanoTime();
 
+    /** The index at the last upload of an idle shard. An idle shard that starts here assumes the present one, which spares it a request. */
+    private volatile IndexMetadata idleIndex;
+
     UploadSchedule(IndexShard shard, PrimaryGroup group, Uploader uploader, WorkerPool pool) {
         this.shard = shard;
         this.group = group;
         this.uploader = uploader;
         this.pool = pool;
+        this.idleIndex = shard.index();
     }
 
     boolean belongsTo(PrimaryGroup other) {
@@ -51,11 +56,12 @@ final class UploadSchedule {
 
     /** @param hasMaster without one the shard must not ask to become idle, because its next write would wait for one */
     void run(boolean hasMaster) {
-        Map<String, String> settings = shard.index().getSettingsMap();
+        IndexMetadata index = shard.index();
+        Map<String, String> settings = index.getSettingsMap();
         Duration interval = IndexSettings.UPLOAD_INTERVAL.in(settings);
         Duration idleAfter = IndexSettings.IDLE_AFTER.in(settings);
         if (shard.remote().isIdle()) {
-            whileIdle();
+            whileIdle(index);
             return;
         }
         if (behindSince == null
@@ -68,6 +74,7 @@ final class UploadSchedule {
         shard.remote().resume();
         ShardView view = shard.engine().describe();
         if (manifest.has(view)
+                && !manifest.lacksDefinition(index, shard.id().getNumber())
                 && view.getCheckpoint() == shard.replicationState().maxSeqNo()) {
             behindSince = null;
         } else {
@@ -83,14 +90,20 @@ final class UploadSchedule {
             agingSince = System.nanoTime();
         }
         if (isQuiet) {
+            idleIndex = index;
             pool.run(shard.maintenance()::flush);
             group.idle().markIdle(manifest.view().getCheckpoint(), idleAfter);
         }
     }
 
-    /** An idle shard has work only after a change of its settings. */
+    /** An idle shard has work only after a change of its index. */
     boolean hasWork() {
-        return !shard.remote().isIdle() || mustWake() || hasFilesToRelease();
+        return !shard.remote().isIdle() || mustWake() || hasFilesToRelease() || isRedefined();
+    }
+
+    private boolean isRedefined() {
+        return shard.id().getNumber() == 0
+                && !Manifest.definitionOf(idleIndex).equals(Manifest.definitionOf(shard.index()));
     }
 
     private boolean mustWake() {
@@ -102,13 +115,17 @@ final class UploadSchedule {
         return shard.settings().isPartial() && stats.getStoreBytes() > stats.getRemoteBytes();
     }
 
-    /** A merge may have ended after the mark. Its segment needs an upload, which adds no operation. */
-    private void whileIdle() {
+    /** A merge may have ended after the mark. Its segment needs an upload, which adds no operation. So does a new definition. */
+    private void whileIdle(IndexMetadata index) {
         if (mustWake()) {
             group.idle().wake();
         } else if (hasFilesToRelease()) {
             release(pool.call(() -> upload(false)).view());
             shard.readStats();
+        } else if (isRedefined()) {
+            shard.remote().resume();
+            pool.run(() -> upload(false));
+            idleIndex = index;
         }
     }
 

@@ -85,7 +85,8 @@ public final class Uploader {
         try {
             Manifest last = recorded();
             try (SharedView view = views.get()) {
-                if (!last.has(view.files().description())) {
+                if (!last.has(view.files().description())
+                        || last.lacksDefinition(index(), shard.id().getNumber())) {
                     IndexMetadata definition =
                             ClusterStateBuilder.withShards(index(), IndexMetadata.getDefaultInstance()).toBuilder()
                                     .clearSplit()

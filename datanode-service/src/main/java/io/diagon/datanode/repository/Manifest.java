@@ -1,8 +1,14 @@
 package io.diagon.datanode.repository;
 
 import io.diagon.engine.ViewFiles;
+import io.diagon.protocol.cluster.IndexMetadata;
 import io.diagon.protocol.repository.ShardManifest;
 import io.diagon.protocol.view.ShardView;
+import io.diagon.settings.IndexSettings;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
 import java.util.stream.Stream;
 
 /**
@@ -33,6 +39,18 @@ public record Manifest(String name, ShardManifest content) {
                 && ViewFiles.withoutLocations(view())
                         .getSegmentsList()
                         .equals(ViewFiles.withoutLocations(other).getSegmentsList());
+    }
+
+    /** The parts of an index that an import from the repository needs in their newest form. The numbers of replicas may follow the nodes. */
+    public static List<Object> definitionOf(IndexMetadata index) {
+        Map<String, String> settings = new HashMap<>(index.getSettingsMap());
+        settings.keySet().removeAll(Set.of(IndexSettings.REPLICAS.name(), IndexSettings.SEARCH_REPLICAS.name()));
+        return List.of(index.getMappingVersion(), index.getAliasesVersion(), settings);
+    }
+
+    /** Only the first shard uploads for a change of the definition alone. */
+    public boolean lacksDefinition(IndexMetadata index, int shard) {
+        return shard == 0 && !definitionOf(content.getIndex()).equals(definitionOf(index));
     }
 
     /** With its own blob. */

@@ -67,7 +67,8 @@ public final class UploadedIndices {
         IndexMetadata.Builder index = manifests.values().stream()
                 .map(manifest -> manifest.content().getIndex())
                 .max(Comparator.comparingLong(IndexMetadata::getMappingVersion)
-                        .thenComparingLong(IndexMetadata::getSettingsVersion))
+                        .thenComparingLong(IndexMetadata::getSettingsVersion)
+                        .thenComparingLong(IndexMetadata::getAliasesVersion))
                 .orElseThrow()
                 .toBuilder()
                 .putSettings(IndexSettings.REPOSITORY.name(), repository.name());

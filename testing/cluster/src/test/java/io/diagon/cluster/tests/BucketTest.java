@@ -8,9 +8,11 @@ import io.diagon.testing.LocalCluster;
 import io.diagon.testing.Poll;
 import io.diagon.testing.RestClient;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** A cluster whose data are in a bucket loses its nodes and their disks. */
@@ -51,6 +53,9 @@ class BucketTest {
 
             searchReplicasFollow(cluster);
             aMissFailsOnlyTheSearch(cluster);
+            List<Path> blobs = blobs(cluster);
+            rest.put("/logs/_mapping", "{\"properties\": {\"while_idle\": {\"type\": \"ip\"}}}");
+            Poll.until("the new definition is uploaded", () -> !blobs.containsAll(blobs(cluster)));
             cluster.nodes().forEach(cluster::killNode);
             anotherClusterImports(cluster.repositories());
         }
@@ -90,6 +95,15 @@ class BucketTest {
         assertThat(count(rest)).isEqualTo(5010);
     }
 
+    /** A small blob is empty until its one write. */
+    private static List<Path> blobs(LocalCluster cluster) {
+        try (Stream<Path> files = Files.walk(cluster.repositories())) {
+            return files.filter(file -> file.toFile().length() > 0).toList();
+        } catch (IOException failure) {
+            throw new UncheckedIOException(failure);
+        }
+    }
+
     private static void anotherClusterImports(Path repositories) {
         try (LocalCluster other = LocalCluster.start(1, 1, "--diagon.path.repo=" + repositories)) {
             RestClient rest = other.rest();
@@ -106,6 +120,7 @@ class BucketTest {
                     "");
             awaitCopies(rest, "p STARTED", "p STARTED");
             assertThat(count(rest)).isEqualTo(5010);
+            assertThat(rest.text("GET", "/logs/_mapping", "")).contains("while_idle");
             assertThat(rest.ok("DELETE", "/logs/_doc/7", "").get("_version").asInt())
                     .isEqualTo(3);
         }
