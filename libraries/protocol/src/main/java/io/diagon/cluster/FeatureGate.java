@@ -25,6 +25,8 @@ public record FeatureGate(Map<String, Integer> levels) {
             Map.entry("diagon.v1.Aggregation.table", 1),
             Map.entry("diagon.v1.PartialAggregation.table", 1),
             Map.entry("diagon.v1.ShardSearchRequest.complete_fields", 1),
+            // An older coordinator ignores it.
+            Map.entry("diagon.v1.ExplainAllocationResponse.rebalancing_refused", 1),
             // An older master creates the index without its history. `diagon migrate` notices that, and stops.
             Map.entry("diagon.v1.CreateIndexCommand.history", 1)));
 

@@ -132,6 +132,8 @@ final class AllocationExplanation {
                                     ? "shard cannot remain on this node and is force-moved to another node"
                                     : "cannot move shard to another node, even though it is not allowed to remain on its"
                                             + " current node");
+        } else if (AllocationDeciders.canRebalance(round, index, copy) != Verdict.YES) {
+            answer.setCanMove("no").setRebalancingRefused(true).setExplanation("rebalancing is not allowed");
         } else if (ShardBalancer.improvingMove(round, index, copy).isPresent()) {
             answer.setCanMove("yes").setExplanation("can rebalance shard");
         } else {

@@ -150,6 +150,15 @@ final class RerouteCommands {
         ShardRouting primary = unassignedPrimary(step, index);
         index.setInSync(primary.getShard(), List.of());
         index.removeFromRecoverySource(step.getShard().getNumber());
+        // A search replica may have operations that are now lost.
+        for (ShardRouting copy : index.copies(primary.getShard()).toList()) {
+            if (copy.getSearchOnly() && ShardCopies.isActive(copy)) {
+                index.replaceAll(RoutingChanges.removeCopy(
+                        index.shards(),
+                        copy,
+                        stale -> RoutingChanges.unassign(stale, "REROUTE_CANCELLED", "", round.nowMillis())));
+            }
+        }
         PrimaryShardAllocator.createEmpty(round, index, primary, node.getId());
         return List.of(done(
                 step,

@@ -15,6 +15,7 @@ import io.diagon.protocol.cluster.RerouteCommand.Step;
 import io.diagon.protocol.cluster.ShardFailedCommand;
 import io.diagon.protocol.cluster.ShardRouting;
 import io.diagon.protocol.cluster.ShardRouting.State;
+import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -137,6 +138,28 @@ class RerouteTest {
     }
 
     @Test
+    void anEmptyPrimaryResetsItsSearchReplicas() {
+        String free = free();
+        cluster.leave(replica().getNodeId());
+        cluster.leave(cluster.primary("films", 0).getNodeId());
+        List<ShardRouting> copies = new ArrayList<>(cluster.state.shards("films"));
+        copies.add(ShardRouting.newBuilder()
+                .setSearchOnly(true)
+                .setState(State.STARTED)
+                .setNodeId("search")
+                .setAllocationId("ahead")
+                .build());
+        cluster.join("search")
+                .apply(Decision.of(Decision.put(RoutingChanges.routing(
+                        cluster.state.indexByUuid("films").orElseThrow(), copies))));
+
+        reroute(step(Step.Type.ALLOCATE_EMPTY_PRIMARY).setNodeId(free).setAcceptDataLoss(true));
+
+        assertThat(cluster.state.shards("films"))
+                .noneMatch(copy -> copy.getAllocationId().equals("ahead"));
+    }
+
+    @Test
     void aStaleCopyBecomesThePrimaryOnlyByAllocateStalePrimary() {
         ShardRouting stale = replica();
         fail(stale, 1);
@@ -228,6 +251,7 @@ class RerouteTest {
     @Test
     void explainsTheNextAllocationStep() {
         assertThat(explain(true).getCanRemain()).isEqualTo("yes");
+        assertThat(explain(true).getRebalancingRefused()).isTrue();
         assertThat(explain(true).getNodesList()).hasSize(2);
 
         cluster.leave(replica().getNodeId());

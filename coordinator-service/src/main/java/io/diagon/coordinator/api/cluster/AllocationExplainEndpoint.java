@@ -228,7 +228,7 @@ final class AllocationExplainEndpoint implements RestEndpoint {
             json.writeStringProperty("can_move_to_other_node", answer.getCanMove());
             json.writeStringProperty("move_explanation", answer.getExplanation());
         } else {
-            json.writeStringProperty("can_rebalance_cluster", "yes");
+            json.writeStringProperty("can_rebalance_cluster", answer.getRebalancingRefused() ? "no" : "yes");
             json.writeStringProperty("can_rebalance_to_other_node", answer.getCanMove());
             json.writeStringProperty("rebalance_explanation", answer.getExplanation());
         }

@@ -318,6 +318,9 @@ final class BulkAttempt {
 
         /** Why the shard does not accept writes, in OpenSearch's words. */
         String shortage(int required) {
+            if (areEnough(required)) {
+                return "primary shard has not accepted the write; an idle shard needs a master to wake.";
+            }
             return primary == null
                     ? "primary shard is not active"
                     : "Not enough active copies to meet shard count of [" + (required < 0 ? "ALL" : required)
