@@ -18,10 +18,13 @@ public final class IdlePrimary {
     private final IndexShard shard;
     private final MasterGateway master;
     private final ActiveCopies active;
+    private final Runnable followState;
     private final IdleTracker tracker;
     private volatile long replicasDueNanos = System.nanoTime();
 
-    IdlePrimary(IndexShard shard, long term, MasterGateway master, ActiveCopies active) {
+    /** @param followState gives the group the newest cluster state */
+    IdlePrimary(IndexShard shard, long term, MasterGateway master, ActiveCopies active, Runnable followState) {
+        this.followState = followState;
         this.shard = shard;
         this.master = master;
         this.active = active;
@@ -75,10 +78,14 @@ public final class IdlePrimary {
     }
 
     private boolean send(IdleMark mark) {
-        return tracker.onRecorded(master.report(UploadReports.Report.newBuilder()
+        IdleMark recorded = master.report(UploadReports.Report.newBuilder()
                         .setShard(shard.id())
                         .setMark(mark)
                         .build())
-                .getMark());
+                .getMark();
+        // The group of an idle shard has no search replicas. It needs them before the first write, whose refresh waits
+        // for them.
+        followState.run();
+        return tracker.onRecorded(recorded);
     }
 }

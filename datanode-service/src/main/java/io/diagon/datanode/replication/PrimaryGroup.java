@@ -22,6 +22,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -29,13 +30,18 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The file has over 400 lines because writes, checkpoints and stopping change the same state under one lock. */
 public final class PrimaryGroup {
-    /** What all groups of a node share. */
+    /**
+     * What all groups of a node share.
+     *
+     * @param reconcile calls {@link #apply} with the newest cluster state
+     */
     record Context(
             String nodeId,
             ReplicaConnections connections,
             MasterGateway master,
             RecoveryLimits recoveries,
-            WorkerPool pool) {}
+            WorkerPool pool,
+            Consumer<IndexShard> reconcile) {}
 
     /**
      * A copy in the cluster state.
@@ -67,7 +73,8 @@ public final class PrimaryGroup {
         this.shard = shard;
         this.active = new ActiveCopies(shard.id());
         this.context = context;
-        this.idle = new IdlePrimary(shard, term, context.master(), active);
+        this.idle = new IdlePrimary(
+                shard, term, context.master(), active, () -> context.reconcile().accept(shard));
         shard.translog().syncAll();
         this.views = new PrimaryViews(shard, context.pool());
         shard.maintenance().setViewListener(views);

@@ -58,7 +58,8 @@ public final class PrimaryGroups {
                 new RecoveryLimits(() -> Math.max(
                         0,
                         ClusterSettings.RECOVERY_BYTES_PER_SECOND.in(state.get().settings()))),
-                pool);
+                pool,
+                this::reconcile);
         this.handoff = new PrimaryHandoff(nodeId, master);
     }
 

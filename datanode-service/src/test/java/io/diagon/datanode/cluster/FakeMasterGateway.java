@@ -30,6 +30,6 @@ public class FakeMasterGateway implements MasterGateway {
 
     @Override
     public ShardUpload report(UploadReports.Report report) {
-        throw new UnsupportedOperationException();
+        return ShardUpload.newBuilder().setMark(report.getMark()).build();
     }
 }

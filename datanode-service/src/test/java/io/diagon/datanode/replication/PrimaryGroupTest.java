@@ -11,6 +11,7 @@ import io.diagon.datanode.shard.OpenShards;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -19,13 +20,14 @@ class PrimaryGroupTest {
     @TempDir
     Path temporary;
 
-    @Test
-    void operationsOnAllCopiesAreAcknowledgedAfterThePrimaryStopped() {
+    private int reconciliations;
+
+    private PrimaryGroup group() {
         IndexShard shard = OpenShards.open(temporary, OpenShards.id(0), new FakeEngine());
         ReplicaConnections connections = (node, answers) -> {
             throw new AssertionError("there are no other copies");
         };
-        PrimaryGroup group = new PrimaryGroup(
+        return new PrimaryGroup(
                 shard,
                 1,
                 List.of("allocation"),
@@ -34,7 +36,22 @@ class PrimaryGroupTest {
                         connections,
                         new FakeMasterGateway(),
                         new RecoveryLimits(() -> 0),
-                        new WorkerPool("write", 1, 1)));
+                        new WorkerPool("write", 1, 1),
+                        _ -> reconciliations++));
+    }
+
+    @Test
+    void aWakingPrimaryLearnsItsSearchReplicasBeforeTheWrite() {
+        PrimaryGroup group = group();
+        group.idle().markIdle(-1, Duration.ZERO);
+        int whileIdle = reconciliations;
+        group.awaitCopies(1, 1000);
+        assertThat(reconciliations).isGreaterThan(whileIdle);
+    }
+
+    @Test
+    void operationsOnAllCopiesAreAcknowledgedAfterThePrimaryStopped() {
+        PrimaryGroup group = group();
         group.synced(0);
         group.stop("another copy is the primary");
         assertThat(group.awaitAcknowledged(0, 1000)).isEqualTo(1);
