@@ -5,24 +5,19 @@ import io.diagon.client.Response;
 import io.diagon.migration.destination.Installer;
 import io.diagon.migration.destination.TargetIndex;
 import io.diagon.migration.metadata.Catalog;
-import io.diagon.migration.metadata.ClusterMetadata;
 import io.diagon.migration.metadata.Definition;
 import io.diagon.migration.metadata.Finding;
 import io.diagon.migration.metadata.Kind;
 import io.diagon.migration.metadata.OldIndex;
 import io.diagon.migration.metadata.Report;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
 /** Offers all definitions of the old cluster to an empty Diagon that exists only for this. */
 public final class Check {
-    private static final Set<Kind> TEMPLATES = Set.of(Kind.COMPONENT_TEMPLATE, Kind.INDEX_TEMPLATE, Kind.TEMPLATE);
-
     private final Installer trial;
     private final @Nullable RemoteCluster target;
 
@@ -33,14 +28,20 @@ public final class Check {
     }
 
     public void run(Catalog catalog, Report report) {
-        if (target != null) { // its templates apply to the new indices
-            new ClusterMetadata(target.get("/_cluster/state/metadata").path("metadata"))
-                    .definitions().stream()
-                            .filter(own -> TEMPLATES.contains(own.kind()))
-                            .sorted(Comparator.comparing(Definition::kind))
-                            .forEach(trial::put);
+        if (target != null) {
+            copyTemplates(target);
         }
         Installer.inOrder(catalog, this::offer, this::offer, report);
+    }
+
+    /** The templates of the target apply to the new indices. */
+    private void copyTemplates(RemoteCluster from) {
+        for (Kind kind : List.of(Kind.COMPONENT_TEMPLATE, Kind.INDEX_TEMPLATE)) {
+            for (JsonNode each : from.get("/_" + kind).path(kind + "s")) {
+                trial.diagon().send("PUT", kind.path(each.path("name").asString()), each.path(kind.toString()));
+            }
+        }
+        from.get("/_template").forEachEntry((name, body) -> trial.diagon().send("PUT", Kind.TEMPLATE.path(name), body));
     }
 
     private Finding offer(Definition definition) {
