@@ -43,8 +43,8 @@ class RemoteSegmentTest : public testing::Test {
       for (int i = 0; i < 20'000; ++i) {
         v1::WriteOperation& operation = *batch.add_operations();
         operation.set_id(std::to_string(random() % 100'000));
-        operation.set_source(R"({"n":)" + std::to_string(random()) + R"(,"t":"w)" + std::to_string(random() % 50) + " w" +
-                             std::to_string(random() % 5000) + R"(","k":"k)" + std::to_string(random()) + "\"}");
+        operation.set_source(R"({"n":)" + std::to_string(random()) + R"(,"t":"w)" + std::to_string(random() % 50) +
+                             " w" + std::to_string(random() % 5000) + R"(","k":"k)" + std::to_string(random()) + "\"}");
       }
       shard->write(batch);
       shard->refresh();
