@@ -102,8 +102,7 @@ final class UploadSchedule {
     }
 
     private boolean isRedefined() {
-        return shard.id().getNumber() == 0
-                && !Manifest.definitionOf(idleIndex).equals(Manifest.definitionOf(shard.index()));
+        return Manifest.isRedefined(idleIndex, shard.index(), shard.id().getNumber());
     }
 
     private boolean mustWake() {

@@ -42,15 +42,19 @@ public record Manifest(String name, ShardManifest content) {
     }
 
     /** The parts of an index that an import from the repository needs in their newest form. The numbers of replicas may follow the nodes. */
-    public static List<Object> definitionOf(IndexMetadata index) {
+    private static List<Object> definitionOf(IndexMetadata index) {
         Map<String, String> settings = new HashMap<>(index.getSettingsMap());
         settings.keySet().removeAll(Set.of(IndexSettings.REPLICAS.name(), IndexSettings.SEARCH_REPLICAS.name()));
         return List.of(index.getMappingVersion(), index.getAliasesVersion(), settings);
     }
 
     /** Only the first shard uploads for a change of the definition alone. */
+    public static boolean isRedefined(IndexMetadata uploaded, IndexMetadata index, int shard) {
+        return shard == 0 && !definitionOf(uploaded).equals(definitionOf(index));
+    }
+
     public boolean lacksDefinition(IndexMetadata index, int shard) {
-        return shard == 0 && !definitionOf(content.getIndex()).equals(definitionOf(index));
+        return isRedefined(content.getIndex(), index, shard);
     }
 
     /** With its own blob. */
