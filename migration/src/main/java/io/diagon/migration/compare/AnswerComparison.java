@@ -55,10 +55,15 @@ public final class AnswerComparison {
      */
     public AnswerComparison(double tolerance, Predicate<String> tolerates) {
         this(
-                _ -> tolerates.test(tolerance > EXACT ? "approximate-aggregations" : "last-digits-of-sums")
-                        ? tolerance
-                        : 0,
+                forAllPaths(
+                        tolerates.test(tolerance > EXACT ? "approximate-aggregations" : "last-digits-of-sums")
+                                ? tolerance
+                                : 0),
                 tolerates);
+    }
+
+    private static ToDoubleFunction<String> forAllPaths(double tolerance) {
+        return _ -> tolerance;
     }
 
     private AnswerComparison(ToDoubleFunction<String> tolerance, Predicate<String> tolerates) {
