@@ -62,10 +62,10 @@ record Calls(RexCall call, Formula[] operands, Execution execution) {
             case LESS_THAN_OR_EQUAL -> comparison(sign -> sign <= 0);
             case GREATER_THAN -> comparison(sign -> sign > 0);
             case GREATER_THAN_OR_EQUAL -> comparison(sign -> sign >= 0);
+            // Calcite adds the offset and the limit of a subquery.
             case PLUS ->
                 row -> Values.toLong(Objects.requireNonNull(first.evaluate(row)))
-                        + Values.toLong(Objects.requireNonNull(
-                                operands[1].evaluate(row))); // the offset and the limit of a subquery
+                        + Values.toLong(Objects.requireNonNull(operands[1].evaluate(row)));
             case CAST -> row -> Values.convert(first.evaluate(row), type);
             case CASE -> this::choose;
             case COALESCE ->

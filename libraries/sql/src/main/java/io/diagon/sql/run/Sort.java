@@ -58,7 +58,7 @@ public record Sort(Operator input, List<RelFieldCollation> keys, int end) implem
         };
     }
 
-    /** Compares two values of a key, of which at least one is null. */
+    /** Returns the sign of a comparison by the null direction of the key. At least one value must be null. */
     public static int compareNulls(RelFieldCollation key, boolean isFirstNull, boolean isSecondNull) {
         return key.nullDirection == RelFieldCollation.NullDirection.FIRST
                 ? Boolean.compare(isSecondNull, isFirstNull)
