@@ -11,11 +11,11 @@ import io.diagon.error.SearchException;
 @SuppressWarnings("ImmutableEnumChecker") // the array never changes
 public enum FileFormat {
     /** Segments, their deletions and commits. The engine checks their versions itself. */
-    SEGMENT(9),
+    SEGMENT(9, 9),
     /** The generations of a translog. Its checkpoint is the same in all versions. */
-    TRANSLOG(2),
+    TRANSLOG(2, 2),
     /** Manifests, snapshots and their metadata. */
-    REPOSITORY(1);
+    REPOSITORY(1, 1);
 
     private static volatile int featureLevel = FeatureLevels.OLDEST;
 

@@ -11,7 +11,7 @@ import io.diagon.protocol.cluster.NodeOrBuilder;
  */
 public final class FeatureLevels {
     public static final int OLDEST = 1;
-    public static final int NEWEST = 1;
+    public static final int NEWEST = 2;
 
     private FeatureLevels() {}
 

@@ -65,7 +65,7 @@ class RollingUpgradeTest {
             roll(next);
             assertThat(segmentFormats()).containsOnly(9);
             underLoad(load -> {
-                rest.put(LEVEL, "{\"level\": 2}");
+                rest.put(LEVEL, "{\"level\": 3}");
                 load.awaitMore(200);
                 rest.put("/_cluster/settings", RENAME);
             });
@@ -91,7 +91,7 @@ class RollingUpgradeTest {
             cluster.startNodes(node);
             green();
             load.awaitMore(50);
-            assertThat(rest.send("PUT", LEVEL, "{\"level\": 2}").text()).contains("every node must run");
+            assertThat(rest.send("PUT", LEVEL, "{\"level\": 3}").text()).contains("every node must run");
         }));
         cluster.stopNode("coordinator-0");
         cluster.startNodes("coordinator-0");
