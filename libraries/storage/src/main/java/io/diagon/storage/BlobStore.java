@@ -32,7 +32,7 @@ public interface BlobStore extends AutoCloseable {
     void write(String name, byte[] content) throws IOException;
 
     /**
-     * A failure may leave a part of the blob.
+     * Readers see the whole blob, or the one that it replaces. A crash may leave an incomplete upload.
      *
      * @param beforePart gets the size of each part; it may wait or throw
      */

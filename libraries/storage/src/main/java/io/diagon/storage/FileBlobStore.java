@@ -1,6 +1,7 @@
 package io.diagon.storage;
 
 import java.io.IOException;
+import java.io.OutputStream;
 import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
 import java.nio.channels.ReadableByteChannel;
@@ -9,6 +10,7 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.SimpleFileVisitor;
+import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.util.ArrayList;
@@ -16,6 +18,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import java.util.UUID;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import java.util.function.Predicate;
@@ -23,6 +26,8 @@ import java.util.function.Predicate;
 /** Blobs as files in a directory that all data nodes share. */
 public final class FileBlobStore implements BlobStore {
     private static final long PART_BYTES = 4 << 20;
+    /** A file is written under the name of its blob, this, and the id of the upload. */
+    private static final String INCOMPLETE = ".incomplete-";
 
     private final Path root;
     private final Consumer<Request> requests;
@@ -41,29 +46,41 @@ public final class FileBlobStore implements BlobStore {
         return path;
     }
 
-    private Path directoryOf(String name) throws IOException {
-        requests.accept(Request.PUT);
-        Path directory = Objects.requireNonNull(path(name).getParent());
-        DurableFiles.createDirectories(directory);
-        return directory;
+    private Path path(Blob blob) throws IOException {
+        return path(blob.uploadId().isEmpty() ? blob.name() : blob.name() + INCOMPLETE + blob.uploadId());
     }
 
     @Override
     public void write(String name, byte[] content) throws IOException {
-        directoryOf(name);
-        DurableFiles.replace(path(name), content);
+        replace(name, out -> out.write(content));
     }
 
     @Override
     public void write(String name, Content content, LongConsumer beforePart) throws IOException {
-        Path directory = directoryOf(name);
-        try (FileChannel to = FileChannel.open(path(name), StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE)) {
+        replace(name, out -> {
             for (long position = 0; position < content.size(); position += PART_BYTES) {
                 long part = Math.min(PART_BYTES, content.size() - position);
                 beforePart.accept(part);
-                content.open(position, position + part).transferTo(Channels.newOutputStream(to));
+                content.open(position, position + part).transferTo(out);
             }
+        });
+    }
+
+    private interface Writer {
+        void write(OutputStream out) throws IOException;
+    }
+
+    private void replace(String name, Writer writer) throws IOException {
+        requests.accept(Request.PUT);
+        Path incomplete = path(new Blob(name, 0, UUID.randomUUID().toString()));
+        Path directory = Objects.requireNonNull(incomplete.getParent());
+        DurableFiles.createDirectories(directory);
+        try (FileChannel to = FileChannel.open(incomplete, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE)) {
+            writer.write(Channels.newOutputStream(to));
             to.force(true);
+            Files.move(incomplete, path(name), StandardCopyOption.ATOMIC_MOVE);
+        } finally {
+            Files.deleteIfExists(incomplete);
         }
         DurableFiles.sync(directory);
     }
@@ -76,12 +93,21 @@ public final class FileBlobStore implements BlobStore {
 
     @Override
     public List<Blob> list(String directory, Predicate<Blob> isWanted) throws IOException {
+        return walk(directory, blob -> blob.uploadId().isEmpty() && isWanted.test(blob));
+    }
+
+    private List<Blob> walk(String directory, Predicate<Blob> isWanted) throws IOException {
         requests.accept(Request.LIST);
         List<Blob> blobs = new ArrayList<>();
         Files.walkFileTree(path(directory), new SimpleFileVisitor<>() {
             @Override
             public FileVisitResult visitFile(Path file, BasicFileAttributes attributes) {
-                Blob blob = new Blob(root.relativize(file).toString(), attributes.size(), "");
+                String name = root.relativize(file).toString();
+                int end = name.lastIndexOf(INCOMPLETE);
+                Blob blob = end < 0
+                        ? new Blob(name, attributes.size(), "")
+                        : new Blob(
+                                name.substring(0, end), attributes.size(), name.substring(end + INCOMPLETE.length()));
                 if (isWanted.test(blob)) {
                     blobs.add(blob);
                 }
@@ -100,8 +126,8 @@ public final class FileBlobStore implements BlobStore {
     }
 
     @Override
-    public List<Blob> listUploads() {
-        return List.of();
+    public List<Blob> listUploads() throws IOException {
+        return walk("", blob -> !blob.uploadId().isEmpty());
     }
 
     /** The deletions are durable, so that no snapshot comes back after the deletion of its files. */
@@ -110,7 +136,7 @@ public final class FileBlobStore implements BlobStore {
         Set<Path> directories = new HashSet<>();
         for (Blob blob : blobs) {
             requests.accept(Request.DELETE);
-            if (Files.deleteIfExists(path(blob.name()))) {
+            if (Files.deleteIfExists(path(blob))) {
                 directories.add(path(blob.name()).getParent());
             }
         }
