@@ -210,7 +210,7 @@ public final class DataNode implements AutoCloseable {
         this.metrics = new NodeMetrics(meters);
         MasterGateway master = new GrpcMasterGateway(commands, state);
         DynamicMappingWriter writes = new DynamicMappingWriter(master::addFields);
-        this.repositories = new Repositories(settings.snapshots());
+        this.repositories = new Repositories(settings.snapshots(), state::current);
         long cacheBytes = settings.snapshots().cacheBytes();
         this.fileCache = new FileCache(
                 settings.data().resolve("cache"),

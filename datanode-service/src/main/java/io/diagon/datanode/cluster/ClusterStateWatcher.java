@@ -1,6 +1,7 @@
 package io.diagon.datanode.cluster;
 
 import io.diagon.cluster.ClusterState;
+import io.diagon.cluster.Incarnations;
 import io.diagon.error.SearchException;
 import io.diagon.membership.LeaderClient;
 import io.diagon.membership.Membership;
@@ -76,6 +77,7 @@ public final class ClusterStateWatcher implements AutoCloseable {
                     .setTerm(known.term())
                     .setVersion(known.version())
                     .setClusterUuid(known.clusterUuid())
+                    .setPosition(Incarnations.position(known))
                     .setWaitMillis(POLL.toMillis())
                     .build();
             WatchStateResponse response =

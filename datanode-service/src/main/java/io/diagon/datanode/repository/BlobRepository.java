@@ -3,6 +3,7 @@ package io.diagon.datanode.repository;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.MessageLite;
 import com.google.protobuf.Parser;
+import io.diagon.cluster.ClusterState;
 import io.diagon.datanode.format.FileFormat;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
@@ -32,6 +33,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Supplier;
+import java.util.stream.Gatherers;
 import java.util.zip.GZIPInputStream;
 import java.util.zip.GZIPOutputStream;
 import org.jspecify.annotations.Nullable;
@@ -45,6 +48,9 @@ import org.jspecify.annotations.Nullable;
  * shards/INDEX/SHARD/manifest-RANDOM small files of a view, and its ShardManifest; see {@link ShardFiles}
  * shards/INDEX/SHARD/segment-RANDOM  a large segment
  * indices/…                          the same for uploads; see {@link UploadName}
+ * owners/…                           claims; see {@link Ownership}
+ * deleted/INDEX                      the tombstone of an uploaded index
+ * garbage/…                          see {@link GarbageRecords}
  * </pre>
  *
  * No blob ever changes, and no blob lists the snapshots. So a crash at any point leaves only blobs that no snapshot uses. A message is stored with
@@ -56,17 +62,26 @@ public final class BlobRepository {
     static final String SHARDS = "shards";
     private static final String TESTS = "tests";
     private static final int READ_ATTEMPTS = 5;
+    /** A fenced cluster deletes at most so many more blobs. */
+    private static final int DELETIONS_PER_CHECK = 100;
 
     private final Repository definition;
     private final BlobStore store;
     private final ShardFiles files;
+    private final Ownership ownership;
     private final RangeReads reads;
     final RepositoryCounters counters;
     final ManifestBlobs manifestBlobs = new ManifestBlobs();
     private final Map<String, Snapshot> snapshots = new ConcurrentHashMap<>();
     private final CountDownLatch closed = new CountDownLatch(1);
 
-    BlobRepository(Repository definition, BlobStore store, RangeReads reads, RepositoryCounters counters) {
+    BlobRepository(
+            Repository definition,
+            BlobStore store,
+            RangeReads reads,
+            RepositoryCounters counters,
+            Supplier<ClusterState> state) {
+        this.ownership = new Ownership(this, state);
         this.reads = reads;
         this.counters = counters;
         this.definition = definition;
@@ -96,6 +111,11 @@ public final class BlobRepository {
             }
         });
         return result;
+    }
+
+    /** Every change of the repository begins with {@link Ownership#require}. */
+    public Ownership ownership() {
+        return ownership;
     }
 
     public ShardFiles files() {
@@ -162,13 +182,15 @@ public final class BlobRepository {
 
     /** Makes a snapshot exist, whose shards are in the repository. */
     public void add(Snapshot snapshot, SnapshotMetadata metadata) {
+        ownership.require();
         write(METADATA + "/" + snapshot.getUuid(), metadata);
         write(SNAPSHOTS + "/" + snapshot.getUuid(), snapshot);
     }
 
-    /** Returns a token by which other nodes find the blob that this node has written. It is empty for a read-only repository. */
+    /** Returns a token by which other nodes find the blob that this node has written. It is empty if this cluster only reads. */
     public String beginVerification() {
-        if (RepositorySettings.READONLY.in(definition.getSettingsMap())) {
+        if (RepositorySettings.READONLY.in(definition.getSettingsMap())
+                || ownership.describe().hasRefusal()) {
             call(SNAPSHOTS, store -> store.list(SNAPSHOTS));
             return "";
         }
@@ -182,19 +204,24 @@ public final class BlobRepository {
     }
 
     public void endVerification(String token) {
-        delete(List.of(new BlobStore.Blob(TESTS + "/" + token, 0, "")));
+        remove(List.of(new BlobStore.Blob(TESTS + "/" + token, 0, "")));
     }
 
     void delete(List<BlobStore.Blob> blobs) {
-        if (!blobs.isEmpty()) {
-            call(blobs.getFirst().name(), store -> {
-                store.delete(blobs);
-                return blobs;
-            });
-        }
+        blobs.stream().gather(Gatherers.windowFixed(DELETIONS_PER_CHECK)).forEach(part -> {
+            ownership.require();
+            remove(part);
+        });
     }
 
-    private void write(String name, MessageLite message) {
+    private void remove(List<BlobStore.Blob> blobs) {
+        call(blobs.getFirst().name(), store -> {
+            store.delete(blobs);
+            return blobs;
+        });
+    }
+
+    void write(String name, MessageLite message) {
         call(name, store -> {
             store.write(name, encode(message, RepositorySettings.COMPRESS.in(definition.getSettingsMap())));
             return name;
@@ -228,7 +255,7 @@ public final class BlobRepository {
                 : parser.parseFrom(message);
     }
 
-    private <T> T read(String name, Parser<T> parser) {
+    <T> T read(String name, Parser<T> parser) {
         for (int attempt = 1; ; attempt++) {
             ReadableByteChannel opened = call(name, store -> store.read(name, 0, Long.MAX_VALUE));
             try (InputStream blob = Channels.newInputStream(opened)) {

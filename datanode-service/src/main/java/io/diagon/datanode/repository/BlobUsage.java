@@ -23,6 +23,8 @@ import java.util.Set;
 /** Finds the blobs that the snapshots of a repository use, to delete the others or to verify these. */
 public final class BlobUsage {
     private static final int MAX_ANOMALIES = 1000;
+    private static final List<String> DIRECTORIES =
+            List.of(BlobRepository.SHARDS, BlobRepository.METADATA, BlobRepository.SNAPSHOTS);
 
     private final BlobRepository repository;
     private final List<BlobStore.Blob> present = new ArrayList<>();
@@ -38,11 +40,11 @@ public final class BlobUsage {
     /** Lists the blobs before the snapshots. So a snapshot that ends in between loses no blob. */
     private BlobUsage(BlobRepository repository) {
         this.repository = repository;
-        for (String directory : List.of(BlobRepository.SHARDS, BlobRepository.METADATA, BlobRepository.SNAPSHOTS)) {
+        for (String directory : DIRECTORIES) {
             present.addAll(repository.call(directory, store -> store.list(directory)));
         }
         repository.call(BlobRepository.SHARDS, BlobStore::listUploads).stream()
-                .filter(upload -> upload.name().startsWith(BlobRepository.SHARDS))
+                .filter(upload -> DIRECTORIES.stream().anyMatch(upload.name()::startsWith))
                 .forEach(present::add);
         snapshots = repository.list();
         snapshots.forEach(this::add);
@@ -85,17 +87,20 @@ public final class BlobUsage {
         repository.delete(deletion.getUuidsList().stream()
                 .map(uuid -> new BlobStore.Blob(BlobRepository.SNAPSHOTS + "/" + uuid, 0, ""))
                 .toList());
-        List<BlobStore.Blob> unused =
-                new ArrayList<>(deletion.getOnlyUploads() ? List.of() : new BlobUsage(repository).unused());
-        if (deletion.getUuidsCount() == 0) {
-            unused.addAll(UploadSweep.garbage(repository, cluster));
-        }
+        List<BlobStore.Blob> unused = deletion.getOnlyUploads() ? List.of() : new BlobUsage(repository).unused();
         cluster.claim(); // after the listing, so the list has no blob of a later snapshot
         repository.delete(unused);
-        return OperationResult.newBuilder()
-                .setDeletedBlobs(unused.size())
-                .setDeletedBytes(
-                        unused.stream().mapToLong(BlobStore.Blob::bytes).sum())
+        return withDeleted(
+                deletion.getUuidsCount() == 0
+                        ? UploadSweep.run(repository, cluster, System.currentTimeMillis()).toBuilder()
+                        : OperationResult.newBuilder(),
+                unused);
+    }
+
+    static OperationResult withDeleted(OperationResult.Builder result, List<BlobStore.Blob> blobs) {
+        return result.setDeletedBlobs(result.getDeletedBlobs() + blobs.size())
+                .setDeletedBytes(result.getDeletedBytes()
+                        + blobs.stream().mapToLong(BlobStore.Blob::bytes).sum())
                 .build();
     }
 

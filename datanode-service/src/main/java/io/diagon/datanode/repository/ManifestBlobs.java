@@ -31,7 +31,7 @@ final class ManifestBlobs {
         return blob -> Arrays.binarySearch(all, hash(blob)) >= 0;
     }
 
-    private static long hash(String blob) {
+    static long hash(String blob) {
         return UUID.nameUUIDFromBytes(blob.getBytes(StandardCharsets.UTF_8)).getMostSignificantBits();
     }
 }

@@ -14,6 +14,7 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
@@ -28,6 +29,7 @@ public final class Repositories implements AutoCloseable {
 
     private record Open(BlobRepository repository, long nanos) {}
 
+    private final Supplier<ClusterState> state;
     private final List<Path> directories;
     private final List<String> s3Endpoints;
     private final Map<Repository, Open> open = new HashMap<>();
@@ -35,7 +37,8 @@ public final class Repositories implements AutoCloseable {
     private final RangeReads reads = new RangeReads();
     private boolean closed;
 
-    public Repositories(DataNodeSettings.SnapshotStorage storage) {
+    public Repositories(DataNodeSettings.SnapshotStorage storage, Supplier<ClusterState> state) {
+        this.state = state;
         this.s3Endpoints = storage.s3Endpoints();
         this.directories = storage.directories().stream()
                 .map(directory -> directory.toAbsolutePath().normalize())
@@ -49,7 +52,8 @@ public final class Repositories implements AutoCloseable {
         return open.computeIfAbsent(
                         definition,
                         _ -> new Open(
-                                new BlobRepository(definition, store(definition), reads, counters), System.nanoTime()))
+                                new BlobRepository(definition, store(definition), reads, counters, state),
+                                System.nanoTime()))
                 .repository();
     }
 

@@ -22,18 +22,20 @@ import java.nio.ByteBuffer;
 import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
 import java.nio.channels.ReadableByteChannel;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletionException;
 import java.util.function.LongConsumer;
 import java.util.function.UnaryOperator;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -105,6 +107,7 @@ public final class ShardFiles {
             UnaryOperator<String> names,
             LongConsumer beforePart,
             Runnable checkCancelled) {
+        repository.ownership().require();
         String pack = names.apply(MANIFEST);
         PackedFiles small = new PackedFiles(transfer, new ArrayList<>(), ByteString.EMPTY, checkCancelled);
         ShardView view = ViewFiles.map(draft.getView(), file -> {
@@ -157,12 +160,43 @@ public final class ShardFiles {
                 name, repository.call(place.group(1), _ -> BlobRepository.decode(name, bytes, ShardManifest.parser())));
     }
 
-    /** The manifest at the end of a listed blob. */
-    Manifest manifest(BlobStore.Blob blob) {
+    /** The manifest at the end of a listed blob; empty if it is damaged or gone. Fails if the repository does. */
+    Optional<Manifest> manifest(BlobStore.Blob blob) {
         long end = blob.bytes() - Integer.BYTES;
-        int length =
-                read(blob.name(), end, Integer.BYTES).asReadOnlyByteBuffer().getInt();
-        return manifest(Manifest.name(blob.name(), end - length, length));
+        try {
+            int length = end <= 0
+                    ? 0
+                    : read(blob.name(), end, Integer.BYTES)
+                            .asReadOnlyByteBuffer()
+                            .getInt();
+            if (length <= 0 || length > Math.min(end, RangeReads.MAX_BYTES)) {
+                return Optional.empty();
+            }
+            String name = Manifest.name(blob.name(), end - length, length);
+            byte[] bytes = read(blob.name(), end - length, length).toByteArray();
+            return Optional.of(located(name, BlobRepository.decode(name, bytes, ShardManifest.parser())));
+        } catch (IOException damaged) {
+            return Optional.empty();
+        } catch (SearchException failure) {
+            if (failure.getCause() instanceof NoSuchFileException) {
+                return Optional.empty();
+            }
+            throw failure;
+        }
+    }
+
+    /** Whether all blobs of the manifest exist, and are long enough. */
+    boolean isComplete(Manifest manifest) {
+        Map<String, Long> sizes = new HashMap<>();
+        manifest.blobs()
+                .map(blob -> blob.substring(0, Math.max(0, blob.lastIndexOf('/'))))
+                .distinct()
+                .forEach(directory -> repository
+                        .call(directory, _ -> store.list(directory))
+                        .forEach(blob -> sizes.put(blob.name(), blob.bytes())));
+        return ViewFiles.all(manifest.view()).stream()
+                .allMatch(file -> sizes.getOrDefault(file.getLocation().getBlob(), 0L)
+                        >= file.getLocation().getOffset() + file.getBytes());
     }
 
     private ByteString read(String blob, long offset, long length) {
@@ -200,16 +234,12 @@ public final class ShardFiles {
     public Manifest reusable(String name) {
         try {
             if (name.startsWith(BlobRepository.SHARDS + "/")) {
-                Map<String, Long> sizes = store.list(name.substring(0, name.lastIndexOf('/'))).stream()
-                        .collect(Collectors.toMap(BlobStore.Blob::name, BlobStore.Blob::bytes));
                 Manifest manifest = manifest(name);
-                if (ViewFiles.all(manifest.view()).stream()
-                        .allMatch(file -> sizes.getOrDefault(file.getLocation().getBlob(), 0L)
-                                >= file.getLocation().getOffset() + file.getBytes())) {
+                if (isComplete(manifest)) {
                     return manifest;
                 }
             }
-        } catch (IOException | SearchException damaged) {
+        } catch (SearchException damaged) {
             LOG.warn(
                     "all files are uploaded again, because the last manifest can not be read [{}]: {}",
                     name,

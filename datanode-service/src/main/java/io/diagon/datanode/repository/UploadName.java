@@ -14,7 +14,7 @@ import java.util.regex.Pattern;
 
 /**
  * Names the blobs of one upload: {@code indices/CLUSTER/REPOSITORY/INDEX/SHARD/TERM-NUMBER-KIND-RANDOM}. Each cluster and each name of a repository has
- * a root of its own, so a sweep sees only the blobs whose users it knows.
+ * a root of its own, so two incarnations never write the same name.
  *
  * @param number ascends within the term. A primary begins the next upload only when the last one is recorded, or will never be reported.
  */
@@ -44,15 +44,17 @@ public record UploadName(String root, ShardKey shard, long term, long number) {
                 : Optional.empty();
     }
 
+    String clusterUuid() {
+        return root.substring(INDICES.length() + 1, root.lastIndexOf('/'));
+    }
+
     String newBlob(String kind) {
         return prefix(root, shard) + term + "-" + number + "-" + kind + "-"
                 + HexFormat.of().toHexDigits(ThreadLocalRandom.current().nextInt());
     }
 
     /**
-     * Whether the masters will record this upload no more. Then its blobs are garbage, unless a manifest names them now.
-     *
-     * @param state newer than the blob; an older one may not have the index yet
+     * Whether the masters will record this upload no more. False if the state lacks the index.
      */
     public boolean isFinished(ClusterState state) {
         return state.indexByUuid(shard.indexUuid())
@@ -62,6 +64,6 @@ public record UploadName(String root, ShardKey shard, long term, long number) {
                     return term < index.getPrimaryTerms(shard.number())
                             || (term == recorded.getPrimaryTerm() && number <= recorded.getNumber());
                 })
-                .orElse(true);
+                .orElse(false);
     }
 }

@@ -2,10 +2,11 @@ package io.diagon.datanode.repository;
 
 import io.diagon.cluster.ClusterState;
 import io.diagon.cluster.Uploads;
-import io.diagon.error.SearchException;
 import io.diagon.protocol.cluster.DanglingIndicesResponse;
 import io.diagon.protocol.cluster.InSyncCopies;
 import io.diagon.protocol.cluster.IndexMetadata;
+import io.diagon.protocol.snapshot.RepositoryScan;
+import io.diagon.protocol.upload.ShardUpload;
 import io.diagon.settings.IndexSettings;
 import io.diagon.storage.BlobStore;
 import java.util.Comparator;
@@ -13,72 +14,199 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Gatherers;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Finds the indices that other clusters have uploaded to a repository, for a cluster that has lost all its disks. */
+/**
+ * Reads indices from the manifests in a repository, for a cluster whose state lacks them or is older. The uploads of a
+ * later owner are newer than all uploads of an earlier one.
+ */
 public final class UploadedIndices {
     private static final Logger LOG = LoggerFactory.getLogger(UploadedIndices.class);
     private static final int PARALLEL_READS = 16;
+    /** A shard may have had terms after its last upload. A client's {@code if_primary_term} must not match again. */
+    private static final long TERM_GAP = 1000;
 
     private record Listed(UploadName name, BlobStore.Blob blob) {}
 
-    private UploadedIndices() {}
+    private final BlobRepository repository;
+    private final Comparator<UploadName> order;
 
-    /** Each shard is idle, with its highest manifest. A shard without one starts empty. */
+    private UploadedIndices(BlobRepository repository) {
+        this.repository = repository;
+        List<String> owners = repository.ownership().claims().stream()
+                .map(claim -> claim.position().getClusterUuid())
+                .toList();
+        this.order = Comparator.comparingInt((UploadName name) -> owners.lastIndexOf(name.clusterUuid()))
+                .thenComparingLong(UploadName::term)
+                .thenComparingLong(UploadName::number);
+    }
+
+    /**
+     * The indices that the state lacks, without deleted ones. Each shard is idle, with its newest intact manifest. A
+     * shard without an upload starts empty, and one with only damaged uploads does not start.
+     */
     public static DanglingIndicesResponse list(BlobRepository repository, ClusterState state) {
-        Map<String, Map<Integer, List<Listed>>> byIndex = repository
-                .call(
-                        UploadName.INDICES,
-                        store -> store.list(
-                                UploadName.INDICES, blob -> blob.name().contains("-" + ShardFiles.MANIFEST + "-")))
-                .stream()
-                .flatMap(blob -> UploadName.of(blob.name()).map(name -> new Listed(name, blob)).stream())
-                // The sweep may be deleting the blobs of an index that this cluster has deleted.
-                .filter(listed -> !listed.name.root().startsWith(UploadName.INDICES + "/" + state.clusterUuid() + "/")
-                        && state.indexByUuid(listed.name.shard().indexUuid()).isEmpty())
-                .sorted(Comparator.comparingLong((Listed listed) -> listed.name.term())
-                        .thenComparingLong(listed -> listed.name.number())
-                        .reversed())
-                .collect(Collectors.groupingBy(
-                        listed -> listed.name.shard().indexUuid(),
-                        Collectors.groupingBy(listed -> listed.name.shard().number())));
+        Set<String> deleted = UploadSweep.tombstones(repository);
+        if (!repository.ownership().describe().hasRefusal()) {
+            deleted.addAll(state.snapshots().getTombstonesMap().keySet());
+        }
+        UploadedIndices indices = new UploadedIndices(repository);
         DanglingIndicesResponse.Builder response = DanglingIndicesResponse.newBuilder();
-        byIndex.values().stream()
-                .gather(Gatherers.mapConcurrent(PARALLEL_READS, shards -> index(repository, shards)))
+        indices
+                .find(name -> state.indexByUuid(name.shard().indexUuid()).isEmpty()
+                        && !deleted.contains(name.shard().indexUuid()))
+                .values()
+                .stream()
+                .gather(Gatherers.mapConcurrent(PARALLEL_READS, indices::dangling))
                 .flatMap(Optional::stream)
                 .forEach(index -> response.addIndicesBuilder().setMetadata(index));
         return response.build();
     }
 
-    private static Optional<IndexMetadata> index(BlobRepository repository, Map<Integer, List<Listed>> shards) {
+    private Optional<IndexMetadata> dangling(Map<Integer, List<Listed>> shards) {
+        Map<Integer, Manifest> manifests = newestIntact(shards);
+        return definition(manifests, shards).map(index -> {
+            for (int shard = 0; shard < index.getPrimaryTermsCount(); shard++) {
+                Manifest manifest = manifests.get(shard);
+                InSyncCopies.Builder inSync = index.addInSyncBuilder();
+                if (manifest != null) {
+                    index.putUploads(
+                            shard,
+                            Uploads.idle(manifest.name(), manifest.content().getSummary()));
+                } else if (shards.containsKey(shard)) {
+                    inSync.addAllocationIds("damaged-upload");
+                }
+            }
+            return index.build();
+        });
+    }
+
+    /**
+     * The indices of a new incarnation that have newer uploads than its state, each with only these uploads. An upload
+     * has the idle mark unless a still newer one is damaged.
+     */
+    public static Stream<IndexMetadata> scan(BlobRepository repository, ClusterState state, RepositoryScan scan) {
+        UploadedIndices indices = new UploadedIndices(repository);
+        return indices.find(name -> indices.isNewer(name, state, scan)).entrySet().stream()
+                .map(found -> indices.advanced(state.indexByUuid(found.getKey()).orElseThrow(), found.getValue()));
+    }
+
+    /** The uploads of another incarnation have other operations than the disks, under the same sequence numbers. */
+    private boolean isNewer(UploadName name, ClusterState state, RepositoryScan scan) {
+        return state.indexByUuid(name.shard().indexUuid())
+                .filter(index -> Uploads.repository(index).equals(repository.name()))
+                .map(index ->
+                        Manifest.blobOf(Uploads.of(index, name.shard().number()).getManifest()))
+                .filter(recorded -> name.clusterUuid().equals(state.adoptedUuid())
+                        ? !name.isFinished(state)
+                        : scan.getWithoutDisks()
+                                && UploadName.of(recorded)
+                                        .filter(known -> order.compare(known, name) >= 0)
+                                        .isEmpty())
+                .isPresent();
+    }
+
+    private IndexMetadata advanced(IndexMetadata known, Map<Integer, List<Listed>> shards) {
+        Map<Integer, Manifest> manifests = newestIntact(shards);
+        IndexMetadata.Builder index = definition(manifests, shards)
+                .orElseGet(() -> IndexMetadata.newBuilder()
+                        .setUuid(known.getUuid())
+                        .addAllPrimaryTerms(known.getPrimaryTermsList()));
+        shards.forEach((shard, listed) -> {
+            Manifest manifest = manifests.get(shard);
+            ShardUpload upload = manifest == null
+                    ? Uploads.of(known, shard)
+                    : Uploads.idle(manifest.name(), manifest.content().getSummary());
+            if (!upload.getManifest().isEmpty()) {
+                index.putUploads(
+                        shard,
+                        Manifest.blobOf(upload.getManifest())
+                                        .equals(listed.getFirst().blob.name())
+                                ? upload
+                                : upload.toBuilder().clearMark().build());
+            }
+        });
+        return index.build();
+    }
+
+    /** The blobs that an import of the wanted indices would need. */
+    static Set<String> blobs(BlobRepository repository, List<BlobStore.Blob> listing, Predicate<String> isWanted) {
+        UploadedIndices indices = new UploadedIndices(repository);
+        return indices
+                .group(listing.stream()
+                        .filter(blob -> isManifest(
+                                blob, name -> isWanted.test(name.shard().indexUuid()))))
+                .values()
+                .stream()
+                .flatMap(shards -> indices.newestIntact(shards).values().stream())
+                .flatMap(Manifest::blobs)
+                .collect(Collectors.toSet());
+    }
+
+    private static boolean isManifest(BlobStore.Blob blob, Predicate<UploadName> isWanted) {
+        return blob.uploadId().isEmpty()
+                && blob.name().lastIndexOf("-" + ShardFiles.MANIFEST + "-")
+                        > blob.name().lastIndexOf('/')
+                && UploadName.of(blob.name()).filter(isWanted).isPresent();
+    }
+
+    private Map<String, Map<Integer, List<Listed>>> find(Predicate<UploadName> isWanted) {
+        return group(repository
+                .call(UploadName.INDICES, store -> store.list(UploadName.INDICES, blob -> isManifest(blob, isWanted)))
+                .stream());
+    }
+
+    /** By the uuid of the index and by shard, the newest first. */
+    private Map<String, Map<Integer, List<Listed>>> group(Stream<BlobStore.Blob> manifests) {
+        return manifests
+                .map(blob -> new Listed(UploadName.of(blob.name()).orElseThrow(), blob))
+                .sorted(Comparator.comparing(Listed::name, order.reversed()))
+                .collect(Collectors.groupingBy(
+                        listed -> listed.name.shard().indexUuid(),
+                        Collectors.groupingBy(listed -> listed.name.shard().number())));
+    }
+
+    private Map<Integer, Manifest> newestIntact(Map<Integer, List<Listed>> shards) {
         Map<Integer, Manifest> manifests = new HashMap<>();
-        try {
-            shards.forEach(
-                    (shard, listed) -> manifests.put(shard, repository.files().manifest(listed.getFirst().blob)));
-        } catch (SearchException e) {
-            LOG.warn(
-                    "uploaded index can not be read; delete a damaged blob to get the upload before it: {}",
-                    e.getMessage());
-            return Optional.empty();
-        }
-        IndexMetadata.Builder index = manifests.values().stream()
+        shards.forEach((shard, uploads) -> {
+            for (Listed listed : uploads) {
+                Optional<Manifest> intact =
+                        repository.files().manifest(listed.blob).filter(repository.files()::isComplete);
+                if (intact.isPresent()) {
+                    manifests.put(shard, intact.get());
+                    return;
+                }
+                LOG.warn("upload is damaged or incomplete, so the one before it counts [{}]", listed.blob.name());
+            }
+        });
+        return manifests;
+    }
+
+    /** The newest definition, with terms; empty if there is no manifest. */
+    private Optional<IndexMetadata.Builder> definition(
+            Map<Integer, Manifest> manifests, Map<Integer, List<Listed>> shards) {
+        return manifests.values().stream()
                 .map(manifest -> manifest.content().getIndex())
                 .max(Comparator.comparingLong(IndexMetadata::getMappingVersion)
                         .thenComparingLong(IndexMetadata::getSettingsVersion)
                         .thenComparingLong(IndexMetadata::getAliasesVersion))
-                .orElseThrow()
-                .toBuilder()
-                .putSettings(IndexSettings.REPOSITORY.name(), repository.name());
-        manifests.forEach((shard, manifest) -> index.putUploads(
-                shard, Uploads.idle(manifest.name(), manifest.content().getSummary())));
-        for (int shard = 0; shard < IndexSettings.SHARDS.in(index.getSettingsMap()); shard++) {
-            List<Listed> listed = shards.get(shard);
-            index.addPrimaryTerms(listed == null ? 0 : listed.getFirst().name.term())
-                    .addInSync(InSyncCopies.getDefaultInstance());
-        }
-        return Optional.of(index.build());
+                .map(newest -> {
+                    IndexMetadata.Builder index =
+                            newest.toBuilder().putSettings(IndexSettings.REPOSITORY.name(), repository.name());
+                    for (int shard = 0; shard < IndexSettings.SHARDS.in(index.getSettingsMap()); shard++) {
+                        index.addPrimaryTerms(TERM_GAP
+                                + shards.getOrDefault(shard, List.of()).stream()
+                                        .mapToLong(listed -> listed.name.term())
+                                        .max()
+                                        .orElse(0));
+                    }
+                    return index;
+                });
     }
 }

@@ -8,6 +8,7 @@ import io.diagon.datanode.repository.Repositories;
 import io.diagon.datanode.repository.UploadedIndices;
 import io.diagon.protocol.cluster.DanglingIndicesResponse;
 import io.diagon.protocol.repository.IntegrityResponse;
+import io.diagon.protocol.repository.OwnerResponse;
 import io.diagon.protocol.repository.ReadMetadataRequest;
 import io.diagon.protocol.repository.RepositoryServiceGrpc;
 import io.diagon.protocol.repository.SnapshotList;
@@ -52,6 +53,11 @@ public final class RepositoryGrpcService extends RepositoryServiceGrpc.Repositor
                 observer,
                 () -> cache.withTemporaryDirectory(
                         directory -> BlobUsage.verify(repositories.get(request), directory)));
+    }
+
+    @Override
+    public void getOwner(Repository request, StreamObserver<OwnerResponse> observer) {
+        Calls.answer(observer, () -> repositories.get(request).ownership().describe());
     }
 
     @Override

@@ -23,6 +23,11 @@ final class OperationEnd {
         if (operation.hasDelete()) {
             return BlobUsage.delete(repository, operation.getDelete(), cluster);
         }
+        if (operation.hasTakeOver()) {
+            cluster.claim();
+            repository.ownership().takeOver();
+            return OperationResult.getDefaultInstance();
+        }
         List<Snapshot> existing = repository.list();
         if (existing.stream().noneMatch(other -> other.getUuid().equals(operation.getId()))) {
             Snapshot.Builder snapshot;

@@ -12,6 +12,7 @@ import io.diagon.datanode.repository.BlobRepository;
 import io.diagon.datanode.repository.Manifest;
 import io.diagon.datanode.repository.Repositories;
 import io.diagon.datanode.repository.UploadSweep;
+import io.diagon.datanode.repository.UploadedIndices;
 import io.diagon.datanode.shard.IndexShard;
 import io.diagon.datanode.shard.ShardRegistry;
 import io.diagon.datanode.shard.ShardState;
@@ -45,6 +46,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.locks.LockSupport;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -59,6 +61,7 @@ public final class SnapshotRunner implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(SnapshotRunner.class);
     private static final Duration PAUSE = Duration.ofMillis(500);
     private static final Duration REPORT_TIMEOUT = Duration.ofSeconds(10);
+    private static final Duration SCAN_RETRY_DELAY = Duration.ofSeconds(5);
 
     private final String nodeId;
     private final AppliedState state;
@@ -129,7 +132,7 @@ public final class SnapshotRunner implements AutoCloseable {
                     SnapshotState before = seen;
                     ClusterState current = state.await(next -> !next.snapshots().equals(before), PAUSE);
                     seen = current.snapshots();
-                    if (current.version() != stored.version()) {
+                    if (current.replaces(stored)) {
                         run(current);
                     }
                 } catch (InterruptedException e) {
@@ -156,6 +159,7 @@ public final class SnapshotRunner implements AutoCloseable {
                     .forEach(index -> startUploads(current, operation.getId(), repository, index, progress));
             reportShards(operation.getId(), progress);
             if (isOldest
+                    && !(operation.hasScan() && current.adoptedUuid().isEmpty())
                     && Snapshots.shards(snapshot).allMatch(Snapshots::isDone)
                     && progress.isFinishing.compareAndSet(false, true)) {
                 Thread.ofVirtual()
@@ -301,8 +305,10 @@ public final class SnapshotRunner implements AutoCloseable {
 
     /** Returns the version of the cluster state after the report. */
     private long report(OperationReport.Builder report) {
-        ClusterCommand command =
-                ClusterCommand.newBuilder().setReportOperation(report).build();
+        return execute(ClusterCommand.newBuilder().setReportOperation(report).build());
+    }
+
+    private long execute(ClusterCommand command) {
         CommandResponse answer = master.execute(command, REPORT_TIMEOUT, Duration.ZERO);
         if (answer.hasFailure()) {
             throw new SearchException(answer.getFailure());
@@ -310,11 +316,27 @@ public final class SnapshotRunner implements AutoCloseable {
         return answer.getVersion();
     }
 
+    /** A scan is repeated until it succeeds, because primaries would otherwise start from old uploads. */
+    private OperationResult scan(ClusterState current, RepositoryOperation operation, Repository definition) {
+        try {
+            UploadedIndices.scan(repositories.get(definition), current, operation.getScan())
+                    .forEach(index -> execute(
+                            ClusterCommand.newBuilder().setAdvanceIndex(index).build()));
+            return OperationResult.getDefaultInstance();
+        } catch (RuntimeException e) {
+            LOG.warn("scan of repository failed, and is repeated [{}]: {}", definition.getName(), e.getMessage());
+            LockSupport.parkNanos(SCAN_RETRY_DELAY.toNanos());
+            throw new SearchException(ErrorCode.NODE_NOT_CONNECTED, "scan failed", e);
+        }
+    }
+
     private void finish(ClusterState current, RepositoryOperation operation, Repository definition, Progress progress) {
         try {
             OperationResult result;
             try {
-                result = OperationEnd.run(current, operation, repositories.get(definition), clusterFor(operation));
+                result = operation.hasScan()
+                        ? scan(current, operation, definition)
+                        : OperationEnd.run(current, operation, repositories.get(definition), clusterFor(operation));
             } catch (RuntimeException e) {
                 if (closed
                         || (e instanceof SearchException known && known.code().retryable())) {

@@ -1,6 +1,7 @@
 package io.diagon.membership;
 
 import io.diagon.cluster.ClusterState;
+import io.diagon.cluster.Incarnations;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.protocol.cluster.HeartbeatRequest;
@@ -108,6 +109,7 @@ public final class Membership implements AutoCloseable {
             HeartbeatRequest request = report.get()
                     .setNodeId(self.getId())
                     .setEphemeralId(self.getEphemeralId())
+                    .setPosition(Incarnations.position(master.knownState()))
                     .build();
             if (!joined || !self.equals(registered)) {
                 register(self, request);
@@ -148,6 +150,7 @@ public final class Membership implements AutoCloseable {
                 .setNode(self)
                 .addAllShards(report.getShardsList())
                 .setClusterUuid(known.clusterUuid())
+                .setPosition(Incarnations.position(known))
                 .setTerm(known.term())
                 .setVersion(known.version());
         while (master.call(CALL_TIMEOUT, Duration.ZERO, stub -> stub.register(request.build()))

@@ -117,8 +117,12 @@ final class TransportPolicy extends ServerTransportFilter implements ServerInter
             case WatchStateRequest watch -> isCoordinator || !watch.hasSecurityVersion();
             case ClusterCommand command ->
                 switch (command.getKindCase()) {
-                    case SHARDS_STARTED, SHARD_FAILED, PRIMARY_HANDOFF, REPORT_OPERATION, REPORT_UPLOADS ->
-                        roles.contains(NodeRole.DATA);
+                    case SHARDS_STARTED,
+                            SHARD_FAILED,
+                            PRIMARY_HANDOFF,
+                            REPORT_OPERATION,
+                            REPORT_UPLOADS,
+                            ADVANCE_INDEX -> roles.contains(NodeRole.DATA);
                     case NODE_SHUTDOWN -> true;
                     case REPORT_SPLIT ->
                         roles.contains(NodeRole.DATA)

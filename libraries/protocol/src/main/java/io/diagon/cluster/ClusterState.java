@@ -6,6 +6,7 @@ import io.diagon.protocol.cluster.ClusterStateMessage;
 import io.diagon.protocol.cluster.IndexMetadata;
 import io.diagon.protocol.cluster.IndexRouting;
 import io.diagon.protocol.cluster.IndexTemplate;
+import io.diagon.protocol.cluster.Lineage;
 import io.diagon.protocol.cluster.Node;
 import io.diagon.protocol.cluster.NodeRole;
 import io.diagon.protocol.cluster.ShardRouting;
@@ -34,6 +35,7 @@ import org.pcollections.TreePMap;
  * The cluster state: nodes, indices, routing, cluster settings, templates and the code of users. Immutable. States are ordered by (term, version).
  *
  * @param adoptedUuid an earlier cluster whose nodes may join this one; empty: none
+ * @param lineage see {@link Incarnations}
  * @param featureLevel see {@link FeatureLevels}; no state with a newer level than its own exists in this process
  * @param nodes by id
  * @param table the indices and their routing
@@ -45,6 +47,7 @@ public record ClusterState(
         String clusterName,
         String clusterUuid,
         String adoptedUuid,
+        Lineage lineage,
         int featureLevel,
         long term,
         long version,
@@ -77,6 +80,7 @@ public record ClusterState(
                 message.getClusterName(),
                 message.getClusterUuid(),
                 message.getAdoptedUuid(),
+                message.getLineage(),
                 message.getFeatureLevel(),
                 message.getTerm(),
                 message.getVersion(),
@@ -98,6 +102,7 @@ public record ClusterState(
                 .setClusterName(clusterName)
                 .setClusterUuid(clusterUuid)
                 .setAdoptedUuid(adoptedUuid)
+                .setLineage(lineage)
                 .setFeatureLevel(featureLevel)
                 .setTerm(term)
                 .setVersion(version)
@@ -124,6 +129,7 @@ public record ClusterState(
                 clusterName,
                 clusterUuid,
                 adoptedUuid,
+                lineage,
                 featureLevel,
                 term,
                 version,
@@ -268,7 +274,10 @@ public record ClusterState(
 
     /** Whether a node of the given cluster belongs to this one. A node with an empty uuid has never joined a cluster, and may join any. */
     public boolean admits(String uuid) {
-        return uuid.isEmpty() || uuid.equals(clusterUuid) || uuid.equals(adoptedUuid);
+        return uuid.isEmpty()
+                || uuid.equals(clusterUuid)
+                || uuid.equals(adoptedUuid)
+                || lineage.containsAncestors(uuid);
     }
 
     /** Tells an operator why a node does not join the masters. Both arguments are cluster uuids. */

@@ -9,6 +9,7 @@ import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.protocol.cluster.IndexMetadata;
 import io.diagon.protocol.cluster.IndexTemplate;
+import io.diagon.protocol.cluster.Lineage;
 import io.diagon.protocol.cluster.Node;
 import io.diagon.protocol.cluster.StateChange;
 import io.diagon.protocol.cluster.StoredCode;
@@ -27,9 +28,14 @@ import org.pcollections.TreePMap;
 /** Applies committed records to a cluster state. All nodes derive every new state this way. */
 public final class ClusterStateBuilder {
 
+    /** Without a tombstone, the blobs of a deleted index stay in the repository as a dangling index. */
+    private static final int MAX_TOMBSTONES = 10_000;
+
+    private final long version;
     private String clusterName;
     private String clusterUuid;
     private String adoptedUuid;
+    private Lineage lineage;
     private int featureLevel;
     private ByteString secret;
     private String masterNodeId;
@@ -48,6 +54,8 @@ public final class ClusterStateBuilder {
         clusterName = state.clusterName();
         clusterUuid = state.clusterUuid();
         adoptedUuid = state.adoptedUuid();
+        lineage = state.lineage();
+        version = state.version() + 1;
         featureLevel = state.featureLevel();
         secret = state.secret();
         masterNodeId = state.masterNodeId();
@@ -100,6 +108,7 @@ public final class ClusterStateBuilder {
                 builder.clusterName,
                 builder.clusterUuid,
                 builder.adoptedUuid,
+                builder.lineage,
                 builder.featureLevel,
                 change.getTerm(),
                 change.getVersion(),
@@ -123,7 +132,11 @@ public final class ClusterStateBuilder {
                 clusterUuid = record.getClusterNamed().getUuid();
                 adoptedUuid = record.getClusterNamed().getAdoptedUuid();
                 secret = record.getClusterNamed().getSecret();
+                lineage = lineage.toBuilder()
+                        .putAllAncestors(record.getClusterNamed().getAncestorsMap())
+                        .build();
             }
+            case ELECTION_MILLIS -> lineage = Incarnations.withElection(lineage, version, record.getElectionMillis());
             case FEATURE_LEVEL_RAISED -> featureLevel = record.getFeatureLevelRaised();
             case NODE_PUT -> nodes.put(record.getNodePut().getId(), record.getNodePut());
             case NODE_REMOVED -> nodes.remove(record.getNodeRemoved());
@@ -133,7 +146,7 @@ public final class ClusterStateBuilder {
                 IndexMetadata index = Objects.requireNonNull(table.byUuid().get(shards.getUuid()));
                 change(shards.getUuid(), table.with(withShards(index, shards)));
             }
-            case INDEX_REMOVED -> change(record.getIndexRemoved(), table.without(record.getIndexRemoved()));
+            case INDEX_REMOVED -> remove(record.getIndexRemoved());
             case ROUTING_PUT -> change(record.getRoutingPut().getIndexUuid(), table.with(record.getRoutingPut()));
             case SNAPSHOTS_PUT -> snapshots = record.getSnapshotsPut();
             case POLICY_PUT -> {
@@ -173,6 +186,19 @@ public final class ClusterStateBuilder {
                 .putAllUploads(shards.getUploadsMap())
                 .clearRecoverySource();
         return (shards.hasRecoverySource() ? changed.setRecoverySource(shards.getRecoverySource()) : changed).build();
+    }
+
+    private void remove(String uuid) {
+        IndexMetadata index = table.byUuid().get(uuid);
+        if (index != null
+                && Uploads.isEnabled(index)
+                && featureLevel >= Incarnations.FEATURE_LEVEL
+                && snapshots.getTombstonesCount() < MAX_TOMBSTONES) {
+            snapshots = snapshots.toBuilder()
+                    .putTombstones(uuid, Uploads.repository(index))
+                    .build();
+        }
+        change(uuid, table.without(uuid));
     }
 
     private void change(String indexUuid, IndexTable next) {

@@ -25,6 +25,23 @@ public record FeatureGate(Map<String, Integer> levels) {
             Map.entry("diagon.v1.Aggregation.table", 1),
             Map.entry("diagon.v1.PartialAggregation.table", 1),
             Map.entry("diagon.v1.ShardSearchRequest.complete_fields", 1),
+            // An older master ignores them.
+            Map.entry("diagon.v1.RegisterRequest.position", 1),
+            Map.entry("diagon.v1.HeartbeatRequest.position", 1),
+            Map.entry("diagon.v1.WatchStateRequest.position", 1),
+            // Incarnations, and the owners of repositories.
+            Map.entry("diagon.v1.ClusterStateMessage.lineage", 2),
+            Map.entry("diagon.v1.ClusterRecord.election_millis", 2),
+            Map.entry("diagon.v1.ClusterNamed.ancestors", 2),
+            Map.entry("diagon.v1.ClusterCommand.advance_index", 2),
+            Map.entry("diagon.v1.ClusterCommand.delete_uploads", 2),
+            Map.entry("diagon.v1.SnapshotState.tombstones", 2),
+            Map.entry("diagon.v1.RepositoryOperation.scan", 2),
+            Map.entry("diagon.v1.RepositoryOperation.take_over", 2),
+            Map.entry("diagon.v1.OperationResult.waiting_blobs", 2),
+            Map.entry("diagon.v1.OperationResult.unknown_blobs", 2),
+            Map.entry("diagon.v1.OperationResult.stored_tombstones", 2),
+            Map.entry("diagon.v1.RepositoryService.GetOwner", 2),
             // An older coordinator ignores it.
             Map.entry("diagon.v1.ExplainAllocationResponse.rebalancing_refused", 1),
             // An older master creates the index without its history. `diagon migrate` notices that, and stops.

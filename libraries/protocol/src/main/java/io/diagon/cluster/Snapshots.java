@@ -46,6 +46,13 @@ public final class Snapshots {
                 .toList();
     }
 
+    /** Whether the repository of the index may have newer uploads than the state, so that its primaries must wait. */
+    public static boolean awaitsScan(ClusterState state, IndexMetadata index) {
+        return state.snapshots().getOperationsList().stream()
+                .anyMatch(operation ->
+                        operation.hasScan() && operation.getRepository().equals(Uploads.repository(index)));
+    }
+
     /** Repositories with equal locations have the same blobs. */
     public static List<String> location(Repository repository) {
         return Stream.of(RepositorySettings.LOCATION, RepositorySettings.BUCKET, RepositorySettings.BASE_PATH)

@@ -140,6 +140,9 @@ public final class ClusterSettings {
 
     public static final Setting<Duration> SWEEP_INTERVAL =
             Setting.dynamic("cluster.remote_store.sweep_interval", "1h", ValueType.duration("1s"));
+    /** How long garbage stays in a repository. A longer time costs space, and leaves more time to notice an accident. */
+    public static final Setting<Duration> SWEEP_GRACE_PERIOD =
+            Setting.dynamic("cluster.remote_store.sweep_grace_period", "6h", ValueType.duration("0s"));
     /** Whether the searches of an index with search replicas fail rather than go to its other copies. */
     public static final Setting<Boolean> STRICT_SEARCH_REPLICAS =
             Setting.dynamic("cluster.routing.search_replica.strict", "true", ValueType.bool());
@@ -209,6 +212,7 @@ public final class ClusterSettings {
                                     DEFAULT_REPLICAS,
                                     DEFAULT_REPOSITORY,
                                     SWEEP_INTERVAL,
+                                    SWEEP_GRACE_PERIOD,
                                     STRICT_SEARCH_REPLICAS,
                                     CLOSE_ENABLED,
                                     SEARCH_TIMEOUT,

@@ -1,6 +1,7 @@
 package io.diagon.master.allocation;
 
 import io.diagon.cluster.ShardCopies;
+import io.diagon.cluster.Snapshots;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.protocol.cluster.AllocationDecision;
@@ -91,7 +92,10 @@ final class AllocationExplanation {
         boolean hasData = copy.getPrimary() && !index.inSync(copy.getShard()).isEmpty();
         long delay = ReplicaShardAllocator.remainingDelayMillis(index.metadata(), copy, round.nowMillis());
         boolean allowed = nodes.stream().anyMatch(node -> node.getVerdict() == Verdict.YES);
-        if (hasData && nodes.stream().noneMatch(NodeDecision::getInSync)) {
+        if (copy.getPrimary() && Snapshots.awaitsScan(round.state(), index.metadata())) {
+            answer.setCanAllocate("awaiting_info")
+                    .setExplanation("cannot allocate until a data node has scanned the repository for newer uploads");
+        } else if (hasData && nodes.stream().noneMatch(NodeDecision::getInSync)) {
             boolean missingReports = round.state().nodes().values().stream()
                     .anyMatch(node -> node.getRolesList().contains(NodeRole.DATA)
                             && !round.reports().disks().containsKey(node.getId()));

@@ -1,6 +1,7 @@
 package io.diagon.master.allocation;
 
 import io.diagon.cluster.ShardCopies;
+import io.diagon.cluster.Snapshots;
 import io.diagon.cluster.Uploads;
 import io.diagon.protocol.cluster.AllocationDecision.Verdict;
 import io.diagon.protocol.cluster.Node;
@@ -31,7 +32,7 @@ final class PrimaryShardAllocator {
     }
 
     private static void allocate(AllocationRound round, MutableIndexRouting index, ShardRouting primary) {
-        if (promoteReplica(index, primary)) {
+        if (promoteReplica(index, primary) || Snapshots.awaitsScan(round.state(), index.metadata())) {
             return;
         }
         Optional<CopyOnDisk> onDisk = findOnDisk(round, index, primary);

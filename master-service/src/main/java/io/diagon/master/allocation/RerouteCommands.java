@@ -1,6 +1,7 @@
 package io.diagon.master.allocation;
 
 import io.diagon.cluster.ShardCopies;
+import io.diagon.cluster.Snapshots;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.protocol.cluster.AllocationDecision;
@@ -174,6 +175,9 @@ final class RerouteCommands {
         ShardRouting primary = index.primary(step.getShard().getNumber());
         if (primary.getState() != ShardRouting.State.UNASSIGNED) {
             throw rejected(step, "primary is already assigned");
+        }
+        if (Snapshots.awaitsScan(round.state(), index.metadata())) {
+            throw rejected(step, "the repository has not been scanned for newer uploads yet");
         }
         if (round.node(step.getNodeId()).orElseThrow().getSearchOnly()) {
             throw rejected(step, "a search node has only search replicas");

@@ -94,6 +94,7 @@ public class MasterConfiguration {
                 new RaftNode.Network(host, tls),
                 properties.raft().directory().toFile(),
                 properties.raft().electionTimeout());
+        node.stateMachine().setAdoptedUuid(properties.cluster().adopt());
         node.start();
         return node;
     }
@@ -216,8 +217,11 @@ public class MasterConfiguration {
             DefinitionChecks checks,
             Upgrade upgrade,
             PublishedStates published) {
-        Adoption adoption =
-                new Adoption(properties.cluster().adopt(), properties.cluster().adoptWait(), commands);
+        Adoption adoption = new Adoption(
+                properties.cluster().adopt(),
+                properties.cluster().adoptWait(),
+                commands::execute,
+                System::currentTimeMillis);
         return new MasterGrpcService(
                 raft,
                 commands,

@@ -1,57 +1,62 @@
 package io.diagon.master.discovery;
 
 import io.diagon.cluster.ClusterState;
+import io.diagon.cluster.Incarnations;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
-import io.diagon.master.allocation.RoutingChanges;
-import io.diagon.master.index.IndexCreation;
 import io.diagon.master.state.CommandQueue;
-import io.diagon.master.state.Decision;
 import io.diagon.master.state.Decision.Decider;
-import io.diagon.protocol.cluster.IndexMetadata;
 import io.diagon.protocol.cluster.Node;
-import io.diagon.protocol.cluster.NodeRole;
 import io.diagon.protocol.cluster.RegisterRequest;
-import io.diagon.protocol.record.ClusterNamed;
-import io.diagon.protocol.record.ClusterRecord;
-import io.diagon.protocol.record.RecordBatch;
-import io.diagon.settings.ClusterSettings;
+import io.diagon.protocol.cluster.StatePosition;
 import java.time.Duration;
-import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.stream.Stream;
+import java.util.UUID;
+import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps the nodes of another cluster out, unless an operator has told this cluster to adopt it. Then it rebuilds the cluster state from the newest
- * one that those nodes know. Users and roles are not part of it, since data nodes never get them. Thread-safe.
+ * Decides which nodes may join. It keeps those of another cluster out, unless the masters were restored from its backup
+ * or an operator has told them to adopt it. Then it collects the newest state from these nodes, and begins a
+ * {@link NewIncarnation}. Thread-safe.
  */
 public final class Adoption {
     private static final Logger LOG = LoggerFactory.getLogger(Adoption.class);
     private static final Duration COMMAND_TIMEOUT = Duration.ofSeconds(20);
-    private static final int COMMAND_BYTES = 1 << 20;
+
+    /** Executes a command, like {@link CommandQueue#execute}. */
+    @FunctionalInterface
+    public interface Commands {
+        ClusterState execute(String source, Decider decider, Duration timeout);
+    }
 
     private final String uuid;
     private final Duration wait;
-    private final CommandQueue queue;
+    private final Commands commands;
+    private final LongSupplier clock;
     private final Set<String> refused = new HashSet<>();
-    private final Set<String> heard = new HashSet<>();
+    /** The nodes that know the earlier cluster, by id. */
+    private final Map<String, Node> heard = new HashMap<>();
+
     private ClusterState newest = ClusterState.UNKNOWN;
-    private long firstHeard;
+    private long endMillis = Long.MAX_VALUE;
     private boolean isDone;
 
     /**
      * @param uuid the cluster to adopt; empty: none
      * @param wait for data nodes that the newest state names. One of them may know a newer state.
+     * @param clock milliseconds since the epoch
      */
-    public Adoption(String uuid, Duration wait, CommandQueue queue) {
+    public Adoption(String uuid, Duration wait, Commands commands, LongSupplier clock) {
         this.uuid = uuid;
         this.wait = wait;
-        this.queue = queue;
+        this.commands = commands;
+        this.clock = clock;
     }
 
     /** @throws SearchException MASTER_NOT_DISCOVERED if a node of the given cluster does not belong to this one */
@@ -62,129 +67,109 @@ public final class Adoption {
         }
     }
 
+    /** @throws SearchException MASTER_NOT_DISCOVERED if the state could undo writes that the node has acknowledged */
+    public static void requireHistory(ClusterState state, StatePosition node) {
+        if (Incarnations.hasLost(state, node)) {
+            throw new SearchException(
+                    ErrorCode.MASTER_NOT_DISCOVERED,
+                    "the node knows a newer cluster state than the restored masters; "
+                            + (node.getClusterUuid().equals(state.clusterUuid())
+                                    ? "start them with [diagon.cluster.adopt=" + state.clusterUuid() + "]"
+                                    : "it came too late for the restore, so detach it"));
+        }
+    }
+
     /**
-     * Decides on a node that the state does not admit. Returns true if its cluster is adopted now, and false if the node has to send its state.
+     * Returns true if the node may join, and false if it has to send its state.
      *
+     * @param isBackup whether the state comes from a backup
      * @throws SearchException MASTER_NOT_DISCOVERED if the node may not join, or not yet
      */
-    public synchronized boolean adopt(ClusterState state, RegisterRequest request) {
-        Node node = request.getNode();
-        if (isDone && request.getClusterUuid().equals(uuid)) {
+    public synchronized boolean admit(ClusterState state, boolean isBackup, RegisterRequest request) {
+        String cluster = request.getClusterUuid();
+        if (!isBackup && (state.admits(cluster) || !cluster.equals(uuid) || !state.known())) {
+            requireAdmitted(state, request);
             return true;
         }
-        if (!request.getClusterUuid().equals(uuid) || !state.known()) {
-            if (state.known() && refused.add(node.getName())) {
-                LOG.error(
-                        "node is refused [{}]: {}",
-                        node.getName(),
-                        ClusterState.refusal(request.getClusterUuid(), state.clusterUuid()));
+        if (!isDone) {
+            if (isNews(state, request)) {
+                if (!request.hasState()) {
+                    return false;
+                }
+                offer(state, isBackup, ClusterState.of(request.getState()));
             }
+            ClusterState earlier = newest.known() ? newest : state;
+            awaitDataNodes(earlier, request);
+            begin(state, isBackup, earlier);
+        }
+        throw new SearchException(ErrorCode.MASTER_NOT_DISCOVERED, "the masters have begun a new incarnation");
+    }
+
+    private void requireAdmitted(ClusterState state, RegisterRequest request) {
+        try {
             requireMember(state, request.getClusterUuid());
-        }
-        if (!newest.reaches(request.getTerm(), request.getVersion())) {
-            if (!request.hasState()) {
-                return false;
+            requireHistory(state, request.getPosition());
+        } catch (SearchException refusal) {
+            if (state.known() && refused.add(request.getNode().getName())) {
+                LOG.error("node is refused [{}]: {}", request.getNode().getName(), refusal.getMessage());
             }
-            newest = ClusterState.of(request.getState());
+            throw refusal;
         }
-        if (heard.isEmpty()) {
-            firstHeard = System.nanoTime();
+    }
+
+    /** Whether the node may know more than the masters and the nodes before it. */
+    private boolean isNews(ClusterState state, RegisterRequest request) {
+        String cluster = request.getClusterUuid();
+        boolean isBehind = cluster.equals(state.clusterUuid())
+                ? request.getVersion() <= state.version() && !Incarnations.hasLost(state, request.getPosition())
+                : state.admits(cluster);
+        return !isBehind
+                && (cluster.equals(newest.clusterUuid())
+                        ? !newest.reaches(request.getTerm(), request.getVersion())
+                        : !newest.admits(cluster));
+    }
+
+    /** A backup may be older than the last restore, so the nodes may belong to a later incarnation. */
+    private void offer(ClusterState state, boolean isBackup, ClusterState offered) {
+        if ((isBackup && !offered.admits(state.clusterUuid())) || !offered.replaces(newest)) {
+            throw new SearchException(
+                    ErrorCode.MASTER_NOT_DISCOVERED, ClusterState.refusal(offered.clusterUuid(), state.clusterUuid()));
         }
-        heard.add(node.getId());
-        List<String> missing = newest.nodes().values().stream()
-                .filter(other -> other.getRolesList().contains(NodeRole.DATA)
-                        && !other.getSearchOnly()
-                        && !heard.contains(other.getId()))
+        newest = offered;
+    }
+
+    /** The time begins with the first data node. */
+    private void awaitDataNodes(ClusterState earlier, RegisterRequest request) {
+        Node node = request.getNode();
+        if (!request.getClusterUuid().isEmpty()) {
+            heard.put(node.getId(), node);
+        }
+        if (NewIncarnation.hasDisk(node)) {
+            endMillis = Math.min(endMillis, clock.getAsLong() + wait.toMillis());
+        }
+        List<String> missing = earlier.nodes().values().stream()
+                .filter(other -> NewIncarnation.hasDisk(other) && !heard.containsKey(other.getId()))
                 .map(Node::getName)
                 .toList();
-        if (!missing.isEmpty() && System.nanoTime() - firstHeard < wait.toNanos()) {
+        if ((!missing.isEmpty() || endMillis == Long.MAX_VALUE) && clock.getAsLong() < endMillis) {
             throw new SearchException(
                     ErrorCode.MASTER_NOT_DISCOVERED,
                     "the masters wait for the cluster state of the data nodes " + missing);
         }
-        steps(newest).forEach(step -> queue.execute("adopt_cluster", step, COMMAND_TIMEOUT));
         LOG.warn(
                 "cluster adopted [{}] at version [{}], data nodes that were not heard {}",
-                uuid,
-                newest.version(),
+                earlier.clusterUuid(),
+                earlier.version(),
                 missing);
+    }
+
+    private void begin(ClusterState state, boolean isBackup, ClusterState earlier) {
+        NewIncarnation incarnation = new NewIncarnation(earlier, heard, clock.getAsLong());
+        List<Decider> steps = isBackup
+                ? List.of(incarnation.replacing(state, UUID.randomUUID().toString()))
+                : incarnation.steps();
+        steps.forEach(step -> commands.execute("adopt_cluster", step, COMMAND_TIMEOUT));
         newest = ClusterState.UNKNOWN;
         isDone = true;
-        return true;
-    }
-
-    /** Each step can be repeated. The last step admits the nodes of the earlier cluster. */
-    static List<Decider> steps(ClusterState earlier) {
-        List<Decider> steps = new ArrayList<>();
-        steps.add(state -> global(state, earlier));
-        List<IndexMetadata> indices = earlier.allIndices();
-        int from = 0;
-        long bytes = 0;
-        for (int to = 1; to <= indices.size(); to++) {
-            bytes += indices.get(to - 1).getSerializedSize();
-            if (bytes >= COMMAND_BYTES || to == indices.size()) {
-                List<IndexMetadata> part = indices.subList(from, to);
-                steps.add(state -> indices(state, earlier, part));
-                from = to;
-                bytes = 0;
-            }
-        }
-        steps.add(state -> Decision.of(ClusterRecord.newBuilder()
-                .setClusterNamed(ClusterNamed.newBuilder()
-                        .setName(state.clusterName())
-                        .setUuid(state.clusterUuid())
-                        .setSecret(state.secret())
-                        .setAdoptedUuid(earlier.clusterUuid()))
-                .build()));
-        return steps;
-    }
-
-    /** An entry that both clusters have stays as it is in this one. */
-    private static Decision global(ClusterState state, ClusterState earlier) {
-        RecordBatch.Builder batch = RecordBatch.newBuilder();
-        absent(earlier.nodes(), state.nodes())
-                .filter(node -> !Membership.isMaster(node))
-                .forEach(node -> batch.addRecords(Decision.put(node)));
-        absent(earlier.templates(), state.templates())
-                .forEach(template -> batch.addRecordsBuilder().setTemplatePut(template));
-        absent(earlier.storedCode(), state.storedCode())
-                .forEach(code -> batch.addRecordsBuilder().setCodePut(code));
-        absent(earlier.policies(), state.policies())
-                .forEach(policy -> batch.addRecordsBuilder().setPolicyPut(policy));
-        batch.addRecordsBuilder()
-                .setSnapshotsPut(state.snapshots().toBuilder()
-                        .putAllRepositories(earlier.snapshots().getRepositoriesMap())
-                        .putAllRepositories(state.snapshots().getRepositoriesMap()));
-        batch.addRecordsBuilder()
-                .getSettingsPutBuilder()
-                .putAllPersistent(ClusterSettings.portable(earlier.persistentSettings()))
-                .putAllPersistent(state.persistentSettings())
-                .putAllTransient(ClusterSettings.portable(earlier.transientSettings()))
-                .putAllTransient(state.transientSettings());
-        return new Decision(batch.getRecordsList());
-    }
-
-    private static <K, V> Stream<V> absent(Map<K, V> earlier, Map<K, V> present) {
-        return earlier.entrySet().stream()
-                .filter(entry -> !present.containsKey(entry.getKey()))
-                .map(Map.Entry::getValue);
-    }
-
-    /** An index whose name is taken stays on the data nodes as a dangling index. */
-    private static Decision indices(ClusterState state, ClusterState earlier, List<IndexMetadata> indices) {
-        List<ClusterRecord> records = new ArrayList<>();
-        for (IndexMetadata index : indices) {
-            if (state.indexByUuid(index.getUuid()).isPresent()) {
-                continue;
-            }
-            if (state.indices().containsKey(index.getName())
-                    || !state.members(index.getName()).isEmpty()) {
-                LOG.warn("index is not adopted, since its name is taken [{}] [{}]", index.getName(), index.getUuid());
-            } else {
-                records.add(Decision.put(IndexCreation.takenOver(index)));
-                records.add(Decision.put(RoutingChanges.routing(index, earlier.shards(index.getUuid()))));
-            }
-        }
-        return new Decision(records);
     }
 }

@@ -3,6 +3,7 @@ package io.diagon.master.discovery;
 import com.google.protobuf.ByteString;
 import io.diagon.cluster.ClusterState;
 import io.diagon.cluster.FeatureLevels;
+import io.diagon.cluster.Incarnations;
 import io.diagon.cluster.ShardCopies;
 import io.diagon.master.allocation.RoutingChanges;
 import io.diagon.master.state.Decision;
@@ -117,6 +118,9 @@ public final class Membership {
         if (state.clusterUuid().isEmpty() || state.secret().isEmpty()) {
             records.add(clusterIdentity(state, clusterName));
         }
+        if (Incarnations.isRecorded(state)) {
+            records.add(ClusterRecord.newBuilder().setElectionMillis(nowMillis).build());
+        }
         records.add(Decision.put(master.toBuilder().setJoinedMillis(nowMillis).build()));
         if (!state.masterNodeId().equals(master.getId())) {
             records.add(
@@ -127,15 +131,20 @@ public final class Membership {
 
     /** A cluster that an older version created without a secret keeps its name and uuid. */
     private static ClusterRecord clusterIdentity(ClusterState state, String clusterName) {
-        byte[] secret = new byte[SECRET_BYTES];
-        new SecureRandom().nextBytes(secret);
+
         boolean isNew = state.clusterUuid().isEmpty();
         return ClusterRecord.newBuilder()
                 .setClusterNamed(ClusterNamed.newBuilder()
                         .setName(isNew ? clusterName : state.clusterName())
                         .setUuid(isNew ? UUID.randomUUID().toString() : state.clusterUuid())
-                        .setSecret(ByteString.copyFrom(secret)))
+                        .setSecret(newSecret()))
                 .build();
+    }
+
+    static ByteString newSecret() {
+        byte[] secret = new byte[SECRET_BYTES];
+        new SecureRandom().nextBytes(secret);
+        return ByteString.copyFrom(secret);
     }
 
     /** Masters send no heartbeats. Raft knows which of them answer. */

@@ -160,7 +160,8 @@ public final class LeaderDuties implements AutoCloseable {
     }
 
     private void runIfLeader() {
-        boolean leads = raft.leads();
+        boolean leads = raft.leads()
+                && !raft.stateMachine().isBackup(raft.stateMachine().current());
         long term = raft.term();
         // The term also changes if leadership was lost and won again since the last run. Nodes sent their heartbeats
         // elsewhere meanwhile.

@@ -76,7 +76,7 @@ public final class ClusterStateController {
                                 .getBytes(StandardCharsets.UTF_8));
             }
         }
-        if (!state.known()) {
+        if (!state.known() || stateMachine.isBackup(state)) {
             return ResponseEntity.status(HttpStatus.SERVICE_UNAVAILABLE).build();
         }
         String etag = "\"" + state.clusterUuid() + "-" + state.term() + "-" + state.version() + "\"";

@@ -1,6 +1,7 @@
 package io.diagon.master.rpc;
 
 import io.diagon.cluster.ClusterState;
+import io.diagon.cluster.Incarnations;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.GrpcFailures;
 import io.diagon.error.SearchException;
@@ -20,6 +21,7 @@ import io.diagon.master.index.IndexCreation;
 import io.diagon.master.index.PolicyChanges;
 import io.diagon.master.index.Resize;
 import io.diagon.master.index.Rollover;
+import io.diagon.master.index.ScanChanges;
 import io.diagon.master.index.StateLimits;
 import io.diagon.master.index.StoredCodeChanges;
 import io.diagon.master.index.TemplateChanges;
@@ -86,6 +88,7 @@ public final class MasterGrpcService extends MasterServiceGrpc.MasterServiceImpl
             ClusterCommand.KindCase.NODE_SHUTDOWN,
             ClusterCommand.KindCase.REPORT_UPLOADS,
             ClusterCommand.KindCase.REPORT_SPLIT,
+            ClusterCommand.KindCase.ADVANCE_INDEX,
             ClusterCommand.KindCase.REPORT_OPERATION);
 
     private final StateLimits limits;
@@ -130,7 +133,7 @@ public final class MasterGrpcService extends MasterServiceGrpc.MasterServiceImpl
         answer(observer, () -> {
             requireLeader();
             ClusterState current = raft.stateMachine().current();
-            if (!current.admits(request.getClusterUuid()) && !adoption.adopt(current, request)) {
+            if (!adoption.admit(current, raft.stateMachine().isBackup(current), request)) {
                 return RegisterResponse.newBuilder().setNeedsState(true).build();
             }
             Node node = request.getNode();
@@ -158,7 +161,10 @@ public final class MasterGrpcService extends MasterServiceGrpc.MasterServiceImpl
             requireLeader();
             ClusterState state = raft.stateMachine().current();
             Node known = state.nodes().get(request.getNodeId());
-            boolean unknown = known == null || !known.getEphemeralId().equals(request.getEphemeralId());
+            boolean unknown = known == null
+                    || !known.getEphemeralId().equals(request.getEphemeralId())
+                    || raft.stateMachine().isBackup(state)
+                    || Incarnations.hasLost(state, request.getPosition());
             if (!unknown) {
                 registry.heartbeat(request, ClientConnections.current());
             }
@@ -183,6 +189,8 @@ public final class MasterGrpcService extends MasterServiceGrpc.MasterServiceImpl
                     && !request.getClusterUuid().equals(state.clusterUuid());
             WatchStateResponse.Builder response = WatchStateResponse.newBuilder();
             if (ClusterStateMachine.differs(state, request.getClusterUuid(), request.getTerm(), request.getVersion())) {
+                requireNoBackup(state);
+                Adoption.requireHistory(state, request.getPosition());
                 response = state.updateFor(request.getClusterUuid(), request.getVersion());
                 published.count(response.hasState());
                 SecurityState security = raft.stateMachine().security();
@@ -200,6 +208,7 @@ public final class MasterGrpcService extends MasterServiceGrpc.MasterServiceImpl
     public void execute(ClusterCommand command, StreamObserver<CommandResponse> observer) {
         answer(observer, () -> {
             requireLeader();
+            requireNoBackup(raft.stateMachine().current());
             Adoption.requireMember(raft.stateMachine().current(), command.getClusterUuid());
             if (command.hasReroute()) {
                 CommandResponse answer = reroute(command.getReroute());
@@ -243,6 +252,8 @@ public final class MasterGrpcService extends MasterServiceGrpc.MasterServiceImpl
         return switch (command.getKindCase()) {
             case CREATE_INDEX -> state -> IndexCreation.create(state, command.getCreateIndex(), uuid, now);
             case IMPORT_INDEX -> state -> IndexCreation.importDangling(state, command.getImportIndex(), now);
+            case ADVANCE_INDEX -> state -> ScanChanges.advance(state, command.getAdvanceIndex(), now);
+            case DELETE_UPLOADS -> state -> RepositoryChanges.deleteUploads(state, command.getDeleteUploads());
             case ROLLOVER -> state -> Rollover.decide(state, command.getRollover(), uuid, now);
             case RESIZE -> state -> Resize.decide(state, command.getResize(), uuid, now);
             case REPORT_SPLIT -> state -> InPlaceSplit.report(state, command.getReportSplit(), now);
@@ -369,6 +380,18 @@ public final class MasterGrpcService extends MasterServiceGrpc.MasterServiceImpl
     private void requireLeader() {
         if (!raft.leads()) {
             throw new SearchException(ErrorCode.NOT_MASTER, "this master is not the leader");
+        }
+        // The election is the first record of a term, so that no two copies of a log have the same position.
+        ClusterState state = raft.stateMachine().current();
+        if (state.term() != raft.term() && !raft.stateMachine().isBackup(state)) {
+            duties.wake();
+            throw new SearchException(ErrorCode.NOT_MASTER, "the leader has not recorded its election yet");
+        }
+    }
+
+    private void requireNoBackup(ClusterState state) {
+        if (raft.stateMachine().isBackup(state)) {
+            throw new SearchException(ErrorCode.MASTER_NOT_DISCOVERED, "the restored masters wait for the data nodes");
         }
     }
 

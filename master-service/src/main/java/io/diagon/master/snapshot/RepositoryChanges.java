@@ -17,6 +17,7 @@ import io.diagon.protocol.snapshot.SnapshotState;
 import io.diagon.settings.ClusterSettings;
 import io.diagon.settings.RepositorySettings;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Stream;
 
 /** Decides the registration and removal of repositories. The blobs of a repository stay when it is removed. */
@@ -63,14 +64,31 @@ public final class RepositoryChanges {
                 checkUnused(state, name);
                 checkNoUploads(state, name);
                 next.removeRepositories(name).removeSweptMillis(name);
+                removeTombstones(next, name);
             }
         }
         return decision(next);
     }
 
+    /** Gives a dangling index of a repository a tombstone, so that the sweep deletes its blobs. */
+    public static Decision deleteUploads(ClusterState state, IndexMetadata index) {
+        return decision(state.snapshots().toBuilder()
+                .putTombstones(
+                        index.getUuid(),
+                        Snapshots.repository(state, Uploads.repository(index)).getName()));
+    }
+
+    static void removeTombstones(SnapshotState.Builder state, String repository) {
+        Map.copyOf(state.getTombstonesMap()).forEach((uuid, name) -> {
+            if (name.equals(repository)) {
+                state.removeTombstones(uuid);
+            }
+        });
+    }
+
     private static void checkUnused(ClusterState state, String name) {
         if (state.snapshots().getOperationsList().stream()
-                        .anyMatch(operation -> operation.getRepository().equals(name))
+                        .anyMatch(operation -> operation.getRepository().equals(name) && !operation.hasScan())
                 || readers(state)
                         .anyMatch(index -> index.getRecoverySource()
                                 .getSnapshot()
@@ -82,6 +100,8 @@ public final class RepositoryChanges {
 
     private static void checkNoUploads(ClusterState state, String name) {
         if (ClusterSettings.DEFAULT_REPOSITORY.in(state.settings()).equals(name)
+                || state.snapshots().getOperationsList().stream()
+                        .anyMatch(operation -> operation.getRepository().equals(name))
                 || state.allIndices().stream().map(Uploads::repository).anyMatch(name::equals)) {
             throw inUse(name);
         }

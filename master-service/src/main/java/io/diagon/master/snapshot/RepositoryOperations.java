@@ -1,6 +1,7 @@
 package io.diagon.master.snapshot;
 
 import io.diagon.cluster.ClusterState;
+import io.diagon.cluster.Incarnations;
 import io.diagon.cluster.ShardKey;
 import io.diagon.cluster.Snapshots;
 import io.diagon.cluster.Uploads;
@@ -26,6 +27,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.stream.Stream;
 
 /**
  * Keeps the queue of operations on repositories. Only one runs on a location at a time, so a deletion never removes the blobs of a running snapshot.
@@ -56,6 +58,9 @@ public final class RepositoryOperations {
         RepositoryOperation.Builder added = operation.toBuilder();
         if (operation.hasCreate()) {
             begin(state, added, nowMillis);
+        } else if (operation.hasTakeOver()) {
+            // A deletion during a drill must not reach the blobs of the owner.
+            RepositoryChanges.removeTombstones(next, repository.getName());
         }
         for (String uuid : operation.getDelete().getUuidsList()) {
             checkNotRead(state, uuid);
@@ -73,14 +78,15 @@ public final class RepositoryOperations {
     /** Starts the sweeps that are due. A repository is still swept after the deletion of its last index. */
     public static Decision startSweeps(ClusterState state, long nowMillis) {
         SnapshotState.Builder next = state.snapshots().toBuilder();
-        state.allIndices().stream()
-                .filter(Uploads::isEnabled)
-                .map(Uploads::repository)
+        Stream.concat(
+                        state.allIndices().stream().filter(Uploads::isEnabled).map(Uploads::repository),
+                        state.snapshots().getTombstonesMap().values().stream())
                 .filter(name -> !next.containsSweptMillis(name))
                 .forEach(name -> next.putSweptMillis(name, nowMillis));
         long interval = ClusterSettings.SWEEP_INTERVAL.in(state.settings()).toMillis();
         state.snapshots().getSweptMillisMap().forEach((name, last) -> {
             if (nowMillis - last >= interval
+                    && Incarnations.isRecorded(state)
                     && !RepositorySettings.READONLY.in(
                             Snapshots.repository(state, name).getSettingsMap())
                     && next.getOperationsList().stream()
@@ -159,7 +165,13 @@ public final class RepositoryOperations {
             throw new SearchException(ErrorCode.SNAPSHOT_MISSING, "operation has ended [" + report.getId() + "]");
         }
         if (report.hasResult()) {
-            end(next, report.getResult().toBuilder().setId(report.getId()).build());
+            report.getResult().getStoredTombstonesList().forEach(next::removeTombstones);
+            end(
+                    next,
+                    report.getResult().toBuilder()
+                            .setId(report.getId())
+                            .clearStoredTombstones()
+                            .build());
         } else if (report.getShardsCount() == 0) {
             // A claim changes the state, so that a master which has lost its majority can not confirm it.
             next.getOperationsBuilder(position)

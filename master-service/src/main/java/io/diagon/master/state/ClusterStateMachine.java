@@ -50,6 +50,18 @@ public final class ClusterStateMachine {
     private volatile SecurityState security = SecurityState.getDefaultInstance();
     private final LongAdder leadersSeen = new LongAdder();
     private volatile boolean stopping;
+    private volatile RestoreMarker restored = RestoreMarker.NONE;
+    private volatile String adoptedUuid = "";
+
+    /** @param uuid {@code diagon.cluster.adopt}; a state of this cluster counts as a backup */
+    public void setAdoptedUuid(String uuid) {
+        adoptedUuid = uuid;
+    }
+
+    /** Whether the state is a backup. The masters neither publish nor change it until a new incarnation replaces it. */
+    public boolean isBackup(ClusterState state) {
+        return state.known() && (restored.names(state) || state.clusterUuid().equals(adoptedUuid));
+    }
 
     /** At least as new as a cluster state that was read before. */
     public SecurityState security() {
@@ -152,7 +164,14 @@ public final class ClusterStateMachine {
             storage.init(raftStorage);
             security = SecurityState.getDefaultInstance();
             publish(ClusterState.UNKNOWN);
-            getLifeCycle().startAndTransition(this::load, IOException.class);
+            lock.lock(); // a node that waits must not get a backup
+            try {
+                getLifeCycle().startAndTransition(this::load, IOException.class);
+                restored = RestoreMarker.open(
+                        raftStorage.getStorageDir().getCurrentDir().toPath(), current);
+            } finally {
+                lock.unlock();
+            }
         }
 
         /** Ratis calls this before it installs a snapshot from the leader, and again if that has failed. */

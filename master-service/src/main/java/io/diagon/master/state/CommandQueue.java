@@ -7,6 +7,7 @@ import io.diagon.error.SearchException;
 import io.diagon.master.state.Decision.Decider;
 import io.diagon.metrics.LatencyBuckets;
 import io.diagon.protocol.cluster.PendingTask;
+import io.diagon.protocol.record.ClusterRecord;
 import io.diagon.protocol.record.RecordBatch;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Timer;
@@ -144,7 +145,11 @@ public final class CommandQueue implements AutoCloseable {
         }
         ClusterState state = raft.stateMachine().current();
         List<RecordBatch> batches = decider.decide(state).toBatches(state);
-        batches.forEach(batch -> FeatureGate.PROTOCOL.check(batch, state.featureLevel()));
+        int level = batches.stream()
+                .flatMap(batch -> batch.getRecordsList().stream())
+                .mapToInt(ClusterRecord::getFeatureLevelRaised)
+                .reduce(state.featureLevel(), Math::max);
+        batches.forEach(batch -> FeatureGate.PROTOCOL.check(batch, level));
         for (RecordBatch batch : batches) {
             raft.replicate(
                     batch.toBuilder().setFeatureLevel(state.featureLevel()).build(), COMMIT_TIMEOUT);

@@ -75,6 +75,7 @@ class RemoteStoreTest extends SharedClusterTest {
     }
 
     private static long sweep() {
+        rest.put("/_cluster/settings", "{\"transient\": {\"cluster.remote_store.sweep_grace_period\": \"0s\"}}");
         return rest.post("/_snapshot/bucket/_cleanup", "")
                 .at("/results/deleted_bytes")
                 .asLong();

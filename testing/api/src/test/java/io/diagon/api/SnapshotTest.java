@@ -54,7 +54,9 @@ class SnapshotTest extends SharedClusterTest {
     private static List<Path> blobs(String name) throws IOException {
         try (Stream<Path> files =
                 Files.walk(SharedCluster.directory().resolve("repositories").resolve(name))) {
-            return files.filter(Files::isRegularFile).toList();
+            return files.filter(Files::isRegularFile)
+                    .filter(file -> !file.getParent().endsWith("owners")) // a claim stays for ever
+                    .toList();
         }
     }
 

@@ -178,6 +178,15 @@ public final class LocalCluster implements AutoCloseable {
         startNodes(Map.of("DIAGON_MASTERS", masters, "DIAGON_NODE_ARGS", String.join(" ", arguments)), name);
     }
 
+    /** Runs commands of a guide for Kubernetes on this cluster, as {@code drills/local.sh} translates them. */
+    public String runDrill(String commands) {
+        Map<String, String> variables = new HashMap<>(environment);
+        variables.put("CLUSTER", directory.toString());
+        variables.put("CHECKOUT", checkout.toString());
+        return Tools.run(
+                variables, List.of("bash", "-c", ". \"$CHECKOUT/testing/cluster/drills/local.sh\"\n" + commands));
+    }
+
     /** Sends SIGTERM, and SIGKILL after 30 s. */
     public void stopNode(String name) {
         stoppedOnPurpose.add(name);

@@ -1,5 +1,6 @@
 package io.diagon.coordinator.api.index;
 
+import io.diagon.cluster.Incarnations;
 import io.diagon.cluster.Snapshots;
 import io.diagon.coordinator.core.access.Action;
 import io.diagon.coordinator.core.cluster.NodeClient;
@@ -22,6 +23,7 @@ import io.diagon.protocol.cluster.IndexMetadata;
 import io.diagon.protocol.cluster.ListDanglingRequest;
 import io.diagon.protocol.cluster.Node;
 import io.diagon.protocol.cluster.NodeRole;
+import io.diagon.protocol.repository.OwnerResponse;
 import io.diagon.protocol.repository.RepositoryServiceGrpc;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -32,7 +34,7 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 import org.springframework.stereotype.Component;
 
-/** {@code _dangling}: lists, imports and deletes the indices that data nodes have brought from an earlier cluster. With {@code repository}, it lists and imports those that an earlier cluster has uploaded. */
+/** {@code _dangling}: lists, imports and deletes the indices that data nodes have brought from an earlier cluster. With {@code repository}, it does so with uploaded indices. */
 @Component
 final class DanglingIndicesEndpoint implements RestEndpoint {
     private static final Parameter<Boolean> ACCEPT_DATA_LOSS = Parameter.flag("accept_data_loss");
@@ -70,8 +72,9 @@ final class DanglingIndicesEndpoint implements RestEndpoint {
                 "/_dangling/{index_uuid}",
                 Action.DELETE_DANGLING,
                 this::delete,
+                ParameterSet.of(REPOSITORY),
                 CHANGE,
-                TimeoutParameters.UNUSED_MASTER);
+                TimeoutParameters.MASTER);
     }
 
     private RestResponse list(RestRequest request) {
@@ -106,7 +109,30 @@ final class DanglingIndicesEndpoint implements RestEndpoint {
         return accepted();
     }
 
+    /** The sweep deletes the blobs. */
+    private RestResponse deleteUploads(RestRequest request, String repository) {
+        Copy copy = copies(request, repository).getFirst();
+        OwnerResponse owner = Incarnations.isRecorded(commands.state())
+                ? client.call(
+                        copy.node(),
+                        RepositoryServiceGrpc.getGetOwnerMethod(),
+                        Snapshots.repository(commands.state(), repository),
+                        LISTING_TIMEOUT)
+                : OwnerResponse.getDefaultInstance();
+        if (owner.hasRefusal()) {
+            throw new SearchException(owner.getRefusal());
+        }
+        commands.execute(
+                ClusterCommand.newBuilder().setDeleteUploads(copy.index().getMetadata()),
+                TimeoutParameters.master(request));
+        return accepted();
+    }
+
     private RestResponse delete(RestRequest request) {
+        String repository = request.get(REPOSITORY, "");
+        if (!repository.isEmpty()) {
+            return deleteUploads(request, repository);
+        }
         DeleteDanglingRequest deletion = DeleteDanglingRequest.newBuilder()
                 .setIndexUuid(request.variable("index_uuid"))
                 .build();

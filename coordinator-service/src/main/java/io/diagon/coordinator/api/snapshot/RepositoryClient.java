@@ -1,5 +1,6 @@
 package io.diagon.coordinator.api.snapshot;
 
+import io.diagon.cluster.Incarnations;
 import io.diagon.cluster.Snapshots;
 import io.diagon.coordinator.core.cluster.NodeClient;
 import io.diagon.coordinator.core.index.IndexCommands;
@@ -12,6 +13,7 @@ import io.diagon.protocol.cluster.ClusterCommand;
 import io.diagon.protocol.cluster.Node;
 import io.diagon.protocol.cluster.NodeRole;
 import io.diagon.protocol.repository.IntegrityResponse;
+import io.diagon.protocol.repository.OwnerResponse;
 import io.diagon.protocol.repository.ReadMetadataRequest;
 import io.diagon.protocol.repository.RepositoryServiceGrpc;
 import io.diagon.protocol.repository.SnapshotMetadata;
@@ -124,6 +126,14 @@ public final class RepositoryClient {
                                         .anyMatch(pattern -> pattern.equals("_all")
                                                 || Wildcards.matches(pattern, repository.getName())))
                         .toList();
+    }
+
+    /** Before the upgrade to the second feature level is finished, no owner is known. */
+    public OwnerResponse owner(String name) {
+        Repository repository = get(name);
+        return Incarnations.isRecorded(commands.state())
+                ? call(RepositoryServiceGrpc.getGetOwnerMethod(), repository, TIMEOUT)
+                : OwnerResponse.getDefaultInstance();
     }
 
     public IntegrityResponse verifyIntegrity(String name) {

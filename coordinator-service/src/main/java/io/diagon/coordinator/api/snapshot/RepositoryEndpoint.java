@@ -12,6 +12,7 @@ import io.diagon.coordinator.http.TimeoutParameters;
 import io.diagon.protocol.cluster.ClusterCommand;
 import io.diagon.protocol.cluster.Node;
 import io.diagon.protocol.repository.IntegrityResponse;
+import io.diagon.protocol.repository.OwnerResponse;
 import io.diagon.protocol.snapshot.OperationResult;
 import io.diagon.protocol.snapshot.Repository;
 import java.util.List;
@@ -56,6 +57,9 @@ final class RepositoryEndpoint implements RestEndpoint {
         routes.on(RestMethod.DELETE, PATH, Action.DELETE_REPOSITORY, this::delete, TimeoutParameters.CHANGE);
         routes.on(RestMethod.POST, PATH + "/_verify", Action.VERIFY_REPOSITORY, this::verify, TimeoutParameters.UNUSED);
         routes.on(RestMethod.POST, PATH + "/_verify_integrity", Action.VERIFY_REPOSITORY, this::verifyIntegrity);
+        routes.on(RestMethod.GET, PATH + "/_owner", Action.GET_REPOSITORY, this::owner);
+        routes.on(
+                RestMethod.POST, PATH + "/_take_over", Action.PUT_REPOSITORY, this::takeOver, TimeoutParameters.MASTER);
         routes.on(
                 RestMethod.POST, PATH + "/_cleanup", Action.CLEAN_REPOSITORY, this::cleanUp, TimeoutParameters.CHANGE);
     }
@@ -113,12 +117,30 @@ final class RepositoryEndpoint implements RestEndpoint {
         });
     }
 
+    private RestResponse owner(RestRequest request) {
+        OwnerResponse owner = repositories.owner(request.variable("repository"));
+        return RestResponse.object(json -> json.writeStringProperty(
+                        "cluster_uuid", owner.getClusterUuid().isEmpty() ? null : owner.getClusterUuid())
+                .writeBooleanProperty("fenced", owner.hasRefusal()));
+    }
+
+    private RestResponse takeOver(RestRequest request) {
+        snapshots.takeOver(request.variable("repository"), TimeoutParameters.master(request));
+        return RestResponse.acknowledged(true);
+    }
+
     private RestResponse cleanUp(RestRequest request) {
         OperationResult result = snapshots.await(
                 snapshots.delete(request.variable("repository"), List.of(), TimeoutParameters.master(request)));
-        return RestResponse.object(json -> json.writeObjectPropertyStart("results")
-                .writeNumberProperty("deleted_bytes", result.getDeletedBytes())
-                .writeNumberProperty("deleted_blobs", result.getDeletedBlobs())
-                .writeEndObject());
+        return RestResponse.object(json -> {
+            json.writeObjectPropertyStart("results")
+                    .writeNumberProperty("deleted_bytes", result.getDeletedBytes())
+                    .writeNumberProperty("deleted_blobs", result.getDeletedBlobs());
+            if (result.getWaitingBlobs() + result.getUnknownBlobs() > 0) {
+                json.writeNumberProperty("waiting_blobs", result.getWaitingBlobs())
+                        .writeNumberProperty("unknown_blobs", result.getUnknownBlobs());
+            }
+            json.writeEndObject();
+        });
     }
 }

@@ -10,6 +10,7 @@ import io.diagon.dsl.json.Json;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.protocol.cluster.ClusterCommand;
+import io.diagon.protocol.repository.OwnerResponse;
 import io.diagon.protocol.snapshot.OperationResult;
 import io.diagon.protocol.snapshot.RepositoryOperation;
 import io.diagon.protocol.snapshot.Snapshot;
@@ -89,7 +90,16 @@ public final class SnapshotCommands {
                 timeout);
     }
 
+    /** Makes this cluster the owner of the repository, which fences the one before. */
+    public void takeOver(String repository, Duration timeout) {
+        await(start(RepositoryOperation.newBuilder().setRepository(repository).setTakeOver(true), timeout));
+    }
+
     private String start(RepositoryOperation.Builder operation, Duration timeout) {
+        OwnerResponse owner = repositories.owner(operation.getRepository());
+        if (owner.hasRefusal() && !operation.hasTakeOver()) {
+            throw new SearchException(owner.getRefusal());
+        }
         commands.execute(
                 ClusterCommand.newBuilder()
                         .setStartOperation(operation.setId(UUID.randomUUID().toString())),

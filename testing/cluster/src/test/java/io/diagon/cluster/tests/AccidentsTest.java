@@ -16,6 +16,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.UUID;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -23,9 +24,13 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Causes each accident of {@code docs/guides/operations/accidents.md}, and follows its drill. The file has over 400 lines because it mirrors that page. */
 @Tag("full")
+@ParameterizedClass(name = "with a bucket: {0}")
+@ValueSource(booleans = {false, true})
 class AccidentsTest {
     private static final String MASTER = "master-0";
     private static final String NODE = "data-node-0";
@@ -46,8 +51,15 @@ class AccidentsTest {
         }
         """;
 
-    private final LocalCluster cluster = LocalCluster.start(1, 1);
-    private final RestClient rest = cluster.rest();
+    private final boolean hasBucket;
+    private final LocalCluster cluster;
+    private final RestClient rest;
+
+    AccidentsTest(boolean hasBucket) {
+        this.hasBucket = hasBucket;
+        this.cluster = LocalCluster.start(1, 1, hasBucket ? UploadedIndex.BUCKET : "");
+        this.rest = cluster.rest();
+    }
 
     @AfterEach
     void stop() {
@@ -75,6 +87,15 @@ class AccidentsTest {
                         .collect(Collectors.joining()));
     }
 
+    /** With a bucket, a snapshot makes the primaries upload. */
+    private void upload() {
+        if (hasBucket) {
+            assertThat(rest.text(
+                            "PUT", "/_snapshot/remote-store/" + UUID.randomUUID() + "?wait_for_completion=true", ""))
+                    .contains("SUCCESS");
+        }
+    }
+
     private int count(String index) {
         rest.post("/" + index + "/_refresh", "");
         return rest.get("/" + index + "/_count").get("count").asInt();
@@ -91,6 +112,7 @@ class AccidentsTest {
         cluster.startNodes(OTHER);
         create("books", 1);
         write("books", 0, 100);
+        upload();
         rest.put("/_ingest/pipeline/kept", "{\"processors\": []}");
         String uuid = rest.get("/").get("cluster_uuid").asString();
         cluster.killNode(OTHER);
@@ -111,6 +133,12 @@ class AccidentsTest {
         write("books", 100, 200);
         assertThat(count("books")).isEqualTo(200);
         rest.get("/_ingest/pipeline/kept");
+        if (hasBucket) {
+            cluster.runDrill(new Drill("backup.md", "Take the repositories over")
+                    .with("REPOSITORY", "remote-store")
+                    .script());
+        }
+        upload();
         ReplicaComparison.expect(rest, "books");
         cluster.stopNode(MASTER);
         cluster.killNode(NODE);
@@ -123,6 +151,7 @@ class AccidentsTest {
         String kept = create("kept", 0);
         String unwanted = create("unwanted", 0);
         write("kept", 0, 100);
+        upload();
         cluster.killNode(NODE);
         cluster.killNode("coordinator-0");
         loseTheMaster();
@@ -152,6 +181,7 @@ class AccidentsTest {
         cluster.awaitNodes(2);
         String books = create("books", 1);
         write("books", 0, 100);
+        upload();
         IntStream.range(0, 50).forEach(n -> rest.put("/_ingest/pipeline/" + n, "{\"processors\": []}"));
         String first = rest.get("/").get("cluster_uuid").asString();
         cluster.killNode(OTHER);
@@ -235,6 +265,7 @@ class AccidentsTest {
             rest.put("/books/_settings", "{\"number_of_replicas\": 1, \"allocation.max_retries\": 1}");
             rest.get("/_cluster/health/books?wait_for_status=green");
             write("books", 0, 10);
+            upload();
 
             disk.fill(0);
             for (int id = 10; id < 200; id++) {
@@ -258,6 +289,7 @@ class AccidentsTest {
     void theOnlyCopyOfAShardIsDamaged() throws IOException {
         String uuid = create("books", 0);
         write("books", 0, 5000);
+        upload();
         rest.post("/books/_flush", "");
         write("books", 5000, 5010);
         rest.post("/books/_flush", "");
@@ -307,6 +339,7 @@ class AccidentsTest {
     void anOperationCrashesTheEngine(@TempDir Path temporary) throws Exception {
         create("books", 0);
         write("books", 0, 50);
+        upload();
         rest.put("/books/_mapping", "{\"dynamic\": false}");
         rest.put("/books/_doc/poison", "{\"crash_the_engine\": 1}");
         write("books", 50, 100);

@@ -95,10 +95,10 @@ class BucketTest {
         assertThat(count(rest)).isEqualTo(5010);
     }
 
-    /** A small blob is empty until its one write. */
     private static List<Path> blobs(LocalCluster cluster) {
         try (Stream<Path> files = Files.walk(cluster.repositories())) {
-            return files.filter(file -> file.toFile().length() > 0).toList();
+            return files.filter(file -> file.toString().matches(".*-manifest-\\w+"))
+                    .toList();
         } catch (IOException failure) {
             throw new UncheckedIOException(failure);
         }
@@ -108,10 +108,7 @@ class BucketTest {
         try (LocalCluster other = LocalCluster.start(1, 1, "--diagon.path.repo=" + repositories)) {
             RestClient rest = other.rest();
             rest.put("/_snapshot/old", "{\"type\": \"fs\", \"settings\": {\"location\": \"bucket\"}}");
-            assertThat(rest.post("/_snapshot/old/_cleanup", "")
-                            .at("/results/deleted_blobs")
-                            .asInt())
-                    .isZero();
+            assertThat(rest.send("POST", "/_snapshot/old/_cleanup", "").text()).contains("belongs to another cluster");
             rest.post(
                     "/_dangling/"
                             + rest.get("/_dangling?repository=old")

@@ -12,16 +12,22 @@ import java.util.Map;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
-/** The commands of one section of the page on accidents, which a test runs in their order. */
+/** The commands of one section of a guide, which a test runs in their order. */
 final class Drill {
-    private static final String PAGE = "docs/guides/operations/accidents.md";
 
     private final Deque<String> commands = new ArrayDeque<>();
     private final Map<String, String> values = new HashMap<>();
 
     Drill(String heading) {
-        String page = Repository.read(Repository.ROOT.resolve(PAGE));
+        this("accidents.md", heading);
+    }
+
+    Drill(String guide, String heading) {
+        String page = Repository.read(
+                Repository.ROOT.resolve("docs/guides/operations").resolve(guide));
         assertThat(page).contains("\n## " + heading + "\n");
         String section = page.substring(page.indexOf("\n## " + heading) + 1).split("\n## ", 2)[0];
         Pattern.compile("(?s)```\n(.*?)```")
@@ -40,6 +46,11 @@ final class Drill {
         return Pattern.compile("\\b[A-Z_]+\\b")
                 .matcher(commands.remove())
                 .replaceAll(word -> Matcher.quoteReplacement(values.getOrDefault(word.group(), word.group())));
+    }
+
+    /** Returns all remaining commands as a script for the shell. */
+    String script() {
+        return Stream.generate(this::next).limit(commands.size()).collect(Collectors.joining("\n", "", "\n"));
     }
 
     /** Sends the next request until it succeeds, as an operator would, and returns its response. */

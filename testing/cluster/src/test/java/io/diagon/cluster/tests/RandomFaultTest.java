@@ -90,7 +90,9 @@ class RandomFaultTest {
         try (UnreliableS3 s3 = new UnreliableS3(disk)) {
             rest.put("/_snapshot/s3", """
     {"type": "s3", "settings": {"bucket": "%s", "endpoint": "%s", "path_style_access": true}}""".formatted(UnreliableS3.BUCKET, s3.endpoint()));
-            rest.put("/_cluster/settings", "{\"persistent\": {\"cluster.remote_store.sweep_interval\": \"5s\"}}");
+            rest.put(
+                    "/_cluster/settings",
+                    "{\"persistent\": {\"cluster.remote_store.sweep_interval\": \"5s\", \"cluster.remote_store.sweep_grace_period\": \"0s\"}}");
             rest.put("/" + INDEX + "/_settings", """
     {"remote_store": {"repository": "s3", "upload_interval": "1s", "idle_after": "500ms"}, "store.data_locality": "partial"}""");
             for (int round = 0; round < BUCKET_ROUNDS; round++) {

@@ -1,0 +1,60 @@
+package io.diagon.cluster;
+
+import io.diagon.protocol.cluster.Lineage;
+import io.diagon.protocol.cluster.StatePosition;
+import java.util.Optional;
+
+/**
+ * Questions about the {@link Lineage} of a cluster state. Masters that are restored or rebuilt begin a new
+ * <i>incarnation</i>: a cluster with a new uuid that has adopted the state of the earlier one.
+ */
+public final class Incarnations {
+    /** The first feature level with a lineage, tombstones, and owners of repositories. */
+    public static final int FEATURE_LEVEL = 2;
+
+    /** Each takes 14 bytes of the state. A node that has missed more elections is trusted. */
+    private static final int MAX_ELECTIONS = 256;
+
+    private Incarnations() {}
+
+    public static boolean isRecorded(ClusterState state) {
+        return state.featureLevel() >= FEATURE_LEVEL;
+    }
+
+    public static StatePosition position(ClusterState state) {
+        return StatePosition.newBuilder()
+                .setClusterUuid(state.clusterUuid())
+                .setElectionMillis(electionAt(state, state.version()).orElse(0L))
+                .setVersion(state.version())
+                .build();
+    }
+
+    /** Whether the position belongs to this incarnation and to this copy of its Raft log. */
+    public static boolean isOwn(ClusterState state, StatePosition position) {
+        return position.getClusterUuid().equals(state.clusterUuid())
+                && electionAt(state, position.getVersion())
+                        .map(millis -> millis == position.getElectionMillis())
+                        .orElse(true);
+    }
+
+    /** Whether a node at the position knows changes of this cluster, or of an ancestor, that the state has lost. */
+    public static boolean hasLost(ClusterState state, StatePosition position) {
+        return position.getClusterUuid().equals(state.clusterUuid())
+                ? !isOwn(state, position)
+                : position.getVersion()
+                        > state.lineage().getAncestorsOrDefault(position.getClusterUuid(), Long.MAX_VALUE);
+    }
+
+    private static Optional<Long> electionAt(ClusterState state, long version) {
+        return state.lineage().getElectionsList().reversed().stream()
+                .filter(election -> election.getVersion() <= version)
+                .findFirst()
+                .map(Lineage.Election::getMillis);
+    }
+
+    static Lineage withElection(Lineage lineage, long version, long millis) {
+        Lineage.Builder next = lineage.toBuilder();
+        next.addElectionsBuilder().setVersion(version).setMillis(millis);
+        return (next.getElectionsCount() > MAX_ELECTIONS ? next.removeElections(0) : next).build();
+    }
+}

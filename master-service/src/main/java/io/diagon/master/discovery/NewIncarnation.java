@@ -1,0 +1,204 @@
+package io.diagon.master.discovery;
+
+import com.google.protobuf.ByteString;
+import io.diagon.cluster.ClusterState;
+import io.diagon.cluster.Incarnations;
+import io.diagon.cluster.Snapshots;
+import io.diagon.cluster.Uploads;
+import io.diagon.master.allocation.RoutingChanges;
+import io.diagon.master.index.IndexCreation;
+import io.diagon.master.index.ScanChanges;
+import io.diagon.master.state.Decision;
+import io.diagon.master.state.Decision.Decider;
+import io.diagon.protocol.cluster.IndexMetadata;
+import io.diagon.protocol.cluster.Node;
+import io.diagon.protocol.cluster.NodeRole;
+import io.diagon.protocol.record.ClusterNamed;
+import io.diagon.protocol.record.ClusterRecord;
+import io.diagon.protocol.record.RecordBatch;
+import io.diagon.protocol.snapshot.SnapshotState;
+import io.diagon.settings.ClusterSettings;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Decides how the masters take the state of an earlier cluster. Users and roles stay as the masters have them, since
+ * data nodes never get them. Operations on repositories and tombstones end with the earlier cluster.
+ */
+final class NewIncarnation {
+    private static final Logger LOG = LoggerFactory.getLogger(NewIncarnation.class);
+    private static final int COMMAND_BYTES = 1 << 20;
+
+    private final ClusterState earlier;
+    private final long earlierVersion;
+    private final boolean hasDisks;
+    private final long nowMillis;
+
+    /** @param heard by id; the other processes may still serve the earlier cluster, so this one must not call them */
+    NewIncarnation(ClusterState newest, Map<String, Node> heard, long nowMillis) {
+        ClusterState state = newest;
+        for (Node node : newest.nodes().values()) {
+            Node present = heard.get(node.getId());
+            if (present == null || !present.getEphemeralId().equals(node.getEphemeralId())) {
+                state = Membership.left(state, node.getId(), nowMillis).applyTo(state);
+            }
+        }
+        this.earlier = state;
+        this.earlierVersion = newest.version();
+        this.hasDisks = heard.values().stream().anyMatch(NewIncarnation::hasDisk);
+        this.nowMillis = nowMillis;
+    }
+
+    static boolean hasDisk(Node node) {
+        return node.getRolesList().contains(NodeRole.DATA) && !node.getSearchOnly();
+    }
+
+    /** For rebuilt masters. Each step can be repeated. The last step admits the nodes of the earlier cluster. */
+    List<Decider> steps() {
+        List<Decider> steps = new ArrayList<>();
+        steps.add(this::global);
+        List<IndexMetadata> indices = earlier.allIndices();
+        int from = 0;
+        long bytes = 0;
+        for (int to = 1; to <= indices.size(); to++) {
+            bytes += indices.get(to - 1).getSerializedSize();
+            if (bytes >= COMMAND_BYTES || to == indices.size()) {
+                List<IndexMetadata> part = indices.subList(from, to);
+                steps.add(state -> indices(state, part));
+                from = to;
+                bytes = 0;
+            }
+        }
+        steps.add(state -> named(state, state.clusterUuid(), state.secret(), Long.MAX_VALUE));
+        return steps;
+    }
+
+    /** For restored masters. It is one step, because a changed state no longer counts as a backup. */
+    Decider replacing(ClusterState backup, String uuid) {
+        ByteString secret = Membership.newSecret();
+        List<Decider> steps = List.of(
+                this::clear,
+                this::global,
+                state -> indices(state, earlier.allIndices()),
+                state -> named(state, uuid, secret, earlierVersion),
+                state -> Incarnations.isRecorded(state) || hasDisks
+                        ? Decision.NOTHING
+                        : ScanChanges.distrustUploads(state, nowMillis));
+        return state ->
+                state.clusterUuid().equals(backup.clusterUuid()) ? Decision.inSequence(state, steps) : Decision.NOTHING;
+    }
+
+    private Decision clear(ClusterState state) {
+        RecordBatch.Builder batch = RecordBatch.newBuilder();
+        state.nodes().keySet().forEach(id -> batch.addRecordsBuilder().setNodeRemoved(id));
+        state.allIndices().forEach(index -> batch.addRecords(Decision.remove(index)));
+        state.templates()
+                .keySet()
+                .forEach(key -> batch.addRecordsBuilder()
+                        .getTemplateRemovedBuilder()
+                        .setKind(key.kind())
+                        .setName(key.name()));
+        state.storedCode()
+                .keySet()
+                .forEach(key -> batch.addRecordsBuilder()
+                        .getCodeRemovedBuilder()
+                        .setKind(key.kind())
+                        .setId(key.id()));
+        state.policies()
+                .keySet()
+                .forEach(key -> batch.addRecordsBuilder()
+                        .getPolicyPutBuilder()
+                        .setKind(key.kind())
+                        .setName(key.name()));
+        batch.addRecordsBuilder().setSnapshotsPut(SnapshotState.getDefaultInstance());
+        batch.addRecordsBuilder().getSettingsPutBuilder().clear();
+        batch.addRecordsBuilder().setFeatureLevelRaised(Math.max(state.featureLevel(), earlier.featureLevel()));
+        return new Decision(batch.getRecordsList());
+    }
+
+    /** @param lastVersion a node with a newer state of the earlier cluster may not join */
+    private Decision named(ClusterState state, String uuid, ByteString secret, long lastVersion) {
+        ClusterNamed.Builder named = ClusterNamed.newBuilder()
+                .setName(state.clusterName())
+                .setUuid(uuid)
+                .setSecret(secret)
+                .setAdoptedUuid(earlier.clusterUuid());
+        if (Incarnations.isRecorded(state)) {
+            named.putAllAncestors(earlier.lineage().getAncestorsMap()).putAncestors(earlier.clusterUuid(), lastVersion);
+        }
+        return Decision.of(ClusterRecord.newBuilder().setClusterNamed(named).build());
+    }
+
+    /** Queues a scan of each repository that has uploads. */
+    private SnapshotState repositories(ClusterState state) {
+        SnapshotState.Builder next = state.snapshots().toBuilder()
+                .putAllRepositories(earlier.snapshots().getRepositoriesMap())
+                .putAllRepositories(state.snapshots().getRepositoriesMap());
+        earlier.allIndices().stream()
+                .filter(index -> Incarnations.isRecorded(state)
+                        && Uploads.isEnabled(index)
+                        && !Snapshots.awaitsScan(state, index))
+                .map(Uploads::repository)
+                .distinct()
+                .forEach(name -> next.addOperationsBuilder()
+                        .setId("scan-" + name + "-" + nowMillis)
+                        .setRepository(name)
+                        .getScanBuilder()
+                        .setWithoutDisks(!hasDisks));
+        return next.build();
+    }
+
+    /** An entry that both clusters have stays as it is in this one. */
+    private Decision global(ClusterState state) {
+        RecordBatch.Builder batch = RecordBatch.newBuilder();
+        absent(earlier.nodes(), state.nodes()).forEach(node -> batch.addRecords(Decision.put(node)));
+
+        absent(earlier.templates(), state.templates())
+                .forEach(template -> batch.addRecordsBuilder().setTemplatePut(template));
+        absent(earlier.storedCode(), state.storedCode())
+                .forEach(code ->
+                        batch.addRecordsBuilder().setCodePut(code.toBuilder().setStateVersion(state.version())));
+        absent(earlier.policies(), state.policies())
+                .forEach(policy -> batch.addRecordsBuilder().setPolicyPut(policy));
+        batch.addRecordsBuilder().setSnapshotsPut(repositories(state));
+        batch.addRecordsBuilder()
+                .getSettingsPutBuilder()
+                .putAllPersistent(earlier.persistentSettings())
+                .removePersistent(ClusterSettings.MASTERS.name())
+                .putAllPersistent(state.persistentSettings())
+                .putAllTransient(earlier.transientSettings())
+                .removeTransient(ClusterSettings.MASTERS.name())
+                .putAllTransient(state.transientSettings());
+        return new Decision(batch.getRecordsList());
+    }
+
+    private static <K, V> Stream<V> absent(Map<K, V> earlier, Map<K, V> present) {
+        return earlier.entrySet().stream()
+                .filter(entry -> !present.containsKey(entry.getKey()))
+                .map(Map.Entry::getValue);
+    }
+
+    /** An index whose name is taken stays on the data nodes as a dangling index. */
+    private Decision indices(ClusterState state, List<IndexMetadata> indices) {
+        List<ClusterRecord> records = new ArrayList<>();
+        for (IndexMetadata index : indices) {
+            if (state.indexByUuid(index.getUuid()).isPresent()) {
+                continue;
+            }
+            // The two indices of a split in place have the same name.
+            IndexMetadata sameName = state.indices().get(index.getName());
+            if ((sameName != null && earlier.indexByUuid(sameName.getUuid()).isEmpty())
+                    || !state.members(index.getName()).isEmpty()) {
+                LOG.warn("index is not adopted, since its name is taken [{}] [{}]", index.getName(), index.getUuid());
+            } else {
+                records.add(Decision.put(IndexCreation.takenOver(index)));
+                records.add(Decision.put(RoutingChanges.routing(index, earlier.shards(index.getUuid()))));
+            }
+        }
+        return new Decision(records);
+    }
+}

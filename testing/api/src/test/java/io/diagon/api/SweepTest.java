@@ -1,0 +1,160 @@
+package io.diagon.api;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.diagon.testing.ClusterContents;
+import io.diagon.testing.RestClient;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.List;
+import java.util.UUID;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import tools.jackson.databind.JsonNode;
+
+/** The sweep deletes only what a record calls garbage. The tests play other clusters by changing the bucket. */
+class SweepTest extends SharedClusterTest {
+    private static final String BUCKET = "/_snapshot/bucket";
+    private static final String DANGLING = "/_dangling/%s?repository=bucket&accept_data_loss=true";
+
+    private Path bucket;
+    private String uuid;
+
+    @BeforeEach
+    void upload() throws Exception {
+        bucket = SharedCluster.directory()
+                .resolve("repositories")
+                .resolve(UUID.randomUUID().toString())
+                .resolve("diagon");
+        rest.put(BUCKET, "{\"type\": \"fs\", \"settings\": {\"location\": \"%s\"}}".formatted(bucket.getParent()));
+        rest.put("/logs", """
+                {"settings": {"number_of_shards": 1, "number_of_replicas": 0, "remote_store.repository": "bucket"}}""");
+        uuid = rest.text("GET", "/_cat/indices/logs?h=uuid", "").strip();
+        fill("logs", 0, 100);
+        rest.put(BUCKET + "/s?wait_for_completion=true", "");
+        rest.ok("DELETE", BUCKET + "/s", "");
+    }
+
+    @AfterEach
+    void empty() {
+        ClusterContents.delete(rest);
+    }
+
+    private List<Path> blobs(String directory) throws IOException {
+        try (Stream<Path> files = Files.walk(bucket.resolve(directory))) {
+            return files.filter(Files::isRegularFile).toList();
+        }
+    }
+
+    private static RestClient.Response sweepAtOnce() {
+        rest.put("/_cluster/settings", "{\"transient\": {\"cluster.remote_store.sweep_grace_period\": \"0s\"}}");
+        return rest.send("POST", BUCKET + "/_cleanup", "");
+    }
+
+    /** A takeover drops the tombstones that are not in the bucket yet. */
+    private static void forgetIndex() {
+        rest.ok("DELETE", "/logs", "");
+        rest.post(BUCKET + "/_take_over", "");
+    }
+
+    @Test
+    void theBlobsOfADeletedIndexStayForTheGracePeriod() throws IOException {
+        List<Path> blobs = blobs("indices");
+        rest.ok("DELETE", "/logs", "");
+        JsonNode result = rest.post(BUCKET + "/_cleanup", "");
+        assertThat(blobs("indices")).isEqualTo(blobs);
+        assertThat(result.at("/results/waiting_blobs").asInt()).isEqualTo(blobs.size());
+        assertThat(rest.get("/_dangling?repository=bucket").get("dangling_indices"))
+                .isEmpty();
+
+        sweepAtOnce();
+        assertThat(blobs("indices")).isEmpty();
+        sweepAtOnce();
+        assertThat(blobs("deleted")).isEmpty();
+        assertThat(blobs("garbage")).hasSize(1);
+    }
+
+    @Test
+    void anIndexWithoutATombstoneStaysUntilAnOperatorDeletesIt() throws IOException {
+        List<Path> blobs = blobs("indices");
+        forgetIndex();
+        assertThat(sweepAtOnce().json().at("/results/unknown_blobs").asInt()).isEqualTo(blobs.size());
+        assertThat(blobs("indices")).isEqualTo(blobs);
+
+        rest.ok("DELETE", DANGLING.formatted(uuid), "");
+        sweepAtOnce();
+        assertThat(blobs("indices")).isEmpty();
+    }
+
+    @Test
+    void aDanglingCloneKeepsTheBlobsOfItsDeletedSource() throws Exception {
+        String before = contents("logs");
+        rest.put("/logs/_block/write", "");
+        rest.post("/logs/_clone/clone", "");
+        String clone = rest.text("GET", "/_cat/indices/clone?h=uuid", "").strip();
+        rest.ok("DELETE", "/clone", "");
+        forgetIndex();
+        rest.ok("DELETE", DANGLING.formatted(uuid), "");
+        assertThat(sweepAtOnce().status()).isEqualTo(200);
+
+        rest.post(DANGLING.formatted(clone), "");
+        rest.get("/_cluster/health/clone?wait_for_status=green");
+        assertThat(contents("clone")).isEqualTo(before);
+    }
+
+    @Test
+    void anUploadThatWasCutOffHidesNoIndex() throws IOException {
+        Path blob = blobs("indices").getFirst();
+        byte[] bytes = Files.readAllBytes(blob);
+        rest.ok("DELETE", "/logs", "");
+        Path other = Files.createDirectories(bucket.resolve("indices/other/bucket/copy/0"));
+        Files.write(other.resolve("1-1-manifest-0"), bytes);
+        Files.write(other.resolve("1-2-manifest-0"), Arrays.copyOf(bytes, bytes.length / 2));
+        Files.write(other.resolve("1-3-manifest-0"), new byte[0]);
+
+        assertThat(rest.get("/_dangling?repository=bucket").findValuesAsString("index_name"))
+                .containsExactly("logs");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"owners", "garbage"})
+    void aLaterOwnerOrACopyOfTheClusterStopsTheSweep(String directory) throws IOException {
+        sweepAtOnce();
+        Path own = blobs(directory).getFirst();
+        Files.copy(own, own.resolveSibling(own.getFileName().toString().replaceFirst("_\\d+_\\d+$", "_7_99999999")));
+        List<Path> blobs = blobs("indices");
+        rest.ok("DELETE", "/logs", "");
+
+        assertThat(sweepAtOnce().text()).contains("_take_over", "\"status\":400");
+        assertThat(blobs("indices")).isEqualTo(blobs);
+        rest.post(BUCKET + "/_take_over", "");
+        assertThat(sweepAtOnce().status()).isEqualTo(200);
+    }
+
+    @Test
+    void aFailedRestoreDoesNotStopTheSweep() throws Exception {
+        rest.put(BUCKET + "/s?wait_for_completion=true", "");
+        rest.post(BUCKET + "/s/_restore", """
+                {"rename_pattern": ".+", "rename_replacement": "red",
+                 "index_settings": {"index.routing.allocation.require._name": "nobody"}}""");
+        Path garbage = Files.write(blobs("indices").getFirst().resolveSibling("1-0-segment-0"), new byte[1]);
+
+        assertThat(sweepAtOnce().status()).isEqualTo(200);
+        assertThat(garbage).doesNotExist();
+    }
+
+    @Test
+    void aSweepThatCannotReadASnapshotSaysSo() throws IOException {
+        Files.write(blobs("indices").getFirst().resolveSibling("1-0-segment-0"), new byte[1]);
+        Path damaged = Files.write(bucket.resolve("snapshots/damaged"), new byte[9]);
+        assertThat(rest.send("POST", BUCKET + "/_cleanup", "").text())
+                .contains("a snapshot cannot be read [damaged]", "\"status\":409");
+        Files.delete(damaged);
+    }
+}
