@@ -140,6 +140,16 @@ void CachedFile::repair(Part damaged) const {
   cache_->await(loads);
 }
 
+void CachedFile::attach(void* mapping, uint64_t bytes) {
+  if (bytes != range().bytes) throw Error(ErrorCode::kIo, "file of the cache has another size [" + path() + "]");
+  const std::lock_guard lock(cache_->mutex_);
+  mapping_ = static_cast<char*>(mapping);
+  for (const auto& [number, chunk] : file_->chunks) {
+    if (chunk->memory_offset && !cache_->map_locked(*chunk, cache_->memory_file_, *chunk->memory_offset))
+      throw Error(ErrorCode::kIo, "cannot map file [" + path() + "]");
+  }
+}
+
 void CachedFile::track(std::span<std::atomic<uint64_t>> ready) {
   const std::lock_guard lock(cache_->mutex_);
   ready_ = ready;

@@ -33,6 +33,8 @@ class CachedFile {
   // Loads the chunks of a part again, because they are damaged. It always waits.
   void repair(Part damaged) const;
 
+  // The reader has mapped the whole sparse file here. The mapping outlives this object. Throws kIo.
+  void attach(void* mapping, uint64_t bytes);
   // The reader has a bit for each page, which the cache clears before an eviction. The bits outlive this object.
   void track(std::span<std::atomic<uint64_t>> ready);
   // Sets the bits of a verified chunk, unless it was cooled since its load().
@@ -47,7 +49,8 @@ class CachedFile {
 
   const std::shared_ptr<PageCache> cache_;
   const std::shared_ptr<PageCache::File> file_;
-  std::span<std::atomic<uint64_t>> ready_;  // guarded by the mutex of the cache, like the next member
+  std::span<std::atomic<uint64_t>> ready_;  // guarded by the mutex of the cache, like the next members
+  char* mapping_ = nullptr;
   mutable std::set<uint64_t> kept_;
 };
 

@@ -1,6 +1,7 @@
 #include "store/page_cache.h"
 
 #include <fcntl.h>
+#include <sys/mman.h>
 #include <unistd.h>
 
 #include <algorithm>
@@ -61,12 +62,21 @@ thread_local ThreadPin thread_pin;
 // Returns 0, or the errno of a failure. No file stays open, because a cache may have 100,000 of them.
 template <typename F>
 int change_file(const std::string& path, int flags, F&& succeeds) noexcept {
-  const int descriptor = ::open(path.c_str(), O_WRONLY | O_CLOEXEC | flags, 0644);
+  const int descriptor = ::open(path.c_str(), O_RDWR | O_CLOEXEC | flags, 0644);
   if (descriptor < 0) return errno;
   errno = ENOSPC;  // for a short write
   const int error = succeeds(descriptor) ? 0 : errno;
   ::close(descriptor);
   return error;
+}
+
+bool write_at(int descriptor, std::string_view bytes, uint64_t offset) noexcept {
+  return ::pwrite(descriptor, bytes.data(), bytes.size(), static_cast<off_t>(offset)) == std::ssize(bytes);
+}
+
+bool punch_hole(int descriptor, uint64_t offset, uint64_t bytes) noexcept {
+  return ::fallocate(descriptor, FALLOC_FL_PUNCH_HOLE | FALLOC_FL_KEEP_SIZE, static_cast<off_t>(offset),
+                     static_cast<off_t>(bytes)) == 0;
 }
 
 std::string write_failure(const std::string& path, int error) {
@@ -80,7 +90,12 @@ CachePin::~CachePin() { thread_pin.leave(); }
 
 PageCache::File::~File() { ::unlink(path.c_str()); }
 
-PageCache::PageCache(Options options, Loader loader) : options_(std::move(options)), loader_(std::move(loader)) {}
+PageCache::PageCache(Options options, Loader loader)
+    : options_(std::move(options)),
+      loader_(std::move(loader)),
+      memory_file_(::memfd_create("diagon-cache", MFD_CLOEXEC)) {}
+
+PageCache::~PageCache() { ::close(memory_file_); }
 
 std::shared_ptr<PageCache::File> PageCache::open(const BlobRange& range) {
   const std::lock_guard lock(mutex_);
@@ -162,11 +177,37 @@ void PageCache::finish(uint64_t ticket, std::string_view bytes) {
   const Run run = loads_.at(ticket)->run;
   lock.unlock();
   if (bytes.size() != range_of(run).bytes) return fail(ticket, "blob [" + run.file->range.blob + "] is cut off");
-  const int error = change_file(run.file->path, 0, [&](int descriptor) {
-    return ::pwrite(descriptor, bytes.data(), bytes.size(), static_cast<off_t>(run.first * options_.chunk_bytes)) ==
-           std::ssize(bytes);
+  const int error = change_file(
+      run.file->path, 0, [&](int descriptor) { return write_at(descriptor, bytes, run.first * options_.chunk_bytes); });
+  lock.lock();
+  if (error != 0) trim_locked(stats_.bytes - memory_bytes_);  // makes room on the disk, or else in memory
+  bool is_stored = true;
+  for (uint64_t number = run.first; number < run.end && is_stored; ++number) {
+    const auto found = run.file->chunks.find(number);
+    if (found == run.file->chunks.end() || (error == 0 && !found->second->memory_offset)) continue;
+    const auto part = bytes.substr((number - run.first) * options_.chunk_bytes, options_.chunk_bytes);
+    is_stored = write_to_memory_locked(*found->second, part);
+  }
+  lock.unlock();
+  end_load(ticket, is_stored ? "" : write_failure(run.file->path, error == 0 ? ENOMEM : error));
+}
+
+bool PageCache::write_to_memory_locked(Chunk& chunk, std::string_view bytes) {
+  if (!chunk.memory_offset && memory_bytes_ + bytes.size() > options_.max_memory_bytes) return false;
+  if (!write_at(memory_file_, bytes, chunk.memory_offset.value_or(memory_end_))) return false;
+  if (!chunk.memory_offset) {
+    chunk.memory_offset = std::exchange(memory_end_, memory_end_ + options_.chunk_bytes);
+    memory_bytes_ += bytes.size();
+  }
+  return map_locked(chunk, memory_file_, *chunk.memory_offset);
+}
+
+bool PageCache::map_locked(const Chunk& chunk, int descriptor, uint64_t offset) const noexcept {
+  return std::ranges::all_of(chunk.file->readers, [&](const CachedFile* reader) {
+    return reader->mapping_ == nullptr ||
+           ::mmap(reader->mapping_ + chunk.number * options_.chunk_bytes, bytes_of(*chunk.file, chunk.number),
+                  PROT_READ, MAP_SHARED | MAP_FIXED, descriptor, static_cast<off_t>(offset)) != MAP_FAILED;
   });
-  end_load(ticket, error == 0 ? "" : write_failure(run.file->path, error));
 }
 
 void PageCache::fail(uint64_t ticket, const std::string& reason) { end_load(ticket, "cannot load pages: " + reason); }
@@ -195,10 +236,14 @@ void PageCache::move_locked(Chunks::iterator chunk, State to, bool to_front) {
 
 void PageCache::remove_locked(Chunks::iterator chunk) {
   change_file(chunk->file->path, 0, [&](int descriptor) {
-    return ::fallocate(descriptor, FALLOC_FL_PUNCH_HOLE | FALLOC_FL_KEEP_SIZE,
-                       static_cast<off_t>(chunk->number * options_.chunk_bytes),
-                       static_cast<off_t>(options_.chunk_bytes)) == 0;
+    const uint64_t offset = chunk->number * options_.chunk_bytes;
+    if (chunk->memory_offset) map_locked(*chunk, descriptor, offset);
+    return punch_hole(descriptor, offset, options_.chunk_bytes);
   });
+  if (chunk->memory_offset) {
+    punch_hole(memory_file_, *chunk->memory_offset, options_.chunk_bytes);
+    memory_bytes_ -= bytes_of(*chunk->file, chunk->number);
+  }
   move_locked(chunk, kLoading);
   stats_.bytes -= bytes_of(*chunk->file, chunk->number);
   chunk->file->chunks.erase(chunk->number);

@@ -9,6 +9,7 @@
 #include <map>
 #include <memory>
 #include <mutex>
+#include <optional>
 #include <set>
 #include <span>
 #include <string>
@@ -40,6 +41,8 @@ class CachePin {
 // Readers test one bit and take no lock, so the cache does not see their hits. It finds the unused chunks as LeanStore
 // does (Leis et al., ICDE 2018). It cools the oldest chunks by clearing their bits. A read makes a cool chunk hot
 // again. Otherwise the chunk is evicted, once every CachePin from before its cooling has ended.
+//
+// A chunk that the disk does not take goes into memory, and is mapped over its hole in each reader's mapping.
 class PageCache {
  public:
   struct Options {
@@ -49,6 +52,8 @@ class PageCache {
     uint64_t max_excess_bytes = 0;
     // A multiple of Pages::kBytes. A smaller request to a bucket takes as long and costs as much.
     uint64_t chunk_bytes = 256 << 10;
+    // For the chunks that the disk does not take. Beyond that, loads fail.
+    uint64_t max_memory_bytes = 128 << 20;
   };
   // Returns whether it has started a read. Any thread must then call finish() or fail() with the ticket, once.
   using Loader = std::function<bool(uint64_t ticket, const BlobRange& range)>;
@@ -63,6 +68,7 @@ class PageCache {
   };
 
   PageCache(Options options, Loader loader);
+  ~PageCache();
 
   void finish(uint64_t ticket, std::string_view bytes);
   void fail(uint64_t ticket, const std::string& reason);
@@ -97,7 +103,8 @@ class PageCache {
     bool is_scanned = false;     // a scan has loaded it, and has not read it yet
     State state = kLoading;
     uint32_t keepers = 0;
-    uint64_t cooled = 0;  // by the clock of the pins
+    uint64_t cooled = 0;                      // by the clock of the pins
+    std::optional<uint64_t> memory_offset{};  // in memory_file_; none: the chunk is on the disk
   };
   using Chunks = std::list<Chunk>;
   using Loads = std::vector<std::shared_ptr<Load>>;
@@ -119,6 +126,9 @@ class PageCache {
   BlobRange range_of(const Run& run) const;
   uint64_t bytes_of(const File& file, uint64_t chunk) const;
   void move_locked(Chunks::iterator chunk, State to, bool to_front = false);
+  // These return false after a failure.
+  bool write_to_memory_locked(Chunk& chunk, std::string_view bytes);
+  bool map_locked(const Chunk& chunk, int descriptor, uint64_t offset) const noexcept;
   void remove_locked(Chunks::iterator chunk);
   void trim_locked(uint64_t bytes);
 
@@ -131,6 +141,8 @@ class PageCache {
   std::unordered_map<uint64_t, std::shared_ptr<Load>> loads_;
   uint64_t next_number_ = 0;  // of tickets and files
   uint64_t cool_bytes_ = 0;
+  const int memory_file_;
+  uint64_t memory_bytes_ = 0, memory_end_ = 0;
   Stats stats_;
 };
 

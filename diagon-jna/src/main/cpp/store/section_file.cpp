@@ -185,15 +185,20 @@ std::shared_ptr<const SectionFile> SectionFile::map(const std::string& path, con
                 "cannot open file [" + path + "]: " + std::strerror(errno));
   struct stat status {};
   void* mapping = MAP_FAILED;
-  if (::fstat(descriptor, &status) == 0 && status.st_size > 0) {
+  const bool has_status = ::fstat(descriptor, &status) == 0;
+  if (has_status && status.st_size > 0) {
     mapping = ::mmap(nullptr, static_cast<size_t>(status.st_size), PROT_READ, MAP_SHARED, descriptor, 0);
   }
+  const int error = errno;
   ::close(descriptor);
-  if (mapping == MAP_FAILED) fail_corrupt("cannot map file [" + path + "]");
+  if (has_status && status.st_size == 0) fail_corrupt("file is empty [" + path + "]");
+  // The process may be out of mappings or of address space. That says nothing about the file.
+  if (mapping == MAP_FAILED) throw Error(ErrorCode::kIo, "cannot map file [" + path + "]: " + std::strerror(error));
   std::shared_ptr<SectionFile> file(new SectionFile);
   file->mapping_ = mapping;
   file->bytes_ = {static_cast<const char*>(mapping), static_cast<size_t>(status.st_size)};
   file->remote_ = std::move(remote);
+  if (file->remote_ != nullptr) file->remote_->attach(mapping, file->bytes_.size());
   file->open(what, Pages::Storage::kMapped, is_trusted);
   return file;
 }
@@ -203,6 +208,7 @@ const BlobRange* SectionFile::remote() const noexcept { return remote_ == nullpt
 SectionFile::SectionFile() = default;
 
 SectionFile::~SectionFile() {
+  remote_.reset();  // the cache changes the mapping until then
   if (mapping_ != nullptr) ::munmap(mapping_, bytes_.size());
 }
 

@@ -129,5 +129,26 @@ TEST_F(RemoteSegmentTest, ADamagedPageIsLoadedAgainAndAFailureLeavesTheShardInta
   EXPECT_TRUE(answer(*shard->snapshot(), 1) == expected);
 }
 
+TEST_F(RemoteSegmentTest, PagesThatTheDiskDoesNotTakeStayInMemory) {
+  fill();
+  const auto local = shard->snapshot();
+  upload_and_release();
+  std::filesystem::rename(cache_directory.path(), directory.path() + "/away");
+  EXPECT_TRUE(answer(*shard->snapshot(), 1) == answer(*local, 1));
+  std::filesystem::rename(directory.path() + "/away", cache_directory.path());
+  cache->trim(0);
+  EXPECT_TRUE(answer(*shard->snapshot(), 1) == answer(*local, 1));
+}
+
+TEST_F(RemoteSegmentTest, AFailedMappingIsNoCorruption) {
+  shard->flush();
+  try {
+    SectionFile::map(directory.path());  // a directory opens, and has a size
+    FAIL();
+  } catch (const Error& error) {
+    EXPECT_EQ(error.code(), ErrorCode::kIo);
+  }
+}
+
 }  // namespace
 }  // namespace diagon
